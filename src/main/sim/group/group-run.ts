@@ -1,6 +1,6 @@
 /**
  * One random run of a group: its members crash, freeze, lose their disks and each other, come and go, while clients read and write.
- * Judged are R1 to R5 at every change, what the clients saw, and that all is well again once nothing happens any more.
+ * Judged are R1 to R5 at every change, what the clients saw, who is a member in the end, and that all is well again once nothing happens any more.
  */
 import { ChordError } from '../../chord/errors'
 import type { GroupOrder } from '../../chord/services/raft/group'
@@ -15,6 +15,14 @@ export interface GroupResult {
   /** Requests of clients, and those that were answered. */
   readonly asked: number
   readonly answered: number
+}
+
+/** The orders to add or remove one node. */
+interface Changes {
+  /** Those without an acknowledgement: they may take effect at any time. */
+  open: number
+  /** What the last one asked for; null if it ran beside another. */
+  isIn: boolean | null
 }
 
 const NAMES = ['config/a', 'config/b']
@@ -32,6 +40,7 @@ class Run {
   readonly #seed: number
   readonly #world: GroupWorld
   readonly #histories = new Map<string, Operation[]>(NAMES.map((name) => [name, []]))
+  readonly #changes = new Map<string, Changes>()
   #written = 0
   #asked = 0
   #answered = 0
@@ -73,6 +82,8 @@ class Run {
     const [flaw] = broken
     if (flaw !== undefined) return this.#result(`${flaw.predicate} broken by ${flaw.nodes.join(' ')}`)
     if (!isWell) return this.#result('no leader answers though nothing happens any more')
+    const wrong = this.#wrongMember()
+    if (wrong !== undefined) return this.#result(`the last change of member ${wrong} was undone`)
     for (const [name, history] of this.#histories) {
       const [violation] = judge(history).violations
       if (violation !== undefined) return this.#result(`${name} not linearizable: ${JSON.stringify(violation)}`)
@@ -117,10 +128,7 @@ class Run {
       case 6:
         return this.#order(node, { do: 'compact' })
       case 7:
-        return this.#order(node, {
-          do: random.chance(0.7) || this.#seed % 2 === 1 ? 'add' : 'remove',
-          nodes: [random.pick(nodes).ref]
-        })
+        return void this.#change(node, random.pick(nodes), random.chance(0.7))
       default:
         if (node.service !== null || this.#voters() < 3 || this.#wipes-- <= 0) return
         world.wipe(node)
@@ -135,9 +143,29 @@ class Run {
   }
 
   #order(node: SimNode, order: GroupOrder): void {
-    const members = node.service?.view()?.members.length ?? 0
-    if (order.do === 'remove' && members <= 3) return
     node.service?.order(order, ORDER_MS).catch(() => {})
+  }
+
+  /** Adds or removes a member, and often undoes that at once: a late copy of the first request must not prevail. */
+  async #change(at: SimNode, { ref }: Pick<SimNode, 'ref'>, wantsIn: boolean): Promise<void> {
+    const isIn = wantsIn || this.#seed % 2 === 1
+    const members = at.service?.view()?.members.length ?? 0
+    if (this.#isOver || members === 0 || (!isIn && members <= 3)) return
+    const orders = this.#changes.get(ref.id) ?? { open: 0, isIn: null }
+    this.#changes.set(ref.id, orders)
+    orders.isIn = orders.open++ === 0 ? isIn : null
+    const answer = await at.service?.order({ do: isIn ? 'add' : 'remove', nodes: [ref] }, ORDER_MS).catch(() => null)
+    if (answer === null) return
+    orders.open--
+    if (this.#world.random.chance(0.6)) await this.#change(at, { ref }, !isIn)
+  }
+
+  /** A node that is a member though it was removed last, or the other way round. */
+  #wrongMember(): string | undefined {
+    const members = this.#world.leader()?.service?.view()?.members
+    const isWrong = ([id, { open, isIn }]: [string, Changes]): boolean =>
+      open === 0 && isIn !== null && members?.some((one) => one.id === id) === !isIn
+    return [...this.#changes].find(isWrong)?.[0]
   }
 
   #heal(): void {

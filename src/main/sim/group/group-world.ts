@@ -186,7 +186,8 @@ export class GroupWorld {
         this.#in(to, asked, () => void answer().then((response) => back(() => resolve(response)), fail))()
       }
       this.#travel(from, to, arrive)
-      if (!this.random.chance(this.#weather.duplicates)) return
+      // Orders are few among the messages, and their copies can do the most harm.
+      if (!this.random.chance(this.#weather.duplicates * (method === 'raftAsk' ? 5 : 1))) return
       // Late enough for others to have written in between.
       this.clock.schedule(this.random.magnitude(1, LATEST_MS), () => this.#travel(from, to, arrive))
     })

@@ -3,6 +3,7 @@ import type { RaftAnswer } from '../../../../shared/services/raft'
 import { GroupWorld, type SimNode } from '../../../sim/group/group-world'
 import { ChordError } from '../../errors'
 import type { GroupOrder } from './group'
+import type { Wish } from './messages'
 
 const QUIET = { latencyMs: 1, loss: 0, duplicates: 0, writeMs: 0 }
 
@@ -156,15 +157,10 @@ test('a set whose entry went with the log is not done again, for that would undo
   expect(answer.is).toContain('it may still take effect')
 })
 
-test('a request that comes twice is done once, also when its entry is compacted and another one leads', async () => {
-  const world = await formed(3)
-  const request = {
-    group: view(world, 0)?.group ?? '',
-    wish: { kind: 'set', name: 'config/x', value: 'old', ttlMs: 0 },
-    operation: 'one',
-    since: view(world, 0)?.commit ?? 0
-  } as const
-  const comes = async (at: number): Promise<unknown> => {
+/** One request, which comes to a node whenever the result is called. */
+function repeatable(world: GroupWorld, wish: Wish): (at: number) => Promise<unknown> {
+  const request = { group: view(world, 0)?.group ?? '', wish, operation: 'one', since: view(world, 0)?.commit ?? 0 }
+  return async (at) => {
     let answer: unknown = null
     void Promise.resolve(world.nodes[at]?.service?.answers.raftAsk(request, 1_000)).then(
       (is) => (answer = is),
@@ -173,6 +169,27 @@ test('a request that comes twice is done once, also when its entry is compacted 
     await world.clock.run(2_000, () => answer !== null)
     return answer
   }
+}
+
+test.each([
+  ['add', 'remove', 3],
+  ['remove', 'add', 4]
+] as const)('a late copy of "%s" does not undo the "%s" that came after it', async (kind, opposite, size) => {
+  const world = await formed(size, 4)
+  const nodes = [(world.nodes[3] as SimNode).ref]
+  const comes = repeatable(world, { kind, nodes })
+  const first = await comes(0)
+  expect(first).toMatchObject({ found: [] })
+  expect(await comes(0)).toEqual(first)
+  await order(world, 0, { do: opposite, nodes })
+  await order(world, 0, { do: 'compact' })
+  expect(await comes(0)).toEqual(first)
+  expect(view(world, 0)?.members).toHaveLength(size)
+})
+
+test('a request that comes twice is done once, also when its entry is compacted and another one leads', async () => {
+  const world = await formed(3)
+  const comes = repeatable(world, { kind: 'set', name: 'config/x', value: 'old', ttlMs: 0 })
   const first = await comes(0)
   await order(world, 0, { do: 'set', name: 'config/x', value: 'new' })
   expect(await comes(0)).toEqual(first)
@@ -246,4 +263,11 @@ test('members go into another group once theirs is over, and not between two lea
   for (const node of world.nodes.slice(0, 2)) world.crash(node)
   await world.clock.run(15_000)
   expect(await order(world, 3, { do: 'form', nodes: [refs[2]!, refs[4]!] })).toMatchObject({ found: [] })
+})
+
+test('a node that an order names twice becomes one voter', async () => {
+  const world = await formed(3, 4)
+  const { ref } = world.nodes[3] as SimNode
+  await order(world, 0, { do: 'add', nodes: [ref, ref] })
+  expect(view(world, 0)?.members.slice(3)).toEqual([{ id: ref.id, isLearner: false }])
 })

@@ -13,7 +13,7 @@ import type { RaftMethods, Wish, WishAnswer } from './messages'
 import type { Service } from '../service'
 import { mayStand, type Raft, restart } from './state'
 import { viewOf } from './view'
-import { newName, Wishes } from './wishes'
+import { eachOnce, newName, Wishes } from './wishes'
 
 /** A group that had no leader for so long may be over, ms: an election takes a second or two. */
 const OVER_MS = 10_000
@@ -83,9 +83,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
 
   /** A group begins with one member, which leads it; the others join it. */
   async #form(nodes: readonly NodeRef[], timeoutMs: number): Promise<WishAnswer> {
-    const others = nodes.filter(
-      (one, i) => one.id !== this.#seat.self.id && nodes.findIndex(({ id }) => id === one.id) === i
-    )
+    const others = eachOnce([this.#seat.self, ...nodes]).slice(1)
     const size = others.length + 1
     if (size < MIN_GROUP || size > MAX_GROUP)
       throw new ChordError('invalid', `a group has ${MIN_GROUP} to ${MAX_GROUP} members, not ${size}`)

@@ -19,7 +19,7 @@ export function mayChange(raft: Raft): boolean {
 }
 
 /** Changes the members: at most one voter comes or goes, so that any two majorities meet. */
-export function change(raft: Raft, members: readonly Member[]): Raft {
+export function change(raft: Raft, members: readonly Member[], operation = ''): Raft {
   const voters = members.filter((one) => !one.isLearner)
   const has = (some: readonly Member[], one: Member): boolean => some.some((other) => other.cell === one.cell)
   const old = votersOf(raft)
@@ -29,7 +29,7 @@ export function change(raft: Raft, members: readonly Member[]): Raft {
   const others = members
     .filter((one) => one.cell !== raft.cell && !raft.others.some(({ member }) => member.cell === one.cell))
     .map((member) => ({ member, match: 0, next, round: 0, isHeard: true }))
-  return propose({ ...raft, others: [...raft.others, ...others] }, { kind: 'members', members })
+  return propose({ ...raft, others: [...raft.others, ...others] }, { kind: 'members', members }, operation)
 }
 
 /** A leader wants to know whether it still leads: `confirmedRound` tells. */

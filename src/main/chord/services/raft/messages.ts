@@ -59,7 +59,7 @@ export type Wish =
   | { readonly kind: 'add'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'remove'; readonly nodes: readonly NodeRef[] }
 
-/** A wish as it travels. The message may come twice, and late: a setting is written once all the same. */
+/** A wish as it travels. The message may come twice, and late: it is fulfilled once all the same. */
 export interface AskRequest {
   readonly group: string
   readonly wish: Wish

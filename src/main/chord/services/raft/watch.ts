@@ -30,7 +30,9 @@ export function remember({ leaders, committed }: History, views: Views): History
     if (role === 'leader' && led[term] === undefined) led = { ...led, [term]: id }
     for (const entry of entries) {
       if (entry.index > commit) break
-      const known = done.findIndex((one) => one.index === entry.index)
+      // Mostly they follow each other without a gap, which spares the search.
+      const guess = entry.index - (done[0]?.index ?? 0)
+      const known = done[guess]?.index === entry.index ? guess : done.findIndex((one) => one.index === entry.index)
       if (known < 0) done = [...done, { ...entry, inTerm: term }]
       else if ((done[known] as Committed).inTerm > term)
         done = done.map((one, i) => (i === known ? { ...one, inTerm: term } : one))

@@ -14,6 +14,17 @@ import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 /** Whoever's leader does not answer looks so often whether there is another one, ms. */
 const LOOK_MS = 100
 
+/** The name by which the log knows an order that comes again. */
+type Named = Pick<AskRequest, 'operation' | 'since'>
+
+/** An order that no message carries, and that cannot come twice. */
+const UNNAMED: Named = { operation: '', since: 0 }
+
+/** A change of members takes several entries. Each has a name of its own, so that a retry goes on where the order stopped. */
+function stepOf({ operation, since }: Named, step: string): Named {
+  return { operation: operation === '' ? '' : `${operation} ${step}`, since }
+}
+
 export class Wishes {
   readonly #driver: Driver
 
@@ -57,9 +68,9 @@ export class Wishes {
       case 'delete':
         return this.#write({ ...wish, setAt: 0 }, request, ms)
       case 'add':
-        return this.#add(wish.nodes, ms)
+        return this.#add(wish.nodes, request, ms)
       case 'remove':
-        return this.#remove(wish.nodes, ms)
+        return this.#remove(wish.nodes, request, ms)
     }
   }
 
@@ -76,14 +87,20 @@ export class Wishes {
   }
 
   /** Writes an entry, unless the log has one for the same order: then that is the answer. No log has two, for each is a leader's. */
-  #write(entry: RegistryEntry, { operation, since }: AskRequest, ms: number): Promise<WishAnswer> {
+  #write(entry: RegistryEntry, order: Named, ms: number): Promise<WishAnswer> {
     const raft = this.#leader()
-    const at = fulfilledAt(raft.log, operation, since)
-    if (at === null) throw new ChordError('timeout', 'the group may have done it, too long ago to remember')
+    const at = this.#writtenAt(order)
     if (at > 0) return this.#commits(raft, at, ms)
     if (entry.kind === 'set') this.#checkRoom(entry.name)
-    const next = propose(raft, entry, operation)
+    const next = propose(raft, entry, order.operation)
     return this.#commits(next, lastIndex(next.log), ms)
+  }
+
+  /** The entry that bears this name; 0 for none. */
+  #writtenAt({ operation, since }: Named): number {
+    const at = fulfilledAt(this.#leader().log, operation, since)
+    if (at === null) throw new ChordError('timeout', 'the group may have done it, too long ago to remember')
+    return at
   }
 
   #checkRoom(name: string): void {
@@ -131,20 +148,21 @@ export class Wishes {
   }
 
   /** As learners first, who get the log; then one after the other gets a vote. */
-  async #add(nodes: readonly NodeRef[], ms: number): Promise<WishAnswer> {
+  async #add(nodes: readonly NodeRef[], order: Named, ms: number): Promise<WishAnswer> {
+    const at = this.#writtenAt(order)
+    if (at > 0) return this.#promote(nodes, at, order, ms)
     const endMs = this.#driver.seat.clock.now() + ms
     const { group, log } = this.#leader()
     const members = membersOf(log)
-    const size = new Set([...members, ...nodes].map((one) => one.id)).size
+    const size = eachOnce([...members, ...nodes]).length
     if (size > MAX_GROUP) throw new ChordError('invalid', `a group has ${MAX_GROUP} members at most, not ${size}`)
     const cells = await Promise.all(nodes.map((node) => this.invite(node, group, ms)))
     const invited = nodes.map((node, i): Member => ({ ...node, cell: cells[i] as string, isLearner: true }))
     const leftMs = (): number => endMs - this.#driver.seat.clock.now()
     // With an emptied disk a node is another member: what it was goes first.
     const gone = members.filter((one) => invited.some(({ id, cell }) => id === one.id && cell !== one.cell))
-    if (gone.length > 0) await this.#remove(gone, leftMs())
-    const isNew = ({ cell }: Member): boolean => !members.some((one) => one.cell === cell && !one.isLearner)
-    return this.admit(invited.filter(isNew), leftMs())
+    if (gone.length > 0) await this.#remove(gone, order, leftMs())
+    return this.admit(invited, leftMs(), order)
   }
 
   /** The cell that a node will keep for the group. */
@@ -158,48 +176,66 @@ export class Wishes {
     }
   }
 
-  async admit(learners: readonly Member[], ms: number): Promise<WishAnswer> {
+  /** Takes invited nodes in; one that is a member already stays what it is. */
+  async admit(learners: readonly Member[], ms: number, order = UNNAMED): Promise<WishAnswer> {
+    const { clock } = this.#driver.seat
+    const endMs = clock.now() + ms
+    const { index } = await this.#change(order, ms, (members) => eachOnce([...members, ...learners]))
+    return this.#promote(learners, index, order, endMs - clock.now())
+  }
+
+  /** Gives a vote to each node that the entry at `index` took in, once it has the log. */
+  async #promote(nodes: readonly NodeRef[], index: number, order: Named, ms: number): Promise<WishAnswer> {
     const endMs = this.#driver.seat.clock.now() + ms
     const leftMs = (): number => endMs - this.#driver.seat.clock.now()
-    const isNew = (one: Member): boolean => !learners.some((other) => other.id === one.id)
-    let last = await this.#change((members) => [...members.filter(isNew), ...learners], leftMs())
-    for (const { id, cell } of learners) {
-      const hasLog = (raft: Raft): true | null =>
-        raft.role !== 'leader' || raft.others.some((one) => one.member.cell === cell && one.match >= last.index) || null
+    let last: WishAnswer = { index, found: [] }
+    for (const { id } of nodes) {
+      const isReady = ({ role, others }: Raft): true | null =>
+        role !== 'leader' || others.every((one) => one.member.id !== id || one.match >= last.index) || null
+      const step = stepOf(order, `vote ${id}`)
       // A voter without the log is one more that a majority waits for.
-      if ((await this.#driver.until(hasLog, leftMs())) === null)
+      if (this.#writtenAt(step) === 0 && (await this.#driver.until(isReady, leftMs())) === null)
         throw new ChordError(
           'invalid',
           `${id.slice(0, 4)} has no vote yet: it did not get the log in time. Add it again.`
         )
-      const promoted = (one: Member): Member => (one.cell === cell ? { ...one, isLearner: false } : one)
-      last = await this.#change((members) => members.map(promoted), leftMs())
+      const promoted = (one: Member): Member => (one.id === id ? { ...one, isLearner: false } : one)
+      last = await this.#change(step, leftMs(), (members) => members.map(promoted))
     }
     return last
   }
 
   /** The leader goes last. */
-  async #remove(nodes: readonly NodeRef[], ms: number): Promise<WishAnswer> {
-    const endMs = this.#driver.seat.clock.now() + ms
-    const { self } = this.#driver.seat
+  async #remove(nodes: readonly NodeRef[], order: Named, ms: number): Promise<WishAnswer> {
+    const { self, clock } = this.#driver.seat
+    const endMs = clock.now() + ms
     const ids = nodes.map((one) => one.id).sort((a, b) => Number(a === self.id) - Number(b === self.id))
     let last: WishAnswer = { index: this.#leader().commit, found: [] }
     for (const id of ids) {
-      if (!membersOf(this.#leader().log).some((one) => one.id === id))
+      last = await this.#change(stepOf(order, `remove ${id}`), endMs - clock.now(), (members) => {
+        const rest = members.filter((one) => one.id !== id)
+        if (rest.length < members.length) return rest
         throw new ChordError('invalid', `${id.slice(0, 4)} is no member of this group`)
-      const leftMs = endMs - this.#driver.seat.clock.now()
-      last = await this.#change((members) => members.filter((one) => one.id !== id), leftMs)
+      })
     }
     return last
   }
 
-  async #change(to: (members: readonly Member[]) => readonly Member[], ms: number): Promise<WishAnswer> {
+  /** Changes the members by one entry, unless the log has the entry of this name. */
+  async #change(step: Named, ms: number, to: (members: readonly Member[]) => readonly Member[]): Promise<WishAnswer> {
     await this.#driver.until((now) => now.role !== 'leader' || mayChange(now) || null, ms)
     const raft = this.#leader()
+    const at = this.#writtenAt(step)
+    if (at > 0) return this.#commits(raft, at, ms)
     if (!mayChange(raft)) throw new ChordError('timeout', this.#whyNot(ms))
-    const changed = change(raft, to(membersOf(raft.log)))
+    const changed = change(raft, to(membersOf(raft.log)), step.operation)
     return this.#commits(changed, lastIndex(changed.log), ms)
   }
+}
+
+/** Of nodes with the same id the first. */
+export function eachOnce<T extends NodeRef>(nodes: readonly T[]): T[] {
+  return nodes.filter((one, i) => nodes.findIndex(({ id }) => id === one.id) === i)
 }
 
 /** Nobody else has this name. */
