@@ -47,6 +47,7 @@ export class Gifts {
   /** Keeps what is brought; with the last of it the range is served here. Throws ChordError `unavailable` to be asked again. */
   async take({ from, records, range }: Gift, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
     const { replica, serving, storage, self } = this.#deps
+    this.#checkStays()
     const group = replica.groupAt(range.end)
     // The answer to the last call was lost, or somebody else had this range before: what is older does not replace anything.
     if (group !== undefined && replica.coordinates(group)) {
@@ -70,6 +71,12 @@ export class Gifts {
     return { refused: [] }
   }
 
+  /** The giver drops what this node takes, so a node that has said goodbye takes nothing. */
+  #checkStays(): void {
+    const { ring, self } = this.#deps
+    if (!ring.isMember) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
+  }
+
   /** This node's own range, or that of its predecessor, which leaves. */
   #isForUs(end: Id, from: Party): boolean {
     const { ring, self } = this.#deps
@@ -80,6 +87,7 @@ export class Gifts {
     const { replica, self, storage, peers, audience } = this.#deps
     // Others may know of views from before the plain node had the range: this one has to come after them.
     await learnNewest(this.#deps, arc)
+    this.#checkStays()
     const epoch = Math.max(0, ...replica.state.known.map(({ view }) => view.epoch)) + 1
     const member: Member = { ...replica.party, address: self.address }
     const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../../sim/memory-ring'
-import { bytes, missing, until } from '../../sim/ring-keys'
+import { bytes, missing, ownerOf, until } from '../../sim/ring-keys'
+import { ChordError } from '../errors'
 
 test('a node that says goodbye acknowledges no write, for the record would go with it', async () => {
   const ring = new MemoryRing({ latencyMs: 20 })
@@ -22,4 +23,29 @@ test('a node that says goodbye acknowledges no write, for the record would go wi
   expect(await left).toMatchObject({ complete: true, stays: false })
   ring.crash(leaver)
   expect(isAcknowledged ? await missing(ring, ['key']) : []).toEqual([])
+})
+
+test.each([
+  ['while it says goodbye', 0],
+  ['a moment before it says goodbye', 1]
+])('a node does not take the range that a plain node brings %s', async (_, aheadMs) => {
+  const ring = new MemoryRing({ latencyMs: 20 })
+  await ring.start(3)
+  const contact = ownerOf(ring, 'any').self
+  const leaver = ring.make('leaver')
+  // It has a place and no range, as before a plain successor.
+  ring.network.lose = (method, to) => method === 'branches' && to === leaver.self.address
+  await ring.finish(leaver.join([contact]))
+  const range = { start: leaver.beliefs().predecessor, end: leaver.self.id, whole: true }
+  const from = { id: leaver.beliefs().successors[0] as string, life: '' }
+  const bring = (): Promise<string> =>
+    Promise.resolve(leaver.handle('bringHome', { from, records: [], range }, 1000)).then(
+      () => 'taken',
+      (cause) => ChordError.from(cause).code
+    )
+  const early = aheadMs > 0 ? bring() : null
+  await ring.clock.run(aheadMs)
+  void leaver.leave(5000)
+  await until(ring, () => !leaver.isMember)
+  expect(await ring.finish(early ?? bring())).toBe('unavailable')
 })
