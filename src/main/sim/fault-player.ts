@@ -269,14 +269,14 @@ export class FaultPlayer {
     if (slot === undefined || slot.leaving || slot.node?.state === 'leaving') return false
     // One at a time where the theorem must hold: what one leaver promises the guard, another could break.
     if (this.#world.profile.clean && this.#world.slots.some((one) => one.leaving)) return false
-    if (!mayFail(this.#world, slot.id)) return false
+    if (!mayFail(this.#world, 'leave', slot.id)) return false
     this.#say(`${name(slot)} leaves`)
     this.#world.leave(slot)
     return true
   }
 
   #crash(slot: Slot | undefined, fault: PlannedFault, what: string): boolean {
-    if (slot === undefined || slot.node === null || !mayFail(this.#world, slot.id)) return false
+    if (slot === undefined || slot.node === null || !mayFail(this.#world, 'crash', slot.id)) return false
     const silent = fault.b < 0.3
     const records = slot.hasDisk ? 'on its disk' : 'gone'
     this.#say(`${name(slot)} ${what}${silent ? ' with its machine' : ''}, its records ${records}`)
@@ -296,7 +296,7 @@ export class FaultPlayer {
 
   #leaveCutShort(fault: PlannedFault): void {
     const slot = this.#member(fault.a)
-    if (slot === undefined || slot.leaving || !mayFail(this.#world, slot.id)) return
+    if (slot === undefined || slot.leaving || !mayFail(this.#world, 'leave', slot.id)) return
     this.#say(`${name(slot)} leaves`)
     this.#world.leave(slot)
     const { endpoint } = slot

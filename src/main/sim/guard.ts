@@ -11,7 +11,7 @@ import type { Adoption } from './sim-network'
 import type { World } from './world'
 
 /** Whether these nodes may fail now, all at once, those that are about to leave counted as gone. */
-export function mayFail(world: World, ...victims: readonly Id[]): boolean {
+export function mayFail(world: World, how: 'crash' | 'leave', ...victims: readonly Id[]): boolean {
   if (world.profile.clean && !world.armed) return false
   if (!world.guarded) return world.watch.size > victims.length + 1
   const now = new Map(world.watch.view)
@@ -19,8 +19,9 @@ export function mayFail(world: World, ...victims: readonly Id[]): boolean {
   const small = world.watch.regime() !== 'full'
   const rings = layers(world, now)
   const known = addressed(world)
+  const answering = new Set(how === 'leave' ? [...leaving, ...victims] : leaving)
   return [new Set(victims), new Set([...victims, ...leaving])].every((gone) =>
-    survives({ rings, now, known }, gone, world.profile.successors, small)
+    survives({ rings, now, known, answering }, gone, world.profile.successors, small)
   )
 }
 
@@ -66,9 +67,16 @@ interface Outlook {
   /** The members: who is about to join believes something in `rings`, and is there for nobody yet. */
   readonly now: ReadonlyMap<Id, Belief>
   readonly known: ReadonlyMap<Id, ReadonlySet<Id>>
+  /** Leavers: until they are gone, a joiner may copy their lists, with all that these skip. */
+  readonly answering: ReadonlySet<Id>
 }
 
-function survives({ rings, now, known }: Outlook, gone: ReadonlySet<Id>, r: number, small: boolean): boolean {
+function survives(
+  { rings, now, known, answering }: Outlook,
+  gone: ReadonlySet<Id>,
+  r: number,
+  small: boolean
+): boolean {
   const lives = (id: Id): boolean => now.has(id) && !gone.has(id)
   let unskipped = new Set([...now.keys()].filter(lives))
   // Below r + 1 nodes everybody knows everybody: somebody must be left, and known.
@@ -78,7 +86,7 @@ function survives({ rings, now, known }: Outlook, gone: ReadonlySet<Id>, r: numb
     for (const [id, { succ }] of left) {
       if (!succ.some((one) => lives(one) && (one === id || known.get(id)?.has(one) === true))) return false
     }
-    const here = principals(left)
+    const here = principals(new Map([...ring].filter(([id]) => left.has(id) || answering.has(id))))
     unskipped = new Set([...unskipped].filter((id) => here.has(id)))
   }
   return small || unskipped.size >= r + 1

@@ -1,7 +1,7 @@
 /**
  * How long a ring may take to become Ideal once nothing more happens to it (docs/protocol.md §2): after crashes r rounds, after g
  * joins into one gap g + r; where nodes may have been cut off or wrongly given up, 2(r + log2 N) more. One round is over
- * when every live node has stabilized once, so rounds are counted at the slowest node.
+ * when every live node has stabilized once since the round before: the slowest node may be another one in each.
  */
 import { between, shortId } from '../../shared/ids'
 import { bestSuccessor, isIdeal, type RingView } from './predicates'
@@ -39,10 +39,11 @@ export class LivenessBound {
 
   /** Somebody joined, failed or left after the last count began: it begins again. */
   #restart(sinceMs: number): void {
-    const { profile, watch, slots } = this.#world
+    const { profile, watch } = this.#world
     this.#sinceMs = sinceMs
     this.#vain = 0
-    for (const slot of slots) slot.rounds = 0
+    this.rounds = 0
+    this.#beginRound()
     const r = profile.successors
     const extra = profile.clean ? 0 : 2 * (r + Math.ceil(Math.log2(Math.max(2, watch.size))))
     // The round under way when it began is not a whole one.
@@ -61,17 +62,20 @@ export class LivenessBound {
     if (changedMs > this.#sinceMs) this.#restart(changedMs)
     const ideal = isIdeal(watch.view, profile.successors)
     if (ideal && !this.#ideal) this.#idealAtMs = clock.now()
-    if (!ideal) this.rounds = Math.min(...this.#world.members().map((slot) => slot.rounds))
+    if (!ideal && this.#world.members().every((slot) => slot.hasStabilized)) {
+      this.rounds++
+      this.#beginRound()
+    }
     if (!profile.clean && clock.now() < this.#sinceMs + VERDICT_MS) this.#vain = this.rounds
     this.#ideal = ideal
   }
 
   #everyArcServed(): boolean {
-    return this.#world.isStuck() || this.#world.up().every((slot) => this.#unserved(slot) === null)
+    return this.#world.isStuck() || this.#world.up().every((slot) => unserved(slot) === null)
   }
 
-  #unserved(slot: Slot): string | null {
-    return unserved(slot)
+  #beginRound(): void {
+    for (const slot of this.#world.slots) slot.hasStabilized = false
   }
 
   /** What is late, if anything is. */
@@ -82,7 +86,7 @@ export class LivenessBound {
     if (this.#world.clock.now() <= this.#dueMs) return null
     const why = `not after ${Math.round(this.#world.clock.now() - this.#sinceMs)} ms`
     if (!this.#ideal) return { predicate: 'L0 Ideal', why }
-    const late = this.#world.up().flatMap((slot) => this.#unserved(slot) ?? [])
+    const late = this.#world.up().flatMap((slot) => unserved(slot) ?? [])
     return { predicate: 'L2 every arc served', why: `${why}: ${late.join('; ')}` }
   }
 }

@@ -25,9 +25,10 @@ export class MachineFaults {
     const isThere = ({ machine }: Slot): boolean => machine !== undefined && machine === one?.machine
     const places = this.#world.up().filter((slot) => slot === one || isThere(slot))
     const ids = places.map(({ id }) => id)
-    if (places.length === 0 || places.some(({ leaving }) => leaving) || !mayFail(this.#world, ...ids)) return
+    const how = fault.kind === 'machine-leave' ? 'leave' : 'crash'
+    if (places.length === 0 || places.some(({ leaving }) => leaving) || !mayFail(this.#world, how, ...ids)) return
     const who = places.map(name).join(', ')
-    if (fault.kind === 'machine-leave') {
+    if (how === 'leave') {
       this.#say(`a machine leaves: ${who}`)
       for (const slot of places) this.#world.leave(slot, ids)
     } else void this.#crash(ids, who, fault.b < 0.3)

@@ -298,5 +298,17 @@ export const REGRESSIONS: readonly Regression[] = [
     events: 5000,
     why: 'a node that stood still was not missed while it was asked whether it was back, and its range began anew',
     seeds: [64001022]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    why: 'the observer counted rounds that one node made early and another one late as rounds of the whole ring',
+    seeds: [11701]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    why: 'the guard let a principal leave, and overlooked that joiners copy its old list until it is gone',
+    seeds: [12556]
   }
 ]

@@ -26,8 +26,8 @@ export interface Slot {
   leaving: boolean
   /** Nodes that leave together with it. */
   together: readonly Id[]
-  /** Rounds finished since the faults stopped. */
-  rounds: number
+  /** Whether it has stabilized in the round of the ring that is being counted. */
+  hasStabilized: boolean
   /** When it last stood still, ms. */
   pausedMs: number
   /** Its records are on a disk, which outlives this process. */

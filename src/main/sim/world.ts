@@ -121,7 +121,7 @@ export class World {
       lives: 0,
       leaving: false,
       together: [],
-      rounds: 0,
+      hasStabilized: false,
       pausedMs: Number.NEGATIVE_INFINITY,
       hasDisk: false,
       ended: 'crashed',
@@ -326,7 +326,7 @@ export class World {
         this.viewsChanged = true
         break
       case 'stabilized':
-        slot.rounds++
+        slot.hasStabilized = true
         break
       case 'node-error':
         this.errors.push(`${name(slot)}: ${event.text}`)
