@@ -62,7 +62,7 @@ export const REPLICAS = [
     ],
     [
       'a coordinator takes in what a member holds newer, and does not ask what that replaced',
-      'await this.#pullReplaced(peer, view)',
+      'if (records.some(isNews)) await (pulled ??= this.#pullReplaced(peer, view))',
       '',
       'replicas/pasts'
     ],

@@ -323,12 +323,7 @@ export class ViewUpkeep {
         isEven = false
         continue
       }
-      const ids = await sync.differing(id, view)
-      if (ids.length > 0) {
-        isEven = false
-        await sync.takeIn(id, view, ids)
-        await sync.push(id, view)
-      }
+      if (!(await sync.repair(id, view))) isEven = false
       await coordinator.isEven(member)
     }
     return isEven
