@@ -282,8 +282,8 @@ export class Peers {
       error = ChordError.from(cause)
       throw cause
     } finally {
-      const times = { startedMs, tookMs: this.#clock.now() - startedMs }
-      this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, ...times }, trace, error), trace)
+      const tookMs = this.#clock.now() - startedMs
+      this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, startedMs, tookMs }, trace, error), trace)
     }
   }
 

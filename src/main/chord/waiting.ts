@@ -13,7 +13,8 @@ export function inTime<T>(clock: Timer, awaited: Promise<T>, ms: number): Promis
   if (ms === Number.POSITIVE_INFINITY) return awaited
   return new Promise((resolve, reject) => {
     const cancel = clock.deadline(Math.max(0, ms), () => resolve(null))
-    awaited.then(resolve, reject).finally(cancel)
+    awaited.then(resolve, reject)
+    awaited.then(cancel, cancel)
   })
 }
 

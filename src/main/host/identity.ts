@@ -19,7 +19,9 @@ interface OneShot {
 
 /** The id of a text or of bytes: on 160 bits the first 20 bytes of the hash, on a smaller circle its leading bits. */
 export function hashId(space: IdSpace, text: string | Uint8Array): Id {
-  const digest = sha256(text).slice(0, 40)
+  const whole = sha256(text)
+  // Joined, for a mere slice keeps the whole hash alive, and V8 compares slices several times as slowly.
+  const digest = [whole.slice(0, 20), whole.slice(20, 40)].join('')
   return space.bits === 160 ? digest : toId(space, BigInt(`0x${digest}`) >> BigInt(160 - space.bits))
 }
 

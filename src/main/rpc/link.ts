@@ -141,8 +141,16 @@ export class Link {
       // What throws here rejects the promise.
       this.writer.request(id, spec, timeoutMs, request, trace)
       this.lastUsedMs = now
-      const times = { madeAtMs: now, deadlineMs, latestMs: deadlineMs + timeoutMs }
-      this.calls.add(id, { spec: spec as unknown as MethodSpec, trace, ...times, resolve, reject })
+      const latestMs = deadlineMs + timeoutMs
+      this.calls.add(id, {
+        spec: spec as unknown as MethodSpec,
+        trace,
+        madeAtMs: now,
+        deadlineMs,
+        latestMs,
+        resolve,
+        reject
+      })
       this.wrote()
       this.owner.awaits(deadlineMs)
     })

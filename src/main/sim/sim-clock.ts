@@ -122,5 +122,5 @@ function before(a: Task, b: Task): boolean {
  * the queue of promise callbacks is empty; from inside a tick, a callback first, or the next tick would overtake them.
  */
 function afterCallbacks(next: () => void): void {
-  queueMicrotask(() => process.nextTick(next))
+  void Promise.resolve().then(() => process.nextTick(next))
 }

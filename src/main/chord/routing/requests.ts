@@ -285,7 +285,9 @@ class Attempt {
         reject(new ChordError('timeout', `no answer in ${ms} ms: ${shortId(owner)}`))
       }
       let cancel = clock.deadline(ms, look)
-      void asked.then(resolve, reject).finally(() => cancel())
+      const stop = (): void => cancel()
+      asked.then(resolve, reject)
+      asked.then(stop, stop)
     })
   }
 
