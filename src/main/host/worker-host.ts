@@ -5,8 +5,8 @@ import { PiecePort } from './piece-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from './protocol'
 import type { FromHost, ToHost } from './thread'
 
-/** A larger young generation keeps short-lived messages out of the old one; it cuts p99 several times. */
-const YOUNG_GENERATION_MB = 64
+/** Messages die young within this room. Half of it costs throughput; more costs memory, and makes each collection longer. */
+const YOUNG_GENERATION_MB = 24
 /** With a bound above this V8 lets the old generation grow fourfold before it looks for garbage, below it twofold. */
 const OLD_GENERATION_MB = 2000
 /**
