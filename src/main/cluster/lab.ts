@@ -4,6 +4,7 @@
  */
 import type { Accepted, CommandName, Reply, Update } from '../../shared/contract'
 import type { RpcColumns } from '../../shared/rpc-columns'
+import { turn } from '../files/pace'
 import { failureOf, LabFailure } from '../host/failure'
 import type { CommandTable } from './command-table'
 import { commandTable } from './commands'
@@ -13,6 +14,7 @@ import { LabContext, type LabOptions } from './lab-context'
 export class Lab extends LabContext {
   private readonly commands: CommandTable
   private closing: Promise<void> | null = null
+  private flushing: Promise<void> | null = null
 
   constructor(options: LabOptions) {
     super(options)
@@ -26,13 +28,22 @@ export class Lab extends LabContext {
       const steps = this.recorder?.stepsOf(command, request, this.model) ?? []
       const value = await this.commands[command](request)
       // What a command did is told before it is answered; requests for keys come too often for a look at the whole ring.
-      this.model.flush(!command.startsWith('key.'))
+      if (command.startsWith('key.')) await this.flushAfterTurn()
+      else this.model.flush(true)
       this.recorder?.add(steps, this.model.atMs())
       // Out of a door what comes in parts is one.
       return { ok: true, value } as unknown as Reply<C>
     } catch (cause) {
       return { ok: false, error: failureOf(cause) }
     }
+  }
+
+  /** Requests that end in one turn of the event loop share a batch: the record and every window work through each one. */
+  private flushAfterTurn(): Promise<void> {
+    return (this.flushing ??= turn().then(() => {
+      this.flushing = null
+      this.model.flush()
+    }))
   }
 
   /** Calls `listener` with a `state` first, then with batches, until the returned function is called. */

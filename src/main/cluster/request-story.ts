@@ -11,6 +11,8 @@ import type { LabModel } from './lab-model'
 
 /** No request takes longer than its calls are remembered, ms. */
 const REMEMBERED_MS = 6000
+/** By the clock of another machine a call may seem to end so long before its request began, ms. */
+const CLOCK_ERROR_MS = 250
 /** What an owner asks of those who keep copies. */
 const COPY_METHODS: ReadonlySet<string> = new Set(['confirm', 'replicate'])
 
@@ -24,9 +26,12 @@ export class RequestStories {
   constructor(model: Known & Pick<LabModel, 'listenCalls' | 'atMs'>) {
     this.model = model
     model.listenCalls((calls) => {
-      const sinceMs = model.atMs() - REMEMBERED_MS
-      this.recent = [...this.recent.filter(({ atMs }) => (atMs.at(-1) ?? 0) > sinceMs), calls]
+      this.recent = [...this.endedAfter(model.atMs() - REMEMBERED_MS), calls]
     })
+  }
+
+  private endedAfter(sinceMs: number): RpcColumns[] {
+    return this.recent.filter(({ atMs }) => (atMs[atMs.length - 1] ?? 0) > sinceMs)
   }
 
   /** Runs a request under a trace of its own, so that messages of it that are held meanwhile can be told by it. */
@@ -48,12 +53,12 @@ export class RequestStories {
     return [...nodesOnTheWay(lookup), ...this.copiesAsked(lookup)]
   }
 
-  private copiesAsked({ trace, target, owner }: LookupView): AskedView[] {
+  private copiesAsked({ trace, target, owner, atMs }: LookupView): AskedView[] {
     if (trace === undefined || owner === null) return []
     const members = holdersOf(target, owner, this.model.nodes).slice(1)
     if (members.length === 0) return []
     const calls = new Map<Id, AskedView>()
-    for (const columns of this.recent)
+    for (const columns of this.endedAfter(atMs - CLOCK_ERROR_MS))
       for (let row = columns.trace.indexOf(trace); row >= 0; row = columns.trace.indexOf(trace, row + 1)) {
         const { from, to, method, ok, error, tookMs } = tracedRpcAt(columns, row)
         if (from !== owner || !COPY_METHODS.has(method) || !members.includes(to)) continue
