@@ -7,7 +7,7 @@ import type { Cancel } from '../../ports'
 import { Patience } from '../../patience'
 import type { Seat } from '../service'
 import { ask, countVote, doubt, stand, voteRequest } from './election-steps'
-import { logKept, type Member, membersOf } from './log'
+import { lastIndex, logKept, type Member, membersOf } from './log'
 import { compact, countAppend, dismissed, isBehind, type Message, messageTo } from './log-steps'
 import type { AppendAnswer, RaftMethods } from './messages'
 import { applied, type Registry } from './registry'
@@ -51,6 +51,9 @@ export class Driver {
   /** What is being written now; null when all is kept. */
   #writing: Promise<void> | null = null
   #isUnkept = false
+  /** The last entry that is kept. */
+  #keptIndex: number
+  #shown: Raft | null
   #isHalted = false
   /** The last entry that a leader has called committed. */
   #told = 0
@@ -74,12 +77,19 @@ export class Driver {
     this.#ledAtMs = seat.clock.now()
     const kept = seat.cell.read()
     this.#raft = kept === null ? null : restart({ ...kept, log: logKept(kept.log) })
+    this.#keptIndex = kept === null ? 0 : lastIndex(kept.log)
+    this.#shown = this.#raft
     if (kept !== null) this.wait()
   }
 
   /** Null while the node is in no group. */
   get raft(): Raft | null {
     return this.#raft
+  }
+
+  /** The state as observers see it. */
+  get shown(): Raft | null {
+    return this.#shown
   }
 
   /** The last entry that it knows to be committed, which its log may not have yet. */
@@ -112,7 +122,7 @@ export class Driver {
   /** Begins anew in another group. */
   enter(raft: Raft): void {
     this.#registry = { index: 0, items: [] }
-    this.#told = 0
+    this.#told = this.#keptIndex = 0
     this.take(raft)
   }
 
@@ -126,7 +136,7 @@ export class Driver {
     if (before?.isLed !== false) this.#ledAtMs = this.seat.clock.now()
     if (before?.term !== next.term || before.vote !== next.vote || before.log !== log || before.cell !== next.cell)
       this.#keep(next)
-    for (const [what, facts] of newsOf(before, next)) this.seat.tell(what, facts)
+    this.#show()
     const isNew = before?.role !== next.role || before.term !== next.term || before.vote !== next.vote
     if (isNew) this.wait()
     // Asked again, it gives no more time: two that each have some for them would ask for ever.
@@ -136,9 +146,17 @@ export class Driver {
     if (next.role === 'leader' && (before?.log !== log || before.commit !== next.commit || before.round !== next.round))
       this.#bringAll()
     for (const look of this.#waiting) look(next)
-    if (!isSeen(before, next)) return
-    this.seat.changed()
-    this.#onSeen()
+    if (isSeen(before, next)) this.#onSeen()
+  }
+
+  /** The only voter of a group commits an entry at once. A crash can still take it, so observers hear of that when it is kept. */
+  #show(): void {
+    const [before, raft] = [this.#shown, this.#raft]
+    if (this.#isHalted || raft === null) return
+    const shown = raft.role === 'leader' && raft.commit > this.#keptIndex ? { ...raft, commit: this.#keptIndex } : raft
+    this.#shown = shown
+    for (const [what, facts] of newsOf(before, shown)) this.seat.tell(what, facts)
+    if (isSeen(before, shown)) this.seat.changed()
   }
 
   /** What `look` finds as soon as it is not null; null after so many ms. */
@@ -227,7 +245,10 @@ export class Driver {
   #keep({ group, cell, term, vote, log }: Raft): void {
     const written = this.seat.cell.write({ group, cell, term, vote, log })
     this.#isUnkept = false
+    if (written === null) this.#keptIndex = lastIndex(log)
     const end = (isUnkept: boolean): void => {
+      if (!isUnkept && this.#raft?.cell === cell) this.#keptIndex = lastIndex(log)
+      this.#show()
       if (this.#writing !== writing) return
       this.#writing = null
       this.#isUnkept = isUnkept

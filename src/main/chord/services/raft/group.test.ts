@@ -271,3 +271,16 @@ test('a node that an order names twice becomes one voter', async () => {
   await order(world, 0, { do: 'add', nodes: [ref, ref] })
   expect(view(world, 0)?.members.slice(3)).toEqual([{ id: ref.id, isLearner: false }])
 })
+
+test('the only voter shows an entry as committed when its disk has it, and not before', async () => {
+  const world = new GroupWorld('alone', 3, { ...QUIET, writeMs: 50 })
+  const nodes = world.nodes.slice(1).map((one) => one.ref)
+  await order(world, 0, { do: 'form', nodes })
+  await order(world, 0, { do: 'remove', nodes })
+  const commit = view(world, 0)?.commit ?? 0
+  asked(world, 0, { do: 'set', name: 'config/x', value: '1' })
+  await world.clock.run(10)
+  expect(view(world, 0)).toMatchObject({ commit, last: commit + 1 })
+  await world.clock.run(50)
+  expect(view(world, 0)).toMatchObject({ commit: commit + 1 })
+})

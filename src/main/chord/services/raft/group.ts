@@ -49,7 +49,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   }
 
   view(): RaftView | null {
-    return this.#driver.raft === null ? null : viewOf(this.#driver.raft)
+    return this.#driver.shown === null ? null : viewOf(this.#driver.shown)
   }
 
   async order(order: GroupOrder, timeoutMs: number): Promise<RaftAnswer> {
