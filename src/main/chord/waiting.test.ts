@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { SimClock } from '../sim/sim-clock'
-import { deferred, inTime, pause } from './waiting'
+import { deferred, insist, inTime, pause } from './waiting'
 
 test('a pause is over when its time is, and one of a past time at once', async () => {
   const clock = new SimClock()
@@ -24,4 +24,15 @@ test('what comes in time is what was awaited, with its error; what comes too lat
   await clock.run(100)
   resolve(7)
   expect([await late, await soon, await ever]).toEqual([null, 7, 7])
+})
+
+test('over a slow link the last of ten questions still has time for its answer', async () => {
+  const clock = new SimClock()
+  let asked = 0
+  const answer = insist(clock, 500, () => {
+    const isLost = ++asked < 10
+    return pause(clock, 250).then(() => (isLost ? null : 'alive'))
+  })
+  await clock.run(1000)
+  expect(await answer).toBe('alive')
 })

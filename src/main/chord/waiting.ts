@@ -27,6 +27,8 @@ const TRIES = 10
  */
 export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Promise<T | null>): Promise<T | null> {
   return new Promise((resolve, reject) => {
+    // All questions leave in the first half of the time: over a slow link a later one could not be answered.
+    const pauseMs = ms / 2 / TRIES
     let isOver = false
     let cancel = (): void => {}
     const end = (settle: () => void): void => {
@@ -35,17 +37,15 @@ export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Pro
       settle()
     }
     const attempt = (tries: number): void => {
-      const leftMs = ms * (1 - tries / TRIES)
+      const leftMs = ms - tries * pauseMs
       const answered = ask(leftMs).then((answer) => {
         if (!isOver && answer !== null) end(() => resolve(answer))
       })
       answered.catch((cause: Error) => {
         if (!isOver) end(() => reject(cause))
       })
-      cancel = clock.deadline(ms / TRIES, () => {
-        if (tries + 1 < TRIES) attempt(tries + 1)
-        else end(() => resolve(null))
-      })
+      if (tries + 1 < TRIES) cancel = clock.deadline(pauseMs, () => attempt(tries + 1))
+      else cancel = clock.deadline(leftMs, () => end(() => resolve(null)))
     }
     attempt(0)
   })
