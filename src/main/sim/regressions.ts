@@ -310,5 +310,11 @@ export const REGRESSIONS: readonly Regression[] = [
     replicas: 3,
     why: 'the guard let a principal leave, and overlooked that joiners copy its old list until it is gone',
     seeds: [12556]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    why: 'a view waited for ever at the old address of a member that had started again elsewhere, far from its coordinator',
+    seeds: [8657]
   }
 ]

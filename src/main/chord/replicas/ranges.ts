@@ -101,7 +101,7 @@ export class Ranges {
       ...{ ...deps, self, replica, sync, lives, tombstones: this.#tombstones },
       coordinatorOf: (view: View) => this.#coordinatorOf(view)
     }
-    this.#changer = new Changer({ ...shared, audience: () => this.#audience })
+    this.#changer = new Changer({ ...shared, silent, audience: () => this.#audience })
     this.#learners = new Learners({ ...shared, self: self.id })
     this.#strays = new Strays({ ...deps.lookup, storage, replica, sync, coming: () => this.gifts.coming })
     this.#upkeep = new ViewUpkeep({

@@ -60,7 +60,7 @@ export class SilentPeers {
     this.#asking.add(id)
     try {
       const found = await signOfLife(transport, peers.ref(id), peers.timeoutMs)
-      if (found === null) return await this.#findElsewhere(id)
+      if (found === null) return await this.findElsewhere(id)
       if (found === 'alive') heard((await peers.call(id, 'viewsOf', { start: self.id, end: self.id })).views)
       for (const [one, untilMs] of this.#settled) if (untilMs <= clock.now()) this.#settled.delete(one)
       this.#settled.set(id, clock.now() + SETTLED_MS)
@@ -76,7 +76,7 @@ export class SilentPeers {
    * from there for ever. The ring knows where its nodes are. What it says may be out of date as well, and a refusal there
    * would prove nothing: so the peer is asked there the next time if somebody listens, and else where it was asked before.
    */
-  async #findElsewhere(id: Id): Promise<void> {
+  async findElsewhere(id: Id): Promise<void> {
     const { peers, lookup, transport } = this.#deps
     const before = peers.ref(id)
     const owner = await resolve(lookup, id, undefined, peers.timeoutMs)
