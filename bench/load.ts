@@ -42,7 +42,11 @@ export async function insideLoad(report: Report, runs: number, count: number, re
       })
       // What this process used, the nodes' thread and the recorder's, whoever else was on the machine.
       const { user, system } = process.cpuUsage(before)
-      report.add({ name: `${op}_cpu_us/inside${inFlight}`, value: (user + system) / (count * runs), unit: 'µs' })
+      report.add({
+        name: `${op}_cpu_us/${ofCopies(replicas)}inside${inFlight}`,
+        value: (user + system) / (count * runs),
+        unit: 'µs'
+      })
     }
   }
   await bench.close()

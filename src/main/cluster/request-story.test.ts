@@ -65,6 +65,7 @@ const lookup = (facts: Partial<LookupView>): LookupView =>
     origin: '10',
     owner: '50',
     path: [],
+    atMs: 0,
     tookMs: 3,
     ok: true,
     result: 'found',
@@ -112,6 +113,15 @@ test.each([
   expect(stopped).toMatchObject({ at: '30', next: '50', why })
   expect(stopped?.help).not.toBe('')
   expect(stopped?.copies.map(({ node }) => node)).toEqual(['50', '70', '10'])
+})
+
+test.each([
+  ['with copies', '50', 'Ask again soon: the others take its place.'],
+  ['without copies', '30', 'Wake it, or declare it gone.']
+])('the advice about a frozen owner %s is what helps there', (_, owner, help) => {
+  const { stories } = modelOf({ [owner]: 'hung' })
+  const path = [hop('10', owner, 'owner', { ok: false, end: 'late' })]
+  expect(stories.whole(lookup({ ok: false, owner: null, target: owner, path })).stopped?.help).toBe(help)
 })
 
 test('a request is known by its trace while it is under way', async () => {

@@ -118,8 +118,11 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
       return { why: `${gone} of its ${copies.length} copies are out of reach.`, help: 'Bring one of their nodes back.' }
     const state = next === null ? undefined : nodes.get(next)?.state
     const who = next === null ? '' : shortId(next)
-    if (state === 'hung')
-      return { why: `${who} is frozen and never answers.`, help: 'Ask again soon: the others take its place.' }
+    if (state === 'hung') {
+      const hasCopies = nodes.get(next as Id)?.views !== undefined
+      const help = hasCopies ? 'Ask again soon: the others take its place.' : 'Wake it, or declare it gone.'
+      return { why: `${who} is frozen and never answers.`, help }
+    }
     if (state !== undefined && !isLive(next as Id))
       return { why: `${who} is gone, and its place was not taken yet.`, help: 'Ask again when the ring is whole.' }
     if (failed?.end === 'late')

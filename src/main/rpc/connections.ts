@@ -200,12 +200,12 @@ export class Connections {
   }
 }
 
-/** Node's code for what is wrong with somebody's certificate, in words. */
 /** OpenSSL's own words without the places in its source that it adds to them. */
 function reasonOf({ message, reason }: Error & { reason?: string }): string {
   return reason ?? message.trim()
 }
 
+/** Node's code for what is wrong with somebody's certificate, in words. */
 function whyNotTaken(code: unknown, { valid_to: end, serialNumber }: PeerCertificate): string {
   if (code === 'CERT_HAS_EXPIRED') return `certificate expired: ${new Date(end).toISOString()}: ${serialNumber}`
   return code === 'UNABLE_TO_GET_ISSUER_CERT' ? 'certificate is missing' : 'certificate is of another ring'

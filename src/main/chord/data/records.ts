@@ -88,7 +88,7 @@ export function digestOf(records: Iterable<StoredRecord>): string {
   return formatDigest(sum)
 }
 
-/** `count:digest`, as hand-off compares it. */
+/** `count:digest`, as nodes compare it. */
 export function formatDigest({ high, low, records }: Readonly<Digest & { records: number }>): string {
   return `${records}:${hex32(high)}${hex32(low)}`
 }
