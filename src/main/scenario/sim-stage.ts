@@ -207,8 +207,8 @@ export class SimStage implements Stage {
 
   async stabilized(id: Id): Promise<void> {
     const slot = this.slot(id)
-    const { rounds } = slot
-    await this.reached(`${id} made no round`, () => slot.rounds > rounds)
+    slot.hasStabilized = false
+    await this.reached(`${id} made no round`, () => slot.hasStabilized)
   }
 
   async put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void> {

@@ -26,7 +26,7 @@ export interface Slot {
   leaving: boolean
   /** Nodes that leave together with it. */
   together: readonly Id[]
-  /** Whether it has stabilized in the round of the ring that is being counted. */
+  /** Whether it has stabilized since an observer cleared this. */
   hasStabilized: boolean
   /** When it last stood still, ms. */
   pausedMs: number
