@@ -214,8 +214,12 @@ export class Wishes {
     for (const id of ids) {
       last = await this.#change(stepOf(order, `remove ${id}`), endMs - clock.now(), (members) => {
         const rest = members.filter((one) => one.id !== id)
-        if (rest.length < members.length) return rest
-        throw new ChordError('invalid', `${id.slice(0, 4)} is no member of this group`)
+        const name = id.slice(0, 4)
+        if (rest.length === members.length) throw new ChordError('invalid', `${name} is no member of this group`)
+        // Learners alone could never elect a leader.
+        if (rest.length > 0 && rest.every((one) => one.isLearner))
+          throw new ChordError('invalid', `${name} has the only vote: add the others again, or remove them first`)
+        return rest
       })
     }
     return last
