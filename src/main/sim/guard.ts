@@ -57,7 +57,11 @@ function addressed(world: World): Map<Id, Set<Id>> {
     const ids = refs.filter((ref) => ref.address !== '').map((ref) => ref.id)
     known.set(id, new Set([...(known.get(id) ?? []), ...ids]))
   }
-  for (const { id, node } of world.up()) if (node?.isMember === true) add(id, node.successors())
+  for (const { id, node } of world.up()) {
+    if (node?.isMember !== true) continue
+    // A node that is alone on its list looks for everybody whom it has heard of.
+    add(id, node.successors()[0]?.id === id ? world.slots.map((slot) => node.ref(slot.id)) : node.successors())
+  }
   for (const { asker, answer } of world.network.adoptions) add(asker, [answer.node, ...answer.successors])
   return known
 }
@@ -84,7 +88,10 @@ function survives(
   for (const ring of rings) {
     const left = new Map([...ring].filter(([id]) => !gone.has(id)))
     for (const [id, { succ }] of left) {
-      if (!succ.some((one) => lives(one) && (one === id || known.get(id)?.has(one) === true))) return false
+      const reaches = (one: Id): boolean => one !== id && lives(one) && known.get(id)?.has(one) === true
+      const isMet = ([other, belief]: [Id, Belief]): boolean =>
+        reaches(other) || (other !== id && belief.succ.includes(id))
+      if (!(succ[0] === id ? [...left].some(isMet) : succ.some(reaches))) return false
     }
     const here = principals(new Map([...ring].filter(([id]) => left.has(id) || answering.has(id))))
     unskipped = new Set([...unskipped].filter((id) => here.has(id)))

@@ -316,5 +316,23 @@ export const REGRESSIONS: readonly Regression[] = [
     replicas: 3,
     why: 'a view waited for ever at the old address of a member that had started again elsewhere, far from its coordinator',
     seeds: [8657]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    why: 'a range began anew while a member of its view lived behind more joiners than a successor list holds',
+    seeds: [2416]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    why: 'a joiner stayed alone for ever after the only node that knew it had said goodbye, and named the others',
+    seeds: [14024]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    why: 'the guard let the only node crash that a joiner knew, or was known to',
+    seeds: [4430]
   }
 ]

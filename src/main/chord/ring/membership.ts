@@ -216,8 +216,11 @@ export class Membership {
 
   /** A node leaves: for the ring it is dead from now on. */
   heardFarewell({ node, predecessor, successors }: RequestOf<'leaving'>): void {
-    const { peers, ring, wake } = this.#deps
-    peers.learn(predecessor, ...successors)
+    const { peers, ring, self, wake } = this.#deps
+    const others = [predecessor, ...successors].filter(({ id, address }) => id !== self.id && address !== '')
+    peers.learn(...others)
+    // The leaver may be the only one of its ring who knows this node.
+    if (ring.isAlone) this.#reunion.leftOut(others.filter(({ id }) => id !== node.id))
     peers.declareGone(node.id)
     ring.dropLeaver(node.id)
     wake()
