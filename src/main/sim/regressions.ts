@@ -315,7 +315,7 @@ export const REGRESSIONS: readonly Regression[] = [
     events: 5000,
     replicas: 3,
     why: 'a view waited for ever at the old address of a member that had started again elsewhere, far from its coordinator',
-    seeds: [8657]
+    seeds: [8657, 19839]
   },
   {
     events: 5000,

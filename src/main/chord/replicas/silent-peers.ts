@@ -74,14 +74,16 @@ export class SilentPeers {
   /**
    * The peer may have come back at another address while this node heard only of those before: it would wait for an answer
    * from there for ever. The ring knows where its nodes are. What it says may be out of date as well, and a refusal there
-   * would prove nothing: so the peer is asked there the next time if somebody listens, and else where it was asked before.
+   * would prove nothing: so the peer is asked there the next time if it answers there, and else where it was asked before.
    */
   async findElsewhere(id: Id): Promise<void> {
-    const { peers, lookup, transport } = this.#deps
+    const { peers, lookup } = this.#deps
     const before = peers.ref(id)
     const owner = await resolve(lookup, id, undefined, peers.timeoutMs)
     if (owner.id !== id || owner.address === before.address) return
-    const isThere = (await transport.probe(owner, peers.timeoutMs)) === 'alive'
-    peers.learnFromRing(isThere ? owner : before)
+    const answer = await peers.callAt(owner, 'ping', {}, peers.timeoutMs).catch(() => null)
+    // The old address is dropped, or a verdict that is under way there would turn back to it.
+    if (answer?.node.id === id) peers.heardFrom(owner)
+    else peers.learnFromRing(before)
   }
 }
