@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { idSpace, inArc } from '../../../shared/ids'
 import { MemoryRing } from '../../sim/memory-ring'
-import { until } from '../../sim/ring-keys'
+import { after, ownerOf, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import type { ChordNode } from '../node'
 import { recordWith } from '../testing'
@@ -38,4 +38,19 @@ test('a member that has not heard of its view is not relieved of its copies, for
   }
   expect(await bring(p)).toEqual({ refused: [0] })
   expect(await bring(client)).toEqual({ refused: [] })
+})
+
+test('a stray on its way home stays when its owner begins to bring the range back', async () => {
+  const ring = new MemoryRing({ latencyMs: 20 })
+  await ring.start(2)
+  const owner = ownerOf(ring, KEY)
+  const holder = after(ring, owner, 1)
+  const record = recordWith({ keyId: ring.hash(KEY), key: KEY })
+  const store = ring.stores.get(holder.self.id)
+  store?.set(record)
+  await until(ring, () => ring.stores.get(owner.self.id)?.size === 1)
+  const range = { start: holder.self.id, end: owner.self.id, whole: false }
+  await holder.handle('bringHome', { from: { id: owner.self.id, life: '' }, records: [record], range }, 1000)
+  await ring.clock.run(100)
+  expect(store?.get(record.keyId, KEY)).toEqual(record)
 })

@@ -3,7 +3,7 @@
  * earlier life. They go to the coordinator of their view, and are dropped here once it has them.
  */
 import { type Id, inArc } from '../../../shared/ids'
-import { type Arc, common, idBefore, without } from '../arcs'
+import { type Arc, common, idBefore, overlaps, without } from '../arcs'
 import { chunksOf } from '../data/chunks'
 import type { Storage } from '../data/storage'
 import { ChordError } from '../errors'
@@ -152,6 +152,9 @@ export class Strays {
     for (const records of chunksOf(missed.length > 0 ? missed : [first]))
       if (!(await this.#bring(to, records))) return false
     if (replica.wasTouched(part)) return false
+    // A plain node may have begun to bring the range back meanwhile: what it brought is what lies here.
+    const coming = this.#deps.coming()
+    if (coming !== null && overlaps(coming, part)) return false
     for (const record of held) {
       const isSame = storage.store.get(record.keyId, record.key) === record
       if (isSame && replica.groupAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
