@@ -159,7 +159,7 @@ export class RunningNode {
 
   /** Those of `ids` that are no nodes of ours. */
   strangersAmong(ids: readonly Id[]): StrangerRef[] {
-    const own = this.links.plain.all().map(({ node }): StrangerRef => ({ ...node, kind: 'own' }))
+    const own = this.links.plain.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
     const torus = this.torus.strangers.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
     return [...own, ...torus].filter(({ id }) => ids.includes(id))
   }

@@ -10,7 +10,7 @@ import type { Arc } from '../chord/arcs'
 import { MerkleTree } from '../chord/data/merkle-tree'
 import { ChordError } from '../chord/errors'
 import type { ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
-import { coordinatorOf, type View } from '../chord/replicas/view'
+import { coordinatorOf, type Member, type View } from '../chord/replicas/view'
 
 /** Ranges that are compared with plain nodes at once, at most. */
 const MAX_BROUGHT = 64
@@ -22,8 +22,8 @@ export interface PlainWords {
   /** The life that the node is in, and the start of the range that it serves; null while it serves none. */
   placeOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
   bring(to: NodeRef, records: readonly StoredRecord[], arc: Arc): Promise<void>
-  /** The arc is the node's from now on, with all that was brought. Resolves when it knows; rejects when it never will. */
-  settle(to: NodeRef, arc: Arc): Promise<void>
+  /** Tells the member that the arc is its own, with all that was brought. Resolves when it knows, or is gone. */
+  settle(to: Member, arc: Arc): Promise<void>
 }
 
 /** What a plain node got of an arc. */
@@ -32,6 +32,7 @@ interface Brought {
   readonly arc: Arc
   readonly tree: MerkleTree
   readonly records: Map<string, StoredRecord>
+  isSettling: boolean
 }
 
 type Answers = {
@@ -45,8 +46,6 @@ type Answers = {
 export class PlainCopies {
   readonly #words: PlainWords
   readonly #brought = new Map<string, Brought>()
-  /** The range that this node serves no more while the other one does not know yet that it is its own. */
-  unsettled: Arc | null = null
   readonly answers: Answers
 
   constructor(words: PlainWords) {
@@ -57,7 +56,7 @@ export class PlainCopies {
     this.answers = {
       ...{ replicate: refuse, confirm: refuse, prepare: refuse, accept: refuse },
       install: async (to, { views }, timeoutMs) => {
-        for (const view of views) if (coordinatorOf(view).id === to.id) this.#settle(to, view)
+        for (const view of views) if (coordinatorOf(view).id === to.id) void this.#settle(view)
         return { life: (await words.placeOf(to, timeoutMs)).life }
       },
       push: async (to, { start, end, records }, timeoutMs) => {
@@ -85,7 +84,7 @@ export class PlainCopies {
     const name = `${id} ${arc.start} ${arc.end}`
     const known = this.#brought.get(name)
     if (known !== undefined) return known
-    const brought: Brought = { to: id, arc, tree: new MerkleTree(), records: new Map() }
+    const brought: Brought = { to: id, arc, tree: new MerkleTree(), records: new Map(), isSettling: false }
     this.#brought.set(name, brought)
     keepNewest(this.#brought, MAX_BROUGHT)
     return brought
@@ -101,19 +100,16 @@ export class PlainCopies {
   }
 
   /** Makes an arc the node's that was compared with it before: other views it need not hear of. */
-  #settle(to: NodeRef, { start, end }: View): void {
-    const name = `${to.id} ${start} ${end}`
+  async #settle(view: View): Promise<void> {
+    const to = coordinatorOf(view)
+    const name = `${to.id} ${view.start} ${view.end}`
     const brought = this.#brought.get(name)
-    if (brought === undefined || this.unsettled !== null) return
-    const arc = { start, end }
-    this.unsettled = arc
-    void this.#words
-      .settle(to, arc)
-      .catch(() => {})
-      .finally(() => {
-        this.unsettled = null
-        setTimeout(() => this.#brought.delete(name), SETTLED_MS).unref()
-      })
+    if (brought === undefined || brought.isSettling) return
+    brought.isSettling = true
+    await this.#words.settle(to, brought.arc)
+    brought.isSettling = false
+    // By then the name may stand for what another life of the node got.
+    setTimeout(() => this.#brought.get(name) === brought && this.#brought.delete(name), SETTLED_MS).unref()
   }
 
   /** Nobody decided on its view with others, so it comes before all that were. */

@@ -1,9 +1,10 @@
 /** Peers that answer unary calls and know no links, and the part of our messages that they are made from. */
 import { loadSync } from '@grpc/proto-loader'
 import { join } from 'node:path'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
+import type { Arc } from '../chord/arcs'
 import type { StoredRecord } from '../chord/messages'
 import { LabClock } from './lab-clock'
 import { LinkTransport } from './link-transport'
@@ -17,26 +18,30 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-/** A node that has these methods alone, and says that it is `id`; it serves everything behind `servedFrom`. */
-async function plainNode(id: string, methods: (keyof PlainAnswers)[], servedFrom = id): Promise<NodeRef> {
+/** What a plain node says of itself. */
+interface Place {
+  servedFrom: string | null
+  life: string
+}
+
+const serving = (servedFrom: string | null): Place => ({ servedFrom, life: 'a1' })
+
+/** A node that has these methods alone, and says that it is `id`. It takes ranges as own-node.proto has it. */
+async function plainNode(id: string, methods: (keyof PlainAnswers)[], place = serving(id)): Promise<NodeRef> {
   const at = (): NodeRef => ({ id, address: server.address })
   const answers: PlainAnswers = {
     ping: () => ({ node: at(), life: 'a1' }),
-    neighbours: () => ({
-      node: at(),
-      predecessor: at(),
-      successors: [at()],
-      life: 'a1',
-      servedFrom,
-      copies: 0,
-      copiesChanges: 0,
-      serial: 0
-    }),
+    neighbours: () => {
+      return { node: at(), predecessor: at(), successors: [at()], ...place, copies: 0, copiesChanges: 0, serial: 0 }
+    },
     lookup: (request) => {
       expect(request).toEqual({ id: OWNER })
       return { owner: { id: OWNER, address: '127.0.0.1:9' }, path: [] }
     },
-    bringHome: () => ({ refused: [] })
+    bringHome: ({ range }) => {
+      if (range?.whole === true && range.end === (place.servedFrom ?? id)) place.servedFrom = range.start
+      return { refused: [] }
+    }
   }
   const server = await PlainServer.start(Object.fromEntries(methods.map((name) => [name, answers[name]])))
   cleanups.push(() => server.close())
@@ -76,18 +81,54 @@ test('a peer without links is asked by unary calls, and done without where it kn
     code: 'refused',
     message: expect.stringMatching(/^method unknown to .*: route/)
   })
-  expect([...(links.plain.all()[0]?.lacks ?? [])].sort()).toEqual(['fingers', 'nudge', 'resolve', 'route', 'viewsOf'])
-  expect(changes).toBe(6)
+  expect(links.plain.all()).toEqual([peer])
+  expect(changes).toBe(1)
 })
 
 test('strays that a peer without links does not serve stay here', async () => {
-  const peer = await plainNode(THEIRS, ['ping', 'neighbours', 'bringHome'], OURS)
+  const peer = await plainNode(THEIRS, ['ping', 'neighbours', 'bringHome'], serving(OURS))
   const version = { wallMs: 1, counter: 0, writer: OURS }
   const records = [OURS, THEIRS, OWNER].map((keyId): StoredRecord => {
     return recordWith({ keyId, key: keyId, version })
   })
   const request = { from: { id: OURS, life: 'b2' }, records, range: null }
   expect(await transport().call(peer, 'bringHome', request, 5000)).toEqual({ refused: [0, 2] })
+})
+
+/** Compares an arc with a plain node, and tells it of the view that makes the arc its own. */
+async function give(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
+  await links.call(peer, 'branches', { ...arc, prefixes: [] }, 5000)
+  const before = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
+  const view = { ...arc, epoch: 2, members: [{ ...peer, life: 'a1' }], ...before }
+  await links.call(peer, 'install', { views: [view] }, 5000)
+}
+
+const [FAR, NEAR] = [
+  { start: OURS, end: THEIRS },
+  { start: THEIRS, end: OWNER }
+]
+
+test.each([
+  ['the far one first', [FAR, NEAR]],
+  ['the near one first', [NEAR, FAR]]
+])('a peer without links gets all parts of a range of two views, %s', async (_, parts) => {
+  const place = serving(null)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const links = transport()
+  await Promise.all(parts.map((arc) => give(links, peer, arc)))
+  await vi.waitFor(() => expect(place.servedFrom).toBe(OURS))
+})
+
+test('a peer without links that has started again does not get the range whose records it lost', async () => {
+  const place = serving(null)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const links = transport()
+  await links.call(peer, 'ping', {}, 5000)
+  place.life = 'b2'
+  await give(links, peer, NEAR)
+  const { neighbours } = links.plain.around({ neighbours: () => ({ servedFrom: OWNER }) } as never)
+  await vi.waitFor(async () => expect((await neighbours({}, 0)).servedFrom).toBe(OWNER))
+  expect(place.servedFrom).toBeNull()
 })
 
 test('another id at the address of a peer without links means that the peer is gone', async () => {

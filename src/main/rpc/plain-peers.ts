@@ -8,7 +8,8 @@ import type { NodeRef } from '../../shared/model'
 import type { Answers } from '../chord/answers'
 import { ChordError } from '../chord/errors'
 import type { GivenRange, Method, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
-import type { Arc } from '../chord/arcs'
+import { type Arc, coveredFrom } from '../chord/arcs'
+import type { Member } from '../chord/replicas/view'
 import type { CallTrace } from '../chord/tracing'
 import { sharedClientTo, type SharedClient } from './channel'
 import { decode, encode } from './codec'
@@ -44,15 +45,13 @@ class Unimplemented extends ChordError {
 }
 
 /** A member that speaks unary calls alone. */
-export interface PlainPeer {
+interface Known {
   readonly node: NodeRef
-  /** Methods that it turned out not to have. */
-  readonly lacks: ReadonlySet<Method>
-}
-
-interface Known extends PlainPeer {
   readonly client: SharedClient
-  readonly lacks: Set<Method>
+  /** Methods that it does not have. */
+  readonly lacks: Set<string>
+  /** Arcs that this node serves no more, while that one has not heard that they are its own. */
+  readonly unsettled: Set<Arc>
 }
 
 type Instead = {
@@ -99,10 +98,14 @@ export class PlainPeers {
     return {
       neighbours: (request, timeoutMs) => {
         const answer = answers.neighbours(request, timeoutMs)
-        const { unsettled } = this.#copies
-        if (unsettled === null) return answer
-        // Who hears that nobody serves a range serves it, and this one has an owner.
-        return Promise.resolve(answer).then((place) => ({ ...place, servedFrom: unsettled.start }))
+        const unsettled = [...this.#known.values()].flatMap((peer) => [...peer.unsettled])
+        if (unsettled.length === 0) return answer
+        // A plain node begins a range that nobody seems to serve, so ranges on their way count as served here.
+        return Promise.resolve(answer).then((place) => {
+          const { id } = this.#self
+          const served = place.servedFrom === null ? [] : [{ start: place.servedFrom, end: id }]
+          return { ...place, servedFrom: coveredFrom([...served, ...unsettled], id) }
+        })
       },
       bringHome: (request, timeoutMs) => {
         if (request.range !== null) this.#copies.forget(request.from.id)
@@ -117,17 +120,28 @@ export class PlainPeers {
     await this.call(to, 'bringHome', { from, records, range }, BRING_MS)
   }
 
-  /** Silence is no answer: the node is told until it has answered, or is gone. */
-  async #settle(to: NodeRef, range: Arc): Promise<void> {
-    for (;;) {
-      try {
-        return await this.#bring(to, [], { ...range, whole: true })
-      } catch (cause) {
-        const { code } = ChordError.from(cause)
-        if ((code !== 'timeout' && code !== 'unavailable') || !this.knows(to.address)) throw cause
-        await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
-      }
+  /** Says `whole` until the member has answered or is gone: silence is no answer. */
+  async #settle(to: Member, arc: Arc): Promise<void> {
+    const peer = this.#known.get(to.address)
+    if (peer === undefined) return
+    peer.unsettled.add(arc)
+    while (this.#known.get(to.address) === peer && !(await this.#sayWhole(to, arc).catch(() => false)))
+      await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
+    peer.unsettled.delete(arc)
+  }
+
+  /** Resolves to whether there is no more to say. */
+  async #sayWhole(to: Member, arc: Arc): Promise<boolean> {
+    const { life, servedFrom } = await this.call(to, 'neighbours', {}, BRING_MS)
+    if (life !== to.life) {
+      // The records went with its earlier life: it must not serve the arc without them.
+      this.#copies.forget(to.id)
+      return true
     }
+    // A range of several views goes in parts, and a plain node takes only the part that lies beside what it serves.
+    const isBeside = arc.end === (servedFrom ?? to.id) || (servedFrom !== null && inArc(servedFrom, arc.end, to.id))
+    if (isBeside) await this.#bring(to, [], { ...arc, whole: true })
+    return isBeside
   }
 
   /** Strays: what such a node does not serve stays here. */
@@ -142,7 +156,7 @@ export class PlainPeers {
     return { refused: request.records.flatMap((record, i) => (isTheirs(record) ? [] : [i])) }
   }
 
-  /** `listener` is told when a node is met, forgotten, or found to lack a method. */
+  /** `listener` is told when a node is met or forgotten. */
   onChange(listener: () => void): void {
     this.#onChange = listener
   }
@@ -151,8 +165,8 @@ export class PlainPeers {
     return this.#known.has(address)
   }
 
-  all(): readonly PlainPeer[] {
-    return [...this.#known.values()]
+  all(): NodeRef[] {
+    return [...this.#known.values()].map(({ node }) => node)
   }
 
   /**
@@ -171,7 +185,9 @@ export class PlainPeers {
   async #meet(to: NodeRef): Promise<void> {
     if (this.#known.has(to.address)) return
     if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
-    const peer: Known = { node: to, client: sharedClientTo(to.address, this.#credentials), lacks: new Set() }
+    const client = sharedClientTo(to.address, this.#credentials)
+    // It is never asked about views: a question that got lost would lose the news of its range.
+    const peer: Known = { node: to, client, lacks: new Set(Object.keys(this.#copies.answers)), unsettled: new Set() }
     try {
       await this.#ask(peer, 'ping', {}, MEET_MS)
     } catch (cause) {
@@ -226,10 +242,7 @@ export class PlainPeers {
       const error = ChordError.from(cause)
       if (error.code === 'off-ring' && isAnother(method)) this.forget(to.address)
       if (!(error instanceof Unimplemented)) throw error
-      if (!peer.lacks.has(method)) {
-        peer.lacks.add(method)
-        this.#onChange()
-      }
+      peer.lacks.add(method)
       if (instead === undefined) throw error
       return instead(to, request, timeoutMs)
     }

@@ -25,7 +25,7 @@ export class Partner {
   readonly records = new Map<string, StoredRecord>()
   /** The node has said that it takes the partner for its successor. */
   isNotified = false
-  /** What the node gave to it and said to be whole: its range may come in parts. */
+  /** What the node gave to it and said to be whole: its range may come in parts, the nearest first. */
   readonly given: Arc[] = []
   /** What its calls said of who brings, and the most bytes of values that one of them had. */
   readonly givers = new Set<string>()
@@ -148,6 +148,9 @@ export class Partner {
     for (const record of records)
       if (replaces(record, this.records.get(record.key))) this.records.set(record.key, record)
     if (range?.whole === true) {
+      const isBeside = range.end === (this.#servedFrom ?? this.self.id) || covered(range, this.given)
+      if (!isBeside && covered(range, [this.range]))
+        throw new ChordError('refused', `range does not lie beside mine: ${range.end}`)
       this.given.push(range)
       if (this.hasAll) await this.#accepted
       this.#servedFrom = coveredFrom(this.given, this.self.id)
