@@ -40,6 +40,12 @@ export const DATA = [
   ...rowsOf('data/records.ts', [
     ['a clock that runs behind loses a write', 'if (wallMs > floor.wallMs) return', 'return', 'data/records'],
     [
+      'what a minority wrote passes for deleted',
+      'Math.max(record.version.wallMs, partedUntilMs(record))',
+      'record.version.wallMs',
+      'replicas/deletions'
+    ],
+    [
       'a record replaces itself',
       'compareVersions(incoming.version, held.version) > 0',
       'compareVersions(incoming.version, held.version) >= 0',

@@ -104,7 +104,7 @@ export const REPLICAS = [
   ...rowsOf('replicas/tombstones.ts', [
     [
       'deletions are forgotten though a disk may bring back what was lost',
-      'if (view.lostMs !== 0 && clock.wall() < view.lostMs + LOST_MS) return null',
+      'if (clock.wall() < partedUntilMs(view)) return null',
       '',
       'replicas/deletions'
     ]
@@ -137,8 +137,8 @@ export const REPLICAS = [
   ...rowsOf('replicas/changer.ts', [
     [
       'a member that is left goes on alone without asking who replaced its view',
-      'if (isBeyond && this.#around',
-      'if (false && isBeyond && this.#around',
+      'if (lacksMajority(this.#view, dead) &&',
+      'if (false &&',
       'replicas/ranges'
     ]
   ]),
@@ -148,6 +148,12 @@ export const REPLICAS = [
       'isHopeless(state) ?',
       'false && isHopeless(state) ?',
       'replicas/change-steps'
+    ],
+    [
+      'a view does not say that it was decided without a majority',
+      'next: decided(state)',
+      'next: state.next',
+      'replicas/deletions'
     ]
   ]),
   ...rowsOf('replicas/lives.ts', [

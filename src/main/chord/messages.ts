@@ -26,6 +26,8 @@ export interface StoredRecord {
   operation: string
   /** Whether a reader saw the key when this was written: a retry of that write is answered alike. */
   existed: boolean
+  /** That of the view in which it was written, or of the record that it replaced if that is later. */
+  partedMs: number
 }
 
 /** Orders the writes of one key: by wall time, then counter, then writer. */

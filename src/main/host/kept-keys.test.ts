@@ -44,7 +44,17 @@ class Run {
       const version = { wallMs: this.atMs, counter: 0, writer: node }
       const value = Buffer.from(`${this.atMs}`)
       const keyId = key.slice(-1).repeat(2)
-      const record = { key, keyId, value, version, expiresAtMs: 0, deleted: false, operation: '', existed: false }
+      const record = {
+        key,
+        keyId,
+        value,
+        version,
+        expiresAtMs: 0,
+        deleted: false,
+        operation: '',
+        existed: false,
+        partedMs: 0
+      }
       copies.set(node, record)
       this.history.note(this.atMs, node, before, record)
     }

@@ -112,6 +112,7 @@ function storedOf({ key, id, encoding, value, version, expiresAt, deleted }: Str
     expiresAtMs: expiresAt ?? 0,
     deleted,
     operation: '',
-    existed: false
+    existed: false,
+    partedMs: 0
   }
 }

@@ -39,7 +39,8 @@ const record: fc.Arbitrary<StoredRecord> = fc.record({
   expiresAtMs: uint,
   deleted: fc.boolean(),
   operation: text,
-  existed: fc.boolean()
+  existed: fc.boolean(),
+  partedMs: uint
 })
 const party = fc.record({ id, life: text })
 
@@ -169,7 +170,8 @@ const view = fc.record({
   floorMs: uint,
   lossy: fc.boolean(),
   forgottenMs: uint,
-  lostMs: uint
+  lostMs: uint,
+  partedMs: uint
 })
 const views = fc.array(view, { maxLength: 3 })
 const ballot = fc.record({ round: uint, proposer: text })

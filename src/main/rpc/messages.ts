@@ -75,7 +75,8 @@ export const recordFields = {
   expiresAtMs: uint(5),
   deleted: bool(6),
   operation: text(7),
-  existed: bool(8)
+  existed: bool(8),
+  partedMs: uint(9)
 }
 /** A stored value, as it goes from node to node. */
 export const record = message<StoredRecord>(recordFields)
@@ -196,7 +197,8 @@ const view = message<View>({
   floorMs: uint(5),
   lossy: bool(6),
   forgottenMs: uint(7),
-  lostMs: uint(8)
+  lostMs: uint(8),
+  partedMs: uint(9)
 })
 const ballot = message<Ballot>({ round: uint(1), proposer: text(2) })
 const accepted = message<Accepted>({ ballot: one(1, ballot), next: many(2, view) })

@@ -10,7 +10,7 @@ import type { Arc } from '../chord/arcs'
 import { MerkleTree } from '../chord/data/merkle-tree'
 import { ChordError } from '../chord/errors'
 import type { ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
-import { coordinatorOf, type Member, type View } from '../chord/replicas/view'
+import { coordinatorOf, type Member, NO_PAST, type View } from '../chord/replicas/view'
 
 /** Ranges that are compared with plain nodes at once, at most. */
 const MAX_BROUGHT = 64
@@ -117,7 +117,6 @@ export class PlainCopies {
     const { life, servedFrom } = await this.#words.placeOf(to, timeoutMs)
     if (servedFrom === null) return []
     const members = [{ id: to.id, life, address: to.address }]
-    const before = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
-    return [{ start: servedFrom, end: to.id, epoch: 0, members, ...before }]
+    return [{ start: servedFrom, end: to.id, epoch: 0, members, ...NO_PAST }]
   }
 }

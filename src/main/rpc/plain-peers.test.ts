@@ -10,6 +10,7 @@ import { LabClock } from './lab-clock'
 import { LinkTransport } from './link-transport'
 import { type PlainAnswers, PlainServer } from './plain-server'
 import { recordWith } from '../chord/testing'
+import { NO_PAST } from '../chord/replicas/view'
 
 const PROTO_DIR = join(import.meta.dirname, '../../../proto')
 const [OURS, THEIRS, OWNER] = ['1f'.repeat(20), '2e'.repeat(20), '3d'.repeat(20)]
@@ -98,8 +99,7 @@ test('strays that a peer without links does not serve stay here', async () => {
 /** Compares an arc with a plain node, and tells it of the view that makes the arc its own. */
 async function give(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
   await links.call(peer, 'branches', { ...arc, prefixes: [] }, 5000)
-  const before = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
-  const view = { ...arc, epoch: 2, members: [{ ...peer, life: 'a1' }], ...before }
+  const view = { ...arc, epoch: 2, members: [{ ...peer, life: 'a1' }], ...NO_PAST }
   await links.call(peer, 'install', { views: [view] }, 5000)
 }
 

@@ -4,7 +4,7 @@
  */
 import { type Id, inArc } from '../../shared/ids'
 import { overlaps } from '../chord/arcs'
-import { compareVersions } from '../chord/data/records'
+import { compareVersions, forgettableMs } from '../chord/data/records'
 import type { StoredRecord, Version } from '../chord/messages'
 import { Histories } from './histories'
 import { holds, type Ledger } from './ledger'
@@ -116,7 +116,7 @@ export class DataWatch {
     const { keyId, version } = record
     const now = this.#world.clock.now()
     const holders = this.#holders(slot, record)
-    if (holders.some((one) => one.node !== null) || this.#world.views.hasForgotten(keyId, version.wallMs)) return
+    if (holders.some((one) => one.node !== null) || this.#world.views.hasForgotten(keyId, forgettableMs(record))) return
     // Whoever had confirmed it may have died while the confirmation was on its way.
     if (holders.length > 0) return void this.#away.add(record.keyId)
     if (this.#world.ledger.wasDestroyed(keyId, version, now)) return

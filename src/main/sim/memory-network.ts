@@ -30,6 +30,9 @@ export class MemoryNetwork {
   /** Says which calls get lost on their way; none at first. */
   lose: (method: Method, to: string) => boolean = () => false
 
+  /** Says between which addresses a firewall refuses connections, as if nobody listened; none at first. */
+  refuses: (from: string, to: string) => boolean = () => false
+
   /** Addresses of nodes that hang: nothing reaches them and nothing comes from them. */
   readonly #hung = new Set<string>()
   readonly #unreachable = new Set<string>()
@@ -110,7 +113,7 @@ export class MemoryTransport implements Transport {
       this.#pending.add(pending)
       clock.deadline(latencyMs, () => {
         if (this.#isCut(to) || this.#network.lose(method, to.address)) return
-        const server = this.#network.servers.get(to.address)
+        const server = this.#serverAt(to)
         if (server === undefined) return pending.fail(new Unsent(`nobody listens: ${to.address}`))
         this.#link(to)
         answer(server, method, request, timeoutMs - latencyMs).then(
@@ -126,6 +129,10 @@ export class MemoryTransport implements Transport {
     })
   }
 
+  #serverAt({ address }: NodeRef): Handler | undefined {
+    return this.#network.refuses(this.self.address, address) ? undefined : this.#network.servers.get(address)
+  }
+
   #isCut(to: NodeRef): boolean {
     return this.#network.isHung(to.address) || this.#network.isHung(this.self.address)
   }
@@ -135,7 +142,7 @@ export class MemoryTransport implements Transport {
     const tookMs = isSilent ? timeoutMs : this.#network.latencyMs
     await new Promise<void>((resolve) => this.#network.clock.deadline(tookMs, resolve))
     if (isSilent) return 'silent'
-    return this.#network.servers.has(to.address) ? 'alive' : 'refused'
+    return this.#serverAt(to) === undefined ? 'refused' : 'alive'
   }
 
   onLinkLost(listener: (peer: NodeRef) => void): void {

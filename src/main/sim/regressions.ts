@@ -334,5 +334,11 @@ export const REGRESSIONS: readonly Regression[] = [
     replicas: 2,
     why: 'the guard let the only node crash that a joiner knew, or was known to',
     seeds: [4430]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    why: 'false refusals parted the views, and a write of the losing side passed for deleted',
+    seeds: [3787]
   }
 ]

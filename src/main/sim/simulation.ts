@@ -296,7 +296,6 @@ class Simulation {
       if (!isKept && !(isForgotten && !isVisible(newest, clock.wall()))) {
         // A copy on the disk of a node that is down is out of reach, not lost.
         if (this.#world.slots.some((slot) => slot.node === null && holds(slot.store, keyId, key, version))) continue
-        if (!isForgotten && this.#world.views.passesForDeleted(keyId, version)) continue
         const predicate = isForgotten ? 'K8 deleted stays deleted' : 'K1 acknowledged write kept'
         return this.#fail('safety', predicate, `${key} version ${version.wallMs}.${version.counter}`)
       }

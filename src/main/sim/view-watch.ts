@@ -10,7 +10,6 @@ import type { RangeView } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import { type Arc, covered, overlaps, without } from '../chord/arcs'
 import { digestOf } from '../chord/data/records'
-import type { Version } from '../chord/messages'
 import { sameView, type View, type ViewName } from '../chord/replicas/view'
 import type { Party } from '../chord/party'
 import { sharesMachine } from './machine-predicate'
@@ -67,15 +66,6 @@ export class ViewWatch {
   /** Whether deletions of that time were forgotten where the id lies: a copy as old that no member holds is left over. */
   hasForgotten(keyId: Id, wallMs: number): boolean {
     return this.#forgotten.some(({ start, end, forgottenMs }) => wallMs <= forgottenMs && inArc(start, keyId, end))
-  }
-
-  /**
-   * Whether a write was made in a second line of views, begun upon false refusals, and the first line has forgotten deletions of
-   * its age: it passes for deleted when they meet (docs/replication.md, "Limits").
-   */
-  passesForDeleted(keyId: Id, { wallMs, writer }: Version): boolean {
-    const beganAnew = this.#seen.some((one) => one.lossy && one.node === writer && inArc(one.start, keyId, one.end))
-    return !this.#areProofsTrue && beganAnew && this.hasForgotten(keyId, wallMs)
   }
 
   /** What a later view leaves of an earlier one stays open: it may wait for a host although the rest goes on. */

@@ -17,8 +17,9 @@ type Head = [
   deleted: 0 | 1,
   operation: string,
   idDigits: number,
-  /** Left out by older writers. */
-  existed?: 0 | 1
+  /** This and what follows is left out by older writers. */
+  existed?: 0 | 1,
+  partedMs?: number
 ]
 
 /** Where a record lies on the disk: its id, then its key. */
@@ -36,7 +37,8 @@ export function encodeRecord(record: StoredRecord): Uint8Array {
     record.deleted ? 1 : 0,
     record.operation,
     record.keyId.length,
-    record.existed ? 1 : 0
+    record.existed ? 1 : 0,
+    record.partedMs
   ]
   const head = Buffer.from(JSON.stringify(fields))
   const bytes = Buffer.alloc(CHECKSUM_BYTES + LENGTH_BYTES + head.length + value.length)
@@ -54,7 +56,7 @@ export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | 
   if (rest.length < LENGTH_BYTES || !checksumOf(place, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
   const end = LENGTH_BYTES + rest.readUInt16BE(0)
   const fields = JSON.parse(rest.subarray(LENGTH_BYTES, end).toString()) as Head
-  const [wallMs, counter, writer, expiresAtMs, deleted, operation, idDigits, existed = 0] = fields
+  const [wallMs, counter, writer, expiresAtMs, deleted, operation, idDigits, existed = 0, partedMs = 0] = fields
   return {
     keyId: place.slice(0, idDigits),
     key: place.slice(idDigits),
@@ -64,7 +66,8 @@ export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | 
     expiresAtMs,
     deleted: deleted === 1,
     operation,
-    existed: existed === 1
+    existed: existed === 1,
+    partedMs
   }
 }
 

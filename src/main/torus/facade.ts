@@ -105,7 +105,7 @@ export class TorusFacade {
     if (item === null) return undefined
     const { value, expiresAtMs, atMs } = item
     const version = { wallMs: atMs, counter: 0, writer: this.#options.self.id }
-    return { keyId, key, value, version, expiresAtMs, deleted: false, operation: '', existed: false }
+    return { keyId, key, value, version, expiresAtMs, deleted: false, operation: '', existed: false, partedMs: 0 }
   }
 
   /** What is written here is newer than what strangers left of the same key. */

@@ -145,7 +145,8 @@ export class Taking {
       expiresAtMs: known?.expiresAtMs ?? 0,
       deleted: false,
       operation: '',
-      existed: false
+      existed: false,
+      partedMs: 0
     }
     return isVisible(record, this.#deps.wall()) ? record : null
   }

@@ -142,7 +142,7 @@ export class Translator implements OtherPeers {
           peer.read(to.address, request.keyId, timeoutMs)
         ])
         if (moved !== null) return moved
-        const record: StoredRecord = { ...write, version: taking.newVersion(), existed: before !== null }
+        const record: StoredRecord = { ...write, version: taking.newVersion(), existed: before !== null, partedMs: 0 }
         await peer.store(to.address, record, timeoutMs)
         taking.lent(to.address, record)
         return { kind: 'written', version: record.version, existed: before !== null, copies: 0, members: 0 }

@@ -96,7 +96,8 @@ describe('what a stranger asks', () => {
       expiresAtMs: 0,
       deleted: false,
       operation: '',
-      existed: false
+      existed: false,
+      partedMs: 0
     }
     const far = { ...base, version: { wallMs: 2 ** 53 - 1, counter: 2 ** 53 - 1, writer: owner.self.id } }
     const from = party(inOrder(ring)[0] as ChordNode)

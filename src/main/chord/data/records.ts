@@ -4,6 +4,8 @@ import { MAX_COUNTER } from '../../../shared/limits'
 import type { StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)
+/** Members that a view went on without are waited for so long before deletions are forgotten, ms. */
+const PARTED_MS = 7 * 24 * 3_600_000
 
 /** Orders two versions of one key: wall time, then counter, then writer. Positive when `a` is newer. */
 export function compareVersions(a: Version, b: Version): number {
@@ -45,6 +47,19 @@ export function buried(record: StoredRecord, writer: Id): StoredRecord {
 /** Whether the time to live of a record is over at `wallMs`. */
 export function isExpired(record: StoredRecord, wallMs: number): boolean {
   return record.expiresAtMs !== 0 && record.expiresAtMs <= wallMs
+}
+
+/** Until when the members may come back that were left behind at `partedMs`; 0 where none were. */
+export function partedUntilMs({ partedMs }: { readonly partedMs: number }): number {
+  return partedMs === 0 ? 0 : partedMs + PARTED_MS
+}
+
+/**
+ * The wall time by which a record counts as old. What a minority wrote stays young for as long as the others are waited for:
+ * they never saw it, and would take it for deleted.
+ */
+export function forgettableMs(record: StoredRecord): number {
+  return Math.max(record.version.wallMs, partedUntilMs(record))
 }
 
 const WORD = 2 ** 32

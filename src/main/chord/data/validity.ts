@@ -56,6 +56,9 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
   if (!Number.isInteger(version.wallMs) || version.wallMs < 0 || version.wallMs > wallMs + MAX_VERSION_AHEAD_MS) {
     throw invalid('version is too far ahead of the clock here', version.wallMs)
   }
+  if (record.partedMs > wallMs + MAX_VERSION_AHEAD_MS) {
+    throw invalid('time of the parting is too far ahead of the clock here', record.partedMs)
+  }
   if (!Number.isInteger(version.counter) || version.counter < 0 || version.counter > MAX_COUNTER) {
     throw invalid(`counter of the version not in 0..${MAX_COUNTER}`, version.counter)
   }

@@ -46,7 +46,7 @@ export class AnyMember {
   /** Writes here, and acknowledges when `count` copies hold it; the others get it all the same. */
   async write(view: View, request: WriteRequest, count: number, timeoutMs: number): Promise<DataReply> {
     const { storage, peers, party } = this.#deps
-    const reply = await storage.write(request)
+    const reply = await storage.write(request, view.partedMs)
     const record = storage.store.get(request.keyId, request.key)
     if (reply.kind !== 'written' || record === undefined) return reply
     const { start, end } = view

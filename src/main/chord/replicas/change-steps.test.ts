@@ -10,7 +10,7 @@ import {
   type ReplicaState,
   support
 } from './member-steps'
-import type { Member, View } from './view'
+import { type Member, NO_PAST, type View } from './view'
 
 const member = (id: string, life = 'a'): Member => ({ id, life, address: `${id}:1` })
 const view = (epoch: number, ids: string, start = '1', end = '5'): View => ({
@@ -18,10 +18,7 @@ const view = (epoch: number, ids: string, start = '1', end = '5'): View => ({
   end,
   epoch,
   members: [...ids].map((id) => member(id)),
-  floorMs: 0,
-  lossy: false,
-  forgottenMs: 0,
-  lostMs: 0
+  ...NO_PAST
 })
 const ballot = (round: number, proposer: string): Ballot => ({ round, proposer })
 const holding = (id: string, ...views: View[]): ReplicaState => install(noViews({ id, life: 'a' }), views)

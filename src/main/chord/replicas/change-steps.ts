@@ -131,7 +131,7 @@ function settled(state: Change): ChangeStep {
       return same({ ...state, phase: 'accepting' }, { do: 'accept', next: state.next })
     case 'accepting':
       if (!isQuorum(state.view, state.acceptedBy, state.dead)) return same(state)
-      return same({ ...state, phase: 'decided' }, { do: 'install', next: state.next })
+      return same({ ...state, phase: 'decided' }, { do: 'install', next: decided(state) })
     default:
       return same(state)
   }
@@ -145,7 +145,7 @@ export function isQuorum(view: View, answered: readonly Party[], dead: readonly 
   const theirs = view.members.filter((one) => has(answered, one))
   if (theirs.length >= majorityOf(view.members.length)) return true
   const alive = view.members.filter((one) => !has(dead, one))
-  return alive.length < majorityOf(view.members.length) && alive.length > 0 && alive.every((one) => has(answered, one))
+  return lacksMajority(view, dead) && alive.length > 0 && alive.every((one) => has(answered, one))
 }
 
 /**
@@ -175,10 +175,21 @@ function isLossy({ view, dead, self }: Change): boolean {
 
 /** What was forgotten stays so, unless what the dead held may yet come back from their disks. */
 function begun(state: Change, view: View): View {
+  const { lostMs, partedMs } = state.view
   const lossy = isLossy(state)
   const forgottenMs = lossy ? 0 : Math.max(view.forgottenMs, state.view.forgottenMs)
   const floorMs = Math.max(state.ceilingMs, forgottenMs)
-  return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? floorMs : state.view.lostMs }
+  return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? floorMs : lostMs, partedMs }
+}
+
+/** The views as they begin. Only now is it known whether a majority decided on them. */
+function decided({ view, dead, next }: Change): readonly View[] {
+  return lacksMajority(view, dead) ? next.map((one) => ({ ...one, partedMs: one.floorMs })) : next
+}
+
+/** Whether so many members are dead that the others are no majority. */
+export function lacksMajority({ members }: View, dead: readonly Party[]): boolean {
+  return members.filter((one) => !has(dead, one)).length < majorityOf(members.length)
 }
 
 function isCoordinator({ view, self }: Change): boolean {

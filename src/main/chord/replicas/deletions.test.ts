@@ -83,6 +83,44 @@ test('what a disk brings back after its view was lost was not deleted, however l
   expect(text((await ring.finish(client.get(KEY))).record?.value)).toBe('kept')
 })
 
+const SIDES: [replicas: number, apart: number[], writesApart: boolean][] = [
+  [2, [0, 5], true],
+  [2, [0, 5], false],
+  [3, [0, 5], true],
+  [3, [0, 5], false],
+  [3, [2, 3], true],
+  [3, [3, 4, 5], true]
+]
+
+test.each(SIDES)(
+  'a write does not pass for deleted after a firewall has parted the views (%i copies, %j apart, written there: %s)',
+  async (replicas, apart, writesApart) => {
+    const ring = new MemoryRing({ replicas, tombstoneMs: TOMBSTONE_MS })
+    await ring.start(7)
+    await rest(ring, replicas)
+    const owner = ownerOf(ring, KEY)
+    const other = Array.from({ length: 1000 }, (_, i) => `other-${i}`).find(
+      (key) => ownerOf(ring, key) === owner
+    ) as string
+    const side = apart.map((steps) => after(ring, owner, steps))
+    const isApart = (address: string): boolean => side.some(({ self }) => self.address === address)
+    const clients = [side[0], inOrder(ring).find((node) => !side.includes(node))] as ChordNode[]
+    const [writer, deleter] = (writesApart ? clients : clients.reverse()) as [ChordNode, ChordNode]
+    ring.network.refuses = (from, to) => isApart(from) !== isApart(to)
+    await ring.clock.run(20_000)
+    await ring.finish(writer.put(KEY, bytes('kept'), 0))
+    // Each deletion that is forgotten raises the epoch, so the line of the deleter wins.
+    for (let i = 0; i < 8; i++) {
+      await ring.finish(deleter.delete(other))
+      await ring.clock.run(5 * TOMBSTONE_MS)
+    }
+    ring.network.refuses = () => false
+    await rest(ring, replicas)
+    await ring.clock.run(5 * TOMBSTONE_MS)
+    expect(text((await ring.finish(deleter.get(KEY))).record?.value)).toBe('kept')
+  }
+)
+
 test('an old copy of a deleted key goes soon, though a view beside it waits for a silent node', async () => {
   const ring = new MemoryRing({ replicas: 2, tombstoneMs: TOMBSTONE_MS })
   await ring.start(8)

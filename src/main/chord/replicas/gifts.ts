@@ -13,7 +13,7 @@ import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import { learnNewest, type NewestDeps } from './newest'
 import type { Serving } from './serving'
-import type { Member } from './view'
+import { type Member, NO_PAST } from './view'
 
 export interface GiftsDeps extends NewestDeps {
   readonly self: NodeRef
@@ -92,7 +92,7 @@ export class Gifts {
     const member: Member = { ...replica.party, address: self.address }
     const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))
     const { start, end } = arc
-    const view = { start, end, epoch, members: [member], floorMs, lossy: false, forgottenMs: 0, lostMs: 0 }
+    const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs }
     replica.install([view])
     for (const id of new Set(audience())) if (id !== self.id) peers.hint(id, 'install', { views: [view] })
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { type Facts, planOf } from './plan-steps'
-import type { Member, View } from './view'
+import { type Member, NO_PAST, type View } from './view'
 
 const member = (id: string, life = 'a'): Member => ({ id, life, address: `${id}:1` })
 const view = (start: string, end: string, ids: string, epoch = 3): View => ({
@@ -8,10 +8,7 @@ const view = (start: string, end: string, ids: string, epoch = 3): View => ({
   end,
   epoch,
   members: [...ids].map((id) => member(id)),
-  floorMs: 0,
-  lossy: false,
-  forgottenMs: 0,
-  lostMs: 0
+  ...NO_PAST
 })
 /** Whoever is dead is proven dead, unless it is said otherwise. */
 const facts = (self: string, more: Partial<Facts> = {}): Facts => ({

@@ -8,7 +8,7 @@ import { majorityOf } from '../../../shared/consistency'
 import { between, type Id, inArc } from '../../../shared/ids'
 import type { Arc } from '../arcs'
 import { sameParty } from '../party'
-import { coordinatorOf, type Member, type View } from './view'
+import { coordinatorOf, type Member, NO_PAST, type View } from './view'
 
 /** What a node knows that decides what it wants. */
 export interface Facts {
@@ -72,7 +72,7 @@ export function enough(view: View, members: readonly Member[], { isDown, isDead 
 }
 
 function nextOf(view: View, { start, end }: Arc, members: readonly Member[]): View {
-  return { start, end, epoch: view.epoch + 1, members, floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
+  return { start, end, epoch: view.epoch + 1, members, ...NO_PAST }
 }
 
 function keep(view: View, facts: Facts): Plan {

@@ -5,6 +5,7 @@ import type { Consistency } from '../../../shared/consistency'
 import type { Method } from '../messages'
 import type { ChordNode } from '../node'
 import type { RangeView } from '../../../shared/model'
+import { NO_PAST } from './view'
 
 const COPIES = 3
 
@@ -283,7 +284,7 @@ describe('a ring with copies', () => {
       const members = [second, third, late].map(({ self, life }) => ({ ...self, life }))
       for (const one of [second, third]) ring.crash(one)
       const { start, end } = (owner.views() ?? []).find((view) => view.end === owner.self.id) as RangeView
-      const view = { start, end, epoch: 1, members, floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
+      const view = { start, end, epoch: 1, members, ...NO_PAST }
       const begun = ring.events.length
       ring.network.lose = (method, to) => method === 'viewsOf' && (to === owner.self.address) === (who === 'neighbours')
       void late.handle('install', { views: [view] }, 100)

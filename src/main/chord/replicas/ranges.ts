@@ -31,7 +31,7 @@ import { type LeaveOptions, type LeaveOutcome, Retirement } from './retirement'
 import { Sync } from './sync'
 import { Serving } from './serving'
 import { Tombstones } from './tombstones'
-import { coordinatorOf, type Member, type View } from './view'
+import { coordinatorOf, type Member, NO_PAST, type View } from './view'
 
 /** Nodes behind the members that are told of new views: they know them if all members die at once. */
 const AUDIENCE = 2
@@ -140,8 +140,7 @@ export class Ranges {
   start(from: Id): void {
     const { self } = this.#deps
     const member: Member = { ...this.replica.party, address: self.address }
-    const before = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
-    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...before }])
+    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...NO_PAST }])
   }
 
   /** What a round of maintenance does. `calm`: nothing has changed for a while. */

@@ -5,14 +5,12 @@
  */
 import type { Id } from '../../../shared/ids'
 import { overlaps } from '../arcs'
-import { isExpired } from '../data/records'
+import { forgettableMs, isExpired, partedUntilMs } from '../data/records'
 import type { Storage } from '../data/storage'
 import type { StoredRecord } from '../messages'
 import type { Clock } from '../ports'
 import { isMember, sameView, type View } from './view'
 
-/** After a view was lost with its members, deletions are remembered for so long, ms: their disks may be back. */
-const LOST_MS = 7 * 24 * 3_600_000
 /** A view is looked through so many times in the life of a tombstone. */
 const LOOKS = 20
 
@@ -38,12 +36,12 @@ export class Tombstones {
     const looked = this.#lookedMs.get(view.end) ?? Number.NEGATIVE_INFINITY
     if (clock.now() < looked + tombstoneMs / LOOKS) return null
     this.#lookedMs.set(view.end, clock.now())
-    if (view.lostMs !== 0 && clock.wall() < view.lostMs + LOST_MS) return null
+    if (clock.wall() < partedUntilMs(view)) return null
     const untilMs = Math.floor(clock.wall()) - tombstoneMs
     let newestMs: number | null = null
     for (const record of storage.store.range(view.start, view.end)) {
-      const { wallMs } = record.version
-      // A late old tombstone must also raise the horizon, or it would never go.
+      const wallMs = forgettableMs(record)
+      // Members drop tombstones only when `forgottenMs` grows. So it grows also for one that is older and came late.
       if (wallMs <= untilMs && this.#isDeleted(record)) newestMs = Math.max(newestMs ?? view.forgottenMs + 1, wallMs)
     }
     return newestMs
@@ -57,7 +55,7 @@ export class Tombstones {
     // After a restart of all nodes nobody knows the views of today, and a disk may still have the deleted record.
     if (before.some((one) => forgetsOnly(one, view))) storage.forgot({ start, end, wallMs: forgottenMs })
     for (const record of [...storage.store.range(view.start, view.end)]) {
-      if (record.version.wallMs <= view.forgottenMs && this.#isDeleted(record)) storage.drop(record, 'collected')
+      if (isForgotten(record, view) && this.#isDeleted(record)) storage.drop(record, 'collected')
     }
   }
 
@@ -76,7 +74,7 @@ function forgetsOnly(before: View, view: View): boolean {
   return isNext && forgottenMs < view.forgottenMs && members.every((one) => isMember(view, one))
 }
 
-/** Whether something that no member holds, and turns up elsewhere, was deleted, and not missed; or is what deleted it. */
-export function isForgotten({ version }: StoredRecord, { forgottenMs }: Pick<View, 'forgottenMs'>): boolean {
-  return version.wallMs <= forgottenMs
+/** Whether a record is so old that a deletion of it may be forgotten: if no member holds it, it counts as deleted. */
+export function isForgotten(record: StoredRecord, { forgottenMs }: Pick<View, 'forgottenMs'>): boolean {
+  return forgettableMs(record) <= forgottenMs
 }

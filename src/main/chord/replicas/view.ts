@@ -28,12 +28,17 @@ export interface View extends ViewName {
    * is as old was deleted.
    */
   readonly forgottenMs: number
-  /**
-   * When a view before this one was lost with its members, ms; 0 for never. What a disk brings back may then be all that is
-   * left, so deletions are remembered for longer.
-   */
+  /** When a view before this one was last lossy, ms; 0 for never. Retries from before that are in doubt. */
   readonly lostMs: number
+  /**
+   * When a view before this one last ended without a majority of its members, ms; 0 for never. Those members may be back with
+   * their disks, or live behind a firewall with views of their own, so deletions are remembered for longer.
+   */
+  readonly partedMs: number
 }
+
+/** What a view says of those before it where there were none. */
+export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, partedMs: 0 } as const
 
 /** The member that orders writes and answers. */
 export function coordinatorOf(view: View): Member {

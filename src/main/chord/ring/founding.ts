@@ -7,7 +7,7 @@ import { addToId, type Id, type IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { machineOf } from '../party'
 import { apart } from '../replicas/plan-steps'
-import type { Member, View } from '../replicas/view'
+import { type Member, NO_PAST, type View } from '../replicas/view'
 import { topExponent } from '../routing/fingers'
 
 /** So many nodes behind the members of a view know of it, as in a ring that grew by joins. */
@@ -109,15 +109,6 @@ export class Founding {
     const near = Array.from({ length: Math.min(this.#rules.successors + 1, length) }, (_, i) => this.#at(place + i))
     const members = apart(near, this.#rules.replicas, ({ life }) => machineOf(life))
     const [start, end] = [this.#at(place - 1).id, this.#at(place).id]
-    return (this.#views[place] ??= {
-      start,
-      end,
-      epoch: 1,
-      members,
-      floorMs: 0,
-      lossy: false,
-      forgottenMs: 0,
-      lostMs: 0
-    })
+    return (this.#views[place] ??= { start, end, epoch: 1, members, ...NO_PAST })
   }
 }

@@ -23,7 +23,7 @@ export async function written(session: Session, request: Write): Promise<Written
 /** What a write made, as it has to come back wherever the key is read. */
 export function recordOf(request: Write, version: Version): StoredRecord {
   const { keyId, key, value, expiresAtMs, deleted, operation } = request
-  return { keyId, key, value, expiresAtMs, deleted, operation, version, existed: false }
+  return { keyId, key, value, expiresAtMs, deleted, operation, version, existed: false, partedMs: 0 }
 }
 
 /** The record that the node has of a key: null for none, undefined, and a flaw, when it does not say. */

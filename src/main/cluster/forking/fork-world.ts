@@ -11,7 +11,7 @@ import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
 import type { LabSettings, LabState, NodeRef, NodeView } from '../../../shared/model'
 import { ChordNode } from '../../chord/node'
 import type { StoredRecord } from '../../chord/messages'
-import type { View } from '../../chord/replicas/view'
+import { NO_PAST, type View } from '../../chord/replicas/view'
 import { afflicted, NodeClock } from '../../faults/afflicted'
 import type { ActiveFault } from '../../faults/rules'
 import { FaultTable } from '../../faults/table'
@@ -165,7 +165,7 @@ export class ForkWorld {
     return all
       .filter(({ members }) => members.some((one) => one.id === id))
       .map(({ start, end, epoch, members }) => ({
-        ...{ start, end, epoch, floorMs: 0, forgottenMs: 0, lossy: false, lostMs: 0 },
+        ...{ start, end, epoch, ...NO_PAST },
         members: members.map(({ id: member, life }) => {
           const node = this.nodes.get(member)
           return { id: member, life: node?.life?.node.life ?? life, address: node?.address ?? '' }

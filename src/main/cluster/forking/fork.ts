@@ -64,7 +64,8 @@ function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: For
     expiresAtMs,
     deleted,
     operation: '',
-    existed: false
+    existed: false,
+    partedMs: 0
   }
   return { record, holders }
 }

@@ -27,6 +27,10 @@ export interface StoredRecord {
    * Whether a reader saw the key when this was written.
    */
   'existed'?: (boolean);
+  /**
+   * That of the view in which it was written (replicas.proto). For a week from then it does not pass for deleted.
+   */
+  'partedMs'?: (number | string | Long);
 }
 
 /**
@@ -53,4 +57,8 @@ export interface StoredRecord__Output {
    * Whether a reader saw the key when this was written.
    */
   'existed': (boolean);
+  /**
+   * That of the view in which it was written (replicas.proto). For a week from then it does not pass for deleted.
+   */
+  'partedMs': (number);
 }

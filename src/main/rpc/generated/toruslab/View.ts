@@ -27,6 +27,10 @@ export interface View {
    * When a view before it was lost with its members, milliseconds since 1970; 0 for never.
    */
   'lostMs'?: (number | string | Long);
+  /**
+   * When a view before it last ended without a majority of its members; 0 for never.
+   */
+  'partedMs'?: (number | string | Long);
 }
 
 export interface View__Output {
@@ -53,4 +57,8 @@ export interface View__Output {
    * When a view before it was lost with its members, milliseconds since 1970; 0 for never.
    */
   'lostMs': (number);
+  /**
+   * When a view before it last ended without a majority of its members; 0 for never.
+   */
+  'partedMs': (number);
 }

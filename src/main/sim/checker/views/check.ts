@@ -72,10 +72,13 @@ function brokenIn(world: World, rules: ViewRules): string {
   return answering.length > 1 ? `two nodes answer: ${answering.map(({ at }) => IDS[at]).join(' and ')}` : ''
 }
 
+/** What the members agree on: `partedMs` is added by whoever finds the decision made without a majority. */
+const agreed = (view: View): string => JSON.stringify({ ...view, partedMs: 0 })
+
 function twinsIn(views: readonly View[]): string {
   for (const [i, one] of views.entries()) {
     const twin = views.slice(i + 1).find((other) => other.epoch === one.epoch && overlaps(one, other))
-    if (twin !== undefined && JSON.stringify(twin) !== JSON.stringify(one)) return `two views have epoch ${one.epoch}`
+    if (twin !== undefined && agreed(twin) !== agreed(one)) return `two views have epoch ${one.epoch}`
   }
   return ''
 }

@@ -5,7 +5,7 @@
 import type { Id } from '../../../../shared/ids'
 import type { Change } from '../../../chord/replicas/change-steps'
 import { type Group, install, noViews, type ReplicaState } from '../../../chord/replicas/member-steps'
-import { coordinatorOf, type Member, type View, type ViewName } from '../../../chord/replicas/view'
+import { coordinatorOf, type Member, NO_PAST, type View, type ViewName } from '../../../chord/replicas/view'
 
 /** The nodes' ids, clockwise, on a circle of 16. The second one is new on the ring, and the key will be its own. */
 export const IDS: readonly Id[] = ['2', '4', '6', 'a']
@@ -86,7 +86,7 @@ export function start(left: Budget, copies: number): World {
   const nodes = IDS.map((_, at) => fresh(at, 0, true))
   const holders = [2, 3, 0].slice(0, copies)
   const members = holders.map((at) => memberOf(nodes, at))
-  const view: View = { start: '2', end: '6', epoch: 1, members, floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0 }
+  const view: View = { start: '2', end: '6', epoch: 1, members, ...NO_PAST }
   const copy = { write: 1, version: 1 }
   const begun = nodes.map((node, at) => {
     const replica = install(node.replica, [view])
