@@ -1,7 +1,7 @@
 /** What it costs two members of a group to find out which of their records differ. */
 import { createHash } from 'node:crypto'
 import type { StoredRecord } from '../src/main/chord/messages'
-import { differingIds } from '../src/main/chord/data/tree-compare'
+import { differingIds } from '../src/main/chord/records/tree-compare'
 import { MemoryStore } from '../src/main/store/memory-store'
 import type { Report } from './figures'
 import { recordWith } from '../src/main/chord/testing'

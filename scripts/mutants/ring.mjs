@@ -21,18 +21,18 @@ export const RING = [
       'a node goes on after it was stopped',
       "if (this.#state === 'stopped') throw this.#stopped()\n    return value",
       'return value',
-      'data/takeover',
+      'records/takeover',
       'the table of states: nothing leads out of stopped'
     ],
-    ['a leaver says goodbye to nobody', 'Promise.all(told.map(tell))', 'Promise.resolve([])', 'data/departure'],
+    ['a leaver says goodbye to nobody', 'Promise.all(told.map(tell))', 'Promise.resolve([])', 'records/departure'],
     [
       'a leaver offers itself as predecessor again',
       'this.#saysGoodbye = true',
       '',
-      'data/departure',
+      'records/departure',
       'the answer of a node that has left: it is not on the ring'
     ],
-    ['a farewell is not heard', 'peers.declareGone(node.id)', '', 'data/departure']
+    ['a farewell is not heard', 'peers.heardGoodbye(node.id)', '', 'records/departure']
   ]),
   ...rowsOf('ring/reunion.ts', [
     [

@@ -1,8 +1,8 @@
 /** What a node answers to peers and clients: one function for each method. */
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
-import { formatVersion } from './data/records'
-import { checkExpiry, checkOperation, checkPlace, checkValue } from './data/validity'
+import { formatVersion } from './records/records'
+import { checkExpiry, checkOperation, checkPlace, checkValue } from './records/validity'
 import { ChordError } from './errors'
 import type { Method, Neighbours, ReplicaMethod, RequestOf, ResponseOf } from './messages'
 import type { NodeParts } from './parts'

@@ -6,9 +6,9 @@ import type { Id } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import type { Party } from './party'
-import type { Accepted, Ballot, Verdict } from './replicas/member-steps'
+import type { Accepted, Ballot, Verdict } from './views/member-steps'
 import type { ServiceMethods } from './services/methods'
-import type { View, ViewName } from './replicas/view'
+import type { View, ViewName } from './views/view'
 
 /**
  * A stored value. `version` orders the writes of one key: wall milliseconds, a counter for writes within one
@@ -218,10 +218,13 @@ export interface Methods extends ServiceMethods {
     response: { replaced: ReplacedWrite[]; more: boolean }
   }
   /**
-   * The views that you know of (start, end]. `misses`: somebody fell silent who may know of others. No version that you have
+   * The views that you know of (start, end]. `hasSilent`: somebody fell silent who may know of others. No version that you have
    * heard of, in any view, has a later wall time than the ceiling.
    */
-  viewsOf: { request: { start: Id; end: Id }; response: { views: readonly View[]; misses: boolean; ceilingMs: number } }
+  viewsOf: {
+    request: { start: Id; end: Id }
+    response: { views: readonly View[]; hasSilent: boolean; ceilingMs: number }
+  }
   /** I leave: go on without me where you coordinate a view of mine. */
   retire: { request: { from: Party }; response: Record<string, never> }
 

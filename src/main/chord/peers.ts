@@ -18,7 +18,7 @@ import type { Clock, Transport } from './ports'
 import { insist } from './waiting'
 
 /** How long a peer counts as down without being asked again, ms of real time. */
-const DEAD_MEMORY_MS = 1000
+const DOWN_MS = 1000
 /** How often a peer that seems to live is asked the same again before the caller must think of something else. */
 const MAX_ATTEMPTS = 3
 
@@ -195,7 +195,7 @@ export class Peers {
   isDown(id: Id): boolean {
     const verdict = this.#down.get(id)
     if (verdict === undefined) return false
-    if (this.#clock.now() - verdict.sinceMs < DEAD_MEMORY_MS) return true
+    if (this.#clock.now() - verdict.sinceMs < DOWN_MS) return true
     this.#down.delete(id)
     return false
   }
@@ -364,8 +364,8 @@ export class Peers {
     )
   }
 
-  /** Someone who must know said so: a leaver of itself. */
-  declareGone(id: Id): void {
+  /** The peer says that it has left. */
+  heardGoodbye(id: Id): void {
     this.#book.dropOther(id)
     this.#foundDown(id, 'told', this.tracing.current)
   }

@@ -4,7 +4,7 @@
  */
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { RangeTree } from './data/merkle-tree'
+import type { RangeTree } from './records/merkle-tree'
 import type { CallTrace, Incoming } from './tracing'
 import type { Forgotten, Method, Place, RequestOf, ResponseOf, StoredRecord } from './messages'
 

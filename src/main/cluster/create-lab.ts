@@ -2,11 +2,11 @@
 import { join } from 'node:path'
 import { version } from '../../../package.json'
 import type { LabSettings } from '../../shared/model'
-import { HostGroup } from '../host/group/host-group'
+import { HostPool } from '../host/pool/host-pool'
 import { labStart, labTime } from '../host/lab-time'
 import type { HostConnection, HostOptions } from '../host/protocol'
 import type { NodeProgram } from '../host/remote/node-child'
-import { threadsFor } from '../host/group/threads-for'
+import { threadsFor } from '../host/pool/threads-for'
 import { Lab } from './lab'
 import type { TextReader } from './reading/text-reader'
 import { forgetfulSettings, openSettings, withCopies } from './settings-file'
@@ -75,7 +75,7 @@ export function createLab(options: CreateLabOptions): Lab {
     connect: (current, inMemory) => {
       const keeps = kept.view().kept.keepData && settingsFolder !== undefined
       const folder = dataDir ?? (keeps ? join(settingsFolder, 'data') : null)
-      return new HostGroup({
+      return new HostPool({
         settings: current,
         startedAt,
         connect: (own) => connect({ ...start, ...own, protoDir, dataDir: folder, passphrase, torusToken }),

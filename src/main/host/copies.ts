@@ -3,7 +3,7 @@
  * and which reads were answered with an older write than one that had been acknowledged before.
  */
 import type { CopiesView } from '../../shared/model'
-import { compareVersions } from '../chord/data/records'
+import { compareVersions } from '../chord/records/records'
 import type { Version } from '../chord/messages'
 import type { RequestOutcome } from '../chord/routing/requests'
 import type { KeyEntry } from './key-lists'

@@ -19,7 +19,7 @@ import { Reporter } from './reporter'
 import { Roster } from './roster'
 import { BulkTasks } from './bulk'
 import type { RunningNode } from './running-node'
-import { CopyFeed } from './group/copy-feed'
+import { CopyFeed } from './pool/copy-feed'
 import { UserRequests } from './user-request'
 import type { ChordNode } from '../chord/node'
 import type { CallTrace } from '../chord/tracing'
@@ -175,7 +175,7 @@ export class Host {
         factory.setRing(nodes, shown)
         return {}
       },
-      ...this.groupTable(),
+      ...this.poolTable(),
       start: (request) => lifecycle.starts.start(request),
       crash: ({ node }) => lifecycle.crash(node),
       crashMany: ({ nodes }) => {
@@ -225,8 +225,8 @@ export class Host {
     }
   }
 
-  /** What a group of threads asks. */
-  private groupTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
+  /** What a pool of threads asks. */
+  private poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
     const { factory, index, atMs } = this
     return {
       found: async (request) => ({ founders: await this.lifecycle.starts.found(request) }),

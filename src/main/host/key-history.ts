@@ -7,7 +7,7 @@ import { type Id } from '../../shared/ids'
 import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../shared/limits'
 import type { KeyChange } from '../../shared/record'
 import { eachPaced } from '../files/pace'
-import { compareVersions, formatVersion, isVisible } from '../chord/data/records'
+import { compareVersions, formatVersion, isVisible } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import { type KeyEntry, KeyLists } from './key-lists'
 

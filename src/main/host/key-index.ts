@@ -8,13 +8,13 @@
 import { type Id, type IdSpace, turnOf } from '../../shared/ids'
 import { DENSITY_BINS, type LossCause } from '../../shared/model'
 import type { StoredRecord, Version } from '../chord/messages'
-import { compareVersions, isVisible } from '../chord/data/records'
+import { compareVersions, isVisible } from '../chord/records/records'
 import { Copies } from './copies'
 import { type HeldKey, KeyHistory } from './key-history'
 import { type KeyEntry, KeyLists } from './key-lists'
 import { Losses } from './losses'
 import type { RequestOutcome } from '../chord/routing/requests'
-import type { CopyFeed } from './group/copy-feed'
+import type { CopyFeed } from './pool/copy-feed'
 
 const NO_BYTES = new Uint8Array(0)
 

@@ -2,7 +2,7 @@
 import type { Id } from '../../shared/ids'
 import type { KeyStretch, StretchRecord } from '../../shared/key-stretch'
 import { eachPaced } from '../files/pace'
-import { formatVersion } from '../chord/data/records'
+import { formatVersion } from '../chord/records/records'
 import { MAX_SNAPSHOT_KEYS } from '../../shared/limits'
 import type { StoredRecord } from '../chord/messages'
 import { LabFailure } from './failure'

@@ -5,7 +5,7 @@
 import type { LossRow } from '../../shared/answers'
 import type { Id } from '../../shared/ids'
 import type { LossCause, LossCounts } from '../../shared/model'
-import { compareVersions } from '../chord/data/records'
+import { compareVersions } from '../chord/records/records'
 import type { StoredRecord, Version } from '../chord/messages'
 
 /** One loss: the newest write of `key` is out of reach since `node` went, for `cause`. */

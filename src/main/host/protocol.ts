@@ -11,7 +11,7 @@ import type { CellView, PingView } from '../../shared/fault'
 import type { Decision, HeldChange } from '../../shared/held'
 import type { MessageCondition } from '../../shared/condition'
 import type { KeyStretch } from '../../shared/key-stretch'
-import type { Member } from '../chord/replicas/view'
+import type { Member } from '../chord/views/view'
 import type { ActiveFault } from '../faults/rules'
 import type { TlsMaterial } from '../rpc/ring-tls'
 import type { RpcColumns } from '../../shared/rpc-columns'
@@ -345,7 +345,7 @@ export interface HostBatch {
   held?: HeldChange | undefined
   hits?: WatchHit[] | undefined
   touched?: Touched[] | undefined
-  /** What the stores did, for the index of the whole ring (group/copy-feed.ts). */
+  /** What the stores did, for the index of the whole ring (pool/copy-feed.ts). */
   copyNews?: Uint8Array | undefined
 }
 

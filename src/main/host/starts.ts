@@ -6,7 +6,7 @@
 import type { Id } from '../../shared/ids'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import type { ChordNode } from '../chord/node'
-import type { Member } from '../chord/replicas/view'
+import type { Member } from '../chord/views/view'
 import { Founding } from '../chord/ring/founding'
 import { FolderFailure } from './data-folder'
 import { failureOf, LabFailure } from './failure'

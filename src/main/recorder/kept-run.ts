@@ -15,7 +15,7 @@ import { type BlockParts, LineReader, type ReadRecord } from './record-lines'
 import { tapeOf } from './tape'
 
 /** What a record tells whoever keeps a copy of it. */
-export interface RecordKeeper {
+export interface RecordSink {
   /** A block begins, with this state as text. Returns its number. */
   begin(state: string): number
   /** The next batch of that block, as text, and its calls. */
@@ -39,7 +39,7 @@ const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
   `${String(number).padStart(6, '0')}.${ending}`
 
 /** Writes one run. Nothing here throws: `onTrouble` hears of what a disk refuses, once until it takes something again. */
-export class KeptRun implements RecordKeeper {
+export class KeptRun implements RecordSink {
   private readonly parent: string
   private readonly folder: string
   private readonly bounds: KeptBounds

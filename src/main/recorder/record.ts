@@ -11,7 +11,7 @@ import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/rpc-columns'
 import type { Moment, RecordInfo, RecordStretch, Tape } from '../../shared/record'
 import type { Searched } from './traces'
-import type { RecordKeeper } from './kept-run'
+import type { RecordSink } from './kept-run'
 import { type BlockParts, lineOf } from './record-lines'
 import { TapeWriter } from './tape'
 import { Block, BlockWriter, type OpenedBlock, type Piece, wholeBatches } from './block'
@@ -50,10 +50,10 @@ export class Record {
   /** Blocks that are being thinned: one at a time, beside the event loop. */
   private thinning: Promise<void> | null = null
   /** Keeps a copy of everything outside of this process, while there is one. */
-  private keeper: RecordKeeper | null = null
-  /** The keeper's number of the block that is being written. */
+  private sink: RecordSink | null = null
+  /** The sink's number of the block that is being written. */
   private begun: number | null = null
-  /** Finished blocks reach the keeper in their order. */
+  /** Finished blocks reach the sink in their order. */
   private handed: Promise<void> = Promise.resolve()
 
   constructor(state: LabState, options: RecordOptions = {}) {
@@ -86,12 +86,12 @@ export class Record {
     return blocks
   }
 
-  /** What there is, and everything from now on, goes to `keeper` too; null ends that. Resolves when the one before has all. */
-  async keepIn(keeper: RecordKeeper | null): Promise<void> {
+  /** What there is, and everything from now on, goes to `sink` too; null ends that. Resolves when the one before has all. */
+  async keepIn(sink: RecordSink | null): Promise<void> {
     this.close()
     const { handed, blocks } = this
-    this.keeper = keeper
-    if (keeper !== null) this.handed = blocks.reduce((before, block) => handOver(before, keeper, null, block), handed)
+    this.sink = sink
+    if (sink !== null) this.handed = blocks.reduce((before, block) => handOver(before, sink, null, block), handed)
     await handed
   }
 
@@ -115,10 +115,10 @@ export class Record {
     for (const { first, atMs } of calls) this.nextCall = first + atMs.length
     if (this.writer === null) {
       this.writer = new BlockWriter(this.state)
-      this.begun = this.keeper?.begin(this.writer.checkpoint) ?? null
+      this.begun = this.sink?.begin(this.writer.checkpoint) ?? null
     }
     const text = this.writer.append(batch, calls)
-    this.keeper?.add(text, calls)
+    this.sink?.add(text, calls)
     this.state = foldBatch(this.state, batch)
     this.written.add(batch)
     for (const columns of calls) this.rpcs += columns.atMs.length
@@ -129,8 +129,8 @@ export class Record {
     const block = this.writer.close()
     this.writer = null
     this.blocks.push(block)
-    const { keeper, begun } = this
-    if (keeper !== null) this.handed = handOver(this.handed, keeper, begun, block)
+    const { sink, begun } = this
+    if (sink !== null) this.handed = handOver(this.handed, sink, begun, block)
     void block.packed.then(() => this.keepBudget())
   }
 
@@ -336,16 +336,11 @@ export class Record {
 /** The same bytes, and no copy of them. */
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length)
 
-/** A keeper gets a block when it is packed and those before it are there. */
-async function handOver(
-  before: Promise<void>,
-  keeper: RecordKeeper,
-  begun: number | null,
-  block: Block
-): Promise<void> {
+/** A sink gets a block when it is packed and those before it are there. */
+async function handOver(before: Promise<void>, sink: RecordSink, begun: number | null, block: Block): Promise<void> {
   await before
   await block.packed
-  await keeper.end(begun, lineOf(block))
+  await sink.end(begun, lineOf(block))
 }
 
 /** Whether a batch changes more than rates and times. */

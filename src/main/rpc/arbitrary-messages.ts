@@ -266,7 +266,7 @@ export const arbitraryMessages: Arbitraries = {
   },
   viewsOf: {
     request: fc.record({ start: id, end: id }),
-    response: fc.record({ views, misses: fc.boolean(), ceilingMs: uint })
+    response: fc.record({ views, hasSilent: fc.boolean(), ceilingMs: uint })
   },
   ...raft,
   time: {

@@ -22,9 +22,9 @@ import {
   type Version,
   type ViewAnswer
 } from '../chord/messages'
-import type { Accepted, Ballot } from '../chord/replicas/member-steps'
+import type { Accepted, Ballot } from '../chord/views/member-steps'
 import { SERVICE_METHODS, type ServiceMethod } from '../chord/services/methods'
-import type { Member, View, ViewName } from '../chord/replicas/view'
+import type { Member, View, ViewName } from '../chord/views/view'
 import {
   address,
   bool,
@@ -267,7 +267,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
   viewsOf: [
     48,
     message({ start: id(1), end: id(2) }),
-    message({ views: many(1, view), misses: bool(2), ceilingMs: uint(3) })
+    message({ views: many(1, view), hasSilent: bool(2), ceilingMs: uint(3) })
   ],
   retire: [49, message({ from: one(1, party) }), nothing]
 }

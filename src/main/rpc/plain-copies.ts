@@ -7,10 +7,10 @@ import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { keepNewest } from '../../shared/newest'
 import type { Arc } from '../chord/arcs'
-import { MerkleTree } from '../chord/data/merkle-tree'
+import { MerkleTree } from '../chord/records/merkle-tree'
 import { ChordError } from '../chord/errors'
 import type { ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
-import { coordinatorOf, type Member, NO_PAST, type View } from '../chord/replicas/view'
+import { coordinatorOf, type Member, NO_PAST, type View } from '../chord/views/view'
 
 /** Ranges that are compared with plain nodes at once, at most. */
 const MAX_BROUGHT = 64
@@ -70,7 +70,11 @@ export class PlainCopies {
       // What it holds it brings by itself.
       fetch: () => ({ records: [], more: false }),
       replacedWrites: () => ({ replaced: [], more: false }),
-      viewsOf: async (to, _, timeoutMs) => ({ views: await this.#viewsOf(to, timeoutMs), misses: false, ceilingMs: 0 }),
+      viewsOf: async (to, _, timeoutMs) => ({
+        views: await this.#viewsOf(to, timeoutMs),
+        hasSilent: false,
+        ceilingMs: 0
+      }),
       retire: () => ({})
     }
   }

@@ -10,7 +10,7 @@ import { LabClock } from './lab-clock'
 import { LinkTransport } from './link-transport'
 import { type PlainAnswers, PlainServer } from './plain-server'
 import { recordWith } from '../chord/testing'
-import { NO_PAST } from '../chord/replicas/view'
+import { NO_PAST } from '../chord/views/view'
 
 const PROTO_DIR = join(import.meta.dirname, '../../../proto')
 const [OURS, THEIRS, OWNER] = ['1f'.repeat(20), '2e'.repeat(20), '3d'.repeat(20)]

@@ -145,7 +145,7 @@ export function transportContract(name: string, makePair: MakePair): void {
       test('gets its own answer among a thousand at once', async () => {
         b.answer = (_method, request: { end: string }) => ({
           views: [],
-          misses: false,
+          hasSilent: false,
           ceilingMs: Number(`0x${request.end}`)
         })
         const calls = Array.from({ length: 1000 }, (_, i) =>

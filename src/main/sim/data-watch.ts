@@ -4,7 +4,7 @@
  */
 import { type Id, inArc } from '../../shared/ids'
 import { overlaps } from '../chord/arcs'
-import { compareVersions, forgettableMs } from '../chord/data/records'
+import { compareVersions, forgettableMs } from '../chord/records/records'
 import type { StoredRecord, Version } from '../chord/messages'
 import { Histories } from './histories'
 import { holds, type Ledger } from './ledger'

@@ -5,7 +5,7 @@
 import type { Id } from '../../shared/ids'
 import type { Version } from '../chord/messages'
 import type { Store } from '../chord/ports'
-import { compareVersions } from '../chord/data/records'
+import { compareVersions } from '../chord/records/records'
 
 /** A message is under way no longer than this, a hung receiver included, ms. */
 const MESSAGE_LIFE_MS = 10_000

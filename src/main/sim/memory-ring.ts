@@ -4,7 +4,7 @@ import { clockwiseFrom, type Id, type IdSpace, SPACE_160, toId } from '../../sha
 import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import { foldFingers, sameFingers } from '../chord/routing/fingers'
-import type { LeaveOutcome } from '../chord/replicas/retirement'
+import type { LeaveOutcome } from '../chord/views/retirement'
 import { ChordNode } from '../chord/node'
 import type { Store } from '../chord/ports'
 import { sameList } from '../chord/ring/steps'

@@ -2,7 +2,7 @@
  * A simulated disk under the store of real nodes (store/disk-store.ts). A write takes a while, and somewhere in between the
  * medium has it; whoever dies before keeps what was there. It may take no writes for a time, and lose what it has.
  */
-import { compareVersions } from '../chord/data/records'
+import { compareVersions } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { Cancel } from '../chord/ports'
 import type { Disk, DiskWrite } from '../store/disk'

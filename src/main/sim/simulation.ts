@@ -4,7 +4,7 @@
  */
 import { shortId } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
-import { compareVersions, isVisible } from '../chord/data/records'
+import { compareVersions, isVisible } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import { FaultPlayer } from './fault-player'
 import { layers } from './guard'

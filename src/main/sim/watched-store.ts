@@ -1,6 +1,6 @@
 /** A store that shows what is dropped from it before it goes. */
 import type { Id } from '../../shared/ids'
-import type { RangeTree } from '../chord/data/merkle-tree'
+import type { RangeTree } from '../chord/records/merkle-tree'
 import type { Forgotten, Place, StoredRecord } from '../chord/messages'
 import type { Store } from '../chord/ports'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { digestOf } from '../chord/data/records'
+import { digestOf } from '../chord/records/records'
 import { MemoryStore } from './memory-store'
 import { recordOf, storeContract } from './store-contract'
 

@@ -1,7 +1,7 @@
 /** Where records lie in memory, and the tree of their digests, which is brought up to date only when somebody asks. */
 import type { Id } from '../../shared/ids'
-import { MerkleTree, type RangeTree, type Sum } from '../chord/data/merkle-tree'
-import type { IdDigest } from '../chord/data/tree-branch'
+import { MerkleTree, type RangeTree, type Sum } from '../chord/records/merkle-tree'
+import type { IdDigest } from '../chord/records/tree-branch'
 import type { Place, StoredRecord, Version } from '../chord/messages'
 
 /** Where a record lies; it outlives the versions of the record. */

@@ -1,5 +1,5 @@
 import type { Id } from '../../shared/ids'
-import { formatVersion } from '../chord/data/records'
+import { formatVersion } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 
 /** Versions of records that TransferKeys handed out, remembered at most. */

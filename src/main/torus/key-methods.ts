@@ -2,7 +2,7 @@
 import { type Id, inArc } from '../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../shared/limits'
 import { ChordError } from '../chord/errors'
-import { isVisible } from '../chord/data/records'
+import { isVisible } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { TorusMethods } from '../rpc/torus-service'
 import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'

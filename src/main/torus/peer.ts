@@ -2,7 +2,7 @@
 import { type Id, inArc } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { StoredRecord } from '../chord/messages'
-import { isVisible } from '../chord/data/records'
+import { isVisible } from '../chord/records/records'
 import type { TorusClient } from './client'
 import { hexOf, idFromHex, idToRequest, nodeFromWire } from './ids'
 

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import { isVisible } from '../chord/data/records'
+import { isVisible } from '../chord/records/records'
 import type { StoredRecord, Version } from '../chord/messages'
 import type { Handler } from '../chord/ports'
 import { lifeOf } from './ids'

@@ -6,8 +6,8 @@
 import { addToId, type Id, type IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { machineOf } from '../party'
-import { apart } from '../replicas/plan-steps'
-import { type Member, NO_PAST, type View } from '../replicas/view'
+import { apart } from '../views/plan-steps'
+import { type Member, NO_PAST, type View } from '../views/view'
 import { topExponent } from '../routing/fingers'
 
 /** So many nodes behind the members of a view know of it, as in a ring that grew by joins. */

@@ -221,7 +221,7 @@ export class Membership {
     peers.learn(...others)
     // The leaver may be the only one of its ring who knows this node.
     if (ring.isAlone) this.#reunion.leftOut(others.filter(({ id }) => id !== node.id))
-    peers.declareGone(node.id)
+    peers.heardGoodbye(node.id)
     ring.dropLeaver(node.id)
     wake()
   }

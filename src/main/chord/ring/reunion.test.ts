@@ -52,6 +52,6 @@ test('a node that stands still is missed until it answers, though its port takes
   const arc = { start: next.self.id, end: next.self.id }
   for (let i = 0; i < 200; i++) {
     await ring.clock.run(100)
-    expect((await next.handle('viewsOf', arc, 100)).misses).toBe(true)
+    expect((await next.handle('viewsOf', arc, 100)).hasSilent).toBe(true)
   }
 })

@@ -26,7 +26,7 @@ export class Reunion {
   /** Those given up since, the longest unasked first. */
   readonly #lost = new Map<Id, NodeRef>()
   /** Those of them that refused when they were asked: dead, or behind a firewall and by now on a ring of their own. */
-  readonly #gone = new Set<Id>()
+  readonly #refused = new Set<Id>()
   #visits = 0
   #isolated = false
 
@@ -60,7 +60,7 @@ export class Reunion {
 
   /** Peers that were found down, and are not proven dead. */
   get silent(): Id[] {
-    return [...this.#lost.keys()].filter((id) => !this.#gone.has(id) && !this.#deps.peers.isDead(id))
+    return [...this.#lost.keys()].filter((id) => !this.#refused.has(id) && !this.#deps.peers.isDead(id))
   }
 
   #lose(ref: NodeRef): void {
@@ -71,7 +71,7 @@ export class Reunion {
 
   #forget(id: Id): void {
     this.#lost.delete(id)
-    this.#gone.delete(id)
+    this.#refused.delete(id)
   }
 
   /**
@@ -114,11 +114,11 @@ export class Reunion {
     const { tracing } = peers
     const by = tracing.current
     const asksAll = ring.isAlone || ++this.#visits % SELDOM === 0
-    const due = [...this.#lost.values()].filter(({ id }) => asksAll || !this.#gone.has(id))
+    const due = [...this.#lost.values()].filter(({ id }) => asksAll || !this.#refused.has(id))
     const asked = await this.#probe(due.slice(0, BATCH))
     for (const { ref, found } of asked) {
       this.#lose(ref)
-      if (found === 'refused') this.#gone.add(ref.id)
+      if (found === 'refused') this.#refused.add(ref.id)
     }
     let changed = false
     const meet = (ref: NodeRef): Promise<boolean> => tracing.within(by, () => this.#meet(ref))

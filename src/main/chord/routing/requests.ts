@@ -164,7 +164,7 @@ class Attempt {
   #outOfReach: Extract<DataReply, { kind: 'unreachable' }> | null = null
   readonly path: Hop[] = []
   /** Owners that did not answer: they are being judged, or were found down. Null while there are none. */
-  #silent: Map<Id, 'judging' | 'dead'> | null = null
+  #silent: Map<Id, 'judging' | 'down'> | null = null
   /** Answers to earlier questions, which may still come; null while there are none. */
   #late: Promise<Answered> | null = null
   hops = 0
@@ -331,8 +331,8 @@ class Attempt {
   #judge(owner: Id, error: ChordError): void {
     const silent = (this.#silent ??= new Map())
     silent.set(owner, 'judging')
-    void this.#deps.peers.suspect(owner, error, this.#by).then((dead) => {
-      if (dead) silent.set(owner, 'dead')
+    void this.#deps.peers.suspect(owner, error, this.#by).then((isDown) => {
+      if (isDown) silent.set(owner, 'down')
       else silent.delete(owner)
     })
   }

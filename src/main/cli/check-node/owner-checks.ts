@@ -1,6 +1,6 @@
 /** What other nodes ask of the owner of a key: to write and read whole records, and to keep the newer of two. */
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
-import { compareVersions, formatVersion } from '../../chord/data/records'
+import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { DataReply, Neighbours, StoredRecord, Version } from '../../chord/messages'
 import type { Session } from '../../cluster/strangers/session'
 import { BINARY, HOUR_MS, holdRecord, keyWithin, readOf, writeOf } from './samples'

@@ -1,7 +1,7 @@
 /** Keys and values that a careless node spoils, and how what came back is compared with what was sent. */
 import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import { MAX_KEY_BYTES } from '../../../shared/limits'
-import { formatVersion } from '../../chord/data/records'
+import { formatVersion } from '../../chord/records/records'
 import type { Method, StoredRecord } from '../../chord/messages'
 import { hashId } from '../../host/identity'
 import type { Session } from '../../cluster/strangers/session'

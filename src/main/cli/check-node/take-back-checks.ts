@@ -1,6 +1,6 @@
 /** The partner leaves: the node gets its range back, with what the partner changed. */
 import type { Id } from '../../../shared/ids'
-import { isVisible } from '../../chord/data/records'
+import { isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import type { Session } from '../../cluster/strangers/session'
 import type { Partner } from './partner'

@@ -6,7 +6,7 @@ import type { Handlers, HostOp, HostRequest, HostResponse } from '../protocol'
 import type { NodeOrder } from './process-host'
 
 export abstract class RemoteHost {
-  /** A group holds it beside threads, which are hosts as well. */
+  /** A pool holds it beside threads, which are hosts as well. */
   readonly host = this
   /** Until when it has told everything, lab time, ms. */
   toldMs = -Infinity

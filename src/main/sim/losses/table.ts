@@ -2,18 +2,18 @@
  * The ten ways to lose an acknowledged write, each with the rule that prevents it and what the core is without that rule. The
  * test plays every schedule twice: with the rule nothing is lost, without it something is.
  */
-import type * as Steps from '../../chord/replicas/change-steps'
-import type { Coordinator, CoordinatorDeps } from '../../chord/replicas/coordinator'
-import type { Outcome } from '../../chord/replicas/holdings'
-import type { Lives } from '../../chord/replicas/lives'
-import type { Strays, StraysDeps } from '../../chord/replicas/strays'
-import type { Retirement, RetirementDeps } from '../../chord/replicas/retirement'
+import type * as Steps from '../../chord/views/change-steps'
+import type { Coordinator, CoordinatorDeps } from '../../chord/views/coordinator'
+import type { Outcome } from '../../chord/views/holdings'
+import type { Lives } from '../../chord/views/lives'
+import type { Strays, StraysDeps } from '../../chord/views/strays'
+import type { Retirement, RetirementDeps } from '../../chord/views/retirement'
 import type { DataReply, RequestOf } from '../../chord/messages'
-import type { Sync } from '../../chord/replicas/sync'
-import type { View } from '../../chord/replicas/view'
+import type { Sync } from '../../chord/views/sync'
+import type { View } from '../../chord/views/view'
 import type { Party } from '../../chord/party'
-import type { ReplacedWrites } from '../../chord/data/replaced-writes'
-import type { Storage } from '../../chord/data/storage'
+import type { ReplacedWrites } from '../../chord/records/replaced-writes'
+import type { Storage } from '../../chord/records/storage'
 import * as schedules from './schedules'
 
 /** What a module exports. */
@@ -38,7 +38,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'the owner acknowledges and dies before a replica has it',
     rule: 'a write is acknowledged when a majority of the view holds it',
     without: {
-      'replicas/coordinator': (original) => {
+      'views/coordinator': (original) => {
         const { prototype } = original.Coordinator as typeof Coordinator
         const { keep } = prototype
         prototype.keep = function alone(this: Coordinator, ...asked): Promise<Outcome> {
@@ -55,7 +55,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'a write reaches the old owner after the range was copied to a joiner',
     rule: 'a view is accepted only when its coordinator and a majority hold everything',
     without: {
-      'replicas/change-steps': (original) => {
+      'views/change-steps': (original) => {
         const step = original.step as Step
         const hasty: Step = (state, input) => {
           const after = step(state, input)
@@ -76,7 +76,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'a leaver is gone before others hold what it held',
     rule: 'a node leaves when no view needs it any more',
     without: {
-      'replicas/retirement': (original) => {
+      'views/retirement': (original) => {
         class Hasty extends (original.Retirement as typeof Retirement) {
           readonly #membership: RetirementDeps['membership']
 
@@ -101,7 +101,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'two nodes both believe that they own the key',
     rule: 'a coordinator answers when a majority has confirmed its view since the question came',
     without: {
-      'replicas/coordinator': (original) => {
+      'views/coordinator': (original) => {
         class Sure extends (original.Coordinator as typeof Coordinator) {
           readonly #storage: Storage
 
@@ -124,7 +124,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'the last writer wins by a clock that is behind',
     rule: 'a version is above the one that the key has, whatever the clock says',
     without: {
-      'data/records': (original) => ({
+      'records/records': (original) => ({
         ...original,
         nextVersion: (writer: string, wallMs: number) => ({ wallMs, counter: 0, writer })
       })
@@ -136,8 +136,8 @@ export const LOSSES: readonly Loss[] = [
     how: 'a deleted key comes back after its tombstone went',
     rule: 'a view says up to when deletions are forgotten: what is as old and unknown does not come back',
     without: {
-      'replicas/tombstones': (original) => ({ ...original, isForgotten: () => false }),
-      'data/storage': (original) => {
+      'views/tombstones': (original) => ({ ...original, isForgotten: () => false }),
+      'records/storage': (original) => {
         ;(original.Storage as typeof Storage).prototype.forgot = () => {}
         return original
       }
@@ -149,7 +149,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'all nodes start again, one of them with a copy of what was deleted and forgotten',
     rule: 'a store remembers up to when deletions are forgotten, as long as it has its records',
     without: {
-      'data/storage': (original) => {
+      'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
         const { keepCopy } = prototype
         prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
@@ -166,7 +166,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'a tombstone goes that a member does not hold',
     rule: 'deletions are forgotten when all members hold the same',
     without: {
-      'replicas/sync': (original) => {
+      'views/sync': (original) => {
         ;(original.Sync as typeof Sync).prototype.differing = () => Promise.resolve([])
         return original
       }
@@ -178,7 +178,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'a deleted key comes back from a copy that was away',
     rule: 'a deletion is a record with a version, kept and copied like any other',
     without: {
-      'data/storage': (original) => {
+      'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
         const { write, keepCopy } = prototype
         prototype.write = function forgetful(this: Storage, request): ReturnType<Storage['write']> {
@@ -201,7 +201,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'replica sets slide after joins, and an old replica drops what no new one holds',
     rule: 'records outside of the views of a node go home before they are dropped',
     without: {
-      'replicas/strays': (original) => {
+      'views/strays': (original) => {
         class Careless extends (original.Strays as typeof Strays) {
           readonly #deps: StraysDeps
 
@@ -213,7 +213,7 @@ export const LOSSES: readonly Loss[] = [
           override sendHome(): Promise<boolean> {
             const { storage, replica, self } = this.#deps
             for (const record of [...storage.store.range(self.id, self.id)])
-              if (replica.groupAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
+              if (replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
             return Promise.resolve(true)
           }
         }
@@ -227,7 +227,7 @@ export const LOSSES: readonly Loss[] = [
     how: 'a message that comes late overwrites newer data',
     rule: 'a record is never replaced by an older one',
     without: {
-      'data/storage': (original) => {
+      'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
         const { keepCopy } = prototype
         prototype.keepCopy = function asItComes(this: Storage, record): ReturnType<Storage['keepCopy']> {
@@ -246,7 +246,7 @@ export const LOSSES: readonly Loss[] = [
     rule: 'a member is a node in one of its lives',
     without: {
       party: (original) => ({ ...original, sameParty: (a: Party, b: Party) => a.id === b.id }),
-      'replicas/lives': (original) => {
+      'views/lives': (original) => {
         ;(original.Lives as typeof Lives).prototype.isDead = () => false
         return original
       }
@@ -258,7 +258,7 @@ export const LOSSES: readonly Loss[] = [
     how: "a client's retry is applied twice",
     rule: 'writes that were replaced in the last moments are remembered, and go with the records',
     without: {
-      'data/replaced-writes': (original) => {
+      'records/replaced-writes': (original) => {
         ;(original.ReplacedWrites as typeof ReplacedWrites).prototype.find = () => undefined
         return original
       }

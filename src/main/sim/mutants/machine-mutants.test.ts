@@ -3,8 +3,8 @@
  * simulator has to notice.
  */
 import { afterEach, expect, test, vi } from 'vitest'
-import type * as PlanSteps from '../../chord/replicas/plan-steps'
-import type { Retirement } from '../../chord/replicas/retirement'
+import type * as PlanSteps from '../../chord/views/plan-steps'
+import type { Retirement } from '../../chord/views/retirement'
 import type { PlannedFault } from '../profile'
 
 type Exports = Record<string, unknown>
@@ -17,7 +17,7 @@ interface Mutant {
 
 const MUTANTS: Readonly<Record<string, Mutant>> = {
   'two copies on one machine though the list names another': {
-    file: 'replicas/plan-steps',
+    file: 'views/plan-steps',
     change: (original) => {
       const planOf = original.planOf as typeof PlanSteps.planOf
       const blind: typeof planOf = (view, facts) => planOf(view, { ...facts, machineOf: () => null })
@@ -26,7 +26,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
     breaks: 'M1 copies on different machines'
   },
   'a leaving machine hands ranges to its own places': {
-    file: 'replicas/retirement',
+    file: 'views/retirement',
     change: (original) => {
       const { prototype } = original.Retirement as typeof Retirement
       prototype.isWithIt = () => false
@@ -35,7 +35,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
     breaks: 'M2 a leaving machine gives to others'
   },
   'an unknown life counts as the same machine': {
-    file: 'replicas/plan-steps',
+    file: 'views/plan-steps',
     change: (original) => {
       const planOf = original.planOf as typeof PlanSteps.planOf
       const narrow: typeof planOf = (view, facts) => {

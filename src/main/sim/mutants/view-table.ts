@@ -2,9 +2,9 @@
  * Deliberate faults of views, each a small change of one step. The exhaustive check of the change of views catches every one
  * of them in the small world that it names.
  */
-import { type Change, type ChangeInput, type ChangeStep, step } from '../../chord/replicas/change-steps'
-import { accept, type Group, type MemberStep, prepare, support } from '../../chord/replicas/member-steps'
-import type { View } from '../../chord/replicas/view'
+import { type Change, type ChangeInput, type ChangeStep, step } from '../../chord/views/change-steps'
+import { accept, type Acceptor, type MemberStep, prepare, support } from '../../chord/views/member-steps'
+import type { View } from '../../chord/views/view'
 import { RULES, type ViewRules } from '../checker/views/moves'
 import type { Budget } from '../checker/views/world'
 
@@ -30,9 +30,9 @@ const mutant = (name: string, fault: string, world: Budget, rules: Partial<ViewR
   { fault, world, rules: { ...RULES, ...rules } }
 ]
 
-/** Changes the groups that a member goes on with after a step. */
-const withGroups = ({ state, answer }: MemberStep, change: (group: Group) => Group): MemberStep => ({
-  state: { ...state, groups: state.groups.map(change) },
+/** Changes the acceptors that a member goes on with after a step. */
+const withGroups = ({ state, answer }: MemberStep, change: (acceptor: Acceptor) => Acceptor): MemberStep => ({
+  state: { ...state, acceptors: state.acceptors.map(change) },
   answer
 })
 
@@ -44,10 +44,10 @@ const on =
   (state, input) =>
     input.type === type ? change(state, input as Of<T>) : step(state, input)
 
-/** The promises of the group that a member is asked about are forgotten before it answers. */
-const unpromised = <S extends { groups: readonly Group[] }>(state: S): S => ({
+/** The promises of the acceptor that a member is asked about are forgotten before it answers. */
+const unpromised = <S extends { acceptors: readonly Acceptor[] }>(state: S): S => ({
   ...state,
-  groups: state.groups.map((group) => ({ ...group, promised: null }))
+  acceptors: state.acceptors.map((acceptor) => ({ ...acceptor, promised: null }))
 })
 
 const MEMBER = [
@@ -70,10 +70,10 @@ const MEMBER = [
     }
   }),
   mutant('accepted-forgotten', 'a member does not remember what it accepted', TWO_CHANGES, {
-    accept: (...asked) => withGroups(accept(...asked), (group) => ({ ...group, accepted: null }))
+    accept: (...asked) => withGroups(accept(...asked), (acceptor) => ({ ...acceptor, accepted: null }))
   }),
   mutant('promise-forgotten', 'a member does not remember what it promised', AND_WRITE, {
-    prepare: (...asked) => withGroups(prepare(...asked), (group) => ({ ...group, promised: null }))
+    prepare: (...asked) => withGroups(prepare(...asked), (acceptor) => ({ ...acceptor, promised: null }))
   }),
   mutant('ceiling-untold', 'a member does not say up to which version it supported writes', AND_WRITES, {
     prepare: (state, view, ballot) => {
@@ -124,7 +124,7 @@ const PROPOSER = [
     'a member to come that cannot be reached counts as one that holds everything',
     { ...ONE_CHANGE, crashes: 1, losses: 2 },
     {
-      step: on('missed', (state, { to }) => step(state, { type: 'pushed', to }))
+      step: on('unreached', (state, { to }) => step(state, { type: 'pushed', to }))
     }
   ),
   mutant('floor-forgotten', 'the next view begins with versions that the one before may have given', AND_WRITES, {

@@ -8,7 +8,7 @@ export interface ViewsOfResponse {
   /**
    * Whether somebody fell silent who may still come back, and who may know of newer ones.
    */
-  'misses'?: (boolean);
+  'hasSilent'?: (boolean);
   /**
    * No version that the asked node has heard of has a later wall time. Whoever begins a lost range anew gives later ones.
    */
@@ -20,7 +20,7 @@ export interface ViewsOfResponse__Output {
   /**
    * Whether somebody fell silent who may still come back, and who may know of newer ones.
    */
-  'misses': (boolean);
+  'hasSilent': (boolean);
   /**
    * No version that the asked node has heard of has a later wall time. Whoever begins a lost range anew gives later ones.
    */

@@ -4,7 +4,7 @@
  */
 import { majorityOf } from '../../../../shared/consistency'
 import { overlaps } from '../../../chord/arcs'
-import type { View } from '../../../chord/replicas/view'
+import type { View } from '../../../chord/views/view'
 import { type Exploration, explore, type Model, played } from '../explore'
 import { canAnswer, Moves, RULES, type ViewRules } from './moves'
 import { type Budget, covers, IDS, start, type World } from './world'

@@ -1,14 +1,14 @@
 /**
- * Everything that may happen next to views: the pure steps of `src/main/chord/replicas` in the order that their drivers give
+ * Everything that may happen next to views: the pure steps of `src/main/chord/views` in the order that their drivers give
  * them, one question with its answer at a time. An answer may be lost; a decision is heard at any time, or never.
  */
 import { majorityOf } from '../../../../shared/consistency'
 import type { Id } from '../../../../shared/ids'
 import type { Party } from '../../../chord/party'
-import { begin, type Change, type ChangeInput, step } from '../../../chord/replicas/change-steps'
-import { accept, type Answer, install, prepare, support } from '../../../chord/replicas/member-steps'
-import { enough, type Facts, planOf } from '../../../chord/replicas/plan-steps'
-import { type Member, sameView, type View } from '../../../chord/replicas/view'
+import { begin, type Change, type ChangeInput, step } from '../../../chord/views/change-steps'
+import { accept, type Answer, install, prepare, support } from '../../../chord/views/member-steps'
+import { enough, type Facts, planOf } from '../../../chord/views/plan-steps'
+import { type Member, sameView, type View } from '../../../chord/views/view'
 import { type Move as MoveOf, Violation } from '../explore'
 import {
   type Budget,
@@ -110,12 +110,12 @@ export class Moves {
     const replica = this.#rules.install(node.replica, next)
     if (replica === node.replica) return world
     const { pending } = node
-    const isOver = pending !== null && !replica.groups.some(({ view }) => sameView(view, pending.view))
+    const isOver = pending !== null && !replica.acceptors.some(({ view }) => sameView(view, pending.view))
     const isKept = this.#rules.endAcknowledges && isOver && isOwn && pending.phase === 'writes'
     const after = { ...node, replica, pending: isOver ? null : pending }
-    const group = groupOfKey(after)
-    const begins = group !== undefined && coordinates(after, group)
-    const clock = begins ? Math.max(node.clock, group.view.floorMs) : node.clock
+    const acceptor = groupOfKey(after)
+    const begins = acceptor !== undefined && coordinates(after, acceptor)
+    const clock = begins ? Math.max(node.clock, acceptor.view.floorMs) : node.clock
     const acknowledged = isKept ? Math.max(world.acknowledged, pending.copy.write) : world.acknowledged
     return { ...put(world, at, { ...after, clock }), acknowledged }
   }
@@ -124,19 +124,19 @@ export class Moves {
 
   #proposes(world: World, at: number): Move[] {
     const node = this.#node(world, at)
-    const group = groupOfKey(node)
-    if (group === undefined || node.change !== null || world.left.changes === 0) return []
-    const { view, promised } = group
+    const acceptor = groupOfKey(node)
+    if (acceptor === undefined || node.change !== null || world.left.changes === 0) return []
+    const { view, promised } = acceptor
     const proposals = new Map<string, readonly View[]>()
-    for (const missed of subsets(view.members.filter((one) => one.life !== node.replica.self.life))) {
-      if (view.members.some((one) => this.#at(world, one) === undefined && !has(missed, one))) continue
-      const facts = this.#facts(world, at, missed)
+    for (const down of subsets(view.members.filter((one) => one.life !== node.replica.self.life))) {
+      if (view.members.some((one) => this.#at(world, one) === undefined && !has(down, one))) continue
+      const facts = this.#facts(world, at, down)
       const plan = planOf(view, facts)
-      const living = view.members.filter((one) => !has(missed, one))
+      const living = view.members.filter((one) => !has(down, one))
       const members = enough(view, living, facts)
       if (plan.do === 'change') proposals.set(JSON.stringify(plan.next), plan.next)
-      else if (promised !== null && coordinates(node, group))
-        proposals.set(`again without ${missed.length}`, [{ ...view, epoch: view.epoch + 1, members }])
+      else if (promised !== null && coordinates(node, acceptor))
+        proposals.set(`again without ${down.length}`, [{ ...view, epoch: view.epoch + 1, members }])
     }
     return [...proposals.values()].flatMap((wanted) => {
       const ballot = { round: (promised?.round ?? 0) + 1, proposer: node.replica.self.id }
@@ -150,9 +150,9 @@ export class Moves {
     })
   }
 
-  #facts(world: World, at: number, missed: readonly Member[]): Facts {
+  #facts(world: World, at: number, down: readonly Member[]): Facts {
     const others = AT.map((_, i) => (at + 1 + i) % IDS.length).filter(
-      (one) => one !== at && this.#node(world, one).isUp && !missed.some(({ id }) => id === IDS[one])
+      (one) => one !== at && this.#node(world, one).isUp && !down.some(({ id }) => id === IDS[one])
     )
     return {
       self: memberOf(world.nodes, at),
@@ -162,7 +162,7 @@ export class Moves {
       isNextPlain: false,
       leaves: false,
       machineOf: () => null,
-      isDown: (member) => has(missed, member),
+      isDown: (member) => has(down, member),
       isDead: (member) => this.#at(world, member) === undefined,
       learned: (id) => memberOf(world.nodes, IDS.indexOf(id))
     }
@@ -231,19 +231,18 @@ export class Moves {
     return [{ name: `${name}: ${answer.verdict}`, world: this.#install(ended, at, answer.newer, false) }, ...lost]
   }
 
-  #pushes(world: World, at: number, { next, pushed, missed }: Change): Move[] {
+  #pushes(world: World, at: number, { next, pushed, unreached }: Change): Move[] {
     const members = next.flatMap((view) => view.members)
     const to = members.filter((one, i) => members.findIndex(({ life }) => life === one.life) === i)
     return to.flatMap((member) => {
-      if (has(pushed, member) || has(missed, member)) return []
+      if (has(pushed, member) || has(unreached, member)) return []
       const there = this.#at(world, member)
-      const gone = this.#apply(world, at, { type: 'missed', to: member })
+      const gone = this.#apply(world, at, { type: 'unreached', to: member })
       if (there === undefined) return [{ name: `${member.id} is missed`, world: gone }]
       const held = newer(this.#node(world, there).held, this.#node(world, at).held)
       const brought = this.#apply(put(world, there, { held }), at, { type: 'pushed', to: member })
-      const unreached =
-        world.left.losses === 0 ? [] : [{ name: `${member.id} is missed`, world: spend(gone, 'losses') }]
-      return [{ name: `${IDS[at]} brings ${member.id} all`, world: brought }, ...unreached]
+      const lost = world.left.losses === 0 ? [] : [{ name: `${member.id} is missed`, world: spend(gone, 'losses') }]
+      return [{ name: `${IDS[at]} brings ${member.id} all`, world: brought }, ...lost]
     })
   }
 
@@ -280,11 +279,11 @@ export class Moves {
     const node = this.#node(world, at)
     const { pending } = node
     if (pending !== null) return this.#spreads(world, at, pending)
-    const group = groupOfKey(node)
-    if (group === undefined || !coordinates(node, group) || group.promised !== null || world.left.writes === 0)
+    const acceptor = groupOfKey(node)
+    if (acceptor === undefined || !coordinates(node, acceptor) || acceptor.promised !== null || world.left.writes === 0)
       return []
     const copy: Copy = { write: world.written + 1, version: Math.max(node.clock, node.held.version) + 1 }
-    const { start, end, epoch } = group.view
+    const { start, end, epoch } = acceptor.view
     const begun: Pending = { view: { start, end, epoch }, copy, phase: 'asks', granted: [IDS[at] as Id] }
     const after = put({ ...spend(world, 'writes'), written: copy.write }, at, { pending: begun })
     return [{ name: `${IDS[at]} begins write ${copy.write}`, world: this.#goesOn(after, at, begun) }]
@@ -307,8 +306,8 @@ export class Moves {
 
   #spreads(world: World, at: number, pending: Pending): Move[] {
     const node = this.#node(world, at)
-    const group = node.replica.groups.find(({ view }) => sameView(view, pending.view))
-    return (group?.view.members ?? []).flatMap((member) => {
+    const acceptor = node.replica.acceptors.find(({ view }) => sameView(view, pending.view))
+    return (acceptor?.view.members ?? []).flatMap((member) => {
       const to = this.#at(world, member)
       if (to === undefined || pending.granted.includes(member.id)) return []
       const there = this.#node(world, to)
@@ -332,7 +331,7 @@ export class Moves {
   #goesOn(world: World, at: number, pending: Pending): World {
     const node = this.#node(world, at)
     const members =
-      node.replica.groups.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.copies
+      node.replica.acceptors.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.copies
     if (pending.granted.length < majorityOf(members)) return world
     const { copy } = pending
     // Whoever promised takes nothing in: the write waits for the next view, and begins anew there.
@@ -380,17 +379,17 @@ export class Moves {
 /** Whether a node would answer a read that comes now: a majority of its view supports it. */
 export function canAnswer(world: World, at: number, rules: ViewRules): boolean {
   const node = world.nodes[at] as Node
-  const group = groupOfKey(node)
-  if (!node.isUp || group === undefined || !coordinates(node, group) || group.promised !== null) return false
-  const granted = group.view.members.filter((member) =>
+  const acceptor = groupOfKey(node)
+  if (!node.isUp || acceptor === undefined || !coordinates(node, acceptor) || acceptor.promised !== null) return false
+  const granted = acceptor.view.members.filter((member) =>
     world.nodes.some(
       ({ isUp, replica }) =>
         isUp &&
         replica.self.life === member.life &&
-        rules.support(replica, node.replica.self, group.view, 0).answer.verdict === 'granted'
+        rules.support(replica, node.replica.self, acceptor.view, 0).answer.verdict === 'granted'
     )
   )
-  return granted.length >= majorityOf(group.view.members.length)
+  return granted.length >= majorityOf(acceptor.view.members.length)
 }
 
 function subsets(members: readonly Member[]): Member[][] {

@@ -3,9 +3,9 @@
  * the exhaustive check of views goes through. All of it is plain data.
  */
 import type { Id } from '../../../../shared/ids'
-import type { Change } from '../../../chord/replicas/change-steps'
-import { type Group, install, noViews, type ReplicaState } from '../../../chord/replicas/member-steps'
-import { coordinatorOf, type Member, NO_PAST, type View, type ViewName } from '../../../chord/replicas/view'
+import type { Change } from '../../../chord/views/change-steps'
+import { type Acceptor, install, noViews, type ReplicaState } from '../../../chord/views/member-steps'
+import { coordinatorOf, type Member, NO_PAST, type View, type ViewName } from '../../../chord/views/view'
 
 /** The nodes' ids, clockwise, on a circle of 16. The second one is new on the ring, and the key will be its own. */
 export const IDS: readonly Id[] = ['2', '4', '6', 'a']
@@ -100,10 +100,10 @@ export const newer = (a: Copy, b: Copy): Copy => (b.version > a.version ? b : a)
 export const covers = ({ start, end }: ViewName): boolean => start < KEY && KEY <= end
 
 /** The node's view of the key. */
-export function groupOfKey({ replica }: Node): Group | undefined {
-  return replica.groups.find(({ view }) => covers(view))
+export function groupOfKey({ replica }: Node): Acceptor | undefined {
+  return replica.acceptors.find(({ view }) => covers(view))
 }
 
-export function coordinates({ replica }: Node, { view }: Group): boolean {
+export function coordinates({ replica }: Node, { view }: Acceptor): boolean {
   return coordinatorOf(view).life === replica.self.life
 }

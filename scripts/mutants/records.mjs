@@ -1,0 +1,55 @@
+/** Faults of what a node keeps of records. */
+import { rowsOf } from './rows.mjs'
+
+export const RECORDS = [
+  ...rowsOf('records/storage.ts', [
+    [
+      'a write is acknowledged before the disk has it',
+      'const flushed = this.store.flushed()',
+      'const flushed = null',
+      'records/disks'
+    ],
+    [
+      'an older record replaces a newer one',
+      'if (!replaces(record, this.store.get(record.keyId, record.key))) return null',
+      '',
+      'records/storage'
+    ],
+    [
+      'a retry is applied twice',
+      'held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)',
+      'undefined',
+      'records/storage'
+    ],
+    ['a doubtful retry is applied', "return { kind: 'doubtful' }", 'void 0', 'records/storage'],
+    [
+      'an expired record is dropped in place of kept as deleted',
+      'this.store.set({ ...record, value: NO_BYTES, deleted: true })',
+      'this.store.delete(record.keyId, record.key)',
+      'records/storage'
+    ]
+  ]),
+  ...rowsOf('records/replaced-writes.ts', [
+    [
+      'a write passes for done that was left behind',
+      'for (const write of this.past(keyId, held)) if (write.operation === operation) return write',
+      'return this.#operations.get(operation)',
+      'records/replaced-writes views/pasts'
+    ]
+  ]),
+  ...rowsOf('records/records.ts', [
+    ['a clock that runs behind loses a write', 'if (wallMs > floor.wallMs) return', 'return', 'records/records'],
+    [
+      'what a minority wrote passes for deleted',
+      'Math.max(record.version.wallMs, partedUntilMs(record))',
+      'record.version.wallMs',
+      'views/deletions'
+    ],
+    [
+      'a record replaces itself',
+      'compareVersions(incoming.version, held.version) > 0',
+      'compareVersions(incoming.version, held.version) >= 0',
+      'records/records records/storage'
+    ]
+  ])
+]

@@ -1,0 +1,218 @@
+/**
+ * The records of a node: reads, writes with their versions, and copies from others. Who may read and write here is decided in
+ * views/serving.ts; the served arc (servedFrom, self] is only told to neighbours and windows.
+ */
+import { type Id, inArc } from '../../../shared/ids'
+import type { NodeEvent, RecordCause } from '../../../shared/events'
+import type { DataReply, Forgotten, ReplacedWrite, StoredRecord, Version, WriteRequest } from '../messages'
+import type { Clock, Store } from '../ports'
+import { RecentWrites } from './recent-writes'
+import { ChordError } from '../errors'
+import { buried, forgettableMs, isExpired, isVisible, nextVersion, replaces } from './records'
+import { replaced, RETRY_MS } from './replaced-writes'
+
+/** How long a tombstone is kept at least, ms: longer than any change of a view, or retry. */
+export const TOMBSTONE_MS = 10 * 60_000
+/** Arcs of which deletions are remembered. */
+const MAX_FORGOTTEN = 64
+const NO_BYTES = new Uint8Array(0)
+
+type KeptListener = (record: StoredRecord, past: ReplacedWrite | null) => void
+
+export class Storage {
+  readonly store: Store
+  readonly recent = new RecentWrites()
+  readonly #self: Id
+  readonly #clock: Clock
+  readonly #emit: (event: NodeEvent) => void
+  #servedFrom: Id | null = null
+  #lastVersion: Version
+  /** The latest wall time of a version that was ever kept here; null before somebody asks for the first time. */
+  #latestMs: number | null = null
+  #onServed: () => void = () => {}
+  #onKept: KeptListener = () => {}
+
+  constructor(self: Id, store: Store, clock: Clock, emit: (event: NodeEvent) => void) {
+    this.#self = self
+    this.store = store
+    this.#clock = clock
+    this.#emit = emit
+    this.#lastVersion = { wallMs: 0, counter: 0, writer: self }
+  }
+
+  /** `listener` is told after each change of the served arc. */
+  onServed(listener: () => void): void {
+    this.#onServed = listener
+  }
+
+  /** `listener` is told of each record that is kept from now on, whoever wrote it, and of what a write here replaced. */
+  onKept(listener: KeptListener): void {
+    this.#onKept = listener
+  }
+
+  get servedFrom(): Id | null {
+    return this.#servedFrom
+  }
+
+  /** Start of the arc that ends at this node and that it coordinates without a gap; null while there is none. */
+  serve(from: Id | null, cause: string): void {
+    if (from === this.#servedFrom) return
+    this.#emit({ type: 'served-changed', node: this.#self, before: this.#servedFrom, after: from, cause })
+    this.#servedFrom = from
+    this.#onServed()
+  }
+
+  /** The latest wall time that the next version of a key could have. */
+  nextWallMs(keyId: Id, key: string): number {
+    const held = this.store.get(keyId, key)
+    return Math.max(Math.floor(this.#clock.wall()), this.#lastVersion.wallMs, held?.version.wallMs ?? 0)
+  }
+
+  /** The wall time of the last version that was given here. */
+  get givenMs(): number {
+    return this.#lastVersion.wallMs
+  }
+
+  /** No record that was ever kept here has a version of a later wall time. */
+  get latestMs(): number {
+    if (this.#latestMs === null) {
+      this.#latestMs = 0
+      for (const { version } of this.store.range(this.#self, this.#self))
+        this.#latestMs = Math.max(this.#latestMs, version.wallMs)
+    }
+    return this.#latestMs
+  }
+
+  /** No version given from now on has a wall time of `wallMs` or less. Returns what it is now. */
+  raiseClock(wallMs: number): number {
+    const floorMs = Math.max(wallMs, this.#lastVersion.wallMs, Math.floor(this.#clock.wall()))
+    this.#lastVersion = { wallMs: floorMs + 1, counter: 0, writer: this.#self }
+    return floorMs
+  }
+
+  /** Reads a key that this node serves. */
+  read(keyId: Id, key: string): DataReply {
+    const record = this.store.get(keyId, key)
+    return { kind: 'found', record: isVisible(record, this.#clock.wall()) ? record : null }
+  }
+
+  /**
+   * Writes a key that this node serves: at once, unless the store has a disk to write to. `partedMs` is that of its view.
+   * Throws ChordError `full` when the store takes no writes.
+   */
+  write(request: WriteRequest, partedMs = 0): DataReply | Promise<DataReply> {
+    const { keyId, key, operation } = request
+    this.store.check(request.value.length)
+    const held = this.store.get(keyId, key)
+    const done = operation === '' ? undefined : this.#doneBefore(operation, keyId, held)
+    if (done !== undefined) return writtenAs(done)
+    if (this.recent.isDoubtful(keyId, request.ageMs, this.#clock.now())) return { kind: 'doubtful' }
+    if (held !== undefined && this.recent.replaced.isFull(this.#clock.now()))
+      throw new ChordError('full', `too many keys were written again in the last ${RETRY_MS / 1000} s: ${key}`)
+    const record = this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0))
+    const reply = writtenAs(record)
+    const flushed = this.store.flushed()
+    return flushed === null ? reply : flushed.then(() => reply)
+  }
+
+  /** What came of this write when it was done before; undefined when it was not. */
+  #doneBefore(operation: string, keyId: Id, held: StoredRecord | undefined): Written | undefined {
+    return held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)
+  }
+
+  #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number): StoredRecord {
+    const { keyId, key, value, expiresAtMs, deleted, operation } = request
+    const version = nextVersion(this.#self, Math.floor(this.#clock.wall()), this.#lastVersion, held?.version)
+    this.#lastVersion = version
+    const existed = isVisible(held, this.#clock.wall())
+    const record: StoredRecord = { keyId, key, value, version, expiresAtMs, deleted, operation, existed, partedMs }
+    this.#keep(record, deleted ? 'delete' : 'put')
+    return record
+  }
+
+  /**
+   * Keeps a copy that another node gave, unless it is held as new already. Returns what was kept, or null: the tombstone of
+   * a copy that is known here to have been deleted long ago.
+   */
+  keepCopy(record: StoredRecord): StoredRecord | null {
+    if (!replaces(record, this.store.get(record.keyId, record.key))) return null
+    const kept = this.#isLongDeleted(record) ? buried(record, this.#self) : record
+    this.#keep(kept, 'copy')
+    return kept
+  }
+
+  /** Remembers of an arc: a record that is as old as this, and is not held here, was deleted. */
+  forgot(arc: Forgotten): void {
+    const { forgotten } = this.store
+    const others = forgotten.filter(({ start, end }) => start !== arc.start || end !== arc.end)
+    this.store.forgotten = [...others, arc].slice(-MAX_FORGOTTEN)
+  }
+
+  /** Whether a record was deleted so long ago that its tombstone is gone. */
+  #isLongDeleted(record: StoredRecord): boolean {
+    const { keyId, key, deleted } = record
+    return !deleted && this.#knownDeleted(record).length > 0 && this.store.get(keyId, key) === undefined
+  }
+
+  /** What is remembered of deletions, as far as it covers a record of this id and age. */
+  #knownDeleted(record: StoredRecord): readonly Forgotten[] {
+    const { forgotten } = this.store
+    if (forgotten.length === 0) return forgotten
+    return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && inArc(one.start, record.keyId, one.end))
+  }
+
+  #keep(record: StoredRecord, cause: RecordCause): void {
+    const before = this.store.get(record.keyId, record.key)
+    // A copy may replace a write that no majority ever held. That write was never done, so it is not remembered as done.
+    const past = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
+    if (past !== null) this.recent.replaced.add(past, this.#clock.now())
+    this.store.set(record)
+    if (this.#latestMs !== null) this.#latestMs = Math.max(this.#latestMs, record.version.wallMs)
+    this.#onKept(record, past)
+    const { keyId, key, deleted } = record
+    this.#emit({ type: 'record-written', node: this.#self, keyId, key, size: record.value.length, deleted, cause })
+  }
+
+  drop(record: StoredRecord, cause: 'handed-off' | 'collected'): void {
+    // Another node holds the record from now on. That it is missing here no longer means that it was deleted.
+    const untrue = cause === 'handed-off' && !record.deleted ? this.#knownDeleted(record) : []
+    if (untrue.length > 0) this.store.forgotten = this.store.forgotten.filter((one) => !untrue.includes(one))
+    // After a jump of the clock a tombstone may be dropped while a retry of its deletion is still on its way.
+    if (cause === 'collected') this.recent.replaced.add(replaced(record, null), this.#clock.now())
+    if (this.store.delete(record.keyId, record.key)) this.#dropped(record, cause)
+  }
+
+  #dropped({ keyId, key }: StoredRecord, cause: 'handed-off' | 'expired' | 'collected'): void {
+    this.#emit({ type: 'record-dropped', node: this.#self, keyId, key, cause })
+  }
+
+  /** Number of records that a reader would see. */
+  liveKeys(): number {
+    const wallMs = this.#clock.wall()
+    let count = 0
+    for (const record of this.store.range(this.#self, this.#self)) if (isVisible(record, wallMs)) count++
+    return count
+  }
+
+  /** Expired records become tombstones of the same version, which outrank every older copy. */
+  sweep(): void {
+    const wallMs = this.#clock.wall()
+    for (const record of [...this.store.range(this.#self, this.#self)]) {
+      if (record.deleted || !isExpired(record, wallMs)) continue
+      this.store.set({ ...record, value: NO_BYTES, deleted: true })
+      this.#dropped(record, 'expired')
+    }
+  }
+}
+
+/** What the answer to a write says of it. */
+type Written = Pick<StoredRecord, 'version' | 'existed'>
+
+/** The answer to a write that is here. */
+const writtenAs = ({ version, existed }: Written): DataReply => ({
+  kind: 'written',
+  version,
+  existed,
+  copies: 0,
+  members: 0
+})

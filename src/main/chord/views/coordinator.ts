@@ -1,0 +1,306 @@
+/**
+ * The coordinator of one view, from its beginning to its end. It alone orders writes: it gives the version, keeps the
+ * record, and acknowledges when enough members keep it too. It answers a read after a majority has confirmed, since the
+ * read began, that the view still holds: then nobody else can have acknowledged anything. It answers with nothing that a
+ * majority does not hold (holdings.ts). No clocks are compared.
+ */
+import type { Id } from '../../../shared/ids'
+import { type Consistency, majorityOf } from '../../../shared/consistency'
+import type { Party } from '../party'
+import { isVisible } from '../records/records'
+import type { Storage } from '../records/storage'
+import { ChordError } from '../errors'
+import type { DataReply, ReplacedWrite, RequestOf, StoredRecord, ViewAnswer, WriteRequest } from '../messages'
+import { WAIT_SHARE } from '../patience'
+import type { Peers } from '../peers'
+import type { Clock } from '../ports'
+import { deferred, inTime, pause } from '../waiting'
+import { Holdings, type Outcome } from './holdings'
+import { Outbox } from './outbox'
+import { type Member, nameOf, type View } from './view'
+
+/** Versions may run so far ahead of the clock before a majority has to hear of it again, ms. */
+const CEILING_MS = 2000
+/** Pause before a majority that was out of reach is asked again, ms. */
+const RETRY_MS = 25
+
+export interface CoordinatorDeps {
+  readonly party: Party
+  readonly peers: Peers
+  readonly storage: Storage
+  readonly clock: Clock
+  /** Whether this node has promised a proposer of the next view. What it takes in from then on may not reach that view. */
+  isFenced(view: View): boolean
+  /** Nodes around that are no members, and may have to begin the range anew. */
+  behind(view: View): readonly Id[]
+  /** A member said something else than yes: it is in another view, another life, or a change of this view is on its way. */
+  onRefused(view: View, member: Member, answer: ViewAnswer): void
+}
+
+export class Coordinator {
+  readonly view: View
+  readonly #deps: CoordinatorDeps
+  readonly #others: readonly Member[]
+  readonly #majority: number
+  readonly #outboxes = new Map<Id, Outbox>()
+  readonly #holdings: Holdings
+  #ceilingMs: number
+  /** The latest version that a write waits for, ms: ahead of the clock here where a clock was that wrote the key before. */
+  #wantedMs = 0
+  /** The highest ceiling that the nodes behind the members know, ms. */
+  #toldMs: number
+  /** The confirmation under way, and the one that begins after it. */
+  #round: Promise<Outcome> | null = null
+  #nextRound: Promise<Outcome> | null = null
+  /** Members that did not answer when they were asked last. */
+  readonly #silent = new Set<Id>()
+  #over = false
+  /** One function for each round of questions under way: it ends that round. */
+  readonly #openRounds = new Set<(outcome: Outcome) => void>()
+
+  constructor(view: View, deps: CoordinatorDeps) {
+    this.view = view
+    this.#deps = deps
+    this.#others = view.members.slice(1)
+    this.#majority = majorityOf(view.members.length)
+    this.#holdings = new Holdings(this.#majority)
+    this.#toldMs = view.floorMs
+    this.#ceilingMs = view.members.length === 1 ? Number.POSITIVE_INFINITY : view.floorMs
+    for (const one of this.#others) this.#outboxes.set(one.id, this.#outboxOf(one))
+  }
+
+  /** Whether this node is the only member: then nobody has to be asked or waited for. */
+  get isAlone(): boolean {
+    return this.#others.length === 0
+  }
+
+  /** Whether every member has all that was written. */
+  get isIdle(): boolean {
+    return [...this.#outboxes.values()].every((one) => one.isEmpty)
+  }
+
+  /** Whether a majority answered when it was asked last. */
+  get isReachable(): boolean {
+    return this.reached >= this.#majority
+  }
+
+  /** Members that answer as far as is known, this node included. */
+  get reached(): number {
+    return this.view.members.length - this.#silent.size
+  }
+
+  /** The view is over. Nothing is acknowledged by that: whoever waits asks again in the next view. */
+  close(): void {
+    this.#over = true
+    for (const outbox of this.#outboxes.values()) outbox.close()
+    for (const end of this.#openRounds) end('over')
+    this.#holdings.close()
+  }
+
+  /** Whether this view may answer nothing more: records that it keeps from now on may not reach the next view. */
+  get #isOver(): boolean {
+    return this.#over || this.#deps.isFenced(this.view)
+  }
+
+  /** Resolves to null when the view ended before: then the request belongs to whoever serves the key now. */
+  async read({ keyId, key }: RequestOf<'read'>, timeoutMs: number): Promise<DataReply | null> {
+    const { storage, clock } = this.#deps
+    const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
+    for (;;) {
+      const confirmed = await this.#within(this.confirm(), deadlineMs)
+      if (confirmed === 'over' || this.#isOver) return null
+      if (confirmed === 'held') {
+        const held = storage.store.get(keyId, key)
+        if (held === undefined || this.#holdings.isCommitted(held)) return storage.read(keyId, key)
+        // The read waits for this version only, not for writes that come after it.
+        const outcome = await this.#within(this.keep(held), deadlineMs)
+        if (outcome === 'over' || this.#isOver) return null
+        if (outcome === 'held') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
+      }
+      if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
+      await pause(clock, RETRY_MS)
+    }
+  }
+
+  /** As `read`; the write is known by its operation wherever it is tried again. */
+  async write(request: WriteRequest, timeoutMs: number, consistency: Consistency): Promise<DataReply | null> {
+    const { storage, clock } = this.#deps
+    const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
+    for (;;) {
+      const nextMs = storage.nextWallMs(request.keyId, request.key)
+      if (nextMs <= this.#ceilingMs) break
+      this.#wantedMs = Math.max(this.#wantedMs, nextMs)
+      const confirmed = await this.#within(this.confirm(), deadlineMs)
+      if (confirmed === 'over' || this.#over) return null
+      if (confirmed !== 'unreachable') continue
+      if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
+      await pause(clock, RETRY_MS)
+    }
+    if (this.#isOver) return null
+    this.#lookAhead()
+    // The record is in memory when this returns; a store with a disk is waited for below.
+    const written = storage.write(request, this.view.partedMs)
+    const record = storage.store.get(request.keyId, request.key)
+    if (record === undefined) return written
+    if (record.version.wallMs > this.#toldMs) this.#tellBehind()
+    const need = consistency === 'all' ? this.view.members.length : this.#majority
+    // A retry waits, too: enough members may still have to get what its first attempt wrote.
+    const kept = this.keep(record, need)
+    const reply = await written
+    if (reply.kind !== 'written') return reply
+    const outcome = await this.#within(kept, deadlineMs)
+    if (outcome === 'over') return null
+    return outcome === 'held' ? { ...reply, copies: need, members: this.view.members.length } : this.#unreachable()
+  }
+
+  /** Writes where this node is the only member. */
+  writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
+    const { storage } = this.#deps
+    const reply = storage.write(request, this.view.partedMs)
+    if (storage.givenMs > this.#toldMs) this.#tellBehind()
+    return reply
+  }
+
+  /**
+   * A record came into the store, by a write or from another node: it goes to all members, with what it replaced. Of what this
+   * node did not write itself they may know nothing: then its whole past goes along.
+   */
+  took(record: StoredRecord, replaced: ReplacedWrite | null): void {
+    if (this.#isOver || this.#others.length === 0) return
+    this.#holdings.took(record)
+    const { recent } = this.#deps.storage
+    const past = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
+    for (const outbox of this.#outboxes.values()) outbox.add(record, past)
+  }
+
+  /** Resolves when so many members hold a record that is here, this node included. */
+  keep(record: StoredRecord, copies = this.#majority): Promise<Outcome> {
+    if (this.#isOver) return Promise.resolve('over')
+    if (this.#others.length === 0) return Promise.resolve('held')
+    // Nobody counts its copies: it was here before the view began, or was committed long ago.
+    if (!this.#holdings.isCounted(record) && !(copies <= this.#majority && this.#holdings.isCommitted(record)))
+      this.took(record, null)
+    return this.#holdings.wait(record, copies)
+  }
+
+  /** A member holds the same records as this node. That counts only while the member supports this view. */
+  async isEven(member: Member): Promise<void> {
+    if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.isEven(member.id)
+  }
+
+  /** Tells the nodes behind the members how far versions run: if all members die, one of them begins the range anew. */
+  #tellBehind(): void {
+    const { peers, party, behind } = this.#deps
+    this.#toldMs = this.#nextCeilingMs()
+    const request = { view: nameOf(this.view), from: party, ceilingMs: this.#toldMs }
+    for (const id of behind(this.view)) peers.hint(id, 'confirm', request)
+  }
+
+  /** A majority hears of the next ceiling before this one is reached: no write has to wait for it. */
+  #lookAhead(): void {
+    if (this.#nextCeilingMs() > this.#ceilingMs + CEILING_MS / 2) void this.confirm()
+  }
+
+  #outboxOf(member: Member): Outbox {
+    const { clock } = this.#deps
+    return new Outbox({
+      send: (records, replaced) => this.#send(member, records, replaced),
+      onKept: (record) => this.#holdings.holds(member.id, record),
+      isRecent: (write) => this.#deps.storage.recent.replaced.remembers(write),
+      pause: (ms) => pause(clock, ms),
+      soon: (task) => void Promise.resolve().then(task)
+    })
+  }
+
+  async #send(
+    member: Member,
+    records: readonly StoredRecord[],
+    replaced: readonly ReplacedWrite[]
+  ): Promise<ViewAnswer | null> {
+    const { party } = this.#deps
+    const ceilingMs = this.#nextCeilingMs()
+    const view = nameOf(this.view)
+    return this.#answerOf(member, 'replicate', { view, from: party, ceilingMs, records, replaced })
+  }
+
+  /** The ceiling that members are asked for next, ms. Where versions run ahead of the clock it covers one more version only. */
+  #nextCeilingMs(): number {
+    const { storage, clock } = this.#deps
+    return Math.max(Math.floor(clock.wall()) + CEILING_MS, storage.nextWallMs('', '') + 1, this.#wantedMs + 1)
+  }
+
+  async #answerOf<M extends 'replicate' | 'confirm'>(
+    member: Member,
+    method: M,
+    request: RequestOf<M>
+  ): Promise<ViewAnswer | null> {
+    const { peers } = this.#deps
+    try {
+      const answer: ViewAnswer = await peers.call(member.id, method, request)
+      // A member that has restarted holds nothing of this view.
+      if (answer.life === member.life) this.#silent.delete(member.id)
+      else this.#silent.add(member.id)
+      if (answer.verdict === 'unknown' && !this.#over) {
+        await peers.call(member.id, 'install', { views: [this.view] })
+        return (await peers.call(member.id, method, request)) as ViewAnswer
+      }
+      if (answer.verdict !== 'granted' && !this.#over) this.#deps.onRefused(this.view, member, answer)
+      return answer
+    } catch (cause) {
+      const error = ChordError.from(cause)
+      if (error.code === 'cancelled') return null
+      this.#silent.add(member.id)
+      void peers.suspect(member.id, error)
+      return null
+    }
+  }
+
+  /** Resolves when a majority has confirmed the view by questions that are asked from now on. */
+  confirm(): Promise<Outcome> {
+    if (this.#over) return Promise.resolve('over')
+    if (this.view.members.length === 1) return Promise.resolve('held')
+    if (this.#round === null) return (this.#round = this.#ask())
+    // The round under way began earlier, so it does not count: all who ask now share the next one.
+    this.#nextRound ??= this.#round.then(() => {
+      this.#nextRound = null
+      return (this.#round = this.#ask())
+    })
+    return this.#nextRound
+  }
+
+  #ask(): Promise<Outcome> {
+    const ceilingMs = this.#nextCeilingMs()
+    const request = { view: nameOf(this.view), from: this.#deps.party, ceilingMs }
+    let granted = 1
+    let left = this.#others.length
+    const { promise: outcome, resolve: end } = deferred<Outcome>()
+    this.#openRounds.add(end)
+    for (const one of this.#others) {
+      void this.#answerOf(one, 'confirm', request).then((answer) => {
+        left--
+        if (answer?.verdict === 'granted') granted++
+        if (granted === this.#majority && answer?.verdict === 'granted') {
+          this.#ceilingMs = Math.max(this.#ceilingMs, ceilingMs)
+          end('held')
+        }
+        if (left === 0) end('unreachable')
+      })
+    }
+    const clear = (): void => {
+      this.#openRounds.delete(end)
+      if (this.#round === outcome) this.#round = null
+    }
+    void outcome.then(clear)
+    return outcome
+  }
+
+  async #within(awaited: Promise<Outcome>, deadlineMs: number): Promise<Outcome> {
+    const { clock } = this.#deps
+    return (await inTime(clock, awaited, deadlineMs - clock.now())) ?? 'unreachable'
+  }
+
+  #unreachable(): DataReply {
+    const { start, end, members } = this.view
+    return { kind: 'unreachable', start, end, reached: this.reached, copies: members.length }
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * Ranges that plain nodes bring (proto/own-node.proto, BringHome): one that joined before this node gives it what is its own,
+ * and one that leaves gives it everything. Nobody can ask them for it, or decide with them: the last call is the decision.
+ */
+import { type Id, inArc } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import type { Arc } from '../arcs'
+import type { Storage } from '../records/storage'
+import { ChordError } from '../errors'
+import type { GivenRange, RequestOf, ResponseOf } from '../messages'
+import type { Party } from '../party'
+import type { Clock } from '../ports'
+import type { Ring } from '../ring/ring'
+import { learnNewest, type NewestDeps } from './newest'
+import type { Serving } from './serving'
+import { type Member, NO_PAST } from './view'
+
+export interface GiftsDeps extends NewestDeps {
+  readonly self: NodeRef
+  readonly ring: Ring
+  readonly storage: Storage
+  readonly serving: Serving
+  readonly clock: Clock
+  /** The plain node gave all that it had, for it leaves: it must not get it back. */
+  gaveAll(party: Party): void
+}
+
+type Gift = RequestOf<'bringHome'> & { readonly range: GivenRange }
+
+/** A range of which nothing came for so long is brought no more, ms. */
+const COMING_MS = 10_000
+
+export class Gifts {
+  readonly #deps: GiftsDeps
+  /** What is being brought, and when the last of it came. */
+  #coming: (Arc & { readonly atMs: number }) | null = null
+
+  constructor(deps: GiftsDeps) {
+    this.#deps = deps
+  }
+
+  /** The range that is being brought: what lies here of it is nobody else's to have. */
+  get coming(): Arc | null {
+    return this.#coming !== null && this.#deps.clock.now() < this.#coming.atMs + COMING_MS ? this.#coming : null
+  }
+
+  /** Keeps what is brought; with the last of it the range is served here. Throws ChordError `unavailable` to be asked again. */
+  async take({ from, records, range }: Gift, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
+    const { replica, serving, storage, self } = this.#deps
+    this.#checkStays()
+    const acceptor = replica.acceptorAt(range.end)
+    // The answer to the last call was lost, or somebody else had this range before: what is older does not replace anything.
+    if (acceptor !== undefined && replica.coordinates(acceptor)) {
+      const kept = await serving.bringHome({ from, records, range: null }, timeoutMs)
+      if (range.end === from.id && range.whole) this.#deps.gaveAll(from)
+      return kept
+    }
+    if (!this.#isForUs(range.end, from)) throw new ChordError('unavailable', `range cannot be taken now: ${range.end}`)
+    this.#coming = { start: range.start, end: range.end, atMs: this.#deps.clock.now() }
+    for (const record of records) {
+      if (!inArc(range.start, record.keyId, range.end))
+        throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
+      storage.keepCopy(record)
+    }
+    await storage.store.flushed()
+    if (range.whole) {
+      if (range.end !== self.id) this.#deps.gaveAll(from)
+      await this.#begin(range)
+      this.#coming = null
+    }
+    return { refused: [] }
+  }
+
+  /** The giver drops what this node takes, so a node that has said goodbye takes nothing. */
+  #checkStays(): void {
+    const { ring, self } = this.#deps
+    if (!ring.isMember) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
+  }
+
+  /** This node's own range, or that of its predecessor, which leaves. */
+  #isForUs(end: Id, from: Party): boolean {
+    const { ring, self } = this.#deps
+    return end === self.id || (end === from.id && (ring.state.pred === from.id || ring.owns(end)))
+  }
+
+  async #begin(arc: Arc): Promise<void> {
+    const { replica, self, storage, peers, audience } = this.#deps
+    // Others may know of views from before the plain node had the range: this one has to come after them.
+    await learnNewest(this.#deps, arc)
+    this.#checkStays()
+    const epoch = Math.max(0, ...replica.state.known.map(({ view }) => view.epoch)) + 1
+    const member: Member = { ...replica.party, address: self.address }
+    const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))
+    const { start, end } = arc
+    const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs }
+    replica.install([view])
+    for (const id of new Set(audience())) if (id !== self.id) peers.hint(id, 'install', { views: [view] })
+  }
+}

@@ -1,0 +1,238 @@
+/**
+ * A node as a member of views: it answers coordinators, proposers and whoever compares copies, by the steps of
+ * member-steps.ts. It holds one state; everybody else reads it here.
+ */
+import { type Id, inArc } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { type Arc, overlaps } from '../arcs'
+import { type Party, sameParty } from '../party'
+import { PAGE } from '../records/replaced-writes'
+import type { Storage } from '../records/storage'
+import { ChordError } from '../errors'
+import type { ReplacedWrite, RequestOf, ResponseOf, StoredRecord, ViewAnswer } from '../messages'
+import type { Peers } from '../peers'
+import type { Clock } from '../ports'
+import * as member from './member-steps'
+import { type Answer, type Acceptor, noViews, type ReplicaState } from './member-steps'
+import { recordsOf } from './sync'
+import { isForgotten } from './tombstones'
+import { coordinatorOf, isMember, type View, type ViewName } from './view'
+
+export interface ReplicaDeps {
+  readonly self: NodeRef
+  readonly life: string
+  readonly storage: Storage
+  readonly peers: Peers
+  readonly clock: Clock
+  /** Throws ChordError `invalid` for a record that may not be taken in. */
+  check(record: StoredRecord): void
+  /** Whether somebody fell silent who may still come back. */
+  hasSilent(): boolean
+  /** The party spoke. */
+  heard(party: Party): void
+  /** Somebody waits for the coordinator of a view that this node is in. */
+  awaited(view: View): void
+  /** The coordinator of a view looked whether this member supports it, and it does. */
+  supported(view: ViewName): void
+}
+
+export class Replica {
+  readonly party: Party
+  readonly #deps: ReplicaDeps
+  #state: ReplicaState
+  /** Arcs that somebody compared, or brought records of, since `watch` was called. */
+  #touched: Arc[] = []
+  #onChange: (before: ReplicaState) => void = () => {}
+  #ceilingMs = 0
+
+  constructor(deps: ReplicaDeps) {
+    this.#deps = deps
+    this.party = { id: deps.self.id, life: deps.life }
+    this.#state = noViews(this.party)
+  }
+
+  get state(): ReplicaState {
+    return this.#state
+  }
+
+  /** No version that this node has heard of has a later wall time, ms. */
+  get ceilingMs(): number {
+    return Math.max(this.#ceilingMs, this.#deps.storage.latestMs)
+  }
+
+  /** Another node says that versions were given up to this wall time. */
+  heardOfVersions(untilMs: number): void {
+    this.#ceilingMs = Math.max(this.#ceilingMs, untilMs)
+  }
+
+  /** `listener` is told after each change of views and promises, with the state before. */
+  onChange(listener: (before: ReplicaState) => void): void {
+    this.#onChange = listener
+  }
+
+  /** Notes from now on who compares an arc, or brings records of it. */
+  watch(): void {
+    this.#touched = []
+  }
+
+  #touch(arc: Arc): void {
+    if (!this.#touched.some((one) => one.start === arc.start && one.end === arc.end)) this.#touched.push(arc)
+  }
+
+  /** Whether somebody did so since `watch`: that node may count on the records here. */
+  wasTouched(arc: Arc): boolean {
+    return this.#touched.some((one) => overlaps(one, arc))
+  }
+
+  /** The view of an id that this node is a member of, with what it promised there. */
+  acceptorAt(keyId: Id): Acceptor | undefined {
+    return this.#state.acceptors.find(({ view }) => inArc(view.start, keyId, view.end))
+  }
+
+  /** The newest view of an id that this node has heard of. */
+  knownAt(keyId: Id): View | undefined {
+    return this.#state.known.find((one) => inArc(one.start, keyId, one.end))?.view
+  }
+
+  /** Whether this node, in its present life, coordinates the view. */
+  coordinates({ view }: Acceptor): boolean {
+    return sameParty(coordinatorOf(view), this.party)
+  }
+
+  install(views: readonly View[]): void {
+    this.#set(member.install(this.#state, views))
+  }
+
+  // What peers ask.
+
+  async replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): Promise<ViewAnswer> {
+    const { storage, check, heard, clock } = this.#deps
+    heard(from)
+    this.heardOfVersions(ceilingMs)
+    for (const record of records) {
+      check(record)
+      if (!inArc(view.start, record.keyId, view.end)) throw outside(record)
+    }
+    const answer = this.#apply(member.support(this.#state, from, view, ceilingMs))
+    if (answer.verdict === 'granted') {
+      this.#keep(from, view, records)
+      for (const write of replaced) storage.recent.replaced.add(write, clock.now())
+      await storage.store.flushed()
+    }
+    return this.#told(answer)
+  }
+
+  confirm({ view, from, ceilingMs }: RequestOf<'confirm'>): ViewAnswer {
+    this.#deps.heard(from)
+    this.heardOfVersions(ceilingMs)
+    const answer = this.#apply(member.support(this.#state, from, view, ceilingMs))
+    if (answer.verdict === 'granted') this.#deps.supported(view)
+    return this.#told(answer)
+  }
+
+  prepare({ view, ballot }: Pick<RequestOf<'prepare'>, 'view' | 'ballot'>): ResponseOf<'prepare'> {
+    checkViews([view])
+    const answer = this.#apply(member.prepare(this.#state, view, ballot))
+    const { accepted, ceilingMs } = answer
+    return { answer: this.#told(answer), accepted, ceilingMs }
+  }
+
+  accept({ view, ballot, next }: Pick<RequestOf<'accept'>, 'view' | 'ballot' | 'next'>): ViewAnswer {
+    checkViews(next)
+    return this.#told(this.#apply(member.accept(this.#state, view, ballot, next)))
+  }
+
+  heardOf({ views }: RequestOf<'install'>): ResponseOf<'install'> {
+    checkViews(views)
+    // Somebody tells of a view that this node is a member of already: it waits for the coordinator.
+    for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.awaited(view)
+    this.install(views)
+    return { life: this.party.life }
+  }
+
+  async push({ from, start, end, records, replaced }: RequestOf<'push'>): Promise<ResponseOf<'push'>> {
+    const { storage, check, clock } = this.#deps
+    for (const record of records) {
+      check(record)
+      if (!inArc(start, record.keyId, end)) throw outside(record)
+    }
+    this.#touch({ start, end })
+    const wanted = records.filter((record) => !this.#isLongDeleted(record, from))
+    this.#keep(from, { start, end }, wanted)
+    for (const write of replaced) storage.recent.replaced.add(write, clock.now())
+    await storage.store.flushed()
+    return { life: this.party.life }
+  }
+
+  /** Keeps what is new here. The sender gets a tombstone for each record that was deleted long ago. */
+  #keep(from: Party, { start, end }: Arc, records: readonly StoredRecord[]): void {
+    const { storage, peers } = this.#deps
+    const graves: StoredRecord[] = []
+    for (const record of records) {
+      const kept = storage.keepCopy(record)
+      if (kept !== null && kept !== record) graves.push(kept)
+    }
+    const request = { from: this.party, start, end, records: graves, replaced: [] }
+    if (graves.length > 0) peers.hint(from.id, 'push', request)
+  }
+
+  /** Whether the sender, which is no member, brings a record whose tombstone is gone by now. */
+  #isLongDeleted(record: StoredRecord, from: Party): boolean {
+    const view = this.acceptorAt(record.keyId)?.view
+    if (view === undefined || isMember(view, from) || !isForgotten(record, view)) return false
+    return this.#deps.storage.store.get(record.keyId, record.key) === undefined
+  }
+
+  branches({ start, end, prefixes }: RequestOf<'branches'>): ResponseOf<'branches'> {
+    const { tree } = this.#deps.storage.store
+    this.#touch({ start, end })
+    return { branches: prefixes.map(({ prefix }) => ({ bytes: tree.branch(prefix, start, end) })) }
+  }
+
+  fetch({ ids, after }: RequestOf<'fetch'>): ResponseOf<'fetch'> {
+    return recordsOf(this.#deps.storage.store, ids, after)
+  }
+
+  replacedWrites({ start, end, after }: RequestOf<'replacedWrites'>): ResponseOf<'replacedWrites'> {
+    const { storage, clock } = this.#deps
+    const replaced: ReplacedWrite[] = []
+    for (const write of storage.recent.replaced.of(start, end, clock.now(), after)) {
+      if (replaced.length === PAGE) return { replaced, more: true }
+      replaced.push(write)
+    }
+    return { replaced, more: false }
+  }
+
+  viewsOf(arc: RequestOf<'viewsOf'>): ResponseOf<'viewsOf'> {
+    const views = this.#state.known.filter((one) => overlaps(one, arc)).map((one) => one.view)
+    return { views: [...new Set(views)], hasSilent: this.#deps.hasSilent(), ceilingMs: this.ceilingMs }
+  }
+
+  #apply({ state, answer }: member.MemberStep): Answer {
+    this.#set(state)
+    return answer
+  }
+
+  #set(state: ReplicaState): void {
+    const before = this.#state
+    if (state === before) return
+    this.#state = state
+    this.#onChange(before)
+  }
+
+  #told({ verdict, promised, newer }: Answer): ViewAnswer {
+    return { verdict, promised, newer, life: this.party.life }
+  }
+}
+
+function outside({ keyId }: StoredRecord): ChordError {
+  return new ChordError('invalid', `record is outside of the arc: ${keyId}`)
+}
+
+function checkViews(views: readonly View[]): void {
+  for (const { members, epoch } of views) {
+    const ids = new Set(members.map((one) => one.id))
+    if (ids.size > 0 && ids.size === members.length) continue
+    throw new ChordError('invalid', `view has no members, or one twice: epoch ${epoch}`)
+  }
+}

@@ -1,0 +1,331 @@
+/**
+ * Looks after the views of a node: in each round of maintenance, and when somebody dies or the pointers change, it asks
+ * plan-steps.ts what should come next for each of them, and has it done.
+ */
+import type { Id } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { machineOf, type Party } from '../party'
+import type { Storage } from '../records/storage'
+import type { ViewAnswer } from '../messages'
+import type { Peers } from '../peers'
+import type { Clock, Random } from '../ports'
+import type { Ring } from '../ring/ring'
+import type { Changer } from './changer'
+import type { Coordinator } from './coordinator'
+import type { Learners } from './learners'
+import type { Lives } from './lives'
+import { type Acceptor, unknownAfter } from './member-steps'
+import { enough, type Facts, planOf } from './plan-steps'
+import type { Replica } from './replica'
+import type { Sync } from './sync'
+import type { Tombstones } from './tombstones'
+import { type Member, textOf, type View, type ViewName } from './view'
+
+/** After a change that failed the next one waits for up to so long, ms: two proposers must not outbid each other for ever. */
+const BACKOFF_MS = 60
+const MAX_BACKOFF_MS = 1000
+/** A leaver that did not say again that it leaves has changed its mind after this, ms. */
+const RETIRING_MS = 1000
+/** How often members that were seen to hold the same are compared again while nothing goes on, ms. */
+const COMPARE_MS = 20_000
+/**
+ * How long the other members do without a word of the coordinator until they ask whether it is there, ms: longer than it
+ * takes to compare copies anew. Its death shows sooner: its neighbours ask it all along.
+ */
+const DOUBT_MS = 30_000
+/** The same while there are signs that it is down: a member before them is, or the arc is theirs by the pointers, ms. */
+const SIGNS_MS = 100
+/** Notes of so many views may be kept before those of views that are over go. */
+const FORGET_ABOVE = 256
+
+export interface ViewUpkeepDeps {
+  readonly self: NodeRef
+  readonly replica: Replica
+  readonly ring: Ring
+  readonly peers: Peers
+  readonly sync: Sync
+  readonly changer: Changer
+  readonly learners: Learners
+  readonly lives: Lives
+  readonly storage: Storage
+  readonly tombstones: Tombstones
+  readonly clock: Clock
+  readonly random: Random
+  replicas(): number
+  leaves(): boolean
+  /** Whether another node leaves together with this one, so that it takes nothing over. */
+  leavesWith(id: Id): boolean
+  coordinatorOf(view: View): Coordinator | undefined
+  /**
+   * Looks after the ranges once more. It wakes no round of maintenance: a view may wait for a silent member for long, and a node
+   * that is never calm sends no strays home.
+   */
+  lookAgain(): void
+}
+
+export class ViewUpkeep {
+  readonly #deps: ViewUpkeepDeps
+  /** Lives of leavers, and until when their word holds, ms: a leave may be called off. */
+  readonly #retiring = new Map<string, number>()
+  /** When this node asked last whether the coordinator of a view is there, ms. */
+  readonly #doubted = new Map<string, number>()
+  readonly #failures = new Map<string, { count: number; untilMs: number }>()
+  /** Views whose members were all seen to hold the same, and when that was, ms. */
+  readonly #even = new Map<string, number>()
+  readonly #comparing = new Set<string>()
+
+  constructor(deps: ViewUpkeepDeps) {
+    this.#deps = deps
+  }
+
+  // What is known of the members.
+
+  /** There are signs that a process of this node has ended: looks at it in each life that is a member of a view. */
+  mayHaveDied(id: Id): void {
+    const { replica, lives } = this.#deps
+    const members = replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
+    lives.look(members, true)
+    this.check(false)
+  }
+
+  retire(party: Party): void {
+    this.#deps.lives.heard(party, party.life)
+    this.#retiring.set(party.life, this.#deps.clock.now() + RETIRING_MS)
+    this.check(false)
+  }
+
+  /** A plain node gave all of its range away: it leaves, and must not get it back. It does not say so again. */
+  gave(party: Party): void {
+    this.#retiring.set(party.life, Number.POSITIVE_INFINITY)
+  }
+
+  /** The coordinator of a view asked for support in it: it is there, and in that view. */
+  supported(view: ViewName): void {
+    this.#doubted.set(textOf(view), this.#deps.clock.now())
+  }
+
+  refused(view: View, member: Member, answer: ViewAnswer): void {
+    const { replica, lives } = this.#deps
+    lives.heard(member, answer.life)
+    if (answer.newer.length > 0) replica.install(answer.newer)
+    if (answer.verdict === 'fenced' || answer.verdict === 'outbid') this.#renew(view)
+    else this.check(false)
+  }
+
+  // What is done for the views.
+
+  check(calm: boolean): void {
+    const { acceptors } = this.#deps.replica.state
+    if (this.#even.size + this.#doubted.size + this.#failures.size > FORGET_ABOVE) this.#forget(acceptors)
+    for (const acceptor of [...acceptors]) this.#look(acceptor, calm)
+    for (const { view } of this.#deps.replica.state.ending) this.#end(view)
+  }
+
+  /** What was noted of views that are over, and of leavers that are gone. */
+  #forget(acceptors: readonly Acceptor[]): void {
+    const now = new Set(acceptors.map(({ view }) => textOf(view)))
+    for (const notes of [this.#even, this.#doubted, this.#failures])
+      for (const name of notes.keys()) if (!now.has(name)) notes.delete(name)
+    for (const [life, untilMs] of this.#retiring) if (untilMs < this.#deps.clock.now()) this.#retiring.delete(life)
+  }
+
+  /** Part of what followed on a view is unknown here. The first member that lives finds it out: the others accepted it. */
+  #end(view: View): void {
+    const { replica, changer, lives } = this.#deps
+    lives.look(view.members.filter((one) => this.#isDown(one)))
+    const at = view.members.findIndex((one) => one.id === replica.party.id)
+    if (changer.isChanging(view) || this.#backsOff(view)) return
+    if (!view.members.slice(0, at).every((one) => this.#isDown(one))) return
+    const living = view.members.filter((one) => !this.#isDown(one))
+    const members = enough(view, living, this.#facts())
+    // What no newer view covers.
+    const left = unknownAfter(view, replica.state.known)
+    void this.#change(
+      view,
+      left.map(({ start, end }) => ({ ...view, start, end, epoch: view.epoch + 1, members }))
+    )
+  }
+
+  #look(acceptor: Acceptor, calm: boolean): void {
+    const { view } = acceptor
+    const { replica, changer, lives } = this.#deps
+    // A silent member may be dead: then nobody has to wait for it.
+    lives.look(view.members.filter((one) => this.#isDown(one)))
+    if (changer.isChanging(view) || this.#backsOff(view)) return
+    if (!replica.coordinates(acceptor)) return this.#lookAtCoordinator(view)
+    if (acceptor.promised !== null) return this.#renew(view)
+    this.#follow(view)
+    this.#compare(view, calm)
+  }
+
+  #follow(view: View): void {
+    const { learners, self } = this.#deps
+    const plan = planOf(view, this.#facts())
+    if (plan.do === 'nothing') return
+    const next = plan.do === 'change' ? plan.next : plan.change
+    if (plan.do === 'learn') {
+      const isTheirs = this.#deps.ring.state.pred === plan.arc.end
+      const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
+      const arc = { ...plan.arc, forgottenMs: view.forgottenMs }
+      for (const id of plan.who) learners.teach(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
+    }
+    if (next !== null) void this.#change(view, next)
+  }
+
+  /** A change of this view began and did not end: it cannot go on, so what comes next has to be decided. */
+  #renew(view: View): void {
+    const { replica, changer } = this.#deps
+    const acceptor = replica.state.acceptors.find((one) => one.view === view)
+    if (acceptor === undefined || changer.isChanging(view) || this.#backsOff(view)) return
+    const facts = this.#facts()
+    const plan = planOf(view, facts)
+    const living = view.members.filter((one) => !this.#isDown(one))
+    const same = { ...view, epoch: view.epoch + 1, members: enough(view, living, facts) }
+    void this.#change(view, plan.do === 'change' ? plan.next : [same])
+  }
+
+  async #change(view: View, wanted: readonly View[]): Promise<void> {
+    const { changer, random, clock, lookAgain } = this.#deps
+    const name = textOf(view)
+    if (await changer.change(view, wanted)) {
+      this.#failures.delete(name)
+      return this.check(false)
+    }
+    const count = (this.#failures.get(name)?.count ?? 0) + 1
+    const pauseMs = Math.min(BACKOFF_MS * 2 ** Math.min(count - 1, 5), MAX_BACKOFF_MS) * random.next()
+    this.#failures.set(name, { count, untilMs: clock.now() + pauseMs })
+    clock.deadline(pauseMs, lookAgain)
+  }
+
+  #backsOff(view: View): boolean {
+    return (this.#failures.get(textOf(view))?.untilMs ?? 0) > this.#deps.clock.now()
+  }
+
+  /** Whether a member is down: dead, silent, or last heard of in another life. */
+  #isDown(member: Member): boolean {
+    const { peers, replica, lives } = this.#deps
+    if (member.life === replica.party.life) return false
+    const { life } = peers.partyOf(member.id)
+    return lives.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
+  }
+
+  #facts(): Facts {
+    const { self, ring, peers, learners, lives, replica, clock } = this.#deps
+    const { pred, succ } = ring.state
+    const isThere = (id: Id): boolean =>
+      id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id)
+    const retires = (id: Id): boolean =>
+      this.#deps.leavesWith(id) || (this.#retiring.get(peers.partyOf(id).life) ?? 0) > clock.now()
+    return {
+      self: { ...replica.party, address: self.address },
+      predecessor: isThere(pred) && !retires(pred) ? pred : null,
+      successors: [...new Set(succ)].filter((id) => isThere(id) && !retires(id)),
+      replicas: this.#deps.replicas(),
+      isNextPlain: peers.isPlain(ring.head),
+      leaves: this.#deps.leaves(),
+      machineOf: (id) => this.#machineOf(id),
+      isDown: (member) => this.#isDown(member),
+      isDead: (member) => lives.isDead(member),
+      learned: (id, arc) => {
+        const known = learners.learned(id, arc)
+        return known !== null && lives.isDead(known) ? null : known
+      }
+    }
+  }
+
+  /** By the life that the node told, or that a view names it in. */
+  #machineOf(id: Id): string | null {
+    const { peers, replica } = this.#deps
+    if (id === replica.party.id) return machineOf(replica.party.life)
+    const told = machineOf(peers.partyOf(id).life)
+    if (told !== null) return told
+    for (const { view } of replica.state.known)
+      for (const member of view.members) if (member.id === id) return machineOf(member.life)
+    return null
+  }
+
+  /** The others look after the coordinator: who it is was decided, and only its silence or death changes that. */
+  #lookAtCoordinator(view: View): void {
+    const { replica, ring, clock } = this.#deps
+    const at = view.members.findIndex((one) => one.id === replica.party.id)
+    const before = view.members.slice(0, at)
+    if (before.every((one) => this.#isDown(one))) return this.#follow(view)
+    const hasSigns = ring.owns(view.end) || before.some((one) => this.#isDown(one))
+    const name = textOf(view)
+    const askedMs = this.#doubted.get(name)
+    const isDue = askedMs === undefined ? hasSigns : clock.now() - askedMs >= (hasSigns ? SIGNS_MS : DOUBT_MS)
+    if (isDue || askedMs === undefined) this.#doubted.set(name, clock.now())
+    if (!isDue) return
+    void this.#doubt(view, before)
+  }
+
+  async #doubt(view: View, before: readonly Member[]): Promise<void> {
+    const { peers, replica, lives } = this.#deps
+    for (const one of before) {
+      if (lives.isDead(one)) continue
+      const answer = await peers.ask(one.id, 'install', { views: [view] }).catch(() => undefined)
+      if (answer === undefined) return
+      if (answer !== null) {
+        lives.heard(one, answer.life)
+        if (answer.life === one.life) return this.#unlessMoved(view, one)
+      } else lives.look([one])
+    }
+    if (replica.state.acceptors.some((one) => one.view === view)) this.#follow(view)
+  }
+
+  /** A member before this one lives: if it is in another view by now, that one holds. */
+  async #unlessMoved(view: View, member: Member): Promise<void> {
+    const { peers, replica } = this.#deps
+    const answer = await peers.call(member.id, 'viewsOf', { start: view.start, end: view.end }).catch(() => null)
+    if (answer !== null) replica.install(answer.views)
+  }
+
+  /** Members that hold something else than the coordinator does are brought to hold the same, both ways. */
+  #compare(view: View, calm: boolean): void {
+    const name = textOf(view)
+    const coordinator = this.#deps.coordinatorOf(view)
+    if (coordinator === undefined || this.#comparing.has(name)) return
+    if (view.members.length === 1) return this.#forgetDeletions(view)
+    const evenMs = this.#even.get(name)
+    if (evenMs !== undefined && (!calm || this.#deps.clock.now() < evenMs + COMPARE_MS)) return
+    this.#comparing.add(name)
+    const { tree } = this.#deps.storage.store
+    const before = tree.digest(view.start, view.end)
+    void this.#equalize(view, coordinator)
+      .then(
+        (isEven) => {
+          if (!isEven) return
+          this.#even.set(name, this.#deps.clock.now())
+          // What came meanwhile may not be with all of them.
+          if (coordinator.isIdle && tree.digest(view.start, view.end) === before) this.#forgetDeletions(view)
+        },
+        () => {}
+      )
+      .finally(() => this.#comparing.delete(name))
+  }
+
+  /** All members hold the same: nobody needs to remember its old deletions, once the next view says so. */
+  #forgetDeletions(view: View): void {
+    const { replica, changer, tombstones } = this.#deps
+    const acceptor = replica.state.acceptors.find((one) => one.view === view)
+    if (acceptor === undefined || acceptor.promised !== null || changer.isChanging(view) || this.#backsOff(view)) return
+    const forgottenMs = tombstones.horizon(view)
+    if (forgottenMs !== null) void this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }])
+  }
+
+  async #equalize(view: View, coordinator: Coordinator): Promise<boolean> {
+    const { sync } = this.#deps
+    if ((await coordinator.confirm()) !== 'held') return false
+    let isEven = true
+    for (const member of view.members.slice(1)) {
+      const { id } = member
+      if (this.#deps.peers.isDown(id)) {
+        isEven = false
+        continue
+      }
+      if (!(await sync.repair(id, view))) isEven = false
+      await coordinator.isEven(member)
+    }
+    return isEven
+  }
+}

@@ -1,0 +1,208 @@
+/** What a pool of hosts does with each command, once there are several of them. */
+import type { Id } from '../../../shared/ids'
+import type { LabSettings } from '../../../shared/model'
+import { LabFailure } from '../failure'
+import {
+  DEAD_STATES,
+  type Handlers,
+  type HostOp,
+  type HostRequest,
+  type HostResponse,
+  type WorkloadResult
+} from '../protocol'
+import { WORKLOAD_KEYS } from '../workload'
+import { comingTable, ordersOf } from './coming'
+import type { HostPool } from './host-pool'
+import { keyTable } from './key-commands'
+import { isThread, type Member } from './threads'
+
+/** Calls that one question about a node is answered with. */
+const RECENT_CALLS = 64
+
+export function poolCommands(pool: HostPool): Handlers {
+  return { ...nodeTable(pool), ...comingTable(pool), ...ringTable(pool), ...workTable(pool), ...keyTable(pool) }
+}
+
+function nodeTable(pool: HostPool): Handlers {
+  const { threads, processes } = pool
+  /** Asks the host of the node, which is started where it has ended. */
+  const atHome =
+    <O extends 'hang' | 'resume' | 'leave' | 'forget' | 'ping' | 'order' | 'rpcs'>(op: O) =>
+    async (request: HostRequest<O>): Promise<HostResponse<O>> => {
+      const home = pool.homeOf(request.node)
+      return (isThread(home) ? await threads.open(home.place) : home).host.call(op, request)
+    }
+  /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
+  const lostWith = async (home: Member, nodes: readonly Id[], told: number): Promise<number> => {
+    const { spread } = pool
+    if (spread === null || !isThread(home)) return told
+    await pool.caughtUp()
+    return nodes.reduce((sum, node) => sum + spread.index.takeLost(node), 0)
+  }
+  return {
+    hang: atHome('hang'),
+    resume: atHome('resume'),
+    leave: atHome('leave'),
+    ping: atHome('ping'),
+    order: atHome('order'),
+    forget: async (request) => {
+      if (!processes.byId.has(request.node)) return atHome('forget')(request)
+      await processes.forget(request.node)
+      return {}
+    },
+    crash: async ({ node }) => {
+      const home = pool.homeOf(node)
+      const answer = await home.host.call('crash', { node })
+      return { ...answer, keysLost: await lostWith(home, [node], answer.keysLost) }
+    },
+    crashMany: async ({ nodes }) => {
+      const byHome = new Map<Member, Id[]>()
+      for (const node of nodes) {
+        const home = pool.homeOf(node)
+        const state = (threads.views.get(node) ?? processes.byId.get(node)?.view)?.state ?? 'crashed'
+        if (DEAD_STATES.includes(state)) throw new LabFailure('conflict', `node is ${state}: ${node}`)
+        byHome.set(home, [...(byHome.get(home) ?? []), node])
+      }
+      const lost = [...byHome].map(async ([home, own]) =>
+        lostWith(home, own, (await home.host.call('crashMany', { nodes: own })).keysLost)
+      )
+      return { keysLost: sumOf(await Promise.all(lost)) }
+    },
+    recall: async ({ nodes, ended }) => {
+      let at = 0
+      for (const { place, count } of ordersOf(threads, nodes.length)) {
+        const { host } = await threads.open(place)
+        await host.call('recall', { nodes: nodes.slice(at, (at += count)), ended })
+      }
+      return {}
+    },
+    rpcs: async (request) => {
+      const answer = await atHome('rpcs')(request)
+      const others = pool.spread?.received.rowsOf(request.node, RECENT_CALLS) ?? []
+      const rows = [...answer.rows, ...others].sort((a, b) => b.atMs - a.atMs).slice(0, RECENT_CALLS)
+      return { ...answer, rows }
+    }
+  }
+}
+
+function ringTable(pool: HostPool): Handlers {
+  const { threads, processes } = pool
+  const askAll = <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
+    Promise.all(pool.members.map(({ host }) => host.call(op, request)))
+  /** Tells all: processes first, which may refuse. One that stands still hears of it when it goes on. */
+  const tellAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
+    for (const host of processes.byId.values()) if (!host.answers) void host.call(op, request).catch(() => undefined)
+    const others = await Promise.all(processes.answering.map((host) => host.call(op, request)))
+    return [...(await Promise.all(threads.up.map(({ host }) => host.call(op, request)))), ...others]
+  }
+  const told =
+    <O extends 'clock' | 'faults' | 'declareGone'>(op: O) =>
+    async (request: HostRequest<O>): Promise<HostResponse<O>> =>
+      (await tellAll(op, request))[0] as HostResponse<O>
+  const follow = async (settings: LabSettings): Promise<boolean> => {
+    pool.settings = settings
+    return (await tellAll('settings', { settings })).every(({ isKept }) => isKept)
+  }
+  return {
+    clock: told('clock'),
+    faults: told('faults'),
+    declareGone: told('declareGone'),
+    settings: async ({ settings }) => {
+      const { replicas = 1 } = pool.settings
+      if (await follow(settings)) return { isKept: true }
+      // Where one cannot have another number of copies, all stay with what they had.
+      await follow({ ...settings, replicas })
+      return { isKept: false }
+    },
+    httpPorts: async (request) => {
+      await Promise.all(threads.up.map(({ host }) => host.call('httpPorts', request)))
+      return {}
+    },
+    // The pool waits for all of them before it answers.
+    sync: async () => ({ atMs: pool.options.atMs() }),
+    views: async () => {
+      const answers = await Promise.all(threads.up.map(({ host }) => host.call('views', {})))
+      return { nodes: [...answers.flatMap(({ nodes }) => nodes), ...processes.views] }
+    },
+    step: async () => ({ nodes: sumOf((await askAll('step', {})).map(({ nodes }) => nodes)) }),
+    decide: async ({ held, ...request }) => {
+      const answers = pool.members.map(({ host, prefix }) => {
+        const own = held?.flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []))
+        return host.call('decide', { ...request, held: own ?? null })
+      })
+      return { decided: sumOf((await Promise.all(answers)).map(({ decided }) => decided)) }
+    },
+    measured: async (request) => {
+      const atMs = pool.options.atMs()
+      const cells = (await askAll('measured', request)).flatMap((answer) => answer.cells)
+      return { atMs, cells: cells.filter(({ from, to }) => pool.has(from) && pool.has(to)) }
+    },
+    stake: async ({ nodes }) => {
+      await pool.caughtUp()
+      const own = pool.spread?.index.keys.heldOnlyBy(new Set(nodes)) ?? (await pool.first.call('stake', { nodes })).keys
+      return { keys: own + sumOf(nodes.map((node) => processes.byId.get(node)?.view?.keys ?? 0)) }
+    },
+    attach: (request) => processes.attach(request),
+    reset: async (request) => {
+      await processes.end()
+      await pool.empty(request)
+      return {}
+    }
+  }
+}
+
+function workTable(pool: HostPool): Handlers {
+  const { threads, processes, tasks } = pool
+  let turn = 0
+  /** Where a request may begin: there, or in each thread that serves; in a process where none does. */
+  const originsOf = (from: Id | null): Member[] => {
+    if (from !== null) return [pool.homeOf(from)]
+    const isServed = [...threads.views.values()].some(({ state }) => state === 'running')
+    const process = isServed ? undefined : processes.answering.find(({ view }) => view?.state === 'running')
+    return process === undefined ? threads.serving() : [process]
+  }
+  return {
+    request: async (request) => {
+      const all = originsOf(request.from)
+      return (all[turn++ % all.length] as Member).host.call('request', request)
+    },
+    bulk: async (request) => {
+      const { spread } = pool
+      const all = originsOf(request.from)
+      const last = (prefix: string): number => spread?.index.keys.lists.lastNumber(prefix) ?? 0
+      const isKnown = spread !== null && all.every(isThread)
+      return { task: await tasks.run(request, all, () => pool.caughtUp(), isKnown ? last : undefined) }
+    },
+    // It may have begun while there was one thread alone.
+    cancel: async (request) => ((await tasks.cancel(request.task)) ? {} : pool.first.call('cancel', request)),
+    workload: async (request) => {
+      const all = threads.serving()
+      const share = (total: number): number => Math.ceil(total / all.length)
+      const part = { ...request, count: share(request.count), inFlight: share(request.inFlight) }
+      const parts = all.map(({ host }, i) =>
+        host.call('workload', { ...part, first: Math.floor((i * WORKLOAD_KEYS) / all.length) })
+      )
+      return together(await Promise.all(parts))
+    },
+    ringLink: (request) => {
+      const [most] = [...threads.up].sort((a, b) => threads.at(b).length - threads.at(a).length)
+      return (most as Member).host.call('ringLink', request)
+    }
+  }
+}
+
+const sumOf = (counts: readonly number[]): number => counts.reduce((sum, one) => sum + one, 0)
+
+/** Loads that ran side by side. */
+function together(results: readonly WorkloadResult[]): WorkloadResult {
+  const count = sumOf(results.map((one) => one.count))
+  const tookMs = Math.max(...results.map((one) => one.tookMs))
+  return {
+    count,
+    failed: sumOf(results.map((one) => one.failed)),
+    tookMs,
+    perSecond: (count / tookMs) * 1000,
+    p50Ms: sumOf(results.map((one) => one.p50Ms)) / results.length,
+    p99Ms: Math.max(...results.map((one) => one.p99Ms))
+  }
+}

@@ -1,0 +1,74 @@
+/** What a pool of hosts knows of keys: threads by the index that they share, processes by the pages that each of them gives. */
+import { type KeyAnswers, keyAnswers, type KeyOp } from '../key-answers'
+import { mergeStretches } from '../key-stretch'
+import type { Handlers, HostRequest, HostResponse, PastTime } from '../protocol'
+import type { HostPool } from './host-pool'
+import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'
+
+type Ask = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
+
+export function keyTable(pool: HostPool): Handlers {
+  const { processes } = pool
+  const askThreads = threadsOf(pool)
+  const askAll = <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
+    Promise.all([askThreads(op, request), ...processes.answering.map((host) => host.call(op, request))])
+  /** One answer of all, who are asked for `wide`; threads alone give what was asked for. */
+  const ofAll = async <O extends KeyOp>(
+    op: O,
+    request: HostRequest<O>,
+    merge: (answers: HostResponse<O>[]) => HostResponse<O> | Promise<HostResponse<O>>,
+    wide = request
+  ): Promise<HostResponse<O>> =>
+    processes.answering.length === 0 ? askThreads(op, request) : merge(await askAll(op, wide))
+  return {
+    keys: (asked) => {
+      const query = { ...asked, live: pool.live.map(({ id }) => id) }
+      return ofAll('keys', query, (pages) => mergeKeys(query, pages), fromStart(query))
+    },
+    losses: (query) => ofAll('losses', query, (pages) => mergeLosses(query, pages), fromStart(query)),
+    records: (request) =>
+      ofAll('records', request, async (parts) => ({
+        records: await mergeRecords(parts.map(({ records }) => records))
+      })),
+    keyHistory: (request) => ofAll('keyHistory', request, (parts) => mergeHistories(request.limit, parts)),
+    keyStretch: (request) =>
+      ofAll('keyStretch', request, async (parts) => {
+        // Where one of them has to begin anew, or later, all do.
+        const fromMs = Math.max(...parts.map((part) => part.fromMs))
+        const isUneven = parts.some((part) => part.held !== null) && parts.some((part) => part.fromMs < fromMs)
+        return mergeStretches(isUneven ? await askAll('keyStretch', { ...request, fromMs, held: true }) : parts)
+      })
+  }
+}
+
+/** Asks the one thread there is, or the index of several. Of the time before there was one the first thread knows. */
+function threadsOf(pool: HostPool): Ask {
+  return async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> => {
+    const index = pool.spread?.index
+    const { past, toMs } = request as { past?: PastTime; toMs?: number }
+    const isBefore = index?.firstKnows === true && (past?.atMs ?? toMs ?? Infinity) < index.sinceMs
+    if (index === undefined || isBefore) return pool.first.call(op, request)
+    await pool.caughtUp()
+    const ofIndex = keyAnswers(index.keys, () => pool.live.map(({ id }) => id), pool.options.atMs)
+    const answers: KeyAnswers = {
+      ...ofIndex,
+      keyHistory: async (query) => withLifeBefore(pool, query, await ofIndex.keyHistory(query))
+    }
+    return answers[op](request)
+  }
+}
+
+/** The life of a key since there is an index, behind what the first thread knows of the time before. */
+async function withLifeBefore(
+  { spread, first }: HostPool,
+  query: HostRequest<'keyHistory'>,
+  now: HostResponse<'keyHistory'>
+): Promise<HostResponse<'keyHistory'>> {
+  const { sinceMs = 0, firstKnows = false } = spread?.index ?? {}
+  const changes = now.changes.filter(({ atMs }) => atMs > sinceMs)
+  if (!firstKnows) return { ...now, changes }
+  const before = await first.call('keyHistory', { ...query, past: { ...query.past, atMs: sinceMs } })
+  const { fromMs, reason } = before
+  const known = { fromMs, ...(reason === undefined ? {} : { reason }) }
+  return { ...now, changes: [...before.changes, ...changes].slice(-query.limit), ...known }
+}

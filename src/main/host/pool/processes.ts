@@ -1,0 +1,146 @@
+/** Nodes with a process of their own: those that the lab starts, and those of the ring of others that it is attached to. */
+import { type Id, idSpace } from '../../../shared/ids'
+import { MAX_PROCESSES } from '../../../shared/limits'
+import type { NodeView } from '../../../shared/model'
+import { Credentials } from '../../rpc/credentials'
+import { RingTls } from '../../rpc/ring-tls'
+import type { Shown } from '../enrollment'
+import { LabFailure } from '../failure'
+import type { HostRequest, HostResponse } from '../protocol'
+import type { NodeProgram } from '../remote/node-child'
+import { type NodeOrder, ProcessHost, TakenId } from '../remote/process-host'
+import type { RemoteHost } from '../remote/remote-host'
+import { Attachment, settingsOf } from './attachment'
+import type { HostPool } from './host-pool'
+
+/** Addresses that a process is given to join by. */
+const CONTACTS = 3
+/** Ids that the system's ports hash to are tried until one is free: on a small circle they meet. */
+const IDS_TRIED = 16
+
+export class Processes {
+  readonly byId = new Map<Id, RemoteHost>()
+  /** What the nodes of the ring that the lab is attached to are shown. */
+  shown: Shown | undefined
+  private readonly pool: HostPool
+  private attachment: Attachment | null = null
+  /** Those that have not said yet who they are. */
+  private readonly coming = new Set<ProcessHost>()
+
+  constructor(pool: HostPool) {
+    this.pool = pool
+  }
+
+  get isEmpty(): boolean {
+    return this.byId.size + this.coming.size === 0
+  }
+
+  get views(): NodeView[] {
+    return [...this.byId.values()].flatMap(({ view }) => view ?? [])
+  }
+
+  get answering(): RemoteHost[] {
+    return [...this.byId.values()].filter((host) => host.answers)
+  }
+
+  /** Starts a process with a node that joins the ring. */
+  async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
+    const { pool, byId, coming } = this
+    const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + coming.size
+    if (count >= MAX_PROCESSES)
+      throw new LabFailure('conflict', `too many processes: ${count + 1} (limit ${MAX_PROCESSES})`)
+    const { program, startedAt: zeroMs, atMs } = pool.options
+    const host: ProcessHost = new ProcessHost({
+      program: program as NodeProgram,
+      zeroMs,
+      atMs,
+      isTaken: (found) => pool.has(found),
+      send: (batch) => {
+        if (host.view !== null) byId.set(host.view.id, host)
+        pool.heard(host, batch)
+      }
+    })
+    coming.add(host)
+    try {
+      for (let tried = 1; ; tried++) {
+        try {
+          return await host.start(this.order(id, port))
+        } catch (cause) {
+          if (!(cause instanceof TakenId) || id !== null || port !== 0 || tried === IDS_TRIED) throw cause
+        }
+      }
+    } finally {
+      coming.delete(host)
+    }
+  }
+
+  /** Starts the process of a node again. */
+  async restart(node: Id): Promise<NodeView> {
+    const host = this.byId.get(node) as RemoteHost
+    return host.start(this.order(node, host.view?.port ?? 0))
+  }
+
+  /** Takes a node off the list, and ends what is left of its process. */
+  async forget(node: Id): Promise<void> {
+    const host = this.byId.get(node) as RemoteHost
+    this.byId.delete(node)
+    await host.close()
+    this.pool.forget([host], [node])
+    // The first thread was told whom to join by.
+    if (this.pool.isAlone) await this.pool.introduce(await this.pool.threads.open(0))
+  }
+
+  /** Observes the ring of the node at the address. */
+  async attach({ address, token, tls }: HostRequest<'attach'>): Promise<HostResponse<'attach'>> {
+    if (this.attachment !== null) throw new LabFailure('conflict', `lab is attached to a ring already: ${address}`)
+    const { pool } = this
+    const { settings: own } = pool
+    const { startedAt: zeroMs, atMs } = pool.options
+    const attachment = new Attachment({
+      space: idSpace(own.bits),
+      credentials: Credentials.showing(token, tls === undefined ? null : new RingTls(tls)),
+      zeroMs,
+      atMs,
+      isOurs: (id) => pool.has(id) && !attachment.nodes.has(id),
+      send: (node, batch) => {
+        this.byId.set(node.ref.id, node)
+        pool.heard(node, batch)
+      }
+    })
+    this.attachment = attachment
+    this.shown = { token, tls }
+    try {
+      await attachment.begin(address)
+    } catch (cause) {
+      this.attachment = null
+      this.shown = undefined
+      throw cause
+    }
+    const nodes = [...attachment.nodes.values()].map(({ view }) => view)
+    // Nodes of this lab that join the ring later must be like the others.
+    const settings = settingsOf(nodes, attachment.copies, own)
+    if (settings.successors !== own.successors || settings.replicas !== (own.replicas ?? 1))
+      await pool.empty({ settings, inMemory: pool.inMemory })
+    return { nodes, settings }
+  }
+
+  /** Ends the processes of this lab, and lets go of those of others. */
+  async end(): Promise<void> {
+    await this.attachment?.close()
+    this.attachment = null
+    this.shown = undefined
+    const ending = [...this.coming, ...this.byId.values()]
+    this.byId.clear()
+    this.pool.forget(ending)
+    await Promise.all(ending.map((host) => host.close()))
+  }
+
+  private order(id: Id | null, port: number): NodeOrder {
+    const { settings, known, live } = this.pool
+    const contacts = live.filter((node) => node.state !== 'leaving' && node.id !== id).map(({ address }) => address)
+    const vouching = [...(this.attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)
+    const ring = this.shown === undefined ? undefined : { ...this.shown, nodes: vouching }
+    const { clock = { rate: 1, paused: false }, faults = null } = known
+    return { id, port, contacts: contacts.slice(0, CONTACTS), ring, settings, clock, faults }
+  }
+}

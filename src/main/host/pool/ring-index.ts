@@ -1,0 +1,133 @@
+/** The index of all keys of a ring that lives in several threads, made from what their stores tell. */
+import { type Id, type IdSpace, idSpace } from '../../../shared/ids'
+import type { LabSettings } from '../../../shared/model'
+import { compareVersions } from '../../chord/records/records'
+import type { StoredRecord, Version } from '../../chord/messages'
+import { KeyIndex } from '../key-index'
+import type { KeyEntry } from '../key-lists'
+import type { HostBatch, Timed } from '../protocol'
+import { type CopyNews, copyNewsFrom } from './copy-feed'
+
+/** A write that was acknowledged, and when, µs. */
+interface Acknowledged {
+  version: Version
+  atUs: number
+}
+
+/** Acknowledged writes of one key that are remembered: reads are judged by the one before they began. */
+const REMEMBERED = 4
+
+export class RingIndex {
+  readonly keys: KeyIndex
+  /** Lab time from which on it knows everything; infinite until it has heard of all copies. */
+  sinceMs = Infinity
+  /** Whether the thread that had all keys until then is still the same. */
+  firstKnows = true
+  private readonly space: IdSpace
+  /** Lab time of the change that is being taken in, ms. */
+  private atMs: number
+  private readonly writes = new WeakMap<KeyEntry, Acknowledged[]>()
+  private readonly lostWith = new Map<Id, number>()
+  private readonly isOurs: (address: string) => boolean
+
+  constructor(settings: LabSettings, atMs: number, isOurs: (address: string) => boolean) {
+    this.atMs = atMs
+    this.isOurs = isOurs
+    this.space = idSpace(settings.bits)
+    this.keys = new KeyIndex({ space: this.space, wall: () => Date.now(), atMs: () => this.atMs })
+  }
+
+  /** All copies that there are have been heard of. What was lost before has been told before. */
+  begin(atMs: number): void {
+    this.keys.losses.takeNews()
+    this.keys.history.fromMs = this.sinceMs = atMs
+  }
+
+  /** What the stores of a thread told. */
+  newsIn(news: Uint8Array | undefined): CopyNews[] {
+    return news === undefined ? [] : copyNewsFrom(this.space, news)
+  }
+
+  /** Takes changes in, in the order in which they happened. */
+  take(news: readonly CopyNews[]): void {
+    for (const one of news) {
+      this.atMs = one.atUs / 1000
+      this.enter(one)
+    }
+  }
+
+  /** A node is gone without a word, with all that it held. Returns how many keys lost their newest write by that. */
+  ended(node: Id, atMs: number): number {
+    this.atMs = atMs
+    return this.keys.nodeGone(node, this.heldBy(node), 'host')
+  }
+
+  /** How many keys lost their newest write when the node went last. */
+  takeLost(node: Id): number {
+    const lost = this.lostWith.get(node) ?? 0
+    this.lostWith.delete(node)
+    return lost
+  }
+
+  /** What a batch says of all keys, and what was lost or found since the last one. */
+  counts(settings: LabSettings, live: number, atMs: number): Partial<HostBatch> & { events: Timed[] } {
+    const { keys } = this
+    if (this.sinceMs === Infinity) return { events: [] }
+    this.atMs = atMs
+    keys.sweep()
+    keys.copies.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
+    const events = keys.losses.takeNews().map((news): Timed => ({ ...news, atMs }))
+    const counts = { events, losses: keys.losses.byCause(), copies: keys.copies.take() }
+    return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
+  }
+
+  private enter(news: CopyNews): void {
+    const { what, node, key, cause, record, version } = news
+    const { keys } = this
+    if (what === 'written' && record !== null) keys.written(node, record)
+    else if (what === 'dropped' && (news.to === '' || this.isOurs(news.to))) keys.dropped(node, key)
+    else if (what === 'dropped') keys.wentAbroad(node, key, news.to)
+    else if (what === 'gone') this.lostWith.set(node, keys.nodeGone(node, this.heldBy(node), cause))
+    else if (what === 'hidden') keys.hide(node, this.heldBy(node))
+    else if (what === 'shown') keys.show(node, this.heldBy(node))
+    else if (what === 'acknowledged') this.acknowledged(key, version, news.atUs)
+    else if (what === 'read') this.read(key, version, news.sinceUs)
+    else if (what === 'lost' && record !== null) this.lost(news, record)
+  }
+
+  private lost({ node, cause, sinceUs }: CopyNews, write: StoredRecord): void {
+    const { key, keyId, expiresAtMs } = write
+    this.keys.losses.enter({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
+  }
+
+  private acknowledged(key: string, version: Version | null, atUs: number): void {
+    this.keys.acknowledged(key, { version })
+    const entry = this.keys.find(key)
+    if (entry === undefined || version === null) return
+    const writes = this.writes.get(entry) ?? []
+    writes.push({ version, atUs })
+    if (writes.length > REMEMBERED) writes.shift()
+    this.writes.set(entry, writes)
+  }
+
+  /** A read that began at `sinceUs` found this version, or nothing. */
+  private read(key: string, version: Version | null, sinceUs: number): void {
+    const entry = this.keys.find(key)
+    if (entry === undefined) return
+    const before = (this.writes.get(entry) ?? []).filter(({ atUs }) => atUs <= sinceUs)
+    const newest = before.reduce<Version | undefined>(
+      (found, one) => (found === undefined || compareVersions(one.version, found) > 0 ? one.version : found),
+      undefined
+    )
+    this.keys.copies.read({ record: version === null ? null : { ...entry.record, version } }, entry, newest)
+  }
+
+  private heldBy(node: Id): StoredRecord[] {
+    const held: StoredRecord[] = []
+    for (const { holders, copies } of this.keys.all()) {
+      const at = holders.indexOf(node)
+      if (at >= 0) held.push(copies[at] as StoredRecord)
+    }
+    return held
+  }
+}
