@@ -33,7 +33,7 @@ export const RECORDS = [
     [
       'a write passes for done that was left behind',
       'for (const write of this.past(keyId, held)) if (write.operation === operation) return write',
-      'return this.#operations.get(operation)',
+      'return this.#pasts.get(keyId)?.writes.find((one) => one.operation === operation)',
       'records/replaced-writes views/pasts'
     ]
   ]),

@@ -98,8 +98,8 @@ export interface ReplacedWrite {
   keyId: Id
   version: Version
   existed: boolean
-  /** The version that took its place, as text; the id of its key where its record went by itself, as old deletions do. */
-  by: string
+  /** The version that took its place; null where its record was dropped, as old tombstones are. */
+  by: Version | null
 }
 
 /** A write as the owner of its key is asked for it; `write` in Methods says what `operation` and `ageMs` are for. */
@@ -212,9 +212,9 @@ export interface Methods extends ServiceMethods {
   }
   /** Your records of these ids, behind `after`; `more` when the answer has not all of them. */
   fetch: { request: { ids: Id[]; after: Place | null }; response: { records: StoredRecord[]; more: boolean } }
-  /** Writes of (start, end] that were replaced a moment ago, behind the one whose `by` is `after`; `more` when these are not all. */
+  /** Writes of (start, end] that were replaced a moment ago, behind `after`; `more` when these are not all. */
   replacedWrites: {
-    request: { start: Id; end: Id; after: string }
+    request: { start: Id; end: Id; after: ReplacedWrite | null }
     response: { replaced: ReplacedWrite[]; more: boolean }
   }
   /**

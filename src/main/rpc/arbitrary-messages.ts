@@ -152,7 +152,8 @@ const neighbours = fc.record({
   life: text
 })
 
-const replacedWrites = fc.array(fc.record({ operation: text, keyId: id, version, existed: fc.boolean(), by: text }), {
+const replacedWrite = fc.record({ operation: text, keyId: id, version, existed: fc.boolean(), by: fc.option(version) })
+const replacedWrites = fc.array(replacedWrite, {
   maxLength: 3
 })
 
@@ -261,7 +262,7 @@ export const arbitraryMessages: Arbitraries = {
     response: fc.record({ records, more: fc.boolean() })
   },
   replacedWrites: {
-    request: fc.record({ start: id, end: id, after: text }),
+    request: fc.record({ start: id, end: id, after: fc.option(replacedWrite) }),
     response: fc.record({ replaced: replacedWrites, more: fc.boolean() })
   },
   viewsOf: {

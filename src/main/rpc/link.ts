@@ -92,7 +92,6 @@ export class Link {
   /** Requests of the peer that are being worked on; a cancelled one is taken out, and gets no answer. */
   private readonly serving = new Set<number>()
   private readonly visit = (head: FrameHead): void => this.onFrame(head)
-  private lastId = 0
   private heardGoodbye = false
   private blocked = false
   private queuedBytes = 0
@@ -136,13 +135,14 @@ export class Link {
       }
       const now = this.owner.now()
       const deadlineMs = now + timeoutMs
-      const id = (this.lastId = (this.lastId % 0xffffffff) + 1)
+      const id = this.calls.nextId()
       const spec = METHODS[method]
       // What throws here rejects the promise.
       this.writer.request(id, spec, timeoutMs, request, trace)
       this.lastUsedMs = now
       const latestMs = deadlineMs + timeoutMs
-      this.calls.add(id, {
+      this.calls.add({
+        id,
         spec: spec as unknown as MethodSpec,
         trace,
         madeAtMs: now,

@@ -94,7 +94,7 @@ const replacedWrite = message<ReplacedWrite>({
   keyId: id(2),
   version: one(3, version),
   existed: bool(4),
-  by: text(5)
+  by: oneOrNull(5, version)
 })
 
 const routeReply = oneOf<RouteReply>({
@@ -261,7 +261,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
   ],
   replacedWrites: [
     50,
-    message({ start: id(1), end: id(2), after: text(3) }),
+    message({ start: id(1), end: id(2), after: oneOrNull(3, replacedWrite) }),
     message({ replaced: many(1, replacedWrite), more: bool(2) })
   ],
   viewsOf: [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { StoredRecord } from '../messages'
+import type { ReplacedWrite, StoredRecord } from '../messages'
 import { recordWith } from '../testing'
 import { MAX_REPLACED, replaced, ReplacedWrites, RETRY_MS } from './replaced-writes'
 
@@ -68,18 +68,21 @@ test('it is forgotten when nobody may ask for it any more, and not before: then 
     writes.add(replaced(record(`${i}`, i), { ...record('').version, wallMs: i + 1 }), 0)
   const held = record('now', 1)
   expect([writes.isFull(RETRY_MS - 1), writes.find('0', '50', held)]).toMatchObject([true, { operation: '0' }])
-  expect(writes.isFull(RETRY_MS)).toBe(false)
+  expect(writes.isFull(RETRY_MS + 1000)).toBe(false)
   expect(writes.find('0', '50', held)).toBeUndefined()
 })
 
 test('they are told page by page, those of an arc alone', () => {
   const writes = new ReplacedWrites()
-  for (const [i, keyId] of ['50', '70', '55', '60'].entries())
-    writes.add(replaced(record(`${i}`, i, keyId), { wallMs: i, counter: 1, writer: '99' }), 0)
-  const of = (after?: string): string[] => [...writes.of('40', '60', 0, after)].map((one) => one.operation)
-  expect([of(), of('0.1.99'), of('gone')]).toEqual([
-    ['0', '2', '3'],
-    ['2', '3'],
-    ['0', '2', '3']
+  const all = ['50', '70', '55', '50', '60'].map((keyId, i) =>
+    replaced(record(`${i}`, i, keyId), { wallMs: i, counter: 1, writer: '99' })
+  )
+  for (const write of all) writes.add(write, 0)
+  const of = (after?: ReplacedWrite): string[] => [...writes.of('40', '60', 0, after)].map((one) => one.operation)
+  expect([of(), of(all[0]), of(all[3]), of(replaced(record('forgotten'), null))]).toEqual([
+    ['0', '3', '2', '4'],
+    ['3', '2', '4'],
+    ['2', '4'],
+    ['0', '3', '2', '4']
   ])
 })

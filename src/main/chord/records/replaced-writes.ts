@@ -1,19 +1,16 @@
 /**
  * Writes whose record was replaced a moment ago, with the operation that asked for them. While a write is the newest of its key,
- * its record names the operation; from then on it is to be known here, for as long as somebody may ask for it again.
+ * its record names the operation. After that it is remembered here, for as long as a client may ask for it again.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { ReplacedWrite, StoredRecord, Version } from '../messages'
-import { formatVersion } from './records'
+import { compareVersions } from './records'
 
 /** A retry comes no later than this after its first attempt, ms: twice the deadline of a request. */
 export const RETRY_MS = 10_000
 /** So many are remembered; before one is forgotten too soon, no write that would replace another is taken. */
 export const MAX_REPLACED = 200_000
-/**
- * Writes are forgotten together at this interval, ms. To look for old ones at each write costs more the more were forgotten: a
- * Map steps over the places of its first entries until it is built anew.
- */
+/** Old writes are looked for at this interval, ms. */
 const TIDY_MS = 1000
 /** So many go in one message. */
 export const PAGE = 10_000
@@ -22,14 +19,17 @@ interface Kept extends ReplacedWrite {
   readonly atMs: number
 }
 
+/** The replaced writes of one id. */
+interface Past {
+  /** In the order of `by`. Which write a version replaced never changes, so it does not matter who tells of it, or when. */
+  readonly writes: Kept[]
+  /** A hash of the operation of each. Nearly every operation is new, and these show it without a look at the writes. */
+  readonly hashes: number[]
+}
+
 export class ReplacedWrites {
-  /**
-   * Oldest first, by the version that took the place of each. Which write a version replaced never changes, so it does not matter
-   * who tells of it, and in which order.
-   */
-  readonly #kept = new Map<string, Kept>()
-  /** Of each operation what was heard last. Of a new one there is nothing, and no past has to be searched for it. */
-  readonly #operations = new Map<string, Kept>()
+  readonly #pasts = new Map<Id, Past>()
+  #size = 0
   #tidyAtMs = 0
 
   /**
@@ -37,66 +37,115 @@ export class ReplacedWrites {
    * up: it has to be done anew.
    */
   find(operation: string, keyId: Id, held: StoredRecord | undefined): ReplacedWrite | undefined {
-    if (!this.#operations.has(operation)) return undefined
+    if (this.#pasts.get(keyId)?.hashes.includes(hashOf(operation)) !== true) return undefined
     for (const write of this.past(keyId, held)) if (write.operation === operation) return write
     return undefined
   }
 
-  /** The writes whose place was taken by each other, and in the end by what is held; the last one first. */
+  /** The writes that replaced each other up to what is held, the last one first. */
   *past(keyId: Id, held: StoredRecord | undefined): Generator<ReplacedWrite, void> {
-    // What is there now was written where a deletion had gone by itself.
-    let gone = this.#kept.get(keyId)
-    let at = held === undefined ? keyId : formatVersion(held.version)
-    for (let steps = this.#kept.size; steps > 0; steps--) {
-      const one = this.#kept.get(at) ?? gone
+    const writes = this.#pasts.get(keyId)?.writes ?? []
+    // Where the chain ends, a tombstone may have been dropped: it comes before what was written next.
+    let dropped = replacedBy(writes, null)
+    let at = held?.version ?? null
+    for (let steps = writes.length; steps > 0; steps--) {
+      const one = replacedBy(writes, at) ?? dropped
       if (one === undefined) return
-      if (one === gone) gone = undefined
+      if (one === dropped) dropped = undefined
       yield one
-      at = formatVersion(one.version)
+      at = one.version
     }
   }
 
-  add(write: ReplacedWrite, nowMs: number): void {
-    if (nowMs >= this.#tidyAtMs) this.#forget(nowMs)
-    const { operation, keyId, version, existed, by } = write
-    if (this.#kept.has(by)) return
+  add({ operation, keyId, version, existed, by }: ReplacedWrite, nowMs: number): void {
+    this.#forget(nowMs)
     const kept = { operation, keyId, version, existed, by, atMs: nowMs }
-    this.#kept.set(by, kept)
-    this.#operations.set(operation, kept)
+    const past = this.#pasts.get(keyId)
+    if (past === undefined) this.#pasts.set(keyId, { writes: [kept], hashes: [hashOf(operation)] })
+    else if (!insert(past, kept)) return
+    this.#size++
   }
 
   /** Whether it is still remembered here: nobody asks for an older one again. */
-  remembers({ by }: ReplacedWrite): boolean {
-    return this.#kept.has(by)
+  remembers({ keyId, by }: ReplacedWrite): boolean {
+    return replacedBy(this.#pasts.get(keyId)?.writes ?? [], by) !== undefined
   }
 
   isFull(nowMs: number): boolean {
-    if (this.#kept.size < MAX_REPLACED) return false
     this.#forget(nowMs)
-    return this.#kept.size >= MAX_REPLACED
+    return this.#size >= MAX_REPLACED
   }
 
-  /** Those of (start, end] behind the one that `after` took the place of; from the first one if that is forgotten. */
-  *of(start: Id, end: Id, nowMs: number, after = ''): Generator<ReplacedWrite, void> {
+  /** Those of (start, end] behind `after`; from the first one if that is forgotten. */
+  *of(start: Id, end: Id, nowMs: number, after: ReplacedWrite | null = null): Generator<ReplacedWrite, void> {
     this.#forget(nowMs)
-    let isBehind = !this.#kept.has(after)
-    for (const { atMs: _, ...write } of this.#kept.values()) {
-      if (isBehind && inArc(start, write.keyId, end)) yield write
-      isBehind ||= write.by === after
+    let skips = after !== null && this.remembers(after) ? after : null
+    for (const [keyId, { writes }] of this.#pasts) {
+      if (!inArc(start, keyId, end) || (skips !== null && skips.keyId !== keyId)) continue
+      yield* skips === null ? writes : writes.slice(placeOf(writes, skips.by) + 1)
+      skips = null
     }
   }
 
   #forget(nowMs: number): void {
+    if (nowMs < this.#tidyAtMs) return
     this.#tidyAtMs = nowMs + TIDY_MS
-    for (const [by, kept] of this.#kept) {
-      if (kept.atMs + RETRY_MS > nowMs) return
-      this.#kept.delete(by)
-      if (this.#operations.get(kept.operation) === kept) this.#operations.delete(kept.operation)
+    for (const [keyId, { writes, hashes }] of this.#pasts) {
+      const young = writes.findIndex(({ atMs }) => atMs + RETRY_MS > nowMs)
+      if (young === 0) continue
+      const count = young < 0 ? writes.length : young
+      this.#size -= count
+      writes.splice(0, count)
+      hashes.splice(0, count)
+      if (young < 0) this.#pasts.delete(keyId)
     }
   }
 }
 
-/** What is to be remembered of a record that a newer version took the place of; none where it went by itself. */
+/** What is to be remembered of a record that the version `by` replaced; null where it was dropped. */
 export function replaced({ operation, keyId, version, existed }: StoredRecord, by: Version | null): ReplacedWrite {
-  return { operation, keyId, version, existed, by: by === null ? keyId : formatVersion(by) }
+  return { operation, keyId, version, existed, by }
+}
+
+/** Returns whether the write was new. */
+function insert({ writes, hashes }: Past, kept: Kept): boolean {
+  if (compare((writes.at(-1) as Kept).by, kept.by) < 0) {
+    writes.push(kept)
+    hashes.push(hashOf(kept.operation))
+    return true
+  }
+  const at = placeOf(writes, kept.by)
+  if (compare((writes[at] as Kept).by, kept.by) === 0) return false
+  writes.splice(at, 0, kept)
+  hashes.splice(at, 0, hashOf(kept.operation))
+  return true
+}
+
+function replacedBy(writes: readonly Kept[], by: Version | null): Kept | undefined {
+  const found = writes[placeOf(writes, by)]
+  return found !== undefined && compare(found.by, by) === 0 ? found : undefined
+}
+
+/** Index of the first write whose `by` is not below this one. */
+function placeOf(writes: readonly Kept[], by: Version | null): number {
+  let low = 0
+  let high = writes.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (compare((writes[middle] as Kept).by, by) < 0) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Null comes before every version. */
+function compare(a: Version | null, b: Version | null): number {
+  return a === null || b === null ? Number(a !== null) - Number(b !== null) : compareVersions(a, b)
+}
+
+/** FNV-1a, cut to the 30 bits that V8 keeps in an array without boxing them. */
+function hashOf(operation: string): number {
+  let hash = 0x811c9dc5
+  for (let i = 0; i < operation.length; i++) hash = Math.imul(hash ^ operation.charCodeAt(i), 0x01000193)
+  return hash >>> 2
 }

@@ -3,7 +3,6 @@ import type { NodeEvent } from '../../../shared/events'
 import { SimClock } from '../../sim/sim-clock'
 import { MemoryStore } from '../../store/memory-store'
 import type { DataReply, RequestOf, StoredRecord, Version } from '../messages'
-import { formatVersion } from './records'
 import { Storage } from './storage'
 import { recordWith } from '../testing'
 
@@ -121,7 +120,7 @@ describe('operations', () => {
     const one = shelf()
     const version = { wallMs: 7, counter: 0, writer: '99' }
     const later = foreign('50', 8, 'later')
-    const by = formatVersion(later.version)
+    const by = later.version
     one.storage.recent.replaced.add({ operation: 'first', keyId: '50', version, existed: false, by }, 0)
     one.storage.keepCopy(later)
     expect(

@@ -81,10 +81,10 @@ export class Sync {
   /** Learns which writes were replaced in the last moments. That comes before the records: a retry may come at once. */
   async #pullReplaced(peer: Id, { start, end }: Arc): Promise<void> {
     const { storage, clock } = this.#deps
-    for (let after = '', more = true; more;) {
+    for (let after: ReplacedWrite | null = null, more = true; more;) {
       const page: ResponseOf<'replacedWrites'> = await this.#call(peer, 'replacedWrites', { start, end, after })
       for (const write of page.replaced) storage.recent.replaced.add(write, clock.now())
-      after = page.replaced.at(-1)?.by ?? ''
+      after = page.replaced.at(-1) ?? null
       more = page.more
     }
   }

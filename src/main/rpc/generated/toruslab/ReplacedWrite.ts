@@ -14,9 +14,9 @@ export interface ReplacedWrite {
    */
   'existed'?: (boolean);
   /**
-   * The version that took its place, as wall_ms.counter.writer; the id of its key where its record went by itself.
+   * The version that took its place; absent where its record was dropped, as old tombstones are.
    */
-  'by'?: (string);
+  'by'?: (_toruslab_Version | null);
 }
 
 /**
@@ -31,7 +31,7 @@ export interface ReplacedWrite__Output {
    */
   'existed': (boolean);
   /**
-   * The version that took its place, as wall_ms.counter.writer; the id of its key where its record went by itself.
+   * The version that took its place; absent where its record was dropped, as old tombstones are.
    */
-  'by': (string);
+  'by': (_toruslab_Version__Output | null);
 }
