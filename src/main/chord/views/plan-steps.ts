@@ -59,7 +59,11 @@ function takeOver(view: View, facts: Facts): Plan {
   const at = view.members.findIndex((one) => sameParty(one, self))
   if (at < 0 || !view.members.slice(0, at).every(isDown)) return { do: 'nothing' }
   const others = view.members.slice(at + 1).filter((one) => !isDown(one))
-  return { do: 'change', next: [nextOf(view, view, enough(view, [self, ...others], facts))] }
+  const change = [nextOf(view, view, enough(view, [self, ...others], facts))]
+  // The takeover needs several round trips, in which the next member may die. So copies are made meanwhile.
+  const wanted = apart([self.id, ...facts.successors], facts.replicas, facts.machineOf)
+  const who = wanted.filter((id) => view.members.every((one) => one.id !== id) && facts.learned(id, view) === null)
+  return who.length === 0 ? { do: 'change', next: change } : { do: 'learn', arc: view, who, owner: self.id, change }
 }
 
 /**

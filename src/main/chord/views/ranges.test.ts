@@ -91,6 +91,19 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
+  test('copies the records of a dead coordinator while another member still takes its place', async () => {
+    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 50 })
+    await ring.start(6)
+    await quiet(ring)
+    const owner = ownerOf(ring, 'key')
+    const [heir, learner] = [1, 3].map((steps) => after(ring, owner, steps)) as [ChordNode, ChordNode]
+    await ring.finish(heir.put('key', bytes('x'), 0, 5000, 'all'))
+    await until(ring, () => ring.stores.get(learner.self.id)?.size === 0)
+    ring.crash(owner)
+    await until(ring, () => ring.stores.get(learner.self.id)?.size === 1)
+    expect(heir.owns(ring.hash('key'))).toBe(false)
+  })
+
   test('gives a joiner its range, and drops what lies outside of the views', async () => {
     const { ring, keys } = await filled(4, 60)
     const joiner = ring.make('joiner')

@@ -166,7 +166,9 @@ export class ViewUpkeep {
     if (plan.do === 'learn') {
       const isTheirs = this.#deps.ring.state.pred === plan.arc.end
       const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
-      const arc = { ...plan.arc, forgottenMs: view.forgottenMs }
+      // Only the coordinator holds all records, and so can tell which of a learner's were deleted.
+      const forgottenMs = this.#deps.coordinatorOf(view) === undefined ? 0 : view.forgottenMs
+      const arc = { ...plan.arc, forgottenMs }
       for (const id of plan.who) learners.teach(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
     if (next !== null) void this.#change(view, next)
