@@ -166,13 +166,14 @@ export class DataWatch {
     if (known === undefined || compareVersions(version, known) > 0) this.#newest.set(keyId, version)
   }
 
-  /** A write is on as many copies as its acknowledgement says: so many nodes have held it, if none of them is gone since. */
+  /** A write is on as many copies as its acknowledgement says: so many nodes have had it, on their disks if they have any. */
   heldBy(record: Pick<StoredRecord, 'keyId' | 'key' | 'version'>, copies: number): void {
     const { keyId, key, version } = record
     const holders = this.#world.slots.filter((slot) => {
       const dropped = this.#dropped.get(slot)?.get(key)
       return (
-        holds(slot.store, keyId, key, version) || (dropped && compareVersions(dropped.version, version) >= 0) === true
+        holds(slot.disk ?? slot.store, keyId, key, version) ||
+        (dropped && compareVersions(dropped.version, version) >= 0) === true
       )
     })
     if (holders.length >= copies) return

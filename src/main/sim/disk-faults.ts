@@ -1,6 +1,6 @@
 /** Faults of disks: they take no writes for a while, fail one, or lose what they had, which the next start finds. */
 import type { PlannedFault } from './profile'
-import { IO_ERROR, NO_SPACE, type SimDisk } from './sim-disk'
+import { IO_ERROR, NO_SPACE, type SimDisk, STALLED } from './sim-disk'
 import { name, type Slot } from './slot'
 import type { World } from './world'
 
@@ -42,7 +42,8 @@ export class DiskFaults {
   /** Some nodes die meanwhile: what they could not write is gone with them. */
   #refuse(met: readonly WithDisk[], who: string, fault: PlannedFault): void {
     const { clock } = this.#world
-    const trouble = { why: fault.c * 10 - Math.floor(fault.c * 10) < 0.7 ? NO_SPACE : IO_ERROR }
+    const drawn = (fault.c * 10) % 1
+    const trouble = { why: drawn < 0.4 ? NO_SPACE : drawn < 0.7 ? STALLED : IO_ERROR }
     this.#hands.say(`${who} will take no writes for ${Math.ceil(fault.ms)} ms: ${trouble.why}`)
     // Whoever leaves meanwhile has none any more.
     const disks = met.map(({ disk }) => disk)

@@ -86,7 +86,7 @@ export class Ledger {
 }
 
 /** Whether a disk has the key at least as new as `version`. */
-export function holds(disk: Store, keyId: Id, key: string, version: Version): boolean {
+export function holds(disk: Pick<Store, 'get'>, keyId: Id, key: string, version: Version): boolean {
   const record = disk.get(keyId, key)
   return record !== undefined && compareVersions(record.version, version) >= 0
 }

@@ -2,13 +2,14 @@
  * A simulated disk under the store of real nodes (store/disk-store.ts). A write takes a while, and somewhere in between the
  * medium has it; whoever dies before keeps what was there. It may take no writes for a time, and lose what it has.
  */
+import type { Id } from '../../shared/ids'
 import { compareVersions } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { Cancel } from '../chord/ports'
 import type { Disk, DiskWrite } from '../store/disk'
 import { RECORDS } from '../store/disk-store'
 import { MemoryStore } from '../store/memory-store'
-import { decodeRecord } from '../store/record-codec'
+import { decodeRecord, placeOnDisk } from '../store/record-codec'
 import type { Process } from './process'
 import type { SimRandom } from './sim-random'
 
@@ -17,6 +18,8 @@ const LEAST_MS = 0.05
 const MOST_MS = 20
 export const NO_SPACE = 'no space left on device'
 export const IO_ERROR = 'input/output error'
+/** A trouble that fails no write: each waits until it is over. */
+export const STALLED = 'stalled'
 
 /** What is found of a record that was damaged: other bytes, nothing, or what was written there before. */
 const DAMAGES = ['changed', 'gone', 'older'] as const
@@ -55,6 +58,8 @@ export class SimDisk implements Disk {
       this.#keep(batch, sum)
       return Promise.resolve()
     }
+    if ([...this.troubles].some(({ why }) => why === STALLED))
+      return new Promise<void>((resolve) => this.later(MOST_MS, resolve)).then(() => this.write(batch, sum))
     const tookMs = this.#random.magnitude(LEAST_MS, MOST_MS)
     return new Promise((resolve, reject) => {
       let why: string | null = null
@@ -68,7 +73,7 @@ export class SimDisk implements Disk {
   }
 
   #refusal(): string | null {
-    const [trouble] = this.troubles
+    const trouble = [...this.troubles].find(({ why }) => why !== STALLED)
     if (trouble !== undefined) return trouble.why
     if (!this.failsOnce) return null
     this.failsOnce = false
@@ -103,6 +108,11 @@ export class SimDisk implements Disk {
       if (record !== null) image.set(record)
     }
     return image
+  }
+
+  /** The record of a key as it lies there. */
+  get(keyId: Id, key: string): StoredRecord | undefined {
+    return this.#recordAt(RECORDS + placeOnDisk({ keyId, key })) ?? undefined
   }
 
   #recordAt(key: string): StoredRecord | null {

@@ -202,6 +202,8 @@ export class ViewWatch {
     if (ids.length !== wanted.length || !wanted.every((id) => ids.includes(id))) {
       return [`${arc} is with ${ids.map((id) => this.#name(id)).join(', ')}`]
     }
+    const dead = members.find((one) => !this.#lives(one))
+    if (dead !== undefined) return [`${arc} is with an earlier life of ${this.#name(dead.id)}`]
     const held = this.#slots.filter((one) => ids.includes(one.id))
     const digests = new Set(held.map((one) => digestOf(one.store.range(start, end))))
     return digests.size === 1 ? [] : [`${arc} is not the same at all of its members`]
