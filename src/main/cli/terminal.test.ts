@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { coloured, guardTerminal, hasColours, oneLine, Progress, remark, table, visible } from './terminal'
 
 describe('for people', () => {
@@ -42,6 +42,9 @@ describe('a stream of the process', () => {
   }
 
   test('that is a terminal gets colours and progress of ours, and no command of others', () => {
+    vi.stubEnv('NO_COLOR', '')
+    vi.stubEnv('TERM', 'xterm')
+    onTestFinished(() => void vi.unstubAllEnvs())
     const to = written(true)
     const undo = guardTerminal(to.stream)
     to.stream.write(`${coloured('ok', 'green', to.stream)} \u001b[2J\u001b]0;title\u0007\n`)

@@ -21,13 +21,17 @@ test('transfers, requests, held messages and faults say what the window has to k
   })
 
   const put = await ok(lab, 'key.put', { key: 'apple', value: { encoding: 'utf8', data: 'red' } })
-  const { lookup } = await ok(lab, 'key.get', { key: 'apple', from: node.id })
+  // A read that meets a question of the new views shares it, and has none of its own to tell of.
+  const reads: string[] = []
   await vi.waitFor(async () => {
-    const { asked = [], owner } = await ok(lab, 'record.lookup', { lookup })
-    const copies = asked.filter(({ role }) => role === 'copy')
-    expect(copies.map(({ by, answer }) => [by, answer])).toEqual([
-      [owner, 'answered'],
-      [owner, 'answered']
+    reads.push((await ok(lab, 'key.get', { key: 'apple', from: node.id })).lookup)
+    const told = await Promise.all(reads.map((lookup) => ok(lab, 'record.lookup', { lookup })))
+    const copies = told.map(({ asked = [], owner }) =>
+      asked.filter(({ role }) => role === 'copy').map(({ by, answer }) => [by === owner, answer])
+    )
+    expect(copies).toContainEqual([
+      [true, 'answered'],
+      [true, 'answered']
     ])
   }, PATIENCE)
 
