@@ -10,6 +10,12 @@ export const RECORDS = [
       'records/disks'
     ],
     [
+      'a retry is acknowledged before the disk has its first attempt',
+      'return this.#acknowledge(done)',
+      "return { kind: 'written', ...done, copies: 0, members: 0 }",
+      'records/storage'
+    ],
+    [
       'an older record replaces a newer one',
       'if (!replaces(record, this.store.get(record.keyId, record.key))) return null',
       '',

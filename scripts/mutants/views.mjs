@@ -112,8 +112,8 @@ export const VIEWS = [
   ...rowsOf('views/serving.ts', [
     [
       'a record comes home by the word of members that have promised the next view since',
-      '[coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.keep(newest)])]',
-      '[newest === undefined ? coordinator.confirm() : coordinator.keep(newest)]',
+      '[coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]',
+      '[newest === undefined ? coordinator.confirm() : coordinator.awaitCopies(newest)]',
       'views/guards'
     ]
   ]),

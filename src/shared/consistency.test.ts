@@ -12,6 +12,7 @@ test('what is promised follows from whether the copies of a write and a read ove
   expect(overlap('quorum', 'quorum', 4)).toBe(true)
   expect(promise('two', 'two', 3)).toContain('W 2 + R 2 > 3: they overlap')
   expect(promise('one', 'two', 3)).toContain('W 1 + R 2 ≤ 3: they do not overlap')
+  expect(promise('two', 'all', 3)).toContain('Stale reads and lost updates are possible')
   expect(promise('one', 'one', 3)).toContain('Stale reads and lost updates are possible')
   expect(promise('quorum', 'quorum', 3)).toContain('Fails where 2 of 3 copies')
   expect(promise('quorum', 'quorum', 5)).toContain('Fails where 3 of 5 copies')

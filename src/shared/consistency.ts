@@ -50,6 +50,9 @@ export function promise(write: Consistency, read: Consistency, copies: number): 
   if (isOrdered)
     return `Linearizable: a read sees the last acknowledged write. Fails where ${reach(write, copies)} of ${copies} copies are out of reach.`
   const [w, r] = [reach(write, copies), reach(read, copies)]
+  // Such a read is served from the coordinator's copy alone.
+  if (countOf(read) === null)
+    return 'A write may not reach the node that answers reads. Stale reads and lost updates are possible.'
   if (w === 1 && r === 1)
     return 'Any copy answers at once, also when cut off from the others. Stale reads and lost updates are possible.'
   if (overlap(write, read, copies))

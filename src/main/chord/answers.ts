@@ -57,7 +57,7 @@ function member<A, B>(
   answer: (request: A, timeoutMs: number) => B
 ): (request: A, timeoutMs: number) => B {
   return (request, timeoutMs) => {
-    if (ring.isMember) return answer(request, timeoutMs)
+    if (ring.isOnRing) return answer(request, timeoutMs)
     throw new ChordError('off-ring', `node is not on the ring: ${self.id}`)
   }
 }
@@ -128,7 +128,7 @@ function replicaAnswers(parts: NodeParts): Pick<Answers, ReplicaMethod> {
     confirm: (request) => replica.confirm(request),
     prepare: (request) => replica.prepare(request),
     accept: (request) => replica.accept(request),
-    install: (request) => replica.heardOf(request),
+    install: (request) => replica.onInstall(request),
     // Whoever has said goodbye takes nothing any more: it would go with it.
     push: member(parts, (request: RequestOf<'push'>) => replica.push(request)),
     branches: (request) => replica.branches(request),

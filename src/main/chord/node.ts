@@ -35,8 +35,8 @@ export class ChordNode implements Handler {
   readonly #parts: NodeParts
   readonly #rounds: Rounds
   readonly #answers: Answers
-  /** Whether its neighbours know of its place: then nobody is told of changes. */
-  #isKnown = false
+  /** True while pointers are set that the neighbours know already. */
+  #skipsAnnouncements = false
   #operations = 0
 
   constructor(options: NodeOptions, environment: NodeEnvironment) {
@@ -100,21 +100,21 @@ export class ChordNode implements Handler {
   /** Tells a peer this node's place and range, as the answer to its next question would. */
   #announceTo(peer: Id): void {
     const { ring, peers } = this.#parts
-    if (ring.isMember && !this.#isKnown) peers.hint(peer, 'changed', placeOf(this.#parts))
+    if (ring.isOnRing && !this.#skipsAnnouncements) peers.hint(peer, 'changed', placeOf(this.#parts))
   }
 
   get state(): MemberState {
     return this.#parts.membership.state
   }
 
-  /** What this node is about, for whoever begins something on its behalf. */
+  /** The trace that this node's calls belong to, for whoever starts a request here. */
   get tracing(): Tracing {
     return this.#parts.tracing
   }
 
   /** Whether this node has a place on the ring: from its join until it has said goodbye. */
-  get isMember(): boolean {
-    return this.#parts.ring.isMember
+  get isOnRing(): boolean {
+    return this.#parts.ring.isOnRing
   }
 
   /** The views that this node coordinates. */
@@ -122,9 +122,9 @@ export class ChordNode implements Handler {
     return this.#parts.ranges.views()
   }
 
-  /** Whether a copy here counts as that of the owner. */
-  owns(keyId: Id): boolean {
-    return this.#parts.ranges.owns(keyId)
+  /** Whether this node coordinates the view of an id. */
+  coordinates(keyId: Id): boolean {
+    return this.#parts.ranges.coordinates(keyId)
   }
 
   /** Epoch of the newest view of an id that this node has heard of; 0 where it knows none. */
@@ -194,16 +194,16 @@ export class ChordNode implements Handler {
   place(beliefs: Placed, maintain = true): void {
     this.#parts.peers.learn(...beliefs.others)
     // In a calm ring the neighbours know this node already.
-    this.#isKnown = beliefs.calm === true
+    this.#skipsAnnouncements = beliefs.calm === true
     this.#parts.membership.place(beliefs.predecessor, beliefs.successors)
     this.#hold(beliefs)
-    this.#isKnown = false
+    this.#skipsAnnouncements = false
     if (maintain) this.#rounds.start(beliefs.calm)
   }
 
   /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `verify` has to follow. */
   found(beliefs: Placed): void {
-    this.#isKnown = true
+    this.#skipsAnnouncements = true
     this.#parts.peers.learn(...beliefs.others)
     this.#parts.ring.place(beliefs.predecessor, beliefs.successors)
     this.#hold(beliefs)
@@ -211,7 +211,7 @@ export class ChordNode implements Handler {
 
   /** The first round of a founder, which asks its successor. Resolves when this node serves its range. */
   async verify(): Promise<void> {
-    this.#isKnown = false
+    this.#skipsAnnouncements = false
     await this.#rounds.startAmongFounders()
     this.#parts.membership.enter('placed')
   }
@@ -297,13 +297,13 @@ export class ChordNode implements Handler {
       owner === this.self.id
         ? this.#parts.ranges.serving.read(request, leftMs)
         : this.#parts.peers.call(owner, 'read', request, leftMs)
-    const isHere = this.#mayAnswerHere(request.keyId, consistency)
+    const mayAnswerHere = this.#mayAnswerHere(request.keyId, consistency)
     return await this.#request(() =>
-      atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, isHere }, ask)
+      atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
     )
   }
 
-  /** A request belongs to what the node is about; one that comes out of nothing begins a trace. */
+  /** Runs a request in the current trace, or starts a trace if there is none. */
   #request<T>(work: () => T): T {
     return this.tracing.current === null ? this.tracing.start('request', work) : work()
   }
@@ -367,8 +367,10 @@ export class ChordNode implements Handler {
         ? this.#parts.ranges.serving.write(request, leftMs)
         : this.#parts.peers.call(owner, 'write', request, leftMs)
     }
-    const isHere = this.#mayAnswerHere(keyId, consistency)
-    return this.#request(() => atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, isHere }, ask))
+    const mayAnswerHere = this.#mayAnswerHere(keyId, consistency)
+    return this.#request(() =>
+      atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
+    )
   }
 
   /** Whether the request names a number of copies, and this node holds one: then it does not need the owner. */

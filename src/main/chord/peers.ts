@@ -313,12 +313,12 @@ export class Peers {
 
   /** Finds out whether a peer is down: somebody asked this node for what the peer should answer. */
   check(id: Id): void {
-    if (id === this.#self.id || !this.isKnown(id)) return
-    void this.suspect(id, new ChordError('timeout', 'said to be silent'))
+    if (this.isKnown(id)) void this.suspect(id, new ChordError('timeout', 'said to be silent'))
   }
 
   /** Turns a failed call into a verdict: whether the peer is down, dead or silent. Calls for one peer share one verdict. */
   suspect(id: Id, error: ChordError, by = this.tracing.current): Promise<boolean> {
+    if (id === this.#self.id) return Promise.resolve(false)
     if (this.isDown(id)) return Promise.resolve(true)
     let verdict = this.#verdicts.get(id)
     if (verdict === undefined) {

@@ -58,7 +58,7 @@ function addressed(world: World): Map<Id, Set<Id>> {
     known.set(id, new Set([...(known.get(id) ?? []), ...ids]))
   }
   for (const { id, node } of world.up()) {
-    if (node?.isMember !== true) continue
+    if (node?.isOnRing !== true) continue
     // A node that is alone on its list looks for everybody whom it has heard of.
     add(id, node.successors()[0]?.id === id ? world.slots.map((slot) => node.ref(slot.id)) : node.successors())
   }

@@ -92,7 +92,7 @@ export class World {
 
   /** Slots whose node has its place on the ring. */
   members(): Slot[] {
-    return this.slots.filter((slot) => slot.node !== null && slot.node.isMember)
+    return this.slots.filter((slot) => slot.node !== null && slot.node.isOnRing)
   }
 
   hash(text: string): Id {
@@ -353,7 +353,7 @@ export class World {
     if (this.#dirty.size === 0) return this.watch.isDirty
     for (const slot of this.#dirty) {
       const { node } = slot
-      if (node === null || !node.isMember) {
+      if (node === null || !node.isOnRing) {
         if (this.watch.has(slot.id)) this.changedMs = this.clock.now()
         this.watch.remove(slot.id)
         continue

@@ -5,6 +5,7 @@ import { MemoryStore } from '../../store/memory-store'
 import type { DataReply, RequestOf, StoredRecord, Version } from '../messages'
 import { Storage } from './storage'
 import { recordWith } from '../testing'
+import { deferred } from '../waiting'
 
 const SELF = '80'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -157,4 +158,16 @@ describe('expiry', () => {
     one.storage.keepCopy({ ...foreign('50', 1, 'old') })
     expect(valueAt(one, '50')).toBeNull()
   })
+})
+
+test('a retry is not acknowledged before the disk has the first attempt', async () => {
+  const one = shelf()
+  const { promise: flushed, resolve: flush } = deferred()
+  one.store.flushed = () => flushed
+  let answered = 0
+  const attempts = [0, 5].map((ageMs) => one.write('50', 'a', { operation: 'slow', ageMs }).then(() => answered++))
+  await one.clock.run(1000)
+  expect(answered).toBe(0)
+  flush()
+  await Promise.all(attempts)
 })

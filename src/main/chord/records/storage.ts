@@ -50,11 +50,12 @@ export class Storage {
     this.#onKept = listener
   }
 
+  /** Start of the arc that ends at this node and that it coordinates without a gap; null while there is none. */
   get servedFrom(): Id | null {
     return this.#servedFrom
   }
 
-  /** Start of the arc that ends at this node and that it coordinates without a gap; null while there is none. */
+  /** Sets `servedFrom`, and tells of a change. */
   serve(from: Id | null, cause: string): void {
     if (from === this.#servedFrom) return
     this.#emit({ type: 'served-changed', node: this.#self, before: this.#servedFrom, after: from, cause })
@@ -83,7 +84,7 @@ export class Storage {
     return this.#latestMs
   }
 
-  /** No version given from now on has a wall time of `wallMs` or less. Returns what it is now. */
+  /** No version given from now on has a wall time of `wallMs` or less. Returns the time that they all lie above. */
   raiseClock(wallMs: number): number {
     const floorMs = Math.max(wallMs, this.#lastVersion.wallMs, Math.floor(this.#clock.wall()))
     this.#lastVersion = { wallMs: floorMs + 1, counter: 0, writer: this.#self }
@@ -105,12 +106,16 @@ export class Storage {
     this.store.check(request.value.length)
     const held = this.store.get(keyId, key)
     const done = operation === '' ? undefined : this.#doneBefore(operation, keyId, held)
-    if (done !== undefined) return writtenAs(done)
+    if (done !== undefined) return this.#acknowledge(done)
     if (this.recent.isDoubtful(keyId, request.ageMs, this.#clock.now())) return { kind: 'doubtful' }
     if (held !== undefined && this.recent.replaced.isFull(this.#clock.now()))
       throw new ChordError('full', `too many keys were written again in the last ${RETRY_MS / 1000} s: ${key}`)
-    const record = this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0))
-    const reply = writtenAs(record)
+    return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0)))
+  }
+
+  /** A retry waits for the disk, too: its first attempt may not be there. */
+  #acknowledge({ version, existed }: Written): DataReply | Promise<DataReply> {
+    const reply: DataReply = { kind: 'written', version, existed, copies: 0, members: 0 }
     const flushed = this.store.flushed()
     return flushed === null ? reply : flushed.then(() => reply)
   }
@@ -131,8 +136,8 @@ export class Storage {
   }
 
   /**
-   * Keeps a copy that another node gave, unless it is held as new already. Returns what was kept, or null: the tombstone of
-   * a copy that is known here to have been deleted long ago.
+   * Keeps a copy that another node gave. Returns the stored record, or null if the one here is as new. Where the key was
+   * deleted long ago, it stores and returns a tombstone instead.
    */
   keepCopy(record: StoredRecord): StoredRecord | null {
     if (!replaces(record, this.store.get(record.keyId, record.key))) return null
@@ -207,12 +212,3 @@ export class Storage {
 
 /** What the answer to a write says of it. */
 type Written = Pick<StoredRecord, 'version' | 'existed'>
-
-/** The answer to a write that is here. */
-const writtenAs = ({ version, existed }: Written): DataReply => ({
-  kind: 'written',
-  version,
-  existed,
-  copies: 0,
-  members: 0
-})

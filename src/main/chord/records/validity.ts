@@ -14,6 +14,9 @@ import { keyFlaw } from '../../../shared/values'
 import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 
+/** A ceiling lies a little above the versions that it bounds, ms. */
+const CEILING_ROOM_MS = 60_000
+
 /** A key is 1 to 1,024 bytes of UTF-8, without halves of surrogate pairs, which UTF-8 cannot carry. */
 export function checkKey(key: string): void {
   const flaw = keyFlaw(key)
@@ -62,6 +65,12 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
   if (!Number.isInteger(version.counter) || version.counter < 0 || version.counter > MAX_COUNTER) {
     throw invalid(`counter of the version not in 0..${MAX_COUNTER}`, version.counter)
   }
+}
+
+/** The bound of a coordinator's versions: those of the next view begin above it, and have to pass `checkRecord`. */
+export function checkCeiling(ceilingMs: number, wallMs: number): void {
+  if (ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_ROOM_MS)
+    throw invalid('versions are too far ahead of the clock here', ceilingMs)
 }
 
 /** The name of a write, by which its retry is known; empty for none. */

@@ -65,7 +65,7 @@ export class Ring {
   }
 
   /** Whether this node is on a ring: it answers questions about its place only then. */
-  get isMember(): boolean {
+  get isOnRing(): boolean {
     return this.#member
   }
 

@@ -5,7 +5,7 @@
  *
  * The theorem holds from r + 1 live nodes on. Below that the ring is in its bootstrap phase: a successor list holds all
  * other members and ends where it comes back to its own node, so it is shorter than r; a node alone has the list
- * [self] and is its own predecessor. No other list is ever shorter than r.
+ * [self] and is its own predecessor. A list is also shorter until the joins that filled the ring have spread.
  */
 import { between, type Id, type IdSpace, nextId } from '../../../shared/ids'
 
@@ -68,8 +68,8 @@ export function join(self: Id, member: Id, answer: Answer, r: number): RingState
 }
 
 /**
- * The head of the list is dead: drop it. A full list is padded with the identifier right after its last entry, which
- * skips nobody, unless that is this node's own: then the list has come around. A list that held the whole (bootstrap)
+ * The head of the list is dead: drop it. The proof needs r entries, so a full list is padded with the identifier right after
+ * its last entry, which skips nobody, unless that is this node's own: then the list has come around. A list that held the whole (bootstrap)
  * ring just gets shorter, down to [self].
  */
 export function dropHead(space: IdSpace, state: RingState, r: number): RingState {
@@ -103,7 +103,7 @@ export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: Ans
   return { state: { ...state, succ: listThrough(state.self, peer, answer.succ, r) }, next: { do: 'notify', peer } }
 }
 
-/** rectify needs to know whether the predecessor lives only when the candidate does not lie behind it. */
+/** rectify needs to know whether the predecessor lives only when the candidate is farther away. */
 export function rectifyNeedsPing(state: RingState, candidate: Id): boolean {
   return candidate !== state.pred && candidate !== state.self && !between(state.pred, candidate, state.self)
 }

@@ -268,7 +268,7 @@ class Search {
     peers.learn(...nodes)
     const closer: Candidate[] = []
     nodes.forEach(({ id, address }, i) => {
-      if (address === '' || (id === self.id && !ring.isMember)) return
+      if (address === '' || (id === self.id && !ring.isOnRing)) return
       if (from !== self.id && !between(from, id, this.#target)) return
       // What this node found dead a moment ago is passed over without asking, and so by those asked next.
       if (peers.isDown(id)) this.#avoid.push(id)

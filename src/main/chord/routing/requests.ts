@@ -36,7 +36,7 @@ export interface RequestOutcome {
   version: Version | null
   /** Whether the key was there before it was written. */
   existed: boolean
-  /** Of `members` copies so many held the write when it was acknowledged; 0 for a read, and where each key has one copy. */
+  /** At least `copies` of `members` held the write when it was acknowledged. Both are 0 for a read, and for one member. */
   copies: number
   members: number
 }
@@ -51,7 +51,7 @@ export interface OwnerRequest {
   readonly timeoutMs: number
   readonly consistency: Consistency
   /** This node may do the work though another one owns the key. */
-  readonly isHere?: boolean
+  readonly mayAnswerHere?: boolean
 }
 
 /**
@@ -75,22 +75,22 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
  */
 export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: AskOwner): Promise<RequestOutcome> {
   const { clock, peers } = deps
-  const { target, isHere = false } = request
+  const { target, mayAnswerHere = false } = request
   const startedMs = clock.now()
-  const attempt = new Attempt(deps, request, startedMs + request.timeoutMs)
+  const attempts = new Attempts(deps, request, startedMs + request.timeoutMs)
   try {
     let retryMs = FIRST_RETRY_MS
     for (;;) {
-      const found = (isHere ? here(deps) : guess(deps, target, attempt.avoid())) ?? (await attempt.find())
-      const answered = found === null ? null : await attempt.orLate(attempt.ask(found, ask))
+      const found = (mayAnswerHere ? here(deps) : guess(deps, target, attempts.avoid())) ?? (await attempts.find())
+      const answered = found === null ? null : await attempts.orLate(attempts.ask(found, ask))
       if (answered !== null && found !== null) {
         const { owner, reply, redirected } = answered
-        const { hops, timeouts } = attempt
-        const path = [...attempt.path]
+        const { hops, timeouts } = attempts
+        const path = [...attempts.path]
         return {
           target,
           owner: peers.ref(owner),
-          predecessor: redirected || isHere ? null : found.predecessor,
+          predecessor: redirected || mayAnswerHere ? null : found.predecessor,
           path,
           hops,
           timeouts,
@@ -102,12 +102,12 @@ export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: AskO
           members: reply.kind === 'written' ? reply.members : 0
         }
       }
-      if (clock.now() + retryMs >= attempt.deadlineMs) throw attempt.gaveUp()
+      if (clock.now() + retryMs >= attempts.deadlineMs) throw attempts.gaveUp()
       await pause(clock, retryMs)
       retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)
     }
   } catch (cause) {
-    throw Object.assign(ChordError.from(cause), { path: attempt.path })
+    throw Object.assign(ChordError.from(cause), { path: attempts.path })
   }
 }
 
@@ -140,8 +140,8 @@ interface Answered {
   readonly redirected: boolean
 }
 
-/** An answer that no other node could better. */
-class OutOfReach extends ChordError {}
+/** Ends a request at once: no other node could do better. */
+class FinalError extends ChordError {}
 
 const MAX_EXCERPT = 60
 
@@ -151,7 +151,7 @@ function excerpt(key: string): string {
 }
 
 /** One request over all its lookups and the owners that it asks, with what they said. */
-class Attempt {
+class Attempts {
   readonly #deps: LookupDeps
   readonly #target: Id
   readonly #request: OwnerRequest
@@ -161,7 +161,7 @@ class Attempt {
   /** When a node was first asked that may have done the work though its answer did not come; null while there is none. */
   #unknownSinceMs: number | null = null
   /** The last answer that too few copies of a view can be reached; null before. */
-  #outOfReach: Extract<DataReply, { kind: 'unreachable' }> | null = null
+  #lastUnreachable: Extract<DataReply, { kind: 'unreachable' }> | null = null
   readonly path: Hop[] = []
   /** Owners that did not answer: they are being judged, or were found down. Null while there are none. */
   #silent: Map<Id, 'judging' | 'down'> | null = null
@@ -179,8 +179,8 @@ class Attempt {
   }
 
   /**
-   * Put off by the time for which messages of the request were held. A write that may have been done is tried again for the
-   * time of one request only: nodes do not remember for longer what they did.
+   * A person can hold a message in the lab, and that time does not count. But a write that may have been applied is retried
+   * for one timeout only, because nodes soon forget its operation.
    */
   get deadlineMs(): number {
     const laterMs = this.#deadlineMs + this.#deps.peers.heldMs(this.#by)
@@ -209,7 +209,7 @@ class Attempt {
     } catch (cause) {
       const error = ChordError.from(cause)
       this.path.push(...error.path)
-      this.#mayRetry(error)
+      this.#throwIfFinal(error)
       return null
     }
   }
@@ -217,8 +217,8 @@ class Attempt {
   /** Why it ends: what the last owner that answered said, or that none did. */
   gaveUp(): ChordError {
     const { key, timeoutMs } = this.#request
-    if (this.#outOfReach !== null)
-      return new ChordError('unavailable', `${this.#whyOut(this.#outOfReach)}: ${excerpt(key)}`)
+    if (this.#lastUnreachable !== null)
+      return new ChordError('unavailable', `${this.#whyOut(this.#lastUnreachable)}: ${excerpt(key)}`)
     return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(this.#target)}`)
   }
 
@@ -243,8 +243,9 @@ class Attempt {
         const ageMs = this.#unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(startedMs - this.#unknownSinceMs))
         const leftMs = this.deadlineMs - startedMs
         const inMs = Math.min(peers.timeoutMs, leftMs)
+        // With several copies the owner waits for its members, so it gets all the time that is left.
         const asked = peers.tracing.within(this.#by, () => ask(owner, ring.copies > 1 ? leftMs : inMs, ageMs))
-        const reply = await (inMs < leftMs && ring.copies > 1 ? this.#soon(owner, asked, inMs) : asked)
+        const reply = await (inMs < leftMs && ring.copies > 1 ? this.#withinOneCall(owner, asked, inMs) : asked)
         hop.tookMs = clock.now() - startedMs
         if (owner !== self.id || from !== self.id) this.path.push(hop)
         if (reply.kind === 'found' || reply.kind === 'written') return { owner, reply, redirected: redirects > 0 }
@@ -254,9 +255,9 @@ class Attempt {
         from = owner
         owner = hint.id
       } catch (cause) {
-        if (cause instanceof OutOfReach) throw cause
+        if (cause instanceof FinalError) throw cause
         const error = ChordError.from(cause)
-        this.#mayRetry(error)
+        this.#throwIfFinal(error)
         // What never left, or was refused, was not done; a broken link and silence say nothing.
         const isUndone = error instanceof Unsent || error.code === 'refused' || error.code === 'off-ring'
         if (!isUndone) this.#unknownSinceMs ??= startedMs
@@ -270,10 +271,10 @@ class Attempt {
   }
 
   /**
-   * The answer, if it comes within the time of one call. A coordinator has to wait for its members, and would begin anew if it
-   * were asked anew. So an answer that comes later counts as well.
+   * The answer, if it comes within the time of one call. After that others are asked, but a late answer still counts: a
+   * coordinator that is asked again starts to wait again.
    */
-  #soon(owner: Id, asked: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
+  #withinOneCall(owner: Id, asked: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
     if (!(asked instanceof Promise)) return asked
     const { clock, peers } = this.#deps
     const untilMs = clock.now() + ms - peers.heldMs(this.#by)
@@ -297,7 +298,7 @@ class Attempt {
       void before?.then(resolve)
       const take = (reply: DataReply): void => {
         if (reply.kind === 'found' || reply.kind === 'written') resolve({ owner, reply, redirected: true })
-        else if (reply.kind === 'unreachable') this.#outOfReach = reply
+        else if (reply.kind === 'unreachable') this.#lastUnreachable = reply
       }
       asked.then(take, () => {})
     })
@@ -315,15 +316,15 @@ class Attempt {
       case 'moved':
         return reply.hint
       case 'absent':
-        throw new OutOfReach(
+        throw new FinalError(
           'unavailable',
           `the only copy of ${key} is at ${shortId(reply.holder)}, which does not answer`
         )
       case 'unreachable':
-        this.#outOfReach = reply
+        this.#lastUnreachable = reply
         return null
       case 'doubtful':
-        throw new OutOfReach('timeout', `write in doubt: ${key} may have been written at a node that is out of reach`)
+        throw new FinalError('timeout', `write in doubt: ${key} may have been written at a node that is out of reach`)
     }
   }
 
@@ -337,8 +338,8 @@ class Attempt {
     })
   }
 
-  #mayRetry(error: ChordError): void {
-    if (error.code === 'full') throw new OutOfReach('unavailable', error.message)
+  #throwIfFinal(error: ChordError): void {
+    if (error.code === 'full') throw new FinalError('unavailable', error.message)
     if (error.code === 'cancelled' || error.code === 'invalid' || error.code === 'internal') throw error
   }
 }

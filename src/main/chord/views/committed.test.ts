@@ -59,7 +59,7 @@ test.each([
     all.lose = () => false
     const held = { p: heldAt(p), m: heldAt(m) }
     if (fate === 'dies') ring.crash(c)
-    await until(ring, () => p.owns(ring.hash(KEY)))
+    await until(ring, () => p.coordinates(ring.hash(KEY)))
     expect({ by, tookMs, held, read: await all.read(reader) }).toMatchObject({ read: 'new' })
   }
 )
@@ -79,7 +79,7 @@ test('what was read once is read again, though the coordinator that answered has
   // C stores a write that reaches no member, and its client gives up.
   client.put(KEY, bytes('new'), 0, 900).catch(() => {})
   await until(ring, () => heldAt(c) === 'new')
-  await until(ring, () => p.owns(ring.hash(KEY)))
+  await until(ring, () => p.coordinates(ring.hash(KEY)))
   expect([heldAt(p), heldAt(m)]).toEqual(['new', 'old'])
   const first = await all.read(client)
   const heldByM = heldAt(m)

@@ -19,7 +19,10 @@ import { Holdings, type Outcome } from './holdings'
 import { Outbox } from './outbox'
 import { type Member, nameOf, type View } from './view'
 
-/** Versions may run so far ahead of the clock before a majority has to hear of it again, ms. */
+/**
+ * A majority stores a ceiling of this view's versions, and the next view begins above it: so a write that stays here
+ * unacknowledged cannot outrank a later one. The ceiling lies so far ahead of the clock, ms.
+ */
 const CEILING_MS = 2000
 /** Pause before a majority that was out of reach is asked again, ms. */
 const RETRY_MS = 25
@@ -31,8 +34,8 @@ export interface CoordinatorDeps {
   readonly clock: Clock
   /** Whether this node has promised a proposer of the next view. What it takes in from then on may not reach that view. */
   isFenced(view: View): boolean
-  /** Nodes around that are no members, and may have to begin the range anew. */
-  behind(view: View): readonly Id[]
+  /** Neighbours that are no members. One of them begins the range anew if all members die. */
+  neighbours(view: View): readonly Id[]
   /** A member said something else than yes: it is in another view, another life, or a change of this view is on its way. */
   onRefused(view: View, member: Member, answer: ViewAnswer): void
 }
@@ -47,14 +50,14 @@ export class Coordinator {
   #ceilingMs: number
   /** The latest version that a write waits for, ms: ahead of the clock here where a clock was that wrote the key before. */
   #wantedMs = 0
-  /** The highest ceiling that the nodes behind the members know, ms. */
+  /** The highest ceiling that the neighbours know, ms. */
   #toldMs: number
   /** The confirmation under way, and the one that begins after it. */
   #round: Promise<Outcome> | null = null
   #nextRound: Promise<Outcome> | null = null
-  /** Members that did not answer when they were asked last. */
-  readonly #silent = new Set<Id>()
-  #over = false
+  /** Members that failed to answer the last question, or answered in another life. */
+  readonly #unreached = new Set<Id>()
+  #closed = false
   /** One function for each round of questions under way: it ends that round. */
   readonly #openRounds = new Set<(outcome: Outcome) => void>()
 
@@ -86,35 +89,35 @@ export class Coordinator {
 
   /** Members that answer as far as is known, this node included. */
   get reached(): number {
-    return this.view.members.length - this.#silent.size
+    return this.view.members.length - this.#unreached.size
   }
 
   /** The view is over. Nothing is acknowledged by that: whoever waits asks again in the next view. */
   close(): void {
-    this.#over = true
+    this.#closed = true
     for (const outbox of this.#outboxes.values()) outbox.close()
     for (const end of this.#openRounds) end('over')
     this.#holdings.close()
   }
 
   /** Whether this view may answer nothing more: records that it keeps from now on may not reach the next view. */
-  get #isOver(): boolean {
-    return this.#over || this.#deps.isFenced(this.view)
+  get #isClosedOrFenced(): boolean {
+    return this.#closed || this.#deps.isFenced(this.view)
   }
 
-  /** Resolves to null when the view ended before: then the request belongs to whoever serves the key now. */
+  /** Reads the record here, for `all` as for `quorum`. Resolves to null when the view ended before: then the next one is asked. */
   async read({ keyId, key }: RequestOf<'read'>, timeoutMs: number): Promise<DataReply | null> {
     const { storage, clock } = this.#deps
     const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
     for (;;) {
       const confirmed = await this.#within(this.confirm(), deadlineMs)
-      if (confirmed === 'over' || this.#isOver) return null
+      if (confirmed === 'over' || this.#isClosedOrFenced) return null
       if (confirmed === 'held') {
         const held = storage.store.get(keyId, key)
         if (held === undefined || this.#holdings.isCommitted(held)) return storage.read(keyId, key)
         // The read waits for this version only, not for writes that come after it.
-        const outcome = await this.#within(this.keep(held), deadlineMs)
-        if (outcome === 'over' || this.#isOver) return null
+        const outcome = await this.#within(this.awaitCopies(held), deadlineMs)
+        if (outcome === 'over' || this.#isClosedOrFenced) return null
         if (outcome === 'held') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
       }
       if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
@@ -131,21 +134,22 @@ export class Coordinator {
       if (nextMs <= this.#ceilingMs) break
       this.#wantedMs = Math.max(this.#wantedMs, nextMs)
       const confirmed = await this.#within(this.confirm(), deadlineMs)
-      if (confirmed === 'over' || this.#over) return null
+      if (confirmed === 'over' || this.#closed) return null
       if (confirmed !== 'unreachable') continue
       if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
       await pause(clock, RETRY_MS)
     }
-    if (this.#isOver) return null
+    if (this.#isClosedOrFenced) return null
     this.#lookAhead()
-    // The record is in memory when this returns; a store with a disk is waited for below.
+    // The storage calls `took`, which queues the record for every member. A disk is waited for below.
     const written = storage.write(request, this.view.partedMs)
     const record = storage.store.get(request.keyId, request.key)
+    // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
     if (record === undefined) return written
-    if (record.version.wallMs > this.#toldMs) this.#tellBehind()
+    if (record.version.wallMs > this.#toldMs) this.#tellNeighbours()
     const need = consistency === 'all' ? this.view.members.length : this.#majority
     // A retry waits, too: enough members may still have to get what its first attempt wrote.
-    const kept = this.keep(record, need)
+    const kept = this.awaitCopies(record, need)
     const reply = await written
     if (reply.kind !== 'written') return reply
     const outcome = await this.#within(kept, deadlineMs)
@@ -157,16 +161,16 @@ export class Coordinator {
   writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
     const { storage } = this.#deps
     const reply = storage.write(request, this.view.partedMs)
-    if (storage.givenMs > this.#toldMs) this.#tellBehind()
+    if (storage.givenMs > this.#toldMs) this.#tellNeighbours()
     return reply
   }
 
   /**
-   * A record came into the store, by a write or from another node: it goes to all members, with what it replaced. Of what this
-   * node did not write itself they may know nothing: then its whole past goes along.
+   * Queues a stored record for every member, with the write that it replaced, so that they recognise retries. For a record
+   * from another node it sends all remembered writes of the key.
    */
   took(record: StoredRecord, replaced: ReplacedWrite | null): void {
-    if (this.#isOver || this.#others.length === 0) return
+    if (this.#isClosedOrFenced || this.#others.length === 0) return
     this.#holdings.took(record)
     const { recent } = this.#deps.storage
     const past = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
@@ -174,8 +178,8 @@ export class Coordinator {
   }
 
   /** Resolves when so many members hold a record that is here, this node included. */
-  keep(record: StoredRecord, copies = this.#majority): Promise<Outcome> {
-    if (this.#isOver) return Promise.resolve('over')
+  awaitCopies(record: StoredRecord, copies = this.#majority): Promise<Outcome> {
+    if (this.#isClosedOrFenced) return Promise.resolve('over')
     if (this.#others.length === 0) return Promise.resolve('held')
     // Nobody counts its copies: it was here before the view began, or was committed long ago.
     if (!this.#holdings.isCounted(record) && !(copies <= this.#majority && this.#holdings.isCommitted(record)))
@@ -183,17 +187,20 @@ export class Coordinator {
     return this.#holdings.wait(record, copies)
   }
 
-  /** A member holds the same records as this node. That counts only while the member supports this view. */
-  async isEven(member: Member): Promise<void> {
-    if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.isEven(member.id)
+  /**
+   * Upkeep has made a member hold the same as this node. That counts only if the member is not fenced, which an empty
+   * `replicate` shows. Once a majority has passed, the records from before this view are committed.
+   */
+  async noteInSync(member: Member): Promise<void> {
+    if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.noteInSync(member.id)
   }
 
-  /** Tells the nodes behind the members how far versions run: if all members die, one of them begins the range anew. */
-  #tellBehind(): void {
-    const { peers, party, behind } = this.#deps
+  /** Tells the neighbours how far versions run, so that a range that they begin anew has later ones. */
+  #tellNeighbours(): void {
+    const { peers, party, neighbours } = this.#deps
     this.#toldMs = this.#nextCeilingMs()
     const request = { view: nameOf(this.view), from: party, ceilingMs: this.#toldMs }
-    for (const id of behind(this.view)) peers.hint(id, 'confirm', request)
+    for (const id of neighbours(this.view)) peers.hint(id, 'confirm', request)
   }
 
   /** A majority hears of the next ceiling before this one is reached: no write has to wait for it. */
@@ -236,20 +243,20 @@ export class Coordinator {
   ): Promise<ViewAnswer | null> {
     const { peers } = this.#deps
     try {
-      const answer: ViewAnswer = await peers.call(member.id, method, request)
-      // A member that has restarted holds nothing of this view.
-      if (answer.life === member.life) this.#silent.delete(member.id)
-      else this.#silent.add(member.id)
-      if (answer.verdict === 'unknown' && !this.#over) {
+      let answer: ViewAnswer = await peers.call(member.id, method, request)
+      if (answer.verdict === 'unknown' && answer.life === member.life && !this.#closed) {
         await peers.call(member.id, 'install', { views: [this.view] })
-        return (await peers.call(member.id, method, request)) as ViewAnswer
+        answer = await peers.call(member.id, method, request)
       }
-      if (answer.verdict !== 'granted' && !this.#over) this.#deps.onRefused(this.view, member, answer)
+      // A member that has restarted holds nothing of this view.
+      if (answer.life === member.life) this.#unreached.delete(member.id)
+      else this.#unreached.add(member.id)
+      if (answer.verdict !== 'granted' && !this.#closed) this.#deps.onRefused(this.view, member, answer)
       return answer
     } catch (cause) {
       const error = ChordError.from(cause)
       if (error.code === 'cancelled') return null
-      this.#silent.add(member.id)
+      this.#unreached.add(member.id)
       void peers.suspect(member.id, error)
       return null
     }
@@ -257,7 +264,7 @@ export class Coordinator {
 
   /** Resolves when a majority has confirmed the view by questions that are asked from now on. */
   confirm(): Promise<Outcome> {
-    if (this.#over) return Promise.resolve('over')
+    if (this.#closed) return Promise.resolve('over')
     if (this.view.members.length === 1) return Promise.resolve('held')
     if (this.#round === null) return (this.#round = this.#ask())
     // The round under way began earlier, so it does not count: all who ask now share the next one.

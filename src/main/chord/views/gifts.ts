@@ -74,7 +74,7 @@ export class Gifts {
   /** The giver drops what this node takes, so a node that has said goodbye takes nothing. */
   #checkStays(): void {
     const { ring, self } = this.#deps
-    if (!ring.isMember) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
+    if (!ring.isOnRing) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
   }
 
   /** This node's own range, or that of its predecessor, which leaves. */

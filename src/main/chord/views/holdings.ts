@@ -82,7 +82,7 @@ export class Holdings {
   }
 
   /** A member was seen to hold all that lay here when the view began. */
-  isEven(member: Id): void {
+  noteInSync(member: Id): void {
     const hadBegun = this.#hasBegun
     this.#even.add(member)
     if (!hadBegun && this.#hasBegun) for (const [key, holding] of this.#keys) this.#tidy(key, holding)

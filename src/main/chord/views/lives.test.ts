@@ -38,5 +38,31 @@ test('silent members are not taken for dead because a single connection is refus
       () => 'no answer'
     )
   )
-  expect({ found, serves: m.owns(c.self.id) }).toEqual({ found: 'no answer', serves: false })
+  expect({ found, serves: m.coordinates(c.self.id) }).toEqual({ found: 'no answer', serves: false })
+})
+
+test('a member that starts again before anybody misses it is replaced by its new life', async () => {
+  const { ring, c, m, client } = await setting()
+  // No connection ends and none is refused: only its answers tell the coordinator.
+  m.halt()
+  const again = ring.make(m.self.address, m.self.id)
+  ring.network.hang(c.self.address)
+  void again.join([client.self])
+  await ring.clock.run(100)
+  ring.network.resume(c.self.address)
+  await ring.clock.run(5000)
+  expect(await ring.finish(client.put(KEY, bytes('new'), 0, 5000, 'all'))).toMatchObject({ copies: 3 })
+  expect(c.views()[0]?.members.map(({ life }) => life)).toContain(again.life)
+})
+
+test('a coordinator that waits for its members does not suspect itself', async () => {
+  const all = await setting()
+  const { ring, c } = all
+  let asksItself = false
+  all.lose = ({ from, to, method }) => {
+    asksItself ||= from === to
+    return method === 'replicate'
+  }
+  await expect(ring.finish(c.put(KEY, bytes('new'), 0))).rejects.toMatchObject({ code: 'unavailable' })
+  expect(asksItself).toBe(false)
 })

@@ -38,11 +38,11 @@ async function givenUp() {
     c.get(KEY).catch(() => {})
     await ring.clock.run(50)
     isSupported = false
-    await until(ring, () => p.owns(ring.hash(KEY)))
+    await until(ring, () => p.coordinates(ring.hash(KEY)))
   }
   const comesBack = async (): Promise<void> => {
     all.lose = () => false
-    await until(ring, () => !p.owns(ring.hash(KEY)))
+    await until(ring, () => !p.coordinates(ring.hash(KEY)))
     await ring.clock.run(100)
   }
   return { all, isOver, comesBack }
@@ -83,7 +83,7 @@ test('a write is not applied again where what replaced it was taken in from a me
   await atCAlone(all, 'two')
   await until(ring, () => heldAt(m) === 'two')
   ring.crash(c)
-  await until(ring, () => p.owns(ring.hash(KEY)))
+  await until(ring, () => p.coordinates(ring.hash(KEY)))
   all.lose = () => false
   const before = heldAt(p)
   await until(ring, () => heldAt(p) === 'two')
@@ -106,7 +106,7 @@ test('a write is not applied again where what replaced it came from a proposer t
   ring.crash(p)
   // From now on nobody hears of M, and the others decide.
   all.lose = ({ from, to }) => from === m || to === m
-  await until(ring, () => q.owns(ring.hash(KEY)))
+  await until(ring, () => q.coordinates(ring.hash(KEY)))
   const before = heldAt(q)
   await ring.finish(ask(all, q, 'one', 3000))
   expect([before, await all.read(q)]).toEqual(['two', 'two'])

@@ -101,7 +101,7 @@ describe('a ring with copies', () => {
     await until(ring, () => ring.stores.get(learner.self.id)?.size === 0)
     ring.crash(owner)
     await until(ring, () => ring.stores.get(learner.self.id)?.size === 1)
-    expect(heir.owns(ring.hash('key'))).toBe(false)
+    expect(heir.coordinates(ring.hash('key'))).toBe(false)
   })
 
   test('gives a joiner its range, and drops what lies outside of the views', async () => {

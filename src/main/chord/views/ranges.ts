@@ -223,7 +223,7 @@ export class Ranges {
   }
 
   /** Whether this node coordinates the view of an id, as far as it knows. */
-  owns(keyId: Id): boolean {
+  coordinates(keyId: Id): boolean {
     const acceptor = this.replica.acceptorAt(keyId)
     return acceptor !== undefined && this.replica.coordinates(acceptor)
   }
@@ -264,7 +264,7 @@ export class Ranges {
     this.#coordinators = own.map(({ view }) => this.#coordinatorOf(view) ?? this.#begin(view))
     this.serving.begin(this.#coordinators.filter((_, i) => own[i]?.promised === null))
     storage.serve(this.#servedFrom(), 'view changed')
-    if (this.owns(self.id) && membership.takesPart) membership.serves()
+    if (this.coordinates(self.id) && membership.takesPart) membership.serves()
     this.serving.changed()
     // The new coordinator has all records of the range. Copies that stayed here would grow old.
     const gaveAway = before.acceptors.some(
@@ -287,7 +287,7 @@ export class Ranges {
     const coordinator = new Coordinator(view, {
       ...this.#deps,
       party: this.replica.party,
-      behind: (of) => this.#audience.filter((id) => of.members.every((one) => one.id !== id)),
+      neighbours: (of) => this.#audience.filter((id) => of.members.every((one) => one.id !== id)),
       isFenced: (of) => (acceptorOf(this.replica.state, of)?.promised ?? null) !== null,
       onRefused: (of, member, answer) => this.#upkeep.refused(of, member, answer)
     })

@@ -8,6 +8,7 @@ import { type Arc, overlaps } from '../arcs'
 import { type Party, sameParty } from '../party'
 import { PAGE } from '../records/replaced-writes'
 import type { Storage } from '../records/storage'
+import { checkCeiling } from '../records/validity'
 import { ChordError } from '../errors'
 import type { ReplacedWrite, RequestOf, ResponseOf, StoredRecord, ViewAnswer } from '../messages'
 import type { Peers } from '../peers'
@@ -70,7 +71,7 @@ export class Replica {
     this.#onChange = listener
   }
 
-  /** Notes from now on who compares an arc, or brings records of it. */
+  /** Notes from now on which arcs others compare or push. strays.ts calls it before it sends records home. */
   watch(): void {
     this.#touched = []
   }
@@ -79,7 +80,7 @@ export class Replica {
     if (!this.#touched.some((one) => one.start === arc.start && one.end === arc.end)) this.#touched.push(arc)
   }
 
-  /** Whether somebody did so since `watch`: that node may count on the records here. */
+  /** Whether somebody did so since `watch`. Then the records stay, because that node may count on them. */
   wasTouched(arc: Arc): boolean {
     return this.#touched.some((one) => overlaps(one, arc))
   }
@@ -103,11 +104,13 @@ export class Replica {
     this.#set(member.install(this.#state, views))
   }
 
-  // What peers ask.
+  // What peers ask. The members choose the next view by Paxos (`prepare`, `accept`). A member that has promised a ballot is
+  // fenced: it refuses `replicate` and `confirm` for the rest of this view.
 
   async replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): Promise<ViewAnswer> {
     const { storage, check, heard, clock } = this.#deps
     heard(from)
+    checkCeiling(ceilingMs, clock.wall())
     this.heardOfVersions(ceilingMs)
     for (const record of records) {
       check(record)
@@ -119,30 +122,31 @@ export class Replica {
       for (const write of replaced) storage.recent.replaced.add(write, clock.now())
       await storage.store.flushed()
     }
-    return this.#told(answer)
+    return this.#toViewAnswer(answer)
   }
 
   confirm({ view, from, ceilingMs }: RequestOf<'confirm'>): ViewAnswer {
     this.#deps.heard(from)
+    checkCeiling(ceilingMs, this.#deps.clock.wall())
     this.heardOfVersions(ceilingMs)
     const answer = this.#apply(member.support(this.#state, from, view, ceilingMs))
     if (answer.verdict === 'granted') this.#deps.supported(view)
-    return this.#told(answer)
+    return this.#toViewAnswer(answer)
   }
 
   prepare({ view, ballot }: Pick<RequestOf<'prepare'>, 'view' | 'ballot'>): ResponseOf<'prepare'> {
     checkViews([view])
     const answer = this.#apply(member.prepare(this.#state, view, ballot))
     const { accepted, ceilingMs } = answer
-    return { answer: this.#told(answer), accepted, ceilingMs }
+    return { answer: this.#toViewAnswer(answer), accepted, ceilingMs }
   }
 
   accept({ view, ballot, next }: Pick<RequestOf<'accept'>, 'view' | 'ballot' | 'next'>): ViewAnswer {
     checkViews(next)
-    return this.#told(this.#apply(member.accept(this.#state, view, ballot, next)))
+    return this.#toViewAnswer(this.#apply(member.accept(this.#state, view, ballot, next)))
   }
 
-  heardOf({ views }: RequestOf<'install'>): ResponseOf<'install'> {
+  onInstall({ views }: RequestOf<'install'>): ResponseOf<'install'> {
     checkViews(views)
     // Somebody tells of a view that this node is a member of already: it waits for the coordinator.
     for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.awaited(view)
@@ -157,7 +161,7 @@ export class Replica {
       if (!inArc(start, record.keyId, end)) throw outside(record)
     }
     this.#touch({ start, end })
-    const wanted = records.filter((record) => !this.#isLongDeleted(record, from))
+    const wanted = records.filter((record) => !this.#passesForDeleted(record, from))
     this.#keep(from, { start, end }, wanted)
     for (const write of replaced) storage.recent.replaced.add(write, clock.now())
     await storage.store.flushed()
@@ -176,8 +180,8 @@ export class Replica {
     if (graves.length > 0) peers.hint(from.id, 'push', request)
   }
 
-  /** Whether the sender, which is no member, brings a record whose tombstone is gone by now. */
-  #isLongDeleted(record: StoredRecord, from: Party): boolean {
+  /** An old record that a non-member brings and this node lacks is ignored, because its tombstone may have been dropped. */
+  #passesForDeleted(record: StoredRecord, from: Party): boolean {
     const view = this.acceptorAt(record.keyId)?.view
     if (view === undefined || isMember(view, from) || !isForgotten(record, view)) return false
     return this.#deps.storage.store.get(record.keyId, record.key) === undefined
@@ -220,7 +224,7 @@ export class Replica {
     this.#onChange(before)
   }
 
-  #told({ verdict, promised, newer }: Answer): ViewAnswer {
+  #toViewAnswer({ verdict, promised, newer }: Answer): ViewAnswer {
     return { verdict, promised, newer, life: this.party.life }
   }
 }

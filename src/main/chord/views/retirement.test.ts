@@ -46,6 +46,6 @@ test.each([
   const early = aheadMs > 0 ? bring() : null
   await ring.clock.run(aheadMs)
   void leaver.leave(5000)
-  await until(ring, () => !leaver.isMember)
+  await until(ring, () => !leaver.isOnRing)
   expect(await ring.finish(early ?? bring())).toBe('unavailable')
 })

@@ -88,7 +88,7 @@ test('a write that was replaced is not applied again at a node that joined meanw
   await ring.finish(Promise.all(others.map((key) => c.put(key, bytes('x'), 0))))
   const joiner = ring.make('joiner', keyId)
   void joiner.join([reader.self])
-  await until(ring, () => joiner.owns(keyId))
+  await until(ring, () => joiner.coordinates(keyId))
   expect(await retried()).toEqual(['one', 'two', 'two'])
 })
 
@@ -107,9 +107,9 @@ test.each([
     const first = await ring.finish(Promise.resolve(owner.handle('write', request, 5000)))
     if (dies && owner === c) {
       ring.crash(c)
-      await until(ring, () => inOrder(ring).some((one) => one.owns(ring.hash(key))))
+      await until(ring, () => inOrder(ring).some((one) => one.coordinates(ring.hash(key))))
     }
-    const next = inOrder(ring).find((one) => one.owns(ring.hash(key))) ?? client
+    const next = inOrder(ring).find((one) => one.coordinates(ring.hash(key))) ?? client
     const again = await ring.finish(Promise.resolve(next.handle('write', { ...request, ageMs: 5 }, 5000)))
     for (const one of [first, again]) answers.push(one.kind === 'written' && one.existed)
   }
@@ -127,7 +127,7 @@ test('a write that was replaced is not applied again where only another member k
   await ring.finish(client.put(KEY, bytes('two'), 0))
   ring.crash(c)
   all.lose = () => false
-  await until(ring, () => p.owns(ring.hash(KEY)))
+  await until(ring, () => p.coordinates(ring.hash(KEY)))
   await ring.finish(Promise.resolve(p.handle('write', { ...request, ageMs: 500 }, 5000)))
   expect(await read(reader)).toBe('two')
 })
@@ -161,7 +161,7 @@ test.each([
   expect(await read(next)).toBe('two')
   const last = dies ? after(ring, next) : next
   if (dies) ring.crash(next)
-  await until(ring, () => last.owns(ring.hash(KEY)))
+  await until(ring, () => last.coordinates(ring.hash(KEY)))
   await ask(last, 3000)
   expect(await read(last)).toBe('two')
 })
@@ -177,7 +177,7 @@ test('a retry is in doubt where those who knew of the write have died, though on
   await ring.finish(Promise.resolve(c.handle('write', request, 5000)))
   await ring.finish(client.put(KEY, bytes('two'), 0))
   for (const dead of [c, p]) ring.crash(dead)
-  await until(ring, () => m.owns(ring.hash(KEY)))
+  await until(ring, () => m.coordinates(ring.hash(KEY)))
   expect(heldAt(m)).toBe('old')
   const ageMs = ring.clock.now() - startedMs
   expect(await ring.finish(Promise.resolve(m.handle('write', { ...request, ageMs }, 5000)))).toEqual({
@@ -196,10 +196,10 @@ test('a retry is in doubt at a node that joined after the range was lost', async
   await ring.finish(Promise.resolve(c.handle('write', request, 5000)))
   await ring.finish(client.put(KEY, bytes('two'), 0))
   ring.crash(c)
-  await until(ring, () => next.owns(ring.hash(KEY)))
+  await until(ring, () => next.coordinates(ring.hash(KEY)))
   const joiner = ring.make('joiner', ring.hash(KEY))
   void joiner.join([client.self])
-  await until(ring, () => joiner.owns(ring.hash(KEY)))
+  await until(ring, () => joiner.coordinates(ring.hash(KEY)))
   const ageMs = ring.clock.now() - startedMs
   const reply = ring.finish(Promise.resolve(joiner.handle('write', { ...request, ageMs }, 5000)))
   expect(await reply).toEqual({ kind: 'doubtful' })

@@ -82,8 +82,8 @@ export class Serving {
   }
 
   /**
-   * Takes records in like writes that are as old as they say. Refuses those that this node does not coordinate, and those of
-   * a member that has not heard of its view yet: it would drop copies that count.
+   * Takes strays from another node, with their versions. The sender drops what is not refused. So this refuses what it does
+   * not coordinate, and all from a member that has not heard of its view: those copies count.
    */
   async bringHome({ from, records }: RequestOf<'bringHome'>, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
     const { storage, clock } = this.#deps
@@ -97,7 +97,7 @@ export class Serving {
       const newest = storage.store.get(record.keyId, record.key)
       // A member may have kept the record, and then promised the next view to somebody else. So the members are asked once
       // more whether this view still holds, before the record counts as kept.
-      const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.keep(newest)])]
+      const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]
       if ((await Promise.all(outcomes)).some((one) => one !== 'held')) refused.push(i)
     }
     const keepAll = async (): Promise<true> => {

@@ -18,7 +18,7 @@ test.each(['lives', 'dies as well'])(
     const joiner = ring.make('joiner', joinerId)
     all.lose = ({ from, to, method }) => from === c && method === 'install' && to !== joiner
     void joiner.join([reader.self])
-    if (!(await ring.clock.run(10_000, () => joiner.owns(joinerId)))) throw new Error('the joiner got nothing')
+    if (!(await ring.clock.run(10_000, () => joiner.coordinates(joinerId)))) throw new Error('the joiner got nothing')
     ring.crash(c)
     all.lose = () => false
     if (fate !== 'lives') {

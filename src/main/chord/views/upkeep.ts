@@ -326,7 +326,7 @@ export class ViewUpkeep {
         continue
       }
       if (!(await sync.repair(id, view))) isEven = false
-      await coordinator.isEven(member)
+      await coordinator.noteInSync(member)
     }
     return isEven
   }

@@ -5,6 +5,7 @@ import type { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import type { ChordNode } from '../node'
+import type { View } from './view'
 
 const HOUR_MS = 3_600_000
 
@@ -120,10 +121,22 @@ test('a write that was left behind never wins over a later one, though its key i
   await ring.clock.run(50)
   ring.network.hang(c2.self.address)
   ring.network.lose = () => false
-  await until(ring, () => p2.owns(ring.hash(KEY)))
+  await until(ring, () => p2.coordinates(ring.hash(KEY)))
   await ring.finish(client2.put(KEY, bytes('later'), 0))
   ring.network.resume(c2.self.address)
   await ring.settle()
   await ring.clock.run(30_000)
   expect(await read(client2)).toBe('later')
+})
+
+test('a coordinator whose clock is a week ahead keeps nobody from writing once it is dead', async () => {
+  const { ring, c, p, m, client } = await setting()
+  const [view] = (await p.handle('viewsOf', { start: c.self.id, end: c.self.id }, 500)).views.filter(
+    ({ end }) => end === c.self.id
+  )
+  const ceilingMs = Math.floor(ring.clock.wall()) + 7 * 24 * HOUR_MS
+  const request = { view: view as View, from: { id: c.self.id, life: c.life }, ceilingMs }
+  for (const member of [p, m]) expect(() => member.handle('confirm', request, 500)).toThrow(`${ceilingMs}`)
+  ring.crash(c)
+  expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ copies: 2 })
 })

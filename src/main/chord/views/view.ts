@@ -1,6 +1,7 @@
 /**
  * Views: who holds the records of an arc, and who of them answers (docs/replication.md). At each place of the circle the
- * views follow each other by epoch, and the old one decides on the next, so two views of one epoch never overlap.
+ * views follow each other by epoch, and the old one decides on the next. Two views of one epoch overlap only if living
+ * members were taken for dead; `outranks` in member-steps.ts then picks one.
  */
 import type { Arc } from '../arcs'
 import { type Party, sameParty } from '../party'
@@ -10,7 +11,7 @@ export interface Member extends Party {
   readonly address: string
 }
 
-/** Names a view: the arc (start, end], and how many views came before it there. */
+/** Names a view: the arc (start, end], and an epoch that starts at 1 and grows with each view there. */
 export interface ViewName extends Arc {
   readonly epoch: number
 }

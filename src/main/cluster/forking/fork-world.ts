@@ -211,7 +211,7 @@ export class ForkWorld {
 
   private join(node: ForkNode, chord: ChordNode): void {
     const contacts = [...this.nodes.values()]
-      .filter((one) => one !== node && one.life?.node.isMember === true && one.state !== 'hung')
+      .filter((one) => one !== node && one.life?.node.isOnRing === true && one.state !== 'hung')
       .slice(0, CONTACTS)
       .map(({ id, address }) => ({ id, address }))
     if (contacts.length === 0) return chord.bootstrap()

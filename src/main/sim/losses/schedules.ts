@@ -97,7 +97,7 @@ export const writtenBehindACopy: Schedule = async (ring) => {
     return ring.events.some((one) => one.type === 'transfer' && one.phase === 'confirmed' && one.to === joiner.self.id)
   }
   void joiner.join([owner.self])
-  await ring.clock.run(2 * SOON_MS, () => written !== null && joiner.owns(ring.hash(KEY)))
+  await ring.clock.run(2 * SOON_MS, () => written !== null && joiner.coordinates(ring.hash(KEY)))
   if (written === null || !(await ring.finish<boolean>(written))) throw new Error('the write did not come in time')
   const found = await read(ring, joiner, SOON_MS)
   ring.network.lose = () => false

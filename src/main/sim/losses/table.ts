@@ -40,9 +40,9 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'views/coordinator': (original) => {
         const { prototype } = original.Coordinator as typeof Coordinator
-        const { keep } = prototype
-        prototype.keep = function alone(this: Coordinator, ...asked): Promise<Outcome> {
-          void keep.apply(this, asked)
+        const { awaitCopies } = prototype
+        prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<Outcome> {
+          void awaitCopies.apply(this, asked)
           return Promise.resolve('held')
         }
         return original
