@@ -14,15 +14,22 @@ const put = (key: string, data: string, ttlSeconds?: number) =>
   ok(lab, 'key.put', { key, value: { encoding: 'utf8', data }, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) })
 const get = async (key: string): Promise<string | null> => (await ok(lab, 'key.get', { key })).value?.data ?? null
 
+/** Fifty at a time: on a busy machine the last of hundreds at once would wait past its deadline. */
+async function askAll<T>(keys: readonly string[], ask: (key: string) => Promise<T>): Promise<T[]> {
+  const answers: T[] = []
+  for (let at = 0; at < keys.length; at += 50) answers.push(...(await Promise.all(keys.slice(at, at + 50).map(ask))))
+  return answers
+}
+
 async function putAll(count: number): Promise<string[]> {
   const keys = Array.from({ length: count }, (_, i) => `user:${i}`)
-  await Promise.all(keys.map((key) => put(key, `value of ${key}`)))
+  await askAll(keys, (key) => put(key, `value of ${key}`))
   return keys
 }
 
 async function unreadable(keys: readonly string[]): Promise<string[]> {
-  const values = await Promise.all(keys.map(async (key) => [key, await get(key)] as const))
-  return values.filter(([key, value]) => value !== `value of ${key}`).map(([key]) => key)
+  const values = await askAll(keys, get)
+  return keys.filter((key, i) => values[i] !== `value of ${key}`)
 }
 
 /** Writes new keys, eight at a time, while `work` goes on. Returns those that were acknowledged. */
