@@ -23,7 +23,7 @@ export interface PlainWords {
   placeOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
   bring(to: NodeRef, records: readonly StoredRecord[], arc: Arc): Promise<void>
   /** Tells the member that the arc is its own, with all that was brought. Resolves when it knows, or is gone. */
-  settle(to: Member, arc: Arc): Promise<void>
+  settle(to: Member, arc: Arc, records: Iterable<StoredRecord>): Promise<void>
 }
 
 /** What a plain node got of an arc. */
@@ -110,7 +110,7 @@ export class PlainCopies {
     const brought = this.#brought.get(name)
     if (brought === undefined || brought.isSettling) return
     brought.isSettling = true
-    await this.#words.settle(to, brought.arc)
+    await this.#words.settle(to, brought.arc, brought.records.values())
     brought.isSettling = false
     // By then the name may stand for what another life of the node got.
     setTimeout(() => this.#brought.get(name) === brought && this.#brought.delete(name), SETTLED_MS).unref()

@@ -23,15 +23,18 @@ afterEach(async () => {
 interface Place {
   servedFrom: string | null
   life: string
+  predecessor?: NodeRef
+  /** Keys that were brought to it. */
+  keys: string[]
 }
 
-const serving = (servedFrom: string | null): Place => ({ servedFrom, life: 'a1' })
+const serving = (servedFrom: string | null): Place => ({ servedFrom, life: 'a1', keys: [] })
 
 /** A node that has these methods alone, and says that it is `id`. It takes ranges as own-node.proto has it. */
 async function plainNode(id: string, methods: (keyof PlainAnswers)[], place = serving(id)): Promise<NodeRef> {
   const at = (): NodeRef => ({ id, address: server.address })
   const answers: PlainAnswers = {
-    ping: () => ({ node: at(), life: 'a1' }),
+    ping: () => ({ node: at(), life: place.life }),
     neighbours: () => {
       return { node: at(), predecessor: at(), successors: [at()], ...place, copies: 0, copiesChanges: 0, serial: 0 }
     },
@@ -39,7 +42,8 @@ async function plainNode(id: string, methods: (keyof PlainAnswers)[], place = se
       expect(request).toEqual({ id: OWNER })
       return { owner: { id: OWNER, address: '127.0.0.1:9' }, path: [] }
     },
-    bringHome: ({ range }) => {
+    bringHome: ({ range, records }) => {
+      place.keys.push(...records.map(({ key }) => key))
       if (range?.whole === true && range.end === (place.servedFrom ?? id)) place.servedFrom = range.start
       return { refused: [] }
     }
@@ -96,9 +100,15 @@ test('strays that a peer without links does not serve stay here', async () => {
   expect(await transport().call(peer, 'bringHome', request, 5000)).toEqual({ refused: [0, 2] })
 })
 
-/** Compares an arc with a plain node, and tells it of the view that makes the arc its own. */
+/** Brings one record of an arc, whose key is its end. */
+async function push(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
+  const records = [recordWith({ keyId: arc.end, key: arc.end, version: { wallMs: 1, counter: 0, writer: OURS } })]
+  await links.call(peer, 'push', { from: { id: OURS, life: 'c3' }, ...arc, records, replaced: [] }, 5000)
+}
+
+/** Brings an arc to a plain node, and tells it of the view that makes the arc its own. */
 async function give(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
-  await links.call(peer, 'branches', { ...arc, prefixes: [] }, 5000)
+  await push(links, peer, arc)
   const view = { ...arc, epoch: 2, members: [{ ...peer, life: 'a1' }], ...NO_PAST }
   await links.call(peer, 'install', { views: [view] }, 5000)
 }
@@ -129,6 +139,29 @@ test('a peer without links that has started again does not get the range whose r
   const { neighbours } = links.plain.around({ neighbours: () => ({ servedFrom: OWNER }) } as never)
   await vi.waitFor(async () => expect((await neighbours({}, 0)).servedFrom).toBe(OWNER))
   expect(place.servedFrom).toBeNull()
+})
+
+test('a part of a range follows the one before it, which the peer has passed on to a joiner', async () => {
+  const [joined, passed] = [serving(THEIRS), serving('30'.repeat(20))]
+  const joiner = await plainNode('30'.repeat(20), ['ping', 'neighbours', 'bringHome'], joined)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], { ...passed, predecessor: joiner })
+  const links = transport()
+  await links.call(joiner, 'ping', {}, 5000)
+  await give(links, peer, FAR)
+  await vi.waitFor(() => expect(joined).toMatchObject({ servedFrom: OURS, keys: [THEIRS] }))
+})
+
+test('what was brought to a peer without links does not count for its next life', async () => {
+  const place = serving(null)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const links = transport()
+  const tree = () => links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
+  const empty = await tree()
+  await push(links, peer, NEAR)
+  expect(await tree()).not.toEqual(empty)
+  place.life = 'b2'
+  await links.call(peer, 'ping', {}, 5000)
+  expect(await tree()).toEqual(empty)
 })
 
 test('another id at the address of a peer without links means that the peer is gone', async () => {

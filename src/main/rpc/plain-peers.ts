@@ -3,9 +3,10 @@
  * proto/own-node.proto and knows no more. What it is asked goes out as unary calls; what it need not know is done without.
  */
 import { status } from '@grpc/grpc-js'
-import { type Id, type IdSpace, inArc } from '../../shared/ids'
+import { between, type IdSpace, inArc } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { Answers } from '../chord/answers'
+import { chunksOf } from '../chord/records/chunks'
 import { ChordError } from '../chord/errors'
 import type { GivenRange, Method, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
 import { type Arc, coveredFrom } from '../chord/arcs'
@@ -48,6 +49,8 @@ class Unimplemented extends ChordError {
 interface Known {
   readonly node: NodeRef
   readonly client: SharedClient
+  /** The life that it spoke of last. */
+  life: string
   /** Methods that it does not have. */
   readonly lacks: Set<string>
   /** Arcs that this node serves no more, while that one has not heard that they are its own. */
@@ -77,7 +80,7 @@ export class PlainPeers {
     this.#copies = new PlainCopies({
       placeOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
       bring: (to, records, arc) => this.#bring(to, records, { ...arc, whole: false }),
-      settle: (to, arc) => this.#settle(to, arc)
+      settle: (to, arc, records) => this.#settle(to, arc, [...records])
     })
     this.#instead = { ...this.#ringAnswers(), ...this.#copies.answers }
   }
@@ -120,28 +123,39 @@ export class PlainPeers {
     await this.call(to, 'bringHome', { from, records, range }, BRING_MS)
   }
 
-  /** Says `whole` until the member has answered or is gone: silence is no answer. */
-  async #settle(to: Member, arc: Arc): Promise<void> {
+  /** Says `whole` until somebody has answered or the member is gone: silence is no answer. */
+  async #settle(to: Member, arc: Arc, records: readonly StoredRecord[]): Promise<void> {
     const peer = this.#known.get(to.address)
     if (peer === undefined) return
     peer.unsettled.add(arc)
-    while (this.#known.get(to.address) === peer && !(await this.#sayWhole(to, arc).catch(() => false)))
+    // The records went with an earlier life of the node: the next one must not serve the arc without them.
+    const isThere = (): boolean => this.#known.get(to.address) === peer && peer.life === to.life
+    while (isThere() && !(await this.#sayWhole(to, arc, records, isThere).catch(() => false)))
       await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
     peer.unsettled.delete(arc)
   }
 
-  /** Resolves to whether there is no more to say. */
-  async #sayWhole(to: Member, arc: Arc): Promise<boolean> {
-    const { life, servedFrom } = await this.call(to, 'neighbours', {}, BRING_MS)
-    if (life !== to.life) {
-      // The records went with its earlier life: it must not serve the arc without them.
-      this.#copies.forget(to.id)
-      return true
+  /**
+   * A range of several views goes in parts, and a plain node takes only the part that lies beside what it serves. So this one
+   * waits for the parts before it, and follows them where they were passed on. Resolves to whether it was taken.
+   */
+  async #sayWhole(
+    member: NodeRef,
+    arc: Arc,
+    records: readonly StoredRecord[],
+    isWanted: () => boolean
+  ): Promise<boolean> {
+    for (let to = member; ;) {
+      const { servedFrom, predecessor } = await this.call(to, 'neighbours', {}, BRING_MS)
+      if (!isWanted()) return false
+      if (arc.end === (servedFrom ?? to.id) || (servedFrom !== null && inArc(servedFrom, arc.end, to.id))) {
+        if (to !== member) for (const part of chunksOf(records)) await this.#bring(to, part, { ...arc, whole: false })
+        await this.#bring(to, [], { ...arc, whole: true })
+        return true
+      }
+      if (!between(arc.end, predecessor.id, to.id) || !this.knows(predecessor.address)) return false
+      to = predecessor
     }
-    // A range of several views goes in parts, and a plain node takes only the part that lies beside what it serves.
-    const isBeside = arc.end === (servedFrom ?? to.id) || (servedFrom !== null && inArc(servedFrom, arc.end, to.id))
-    if (isBeside) await this.#bring(to, [], { ...arc, whole: true })
-    return isBeside
   }
 
   /** Strays: what such a node does not serve stays here. */
@@ -187,7 +201,13 @@ export class PlainPeers {
     if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
     const client = sharedClientTo(to.address, this.#credentials)
     // It is never asked about views: a question that got lost would lose the news of its range.
-    const peer: Known = { node: to, client, lacks: new Set(Object.keys(this.#copies.answers)), unsettled: new Set() }
+    const peer: Known = {
+      node: to,
+      client,
+      life: '',
+      lacks: new Set(Object.keys(this.#copies.answers)),
+      unsettled: new Set()
+    }
     try {
       await this.#ask(peer, 'ping', {}, MEET_MS)
     } catch (cause) {
@@ -253,12 +273,13 @@ export class PlainPeers {
   }
 
   async #ask<M extends Method>(
-    { node, client }: Known,
+    peer: Known,
     method: M,
     request: RequestOf<M>,
     timeoutMs: number,
     trace?: CallTrace
   ): Promise<ResponseOf<M>> {
+    const { node, client } = peer
     const spec = METHODS[method]
     const bytes = encode(this.#space, spec.request, request)
     const deadline = timeoutMs === Infinity ? Infinity : Date.now() + Math.max(1, timeoutMs)
@@ -277,19 +298,21 @@ export class PlainPeers {
       )
     })
     const answer = decode(this.#space, spec.response, reply)
-    if (isAnother(method)) checkIsItself(node.id, answer as { node: NodeRef })
+    if (isAnother(method)) this.#heard(peer, answer as ResponseOf<'ping'>)
     return answer
+  }
+
+  /** Another id at the same address means that the node that was meant is gone; another life, that its records are. */
+  #heard(peer: Known, { node, life }: ResponseOf<'ping'>): void {
+    if (node.id !== peer.node.id) throw new ChordError('off-ring', `node is not ${peer.node.id}: ${node.id}`)
+    if (life !== peer.life) this.#copies.forget(node.id)
+    peer.life = life
   }
 }
 
 /** Answers that name the node that speaks. */
 function isAnother(method: Method): boolean {
   return method === 'ping' || method === 'neighbours'
-}
-
-/** Another id at the same address means that the node that was meant is gone. */
-function checkIsItself(id: Id, { node }: { node: NodeRef }): void {
-  if (node.id !== id) throw new ChordError('off-ring', `node is not ${id}: ${node.id}`)
 }
 
 function failure(code: status, details: string, method: Method, { address }: NodeRef): ChordError {
