@@ -123,6 +123,27 @@ describe('a search', () => {
     await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^nobody answers: [0-9a-f]{40}/)
   })
 
+  test('fails also when its node has dropped all contacts, which were cut off', async () => {
+    const ring = await ringOf(idsOf(8))
+    const from = ring.ids[0] as Id
+    ring.network.hang(`node ${from}`)
+    await ring.clock.run(40_000)
+    await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^nobody answers: [0-9a-f]{40}/)
+  })
+
+  test('finds a node again that missed one question', async () => {
+    const ring = await ringOf(idsOf(64))
+    const target = idOf('key')
+    const wanted = nearest(ring.ids, target)
+    const from = ring.ids.find((id) => !wanted.includes(id)) as Id
+    ring.network.hang(`node ${wanted[0]}`)
+    await ring.find(from, target)
+    await ring.clock.run(10)
+    ring.network.resume(`node ${wanted[0]}`)
+    await ring.clock.run(2500)
+    expect((await ring.find(from, target)).nearest.map(({ node }) => node)).toEqual(wanted)
+  })
+
   test('fails when its node stops', async () => {
     const ring = new KademliaRing()
     ring.add(...idsOf(8))

@@ -90,8 +90,13 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     const startedMs = clock.now()
     const query = await find(untilMs - clock.now())
     const { questions } = query
-    if (questions.length > 0 && !questions.some(({ answer }) => answer === 'answered'))
-      throw new ChordError('unavailable', `nobody answers: ${questions.map(({ node }) => node.id).join(', ')}`)
+    // A node that has dropped all its contacts asks nobody, and is not alone.
+    const asked =
+      questions.length > 0
+        ? questions.map(({ node }) => node.id)
+        : [...this.#down.keys()].filter((one) => this.#isDown(one))
+    if (asked.length > 0 && !questions.some(({ answer }) => answer === 'answered'))
+      throw new ChordError('unavailable', `nobody answers: ${asked.join(', ')}`)
     const nearest = found(query)
     const missed = questions.filter(({ answer }) => answer !== 'answered' && answer !== 'open')
     this.#last = {
@@ -148,7 +153,8 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
       const { nodes } = await this.#seat.call(node, 'findClosest', { id, node: self }, ANSWER_MS)
       this.#patience.answered(tookMs())
       this.#heard(node)
-      const named = nodes.slice(0, BUCKET_SIZE).filter((one) => !this.#isDown(one.id))
+      // A search asks also those who missed a question before: they may be the nearest.
+      const named = nodes.slice(0, BUCKET_SIZE)
       this.#learn(named)
       return { answer: 'answered', tookMs: tookMs(), nodes: named }
     } catch (cause) {
