@@ -63,10 +63,17 @@ export const orderAnswer = z.record(z.string(), z.unknown())
 export type OrderAnswer = z.output<typeof orderAnswer>
 
 /** What one or several nodes are asked for in a file. */
-export const orderStep = z.strictObject({
-  nodes: z.union([nodeName, z.array(nodeName).min(1)]),
-  order: orderSchema
-})
+export const orderStep = z
+  .strictObject({
+    nodes: z.union([nodeName, z.array(nodeName).min(1)]),
+    order: orderSchema,
+    /** Names and the values that the `get` of a group has to answer with; null for none. */
+    finds: z.record(z.string(), z.string().nullable()).optional()
+  })
+  .refine(({ order, finds }) => finds === undefined || ('raft' in order && order.raft?.do === 'get'), {
+    path: ['finds'],
+    message: 'goes with the get of a group'
+  })
 
 /** The service that an order is for, and what it says. */
 export function partsOf(order: Order): { service: ServiceName; order: OrderOf<ServiceName> } {

@@ -3,7 +3,14 @@ import type { Command } from 'commander'
 import type { NodeView } from '../../shared/model'
 import { shortId } from '../../shared/ids'
 import type { Order } from '../../shared/services'
-import { MAX_TTL_MS, membersUp, type RaftAnswer, raftOrder, type RaftOrder } from '../../shared/services/raft'
+import {
+  firstMember,
+  MAX_TTL_MS,
+  membersUp,
+  type RaftAnswer,
+  raftOrder,
+  type RaftOrder
+} from '../../shared/services/raft'
 import { describeIssue } from '../../shared/contract'
 import { EXIT } from '../door/exit-codes'
 import { OptionError } from '../door/options'
@@ -77,12 +84,12 @@ function told(answer: RaftAnswer, flags: TargetFlags, tell: () => void): number 
   return EXIT.done
 }
 
-/** Asks any member: it knows who leads. */
+/** Asks the leader, or else the member that knows most. */
 function atMember(flags: TargetFlags, asked: RaftOrder): Promise<RaftAnswer> {
   const order = checked(asked)
   return onLab(flags, async (lab) => {
-    const [member] = await membersOf(lab)
-    if (member === undefined) throw new OptionError('no node is in a group: torus-lab group form')
+    const member = firstMember(await membersOf(lab))
+    if (member === null) throw new OptionError('no node is in a group: torus-lab group form')
     return ask(lab, member.id, order)
   })
 }

@@ -103,7 +103,7 @@ const raft: Pick<Arbitraries, keyof RaftMethods> = {
     }),
     response: appended
   },
-  raftInvite: { request: fc.record({ group: text }), response: fc.record({ cell: text }) },
+  raftInvite: { request: fc.record({ group: text, isTrial: fc.boolean() }), response: fc.record({ cell: text }) },
   raftAsk: {
     request: fc.record({ group: text, wish, operation: text, since: uint }),
     response: fc.record({ index: uint, found: fc.array(item, { maxLength: 5 }) })

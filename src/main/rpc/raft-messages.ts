@@ -55,7 +55,7 @@ export const raft: { [M in keyof RaftMethods]: Row<M> } = {
     appended
   ],
   raftSnapshot: [63, message({ ...envelope, base: one(5, base), round: uint(6) }), appended],
-  raftInvite: [64, message({ group: text(1) }), message({ cell: text(1) })],
+  raftInvite: [64, message({ group: text(1), isTrial: bool(2) }), message({ cell: text(1) })],
   raftAsk: [
     65,
     message({ group: text(1), wish: one(2, wish), operation: text(3), since: uint(4) }),

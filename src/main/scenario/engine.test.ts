@@ -54,3 +54,17 @@ test.each(['start', 'put', 'act', 'get', 'until'] as const)('a run that hangs in
   expect(await run).toMatchObject({ outcome: 'cancelled', failures: [] })
   expect(later()).toBe(0)
 })
+
+test('the get of a group is judged by what it finds', async () => {
+  const order = (raft: object, more: object = {}): object => ({ order: { nodes: 'n0', order: { raft }, ...more } })
+  const get = (finds: object): object => order({ do: 'get', name: 'config/' }, { finds })
+  const steps = [
+    order({ do: 'form', nodes: ['n1', 'n2'] }),
+    order({ do: 'set', name: 'config/colour', value: 'red' }),
+    get({ 'config/colour': 'red', 'config/size': null }),
+    get({ 'config/colour': 'blue' })
+  ]
+  const { failures } = await new Engine(scenario({ steps }), new SimStage()).run()
+  expect(failures).toEqual(['step 4: config/colour expected to be "blue": "red"'])
+  expect(() => scenario({ steps: [order({ do: 'compact' }, { finds: {} })] })).toThrow('goes with the get of a group')
+})

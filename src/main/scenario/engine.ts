@@ -3,12 +3,13 @@ import { renamed, wordsOf } from '../../shared/condition'
 import { FLAPPING, presetFaults, renamedFault } from '../../shared/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ids'
 import { type Order, partsOf, placed as withNodes } from '../../shared/services'
+import type { RaftAnswer } from '../../shared/services/raft'
 import { dealPlaces, machineNumber, type Place } from '../../shared/machines'
 import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/scenario'
 import { holds } from '../faults/facts'
 import type { FaultOrder } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
-import { expectationFlaws } from './expect'
+import { checkFound, expectationFlaws } from './expect'
 import type { Film } from './film'
 import { listOf, placesFlaw, resolve, resolveAll, type Ring } from './names'
 import {
@@ -191,11 +192,12 @@ export class Engine {
   }
 
   /** All of them at once. */
-  private async order({ nodes, order }: NonNullable<ScenarioStep['order']>): Promise<void> {
+  private async order({ nodes, order, finds }: NonNullable<ScenarioStep['order']>): Promise<void> {
     const { stage, ring } = this
     const { service, order: what } = partsOf(order)
     const meant = { [service]: withNodes(what, (name) => resolve(name, ring)) } as Order
-    await Promise.all(listOf(nodes).map((name) => stage.order(resolve(name, ring), meant)))
+    const answers = await Promise.all(listOf(nodes).map((name) => stage.order(resolve(name, ring), meant)))
+    if (finds !== undefined) for (const answer of answers) checkFound(finds, answer as RaftAnswer)
   }
 
   private async keys(step: ScenarioStep): Promise<void> {

@@ -3,6 +3,7 @@ import { renamed, wordsOf } from '../../shared/condition'
 import { unjudgedWords, type WorkloadView } from '../../shared/load'
 import { quantile } from '../../shared/quantile'
 import type { Expectation } from '../../shared/scenario'
+import type { RaftAnswer } from '../../shared/services/raft'
 import { quoted } from '../../shared/text'
 import { type Facts, holds, isRing } from '../faults/facts'
 import { resolve, type Ring } from './names'
@@ -100,6 +101,14 @@ async function writesFlaws({ writes, writesLost }: Expectation, written: Written
       `writes lost, expected ${atLeast} to ${atMost}: ${lost}${silent === 0 ? '' : `, and no answer for ${silent}`}`
     )
   return flaws
+}
+
+/** Throws an Error unless a group answered with these settings, where null stands for none. */
+export function checkFound(expected: Readonly<Record<string, string | null>>, { found }: RaftAnswer): void {
+  for (const [name, value] of Object.entries(expected)) {
+    const got = found.find((one) => one.name === name)?.value ?? null
+    if (got !== value) throw new Error(`${name} expected to be ${quoted(value)}: ${quoted(got)}`)
+  }
 }
 
 function loadFlaws(expect: NonNullable<Expectation['load']>, seen: WorkloadView | null): string[] {

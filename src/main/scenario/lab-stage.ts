@@ -9,7 +9,7 @@ import { foldBatch } from '../../shared/lab-state'
 import type { WorkloadView } from '../../shared/load'
 import type { Place } from '../../shared/machines'
 import type { LabState } from '../../shared/model'
-import type { Order, ServicesView } from '../../shared/services'
+import type { Order, OrderAnswer, ServicesView } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/scenario'
 import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type Snapshot } from '../../shared/snapshot'
 import { type Facts, isRing } from '../faults/facts'
@@ -138,8 +138,8 @@ export class LabStage implements Stage {
     }
   }
 
-  async order(node: Id, order: Order): Promise<void> {
-    await this.ask('node.order', { node, order })
+  async order(node: Id, order: Order): Promise<OrderAnswer> {
+    return (await this.ask('node.order', { node, order })).answer
   }
 
   async addMachines(count: number, places: number): Promise<readonly Id[]> {

@@ -8,7 +8,7 @@ import type { WorkloadView } from '../../shared/load'
 import { type Id, idSpace } from '../../shared/ids'
 import { drawPlaces, newMachines, type Place } from '../../shared/machines'
 import type { PredicateView } from '../../shared/model'
-import { type Order, partsOf, placed, type ServiceOrder } from '../../shared/services'
+import { type Order, type OrderAnswer, partsOf, placed, type ServiceOrder } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/scenario'
 import { type Facts, NO_FACTS } from '../faults/facts'
 import { ServiceHealth } from '../faults/service-health'
@@ -197,12 +197,12 @@ export class SimStage implements Stage {
     }
   }
 
-  async order(id: Id, asked: Order): Promise<void> {
+  async order(id: Id, asked: Order): Promise<OrderAnswer> {
     const { service, order } = partsOf(asked)
     const refs = placed(order, (one) => this.slot(one).ref)
     const { node } = this.slot(id)
     if (node === null) throw new Error(`node is down: ${id}`)
-    await this.finished(`order to ${id}`, node.order({ service, order: refs } as ServiceOrder))
+    return this.finished(`order to ${id}`, node.order({ service, order: refs } as ServiceOrder))
   }
 
   async stabilized(id: Id): Promise<void> {

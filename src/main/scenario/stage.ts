@@ -8,7 +8,7 @@ import type { Id } from '../../shared/ids'
 import type { Place } from '../../shared/machines'
 import type { NodeState } from '../../shared/model'
 import type { Fault } from '../../shared/fault'
-import type { Order } from '../../shared/services'
+import type { Order, OrderAnswer } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/scenario'
 import type { NodePicture } from '../recorder/exports/page'
 
@@ -40,7 +40,7 @@ export interface Stage {
   add(id: Id): Promise<void>
   act(act: NodeAct, id: Id): Promise<void>
   /** Asks a node for something that a protocol beside the ring does. */
-  order(id: Id, order: Order): Promise<void>
+  order(id: Id, order: Order): Promise<OrderAnswer>
   /** New machines with so many places each; resolves to these. */
   addMachines(count: number, places: number): Promise<readonly Id[]>
   /** Does it to all places of a machine at once. */

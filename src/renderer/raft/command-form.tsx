@@ -1,9 +1,10 @@
 import { type FormEvent, useState } from 'react'
 import type { Id } from '../../shared/ids'
+import type { RaftAnswer } from '../../shared/services/raft'
 import { tell } from '../state/lab-actions'
 import { toast } from '../state/window-actions'
 
-/** A setting for the log of the group: its name and value. */
+/** A setting of the group, to be written or read. */
 export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [name, setName] = useState('config/colour')
   const [value, setValue] = useState('red')
@@ -14,6 +15,12 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
     toast('ok', `${name} is committed as entry ${String(reply.answer.index)}`)
     onDone()
   }
+  const read = async (): Promise<void> => {
+    const reply = await tell('node.order', { node: at, order: { raft: { do: 'get', name } } })
+    if (reply === null) return
+    const { found } = reply.answer as unknown as RaftAnswer
+    toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The group has no ${name}`)
+  }
   return (
     <form className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>
       <input aria-label="Name" value={name} spellCheck={false} onChange={(event) => setName(event.target.value)} />
@@ -21,6 +28,9 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
       <input aria-label="Value" value={value} spellCheck={false} onChange={(event) => setValue(event.target.value)} />
       <button type="submit" className="button">
         Write
+      </button>
+      <button type="button" className="button" onClick={() => void read()}>
+        Read
       </button>
     </form>
   )

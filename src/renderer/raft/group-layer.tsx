@@ -7,11 +7,14 @@ import { votesSentence } from './group-figure'
 import { useGroup } from './use-group'
 
 const HEAD_PX = 8
+/** About as long as a member waits for its leader, ms of protocol time. */
+const WAIT_MS = 1100
 
-/** Who is in the group and who leads it, who voted for whom, and how long the others still wait for a leader that is gone. */
+/** Who is in the group and who leads it, who voted for whom, and how long the others still wait for a leader out of reach. */
 export function GroupLayer({ ring }: { ring: PlacedRing }) {
   const group = useGroup()
-  const paused = useLab((lab) => lab.clock.paused)
+  const { paused, rate } = useLab((lab) => lab.clock)
+  const sides = useLab((lab) => lab.health.sides)
   if (group === null) return null
   const { first, members, votes, term } = group
   const { centre } = ring.frame
@@ -42,12 +45,22 @@ export function GroupLayer({ ring }: { ring: PlacedRing }) {
       {placed.map(({ member, place }) => {
         const { raft, id } = member
         const leader = members.find((one) => one.id === raft?.leader)
-        const isWaiting = raft?.role === 'follower' && leader !== undefined && !LIVE_STATES.includes(leader.state)
+        const isCutOff = sides?.some(({ nodes }) => nodes.includes(id) && !nodes.includes(raft?.leader ?? id)) === true
+        const isWaiting =
+          raft?.role === 'follower' && leader !== undefined && (isCutOff || !LIVE_STATES.includes(leader.state))
         return (
           <g key={id} transform={`translate(${px(place.point.x)},${px(place.point.y)})`}>
             {raft === null ? null : <circle className="member" r={place.r + 2} data-role={raft.role} />}
             {raft?.role === 'leader' ? <circle className="leads" r={place.r + 7} /> : null}
-            {isWaiting ? <circle key={term} className="waits" r={place.r + 7} pathLength={1} /> : null}
+            {isWaiting ? (
+              <circle
+                key={term}
+                className="waits"
+                r={place.r + 7}
+                pathLength={1}
+                style={{ animationDuration: `${WAIT_MS / rate}ms` }}
+              />
+            ) : null}
           </g>
         )
       })}

@@ -14,7 +14,7 @@ import { SimClock } from '../sim-clock'
 import { SimRandom } from '../sim-random'
 
 export interface SimNode {
-  readonly ref: NodeRef
+  ref: NodeRef
   disk: { readonly name: string; kept: Kept | null }
   /** Null while it is down. */
   service: RaftGroup | null
@@ -181,7 +181,7 @@ export class GroupWorld {
       const cancel = this.clock.schedule(timeoutMs, settle(late))
       const arrive = (): void => {
         const asked = to.service
-        if (asked === null) return fail(new Unsent(`nobody listens: ${ref.address}`))
+        if (asked === null || to.ref.address !== ref.address) return fail(new Unsent(`nobody listens: ${ref.address}`))
         const answer = async (): Promise<RaftMethods[M]['response']> => asked.answers[method](request, timeoutMs)
         this.#in(to, asked, () => void answer().then((response) => back(() => resolve(response)), fail))()
       }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import type { RaftAnswer } from '../../../../shared/services/raft'
 import { GroupWorld, type SimNode } from '../../../sim/group/group-world'
 import { ChordError } from '../../errors'
@@ -283,4 +284,50 @@ test('the only voter shows an entry as committed when its disk has it, and not b
   expect(view(world, 0)).toMatchObject({ commit, last: commit + 1 })
   await world.clock.run(50)
   expect(view(world, 0)).toMatchObject({ commit: commit + 1 })
+})
+
+test('a form that fails leaves the logs of a group that is only waiting', async () => {
+  const world = await formed(3, 5)
+  const [first, second, third, founder, gone] = world.nodes as [SimNode, SimNode, SimNode, SimNode, SimNode]
+  await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
+  for (const node of [first, third, gone]) world.crash(node)
+  await world.clock.run(15_000)
+  expect(await order(world, world.nodes.indexOf(founder), { do: 'form', nodes: [second.ref, gone.ref] })).toMatch(
+    /^4444 cannot become a member/
+  )
+  world.start(first)
+  expect(await order(world, 0, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: '1' }] })
+})
+
+test('a member that is back at another address is reached there once it is added again', async () => {
+  const world = await formed(3)
+  const moved = world.nodes[2] as SimNode
+  world.crash(moved)
+  moved.ref = { ...moved.ref, address: 'elsewhere' }
+  world.start(moved)
+  expect(await order(world, 0, { do: 'add', nodes: [moved.ref] })).toMatchObject({ found: [] })
+})
+
+test('orders at the same time do not pass the limits of members and names', async () => {
+  const world = await formed(6, 8)
+  const adds = world.nodes.slice(6).map(({ ref }) => asked(world, 0, { do: 'add', nodes: [ref] }))
+  await world.clock.run(6_000, () => adds.every(({ is }) => is !== null))
+  expect(view(world, 0)?.members).toHaveLength(MAX_GROUP)
+  const names = Array.from({ length: MAX_SETTINGS + 1 }, (_, i) => `config/${i}`)
+  const sets = names.map((name) => asked(world, 0, { do: 'set', name, value: '' }))
+  await world.clock.run(6_000, () => sets.every(({ is }) => is !== null))
+  expect(sets.map(({ is }) => is).filter((is) => typeof is === 'string')).toEqual([
+    expect.stringContaining('names already')
+  ])
+})
+
+test('an add that stops half way does not say that nothing was done', async () => {
+  const world = await formed(3, 4)
+  const answer = asked(world, 0, { do: 'add', nodes: [(world.nodes[3] as SimNode).ref] })
+  await world.clock.run(100, () => view(world, 0)?.members.length === 4)
+  world.crash(world.nodes[3] as SimNode)
+  await world.clock.run(100)
+  world.apart = new Set(['0000'])
+  await world.clock.run(6_000, () => answer.is !== null)
+  expect(answer.is).toMatch(/it may still take effect$/)
 })

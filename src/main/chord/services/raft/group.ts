@@ -7,7 +7,7 @@ import { ChordError } from '../../errors'
 import { Driver, RAFT_STEPS, type RaftSeat } from './driver'
 import { answerVote, type Answered } from './election-steps'
 import { Expiry } from './expiry'
-import { EMPTY_LOG, type Member, membersOf } from './log'
+import { EMPTY_LOG, membersOf } from './log'
 import { answerAppend, answerSnapshot, compact } from './log-steps'
 import type { RaftMethods, Wish, WishAnswer } from './messages'
 import type { Service } from '../service'
@@ -37,7 +37,11 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     raftVote: (request) => this.#answer(request, answerVote),
     raftAppend: (request) => this.#answer(request, answerAppend, () => this.#hear(request.commit)),
     raftSnapshot: (request) => this.#answer(request, answerSnapshot, () => this.#hear(request.base.index)),
-    raftInvite: async ({ group }) => {
+    raftInvite: async ({ group, isTrial }) => {
+      if (isTrial) {
+        this.#checkFree(group)
+        return { cell: '' }
+      }
       const cell = this.#enter(group, []).cell
       await this.#driver.kept()
       return { cell }
@@ -90,10 +94,9 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     this.#checkFree('')
     const endMs = this.#seat.clock.now() + timeoutMs
     const group = newName(this.#seat.random)
-    const cells = await Promise.all(others.map((node) => this.#wishes.invite(node, group, timeoutMs)))
+    const learners = await this.#wishes.invite(others, group, timeoutMs)
     this.#enter(group, [this.#seat.self])
     this.#driver.force()
-    const learners = others.map((node, i): Member => ({ ...node, cell: cells[i] as string, isLearner: true }))
     return this.#wishes.admit(learners, endMs - this.#seat.clock.now())
   }
 

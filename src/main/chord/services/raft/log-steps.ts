@@ -29,7 +29,12 @@ export function change(raft: Raft, members: readonly Member[], operation = ''): 
   const others = members
     .filter((one) => one.cell !== raft.cell && !raft.others.some(({ member }) => member.cell === one.cell))
     .map((member) => ({ member, match: 0, next, round: 0, isHeard: true }))
-  return propose({ ...raft, others: [...raft.others, ...others] }, { kind: 'members', members }, operation)
+  // A member may have another address from now on.
+  const known = raft.others.map((one) => ({
+    ...one,
+    member: members.find(({ cell }) => cell === one.member.cell) ?? one.member
+  }))
+  return propose({ ...raft, others: [...known, ...others] }, { kind: 'members', members }, operation)
 }
 
 /** A leader wants to know whether it still leads: `confirmedRound` tells. */

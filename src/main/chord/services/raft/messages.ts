@@ -79,7 +79,7 @@ export interface RaftMethods {
   raftVote: { request: VoteRequest; response: VoteAnswer }
   raftAppend: { request: AppendRequest; response: AppendAnswer }
   raftSnapshot: { request: SnapshotRequest; response: AppendAnswer }
-  /** Asks a node to become a member; it says which cell it keeps for the group. */
-  raftInvite: { request: { readonly group: string }; response: { readonly cell: string } }
+  /** Asks a node to become a member; it says which cell it keeps for the group. A trial only asks whether it would. */
+  raftInvite: { request: { readonly group: string; readonly isTrial: boolean }; response: { readonly cell: string } }
   raftAsk: { request: AskRequest; response: WishAnswer }
 }

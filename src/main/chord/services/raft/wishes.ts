@@ -5,9 +5,9 @@ import { ChordError, Unsent } from '../../errors'
 import { WAIT_SHARE } from '../../patience'
 import type { Random } from '../../ports'
 import type { Driver } from './driver'
-import { fulfilledAt, lastIndex, type Member, membersOf, termAt } from './log'
+import { baseAt, fulfilledAt, lastIndex, type Member, membersOf, termAt } from './log'
 import { change, mayChange, propose, question } from './log-steps'
-import type { AskRequest, Wish, WishAnswer } from './messages'
+import type { AskRequest, RaftMethods, Wish, WishAnswer } from './messages'
 import { found, type RegistryEntry } from './registry'
 import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 
@@ -38,6 +38,7 @@ export class Wishes {
     const endMs = clock.now() + timeoutMs
     const operation = newName(random)
     let since: number | null = null
+    let isHalfDone = false
     for (let leftMs = timeoutMs; leftMs > 0; leftMs = endMs - clock.now()) {
       const raft = this.#member()
       // Without a leader it may know of old entries alone: it was away.
@@ -50,10 +51,13 @@ export class Wishes {
       } catch (cause) {
         const isUndone = cause instanceof Unsent || ChordError.from(cause).code === 'refused' || wish.kind === 'get'
         if (!isUndone) throw doubtful(cause)
+        // A change of members takes several entries, and only the last one was refused.
+        isHalfDone ||= !(cause instanceof Unsent) && (wish.kind === 'add' || wish.kind === 'remove')
       }
       await this.#driver.until((now) => (now.role === 'leader' && raft.role !== 'leader' ? true : null), LOOK_MS)
     }
-    throw new ChordError('timeout', `the group has had no leader for ${timeoutMs} ms: nothing was done`)
+    const outcome = isHalfDone ? 'it may still take effect' : 'nothing was done'
+    throw new ChordError('timeout', `the group has had no leader for ${timeoutMs} ms: ${outcome}`)
   }
 
   /** As the leader. Throws ChordError `refused` where nothing was done, for another one may lead. */
@@ -104,7 +108,9 @@ export class Wishes {
   }
 
   #checkRoom(name: string): void {
-    const items = this.#driver.registry()
+    const { log, commit } = this.#leader()
+    // Entries that are not committed yet will take room, too.
+    const items = commit === lastIndex(log) ? this.#driver.registry() : baseAt(log, lastIndex(log)).registry
     if (items.length >= MAX_SETTINGS && !items.some((one) => one.name === name))
       throw new ChordError('full', `the group has ${MAX_SETTINGS} names already: delete one first`)
   }
@@ -154,10 +160,8 @@ export class Wishes {
     const endMs = this.#driver.seat.clock.now() + ms
     const { group, log } = this.#leader()
     const members = membersOf(log)
-    const size = eachOnce([...members, ...nodes]).length
-    if (size > MAX_GROUP) throw new ChordError('invalid', `a group has ${MAX_GROUP} members at most, not ${size}`)
-    const cells = await Promise.all(nodes.map((node) => this.invite(node, group, ms)))
-    const invited = nodes.map((node, i): Member => ({ ...node, cell: cells[i] as string, isLearner: true }))
+    checkSize(eachOnce([...members, ...nodes]))
+    const invited = await this.invite(nodes, group, ms)
     const leftMs = (): number => endMs - this.#driver.seat.clock.now()
     // With an emptied disk a node is another member: what it was goes first.
     const gone = members.filter((one) => invited.some(({ id, cell }) => id === one.id && cell !== one.cell))
@@ -165,10 +169,20 @@ export class Wishes {
     return this.admit(invited, leftMs(), order)
   }
 
-  /** The cell that a node will keep for the group. */
-  async invite(node: NodeRef, group: string, ms: number): Promise<string> {
+  /** The nodes as learners, with the cells that they will keep. A node forgets its old log for that, so all are asked first. */
+  async invite(nodes: readonly NodeRef[], group: string, ms: number): Promise<Member[]> {
+    const { clock } = this.#driver.seat
+    const endMs = clock.now() + ms
+    const askAll = (isTrial: boolean): Promise<Member[]> =>
+      Promise.all(nodes.map((node) => this.#invite(node, { group, isTrial }, endMs - clock.now())))
+    await askAll(true)
+    return askAll(false)
+  }
+
+  async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<Member> {
     try {
-      return (await this.#driver.seat.call(node, 'raftInvite', { group }, ms)).cell
+      const { cell } = await this.#driver.seat.call(node, 'raftInvite', request, ms)
+      return { ...node, cell, isLearner: true }
     } catch (cause) {
       const { code, message } = ChordError.from(cause)
       const why = code === 'unavailable' || code === 'timeout' ? 'it does not answer' : message
@@ -176,11 +190,17 @@ export class Wishes {
     }
   }
 
-  /** Takes invited nodes in; one that is a member already stays what it is. */
+  /** Takes invited nodes in; one that is a member already stays what it is, at the address that it has now. */
   async admit(learners: readonly Member[], ms: number, order = UNNAMED): Promise<WishAnswer> {
     const { clock } = this.#driver.seat
     const endMs = clock.now() + ms
-    const { index } = await this.#change(order, ms, (members) => eachOnce([...members, ...learners]))
+    const { index } = await this.#change(order, ms, (members) => {
+      const moved = (one: Member): Member => ({
+        ...one,
+        address: learners.find(({ cell }) => cell === one.cell)?.address ?? one.address
+      })
+      return checkSize(eachOnce([...members.map(moved), ...learners]))
+    })
     return this.#promote(learners, index, order, endMs - clock.now())
   }
 
@@ -235,6 +255,11 @@ export class Wishes {
     const changed = change(raft, to(membersOf(raft.log)), step.operation)
     return this.#commits(changed, lastIndex(changed.log), ms)
   }
+}
+
+function checkSize<T>(members: T[]): T[] {
+  if (members.length <= MAX_GROUP) return members
+  throw new ChordError('invalid', `a group has ${MAX_GROUP} members at most, not ${members.length}`)
 }
 
 /** Of nodes with the same id the first. */
