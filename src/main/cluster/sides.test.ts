@@ -29,16 +29,16 @@ test('who is reached through others is on the same side, and one way, a flapping
 const node = (id: string, facts: Partial<NodeView>) => [id, { id, successors: [], servedFrom: null, ...facts }] as const
 const nodes = (...all: ReturnType<typeof node>[]) => new Map(all) as unknown as ReadonlyMap<string, NodeView>
 
-test('with one copy a side writes what its nodes serve whose successor can confirm it', () => {
+test('with one copy a side writes what its nodes serve', () => {
   const ring = nodes(
     node('1', { servedFrom: 'd', successors: ['3'] }),
     node('3', { servedFrom: '1', successors: ['5'] }),
     node('5', { servedFrom: '3', successors: ['7'] }),
     node('d', { servedFrom: '7', successors: ['1'] })
   )
-  // One arc over id 0, and not the one whose successor is across the cut.
-  expect(writableArcs(['1', '3', '5', 'd'], ring)).toEqual([{ after: '7', upTo: '3' }])
-  expect(writableArcs(['5'], ring)).toEqual([])
+  // One arc over id 0.
+  expect(writableArcs(['1', '3', '5', 'd'], ring)).toEqual([{ after: '7', upTo: '5' }])
+  expect(writableArcs(['5'], ring)).toEqual([{ after: '3', upTo: '5' }])
 })
 
 test('with copies a side writes where it has the majority of a view, and counts no place twice', () => {

@@ -55,7 +55,7 @@ export interface KeyArc {
 
 /**
  * The arcs in which nodes of this side take writes: those of their views with a majority here; where each key has one copy, those
- * that they serve while their successor, who has to confirm it, is here too.
+ * that they serve.
  */
 export function writableArcs(side: readonly Id[], nodes: ReadonlyMap<Id, NodeView>): KeyArc[] {
   const isHere = new Set(side)
@@ -66,9 +66,7 @@ export function writableArcs(side: readonly Id[], nodes: ReadonlyMap<Id, NodeVie
       return node.views
         .filter(({ members }) => members.filter((one) => isHere.has(one.id)).length >= majorityOf(members.length))
         .map(({ start, end }) => ({ after: start, upTo: end }))
-    const [successor] = node.successors
-    const isSure = successor !== undefined && isHere.has(successor)
-    return isSure && node.servedFrom !== null ? [{ after: node.servedFrom, upTo: id }] : []
+    return node.servedFrom === null ? [] : [{ after: node.servedFrom, upTo: id }]
   })
   return joined(arcs)
 }
