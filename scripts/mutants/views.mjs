@@ -67,6 +67,12 @@ export const VIEWS = [
       'views/pasts'
     ],
     [
+      'what a node handed over passes for deleted at a slow learner',
+      '> view.epoch) continue',
+      '> view.epoch && false) continue',
+      'views/deletions'
+    ],
+    [
       'who gets records by a change of view does not hear what they replaced',
       'await this.pushReplaced(peer, arc)',
       '',

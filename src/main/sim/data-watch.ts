@@ -109,6 +109,13 @@ export class DataWatch {
     return forgotten !== undefined && compareVersions(forgotten, version) >= 0
   }
 
+  /** A node stored a tombstone that no client asked for: it may bury only what was deleted. */
+  buried(slot: Slot, { keyId, key, version }: StoredRecord): void {
+    const owed = this.#world.ledger.debts.get(keyId)?.version
+    if (owed === undefined || compareVersions(version, owed) <= 0 || this.wasForgotten(keyId, owed)) return
+    this.found('K1 acknowledged write kept', `${name(slot)} buried ${key}, which nobody deleted`)
+  }
+
   /** Nothing is dropped before another node holds it. */
   droppedAsHandedOff(slot: Slot, key: string): void {
     const record = this.#dropped.get(slot)?.get(key)

@@ -303,6 +303,11 @@ export class World {
       case 'node-state':
         this.#dirty.add(slot)
         break
+      case 'record-written': {
+        const record = event.deleted ? slot.store.get(event.keyId, event.key) : undefined
+        if (record?.operation === '') this.data.buried(slot, record)
+        break
+      }
       case 'record-dropped':
         if (event.cause === 'collected') this.data.droppedAsForgotten(slot, event.key)
         if (event.cause !== 'handed-off') break

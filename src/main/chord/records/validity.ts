@@ -67,10 +67,12 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
   }
 }
 
-/** The bound of a coordinator's versions: those of the next view begin above it, and have to pass `checkRecord`. */
-export function checkCeiling(ceilingMs: number, wallMs: number): void {
-  if (ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_ROOM_MS)
-    throw invalid('versions are too far ahead of the clock here', ceilingMs)
+/**
+ * A ceiling of versions as far as it can matter: 0 for one that comes from a clock far ahead. Its versions are refused anyway, and
+ * a view that began above it could write nothing.
+ */
+export function plausibleCeiling(ceilingMs: number, wallMs: number): number {
+  return ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_ROOM_MS ? 0 : ceilingMs
 }
 
 /** The name of a write, by which its retry is known; empty for none. */

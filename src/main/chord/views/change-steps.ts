@@ -24,6 +24,8 @@ export interface Change {
   /** Of all that was accepted before, that of the highest ballot. */
   readonly best: Accepted | null
   readonly ceilingMs: number
+  /** When it began by the proposer's clock, ms. */
+  readonly wallMs: number
   /** Members of the old view that are proven dead. */
   readonly dead: readonly Party[]
   readonly next: readonly View[]
@@ -59,7 +61,7 @@ export interface ChangeStep {
 }
 
 /** A change before anybody was asked. */
-export function begin(view: View, self: Party, ballot: Ballot, wanted: readonly View[]): Change {
+export function begin(view: View, self: Party, ballot: Ballot, wanted: readonly View[], wallMs = 0): Change {
   return {
     view,
     self,
@@ -70,6 +72,7 @@ export function begin(view: View, self: Party, ballot: Ballot, wanted: readonly 
     collected: [],
     best: null,
     ceilingMs: view.floorMs,
+    wallMs,
     dead: [],
     next: [],
     pushed: [],
@@ -109,7 +112,7 @@ function promised(state: Change, { from, accepted, ceilingMs }: ChangeInput & { 
     best: isBetter ? accepted : state.best,
     ceilingMs: Math.max(state.ceilingMs, ceilingMs)
   }
-  // The coordinator ordered every write of the view: nobody holds what it does not.
+  // A coordinator holds every committed write, so it collects nothing.
   if (isCoordinator(state) || sameParty(from, state.self))
     return settled({ ...next, collected: plus(next.collected, from) })
   return { state: next, effects: [{ do: 'collect', from }] }
@@ -179,12 +182,12 @@ function begun(state: Change, view: View): View {
   const lossy = isLossy(state)
   const forgottenMs = lossy ? 0 : Math.max(view.forgottenMs, state.view.forgottenMs)
   const floorMs = Math.max(state.ceilingMs, forgottenMs)
-  return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? floorMs : lostMs, partedMs }
+  return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? Math.max(floorMs, state.wallMs) : lostMs, partedMs }
 }
 
 /** The views as they begin. Only now is it known whether a majority decided on them. */
-function decided({ view, dead, next }: Change): readonly View[] {
-  return lacksMajority(view, dead) ? next.map((one) => ({ ...one, partedMs: one.floorMs })) : next
+function decided({ view, dead, next, wallMs }: Change): readonly View[] {
+  return lacksMajority(view, dead) ? next.map((one) => ({ ...one, partedMs: Math.max(one.floorMs, wallMs) })) : next
 }
 
 /** Whether so many members are dead that the others are no majority. */

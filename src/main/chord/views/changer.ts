@@ -105,7 +105,7 @@ class Run {
     this.#deps = deps
     this.#view = view
     this.#ballot = ballot
-    this.#state = begin(view, deps.replica.party, ballot, wanted)
+    this.#state = begin(view, deps.replica.party, ballot, wanted, Math.floor(deps.clock.wall()))
     this.#end = new Promise((resolve) => {
       this.#over = resolve
     })
@@ -155,7 +155,7 @@ class Run {
 
   #giveUp(): void {
     this.isUnanswered = true
-    // Too few answered. Who counts as dead by a refusal that was none may be the one who is missing.
+    // Too few answered. A member may wrongly count as dead, so the dead are probed again.
     const { lives, silent } = this.#deps
     void lives.areDead(this.#others)
     // Or a member has started again at another address, too far from here for its neighbours to tell.

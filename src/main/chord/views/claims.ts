@@ -165,7 +165,7 @@ export class Claims {
         continue
       // A plain node took it over by its own rules, and brings it once it knows this one.
       if (answers.some((answer) => answer?.views.some((view) => view.epoch === 0 && overlaps(view, one)))) continue
-      // The rest of such a range is for others to begin: who took all of it would hand it on, around the whole ring.
+      // Only the part in this node's range: the rest would have to be handed from node to node around the ring.
       for (const arc of common(one, this.#own)) this.#begin(arc, one.view)
     }
     // A silent peer may be the one that serves the range.

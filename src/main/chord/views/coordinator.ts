@@ -48,7 +48,7 @@ export class Coordinator {
   readonly #outboxes = new Map<Id, Outbox>()
   readonly #holdings: Holdings
   #ceilingMs: number
-  /** The latest version that a write waits for, ms: ahead of the clock here where a clock was that wrote the key before. */
+  /** The highest wall time that a waiting write needs, ms. It is ahead of this clock if a faster one wrote the key before. */
   #wantedMs = 0
   /** The highest ceiling that the neighbours know, ms. */
   #toldMs: number

@@ -1,7 +1,10 @@
 /** A deleted key stays deleted, whatever a disk brings back. */
+import type { MemoryTransport } from '../../sim/memory-network'
 import { MemoryRing } from '../../sim/memory-ring'
-import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys'
+import { after, bytes, fill, inOrder, missing, ownerOf, text, until } from '../../sim/ring-keys'
+import { addToId } from '../../../shared/ids'
 import type { ChordNode } from '../node'
+import { pause } from '../waiting'
 import { expect, test } from 'vitest'
 
 const KEY = 'key'
@@ -106,6 +109,9 @@ test.each(SIDES)(
     const isApart = (address: string): boolean => side.some(({ self }) => self.address === address)
     const clients = [side[0], inOrder(ring).find((node) => !side.includes(node))] as ChordNode[]
     const [writer, deleter] = (writesApart ? clients : clients.reverse()) as [ChordNode, ChordNode]
+    // The views are older than the week for which parted members are waited.
+    ring.clock.wall = () => 1_700_000_000_000 + ring.clock.now() + 30 * 24 * 3_600_000
+    await ring.clock.run(30_000)
     ring.network.refuses = (from, to) => isApart(from) !== isApart(to)
     await ring.clock.run(20_000)
     await ring.finish(writer.put(KEY, bytes('kept'), 0))
@@ -143,4 +149,27 @@ test('an old copy of a deleted key goes soon, though a view beside it waits for 
   expect(held()).toBeDefined()
   await ring.clock.run(10_000)
   expect(held()).toBe(undefined)
+})
+
+test('a node that gave a range away does not take what a slow learner has of it for deleted', async () => {
+  const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
+  const [giver] = (await ring.start(1)) as [ChordNode]
+  const keys = await fill(ring, 200)
+  await ring.finish(giver.delete('another key'))
+  await ring.clock.run(4 * TOMBSTONE_MS)
+  const [slow, quick] = [2n, 1n].map((back) =>
+    ring.make(`joiner-${back}`, addToId(ring.space, giver.self.id, -back))
+  ) as [ChordNode, ChordNode]
+  const transport = ring.network.transports.get(giver.self.address) as MemoryTransport
+  const call = transport.call.bind(transport)
+  transport.call = async (to, method, request, timeoutMs) => {
+    if (to.id === slow.self.id && method === 'branches') await pause(ring.clock, 1000)
+    return call(to, method, request, timeoutMs)
+  }
+  void slow.join([giver.self])
+  await until(ring, () => ring.stores.get(slow.self.id)?.size === keys.length)
+  void quick.join([giver.self])
+  await ring.clock.run(5000)
+  await rest(ring, 1)
+  expect(await missing(ring, keys)).toEqual([])
 })

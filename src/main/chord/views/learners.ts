@@ -65,10 +65,10 @@ export class Learners {
   }
 
   /** Brings copies of the arc to the node, unless that is under way. */
-  teach(id: Id, { start, end, forgottenMs }: Held, cause: Transfer['cause'], brings: Transfer['brings']): void {
+  teach(id: Id, arc: Held, cause: Transfer['cause'], brings: Transfer['brings']): void {
     if (this.#closed || this.isUnable(id)) return
-    if (this.#learners.some((one) => one.id === id && one.arc.start === start && one.arc.end === end)) return
-    const learner: Learner = { arc: { start, end, forgottenMs }, id, member: null, untilMs: Number.POSITIVE_INFINITY }
+    if (this.#learners.some((one) => one.id === id && one.arc.start === arc.start && one.arc.end === arc.end)) return
+    const learner: Learner = { arc, id, member: null, untilMs: Number.POSITIVE_INFINITY }
     this.#learners.push(learner)
     void this.#teach(learner, cause, brings)
   }

@@ -42,8 +42,8 @@ export interface ReplicaState {
   readonly self: Party
   readonly acceptors: readonly Acceptor[]
   /**
-   * Views that were replaced, of whose arc no newer view is known in part: who made that decision may be dead, and then only
-   * the members that accepted it can tell what it was.
+   * Views for which only some of the next views are known. This node stays their acceptor, so that the rest can be recovered
+   * if the proposer died.
    */
   readonly ending: readonly Acceptor[]
   readonly known: readonly Known[]
@@ -183,7 +183,7 @@ export function install(state: ReplicaState, views: readonly View[]): ReplicaSta
     ]
     const own = isMember(view, state.self) ? [{ view, promised: null, accepted: null, ceilingMs: view.floorMs }] : []
     if (above.length > 0) {
-      // What is left of it is for its members to find out, of whom this may be the first.
+      // Part of this view is already replaced. As a member, this node must help to find out what replaced the rest.
       ending = [...ending, ...own]
       continue
     }

@@ -95,7 +95,7 @@ export class Ranges {
       lives.spoke(life)
       silent.spoke(id)
     })
-    const sync = new Sync({ ...deps, party: replica.party })
+    const sync = new Sync({ ...deps, party: replica.party, epochAt: (id) => replica.acceptorAt(id)?.view.epoch })
     this.#tombstones = new Tombstones(deps)
     const shared = {
       ...{ ...deps, self, replica, sync, lives, tombstones: this.#tombstones },

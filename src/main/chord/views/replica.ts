@@ -8,7 +8,7 @@ import { type Arc, overlaps } from '../arcs'
 import { type Party, sameParty } from '../party'
 import { PAGE } from '../records/replaced-writes'
 import type { Storage } from '../records/storage'
-import { checkCeiling } from '../records/validity'
+import { plausibleCeiling } from '../records/validity'
 import { ChordError } from '../errors'
 import type { ReplacedWrite, RequestOf, ResponseOf, StoredRecord, ViewAnswer } from '../messages'
 import type { Peers } from '../peers'
@@ -63,7 +63,7 @@ export class Replica {
 
   /** Another node says that versions were given up to this wall time. */
   heardOfVersions(untilMs: number): void {
-    this.#ceilingMs = Math.max(this.#ceilingMs, untilMs)
+    this.#ceilingMs = Math.max(this.#ceilingMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
   }
 
   /** `listener` is told after each change of views and promises, with the state before. */
@@ -108,15 +108,12 @@ export class Replica {
   // fenced: it refuses `replicate` and `confirm` for the rest of this view.
 
   async replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): Promise<ViewAnswer> {
-    const { storage, check, heard, clock } = this.#deps
-    heard(from)
-    checkCeiling(ceilingMs, clock.wall())
-    this.heardOfVersions(ceilingMs)
+    const { storage, check, clock } = this.#deps
     for (const record of records) {
       check(record)
       if (!inArc(view.start, record.keyId, view.end)) throw outside(record)
     }
-    const answer = this.#apply(member.support(this.#state, from, view, ceilingMs))
+    const answer = this.#support(from, view, ceilingMs)
     if (answer.verdict === 'granted') {
       this.#keep(from, view, records)
       for (const write of replaced) storage.recent.replaced.add(write, clock.now())
@@ -126,12 +123,16 @@ export class Replica {
   }
 
   confirm({ view, from, ceilingMs }: RequestOf<'confirm'>): ViewAnswer {
-    this.#deps.heard(from)
-    checkCeiling(ceilingMs, this.#deps.clock.wall())
-    this.heardOfVersions(ceilingMs)
-    const answer = this.#apply(member.support(this.#state, from, view, ceilingMs))
+    const answer = this.#support(from, view, ceilingMs)
     if (answer.verdict === 'granted') this.#deps.supported(view)
     return this.#toViewAnswer(answer)
+  }
+
+  #support(from: Party, view: ViewName, ceilingMs: number): Answer {
+    const { heard, clock } = this.#deps
+    heard(from)
+    this.heardOfVersions(ceilingMs)
+    return this.#apply(member.support(this.#state, from, view, plausibleCeiling(ceilingMs, clock.wall())))
   }
 
   prepare({ view, ballot }: Pick<RequestOf<'prepare'>, 'view' | 'ballot'>): ResponseOf<'prepare'> {

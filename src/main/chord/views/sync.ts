@@ -28,13 +28,15 @@ const AT_ONCE = 4
 const SMALL_ID_DIGITS = 8
 
 /** An arc of a view, and what that view has forgotten. */
-export type Held = Arc & Pick<View, 'forgottenMs'>
+export type Held = Arc & Pick<View, 'epoch' | 'forgottenMs'>
 
 export interface SyncDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly party: Party
   readonly storage: Storage
   readonly peers: Peers
   readonly clock: Clock
+  /** Epoch of the view of an id that this node is a member of; undefined where it is in none. */
+  epochAt(keyId: Id): number | undefined
   /** Throws ChordError `invalid` for a record that may not be taken in. */
   check(record: StoredRecord): void
 }
@@ -90,8 +92,8 @@ export class Sync {
   }
 
   /**
-   * For the coordinator of a view: makes a member hold the same, both ways. Returns whether it did before. While keys are written
-   * some always differ, so the past of the others stays where it is.
+   * Makes a member hold the same as this coordinator, both ways. Returns true if nothing differed. It sends replaced writes
+   * only for the keys that differ, because under load some always do.
    */
   async repair(peer: Id, view: Held): Promise<boolean> {
     const ids = await this.differing(peer, view)
@@ -114,7 +116,7 @@ export class Sync {
     const { storage } = this.#deps
     const isNews = (record: StoredRecord): boolean => {
       const held = storage.store.get(record.keyId, record.key)
-      // A tombstone comes back if need be, so that all hold the same, and goes with the next ones.
+      // An old tombstone is taken back, so that the digests match. The next rise of `forgottenMs` drops it everywhere.
       return held === undefined ? record.deleted || !isForgotten(record, view) : replaces(record, held)
     }
     let pulled: Promise<void> | undefined
@@ -164,9 +166,10 @@ export class Sync {
     for (let at = 0; at < replaced.length; at += PAGE) await this.#send(peer, arc, [], replaced.slice(at, at + PAGE))
   }
 
+  /** Tombstones for what the peer holds of these ids and was deleted long ago. */
   async #gravesFor(peer: Id, view: Held, ids: readonly Id[]): Promise<StoredRecord[]> {
     if (view.forgottenMs === 0) return []
-    const { storage, party } = this.#deps
+    const { storage, party, epochAt } = this.#deps
     const graves: StoredRecord[] = []
     // Of a record that is here the peer gets the newest version anyway.
     const unknown = ids.filter(
@@ -174,6 +177,8 @@ export class Sync {
     )
     for await (const records of this.#fetch(peer, unknown))
       for (const record of records) {
+        // The view may have ended meanwhile. What this node handed over and dropped since then was not deleted.
+        if ((epochAt(record.keyId) ?? Number.POSITIVE_INFINITY) > view.epoch) continue
         const isUnknown = storage.store.get(record.keyId, record.key) === undefined
         if (isUnknown && !record.deleted && isForgotten(record, view)) graves.push(buried(record, party.id))
       }

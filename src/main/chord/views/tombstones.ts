@@ -30,7 +30,10 @@ export class Tombstones {
     this.#deps = deps
   }
 
-  /** Up to which wall time the deletions of a view may be forgotten, where all members hold the same; null when none is old. */
+  /**
+   * The wall time up to which deletions may be forgotten, once all members hold the same. Null if no tombstone is old enough,
+   * the view was looked through a moment ago, or parted members are still waited for.
+   */
   horizon(view: View): number | null {
     const { storage, clock, tombstoneMs } = this.#deps
     const looked = this.#lookedMs.get(view.end) ?? Number.NEGATIVE_INFINITY

@@ -168,7 +168,7 @@ export class ViewUpkeep {
       const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
       // Only the coordinator holds all records, and so can tell which of a learner's were deleted.
       const forgottenMs = this.#deps.coordinatorOf(view) === undefined ? 0 : view.forgottenMs
-      const arc = { ...plan.arc, forgottenMs }
+      const arc = { ...plan.arc, epoch: view.epoch, forgottenMs }
       for (const id of plan.who) learners.teach(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
     if (next !== null) void this.#change(view, next)

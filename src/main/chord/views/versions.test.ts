@@ -136,7 +136,8 @@ test('a coordinator whose clock is a week ahead keeps nobody from writing once i
   )
   const ceilingMs = Math.floor(ring.clock.wall()) + 7 * 24 * HOUR_MS
   const request = { view: view as View, from: { id: c.self.id, life: c.life }, ceilingMs }
-  for (const member of [p, m]) expect(() => member.handle('confirm', request, 500)).toThrow(`${ceilingMs}`)
+  for (const member of [p, m])
+    expect(await member.handle('confirm', request, 500)).toMatchObject({ verdict: 'granted' })
   ring.crash(c)
   expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ copies: 2 })
 })

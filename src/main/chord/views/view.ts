@@ -24,10 +24,7 @@ export interface View extends ViewName {
   readonly floorMs: number
   /** It began when so many members of the one before were dead that acknowledged writes may be missing. */
   readonly lossy: boolean
-  /**
-   * Deletions up to this wall time are forgotten. Every member holds all that is left from then: what turns up elsewhere and
-   * is as old was deleted.
-   */
+  /** Tombstones up to this wall time are dropped. A record this old that the coordinator lacks counts as deleted. */
   readonly forgottenMs: number
   /** When a view before this one was last lossy, ms; 0 for never. Retries from before that are in doubt. */
   readonly lostMs: number
