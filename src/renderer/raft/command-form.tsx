@@ -26,12 +26,14 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
       <input aria-label="Name" value={name} spellCheck={false} onChange={(event) => setName(event.target.value)} />
       <span className="soft">=</span>
       <input aria-label="Value" value={value} spellCheck={false} onChange={(event) => setValue(event.target.value)} />
-      <button type="submit" className="button">
-        Write
-      </button>
-      <button type="button" className="button" onClick={() => void read()}>
-        Read
-      </button>
+      <div className="buttons">
+        <button type="submit" className="button">
+          Write
+        </button>
+        <button type="button" className="button" onClick={() => void read()}>
+          Read
+        </button>
+      </div>
     </form>
   )
 }
