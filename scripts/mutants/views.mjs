@@ -68,8 +68,8 @@ export const VIEWS = [
     ],
     [
       'what a node handed over passes for deleted at a slow learner',
-      '> view.epoch) continue',
-      '> view.epoch && false) continue',
+      'if (!this.knowsDeleted({ ...view, end: record.keyId })) continue',
+      '',
       'views/deletions'
     ],
     [
@@ -124,6 +124,12 @@ export const VIEWS = [
     ]
   ]),
   ...rowsOf('views/ranges.ts', [
+    [
+      'the first node of a ring that starts again takes the records of the others for deleted',
+      'isAgain ? Math.floor(clock.wall()) : 0',
+      '0',
+      'views/deletions'
+    ],
     [
       'a coordinator serves on though it promised the next view',
       '.filter((_, i) => own[i]?.promised === null)',

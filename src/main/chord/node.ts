@@ -180,10 +180,10 @@ export class ChordNode implements Handler {
     return this.#parts.peers.ref(id)
   }
 
-  /** Becomes the first node of a ring, and serves all of it at once. */
-  bootstrap(): void {
+  /** Becomes the first node of a ring, and serves all of it at once. `hasDisks`: others may join with records from before. */
+  bootstrap(hasDisks = false): void {
     this.#parts.membership.bootstrap()
-    this.#parts.ranges.start(this.self.id)
+    this.#parts.ranges.start(this.self.id, hasDisks)
     this.#rounds.start()
   }
 

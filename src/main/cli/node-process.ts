@@ -138,7 +138,7 @@ export class NodeProcess {
     const { node } = this.#running
     let reminder: NodeJS.Timeout | undefined
     try {
-      if (contacts.length === 0) node.bootstrap()
+      if (contacts.length === 0) node.bootstrap(this.#isOnDisk)
       else {
         this.#progress.show(`joining by ${contacts.map(({ address }) => address).join(', ')}`)
         await node.join(contacts)

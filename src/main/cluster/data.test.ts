@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { InlineHost } from '../host/inline-host'
 import { startRing } from '../door/start-ring'
 import { createLab } from './create-lab'
@@ -63,6 +63,24 @@ test('nodes, ports, machines and keys come back with the next lab, and what was 
   expect([...second.model.nodes.values()].map(({ port }) => port).sort()).toEqual(ports)
   await expectKeys(second, keys)
   expect(await valueOf(second, 'gone')).toBeNull()
+})
+
+test('keys come back the next day, though others were deleted just before the end', async () => {
+  const folder = newFolder()
+  const first = labOf(folder)
+  await ok(first, 'lab.start', { count: 6 })
+  const keys = Array.from({ length: 40 }, (_, i) => `user:${i}`)
+  for (const key of keys) await put(first, key, `value of ${key}`)
+  // So many that the node which starts first has a tombstone.
+  for (const key of keys) await ok(first, 'key.delete', { key: `other ${key}` })
+  await first.close()
+
+  const now = Date.now.bind(Date)
+  const later = vi.spyOn(Date, 'now').mockImplementation(() => now() + 24 * 3_600_000)
+  onTestFinished(() => later.mockRestore())
+  const second = labOf(folder)
+  await startRing(second, { nodes: undefined, sampleKeys: undefined })
+  await expectKeys(second, keys)
 })
 
 test('a node that crashed brings its keys back when it starts again, in this run or the next', async () => {

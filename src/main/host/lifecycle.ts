@@ -350,7 +350,7 @@ export class Lifecycle {
   /** By whoever is there; the first node begins the ring. */
   private readonly joins = async (node: ChordNode): Promise<void> => {
     const contacts = this.deps.roster.contacts(node.self.id)
-    if (contacts.length === 0) return node.bootstrap()
+    if (contacts.length === 0) return node.bootstrap(this.deps.factory.data !== null)
     for (;;) {
       try {
         return await node.join(contacts)

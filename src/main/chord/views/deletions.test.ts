@@ -3,7 +3,9 @@ import type { MemoryTransport } from '../../sim/memory-network'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, fill, inOrder, missing, ownerOf, text, until } from '../../sim/ring-keys'
 import { addToId } from '../../../shared/ids'
+import type { StoredRecord } from '../messages'
 import type { ChordNode } from '../node'
+import type { Store } from '../ports'
 import { pause } from '../waiting'
 import { expect, test } from 'vitest'
 
@@ -172,4 +174,48 @@ test('a node that gave a range away does not take what a slow learner has of it 
   await ring.clock.run(5000)
   await rest(ring, 1)
   expect(await missing(ring, keys)).toEqual([])
+})
+
+test.each([1, 3])(
+  'a ring that starts again from its disks keeps all keys, though one was deleted (%i copies)',
+  async (replicas) => {
+    const ring = new MemoryRing({ replicas, tombstoneMs: TOMBSTONE_MS })
+    await ring.start(6)
+    await rest(ring, replicas)
+    const keys = await fill(ring, 60)
+    const first = ownerOf(ring, 'deleted')
+    await ring.finish(first.delete('deleted'))
+    const nodes = [first, ...inOrder(ring).filter((node) => node !== first)]
+    const disks = nodes.map(({ self }) => ring.stores.get(self.id))
+    for (const node of nodes) ring.crash(node)
+    await ring.clock.run(2 * TOMBSTONE_MS)
+    const [again, ...others] = nodes.map(({ self }, i) => ring.make(self.address, self.id, disks[i])) as [ChordNode]
+    again.bootstrap()
+    await ring.clock.run(100)
+    for (const node of others as ChordNode[]) void node.join([again.self])
+    await rest(ring, replicas)
+    await ring.clock.run(TOMBSTONE_MS)
+    expect(await missing(ring, keys)).toEqual([])
+  }
+)
+
+test('a learner of a takeover becomes no member while it holds a deleted key', async () => {
+  const ring = new MemoryRing({ replicas: 3, tombstoneMs: TOMBSTONE_MS, latencyMs: 5 })
+  await ring.start(6)
+  await rest(ring, 3)
+  const [owner, heir, , learner, client] = [0, 1, 2, 3, 4].map((steps) =>
+    after(ring, ownerOf(ring, KEY), steps)
+  ) as ChordNode[] as [ChordNode, ChordNode, ChordNode, ChordNode, ChordNode]
+  await ring.finish(client.put(KEY, bytes('old'), 0, 5000, 'all'))
+  const old = ring.stores.get(owner.self.id)?.get(ring.hash(KEY), KEY) as StoredRecord
+  await ring.finish(client.delete(KEY))
+  await ring.clock.run(4 * TOMBSTONE_MS)
+  const store = ring.stores.get(learner.self.id) as Store
+  // As a disk brings it back.
+  store.set(old)
+  ring.network.wayMs = (_, to) => (to === learner.self.address ? 60 : 5)
+  ring.crash(owner)
+  const isMember = ({ id }: { id: string }): boolean => id === learner.self.id
+  await until(ring, () => heir.views().some(({ end, members }) => end === owner.self.id && members.some(isMember)))
+  expect(store.get(old.keyId, KEY)?.deleted).not.toBe(false)
 })

@@ -4,7 +4,7 @@
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import type { Arc } from '../arcs'
+import { type Arc, overlaps } from '../arcs'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { GivenRange, RequestOf, ResponseOf } from '../messages'
@@ -88,11 +88,15 @@ export class Gifts {
     // Others may know of views from before the plain node had the range: this one has to come after them.
     await learnNewest(this.#deps, arc)
     this.#checkStays()
-    const epoch = Math.max(0, ...replica.state.known.map(({ view }) => view.epoch)) + 1
+    // The giver has asked again meanwhile, and that call came first.
+    if (replica.acceptorAt(arc.end) !== undefined) return
+    const known = replica.state.known.map(({ view }) => view)
+    const partedMs = Math.max(0, ...known.filter((one) => overlaps(one, arc)).map((one) => one.partedMs))
+    const epoch = Math.max(0, ...known.map((one) => one.epoch)) + 1
     const member: Member = { ...replica.party, address: self.address }
     const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))
     const { start, end } = arc
-    const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs }
+    const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs, partedMs }
     replica.install([view])
     for (const id of new Set(audience())) if (id !== self.id) peers.hint(id, 'install', { views: [view] })
   }

@@ -105,6 +105,8 @@ export class Learners {
       }
       learner.member = { id, life, address: peers.ref(id).address }
       learner.untilMs = clock.now() + READY_MS
+      // It may still hold keys that were deleted: the next view's coordinator teaches it again.
+      if (!sync.knowsDeleted(arc)) this.#learners = this.#learners.filter((one) => one !== learner)
       tell('committed', Math.max(total, moved))
       tell('confirmed', Math.max(total, moved))
     } catch (thrown) {

@@ -137,10 +137,13 @@ export class Ranges {
   }
 
   /** First node of a ring, or placed in one with a range of its own. */
-  start(from: Id): void {
-    const { self } = this.#deps
+  start(from: Id, hasDisks = false): void {
+    const { self, storage, clock } = this.#deps
     const member: Member = { ...this.replica.party, address: self.address }
-    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...NO_PAST }])
+    // A ring that starts again from its disks: the other records come with the other nodes, and must not pass for deleted.
+    const isAgain = hasDisks || storage.store.size > 0
+    const partedMs = isAgain ? Math.floor(clock.wall()) : 0
+    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...NO_PAST, partedMs }])
   }
 
   /** What a round of maintenance does. `calm`: nothing has changed for a while. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../../sim/memory-ring'
 import { bytes, missing, ownerOf, until } from '../../sim/ring-keys'
+import { setting } from '../../sim/three-copies'
 import { ChordError } from '../errors'
 
 test('a node that says goodbye acknowledges no write, for the record would go with it', async () => {
@@ -48,4 +49,13 @@ test.each([
   void leaver.leave(5000)
   await until(ring, () => !leaver.isOnRing)
   expect(await ring.finish(early ?? bring())).toBe('unavailable')
+})
+
+test('members that leave at the same time do not count on each other', async () => {
+  const all = await setting()
+  const { ring, c, p, m } = all
+  // Nobody else gets the records in time.
+  all.lose = ({ method }) => method === 'push'
+  const outcomes = await ring.finish(Promise.all([c, p, m].map((node) => node.leave(2000))))
+  expect(outcomes.filter(({ stays }) => stays).length).toBeGreaterThanOrEqual(2)
 })

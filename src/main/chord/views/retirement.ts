@@ -134,14 +134,15 @@ export class Retirement {
 
   /**
    * Whoever gets a range must not give it back, and a coordinator that went on without this node must not take it for one
-   * that could have copies again.
+   * that could have copies again. Another member that leaves must not count on this one.
    */
   #tell(): void {
     const { replica, peers, ring } = this.#deps
     const { acceptors, known } = replica.state
     const behind = [...known].sort((a, b) => clockwiseFrom(replica.party.id)(b.end, a.end))
     const coordinators = [...acceptors, ...behind.slice(0, COORDINATORS)].map(({ view }) => coordinatorOf(view).id)
-    for (const id of new Set([...coordinators, ...ring.state.succ])) {
+    const members = acceptors.flatMap(({ view }) => view.members.map(({ id }) => id))
+    for (const id of new Set([...coordinators, ...members, ...ring.state.succ])) {
       if (id !== replica.party.id) peers.hint(id, 'retire', { from: replica.party })
     }
   }
@@ -161,15 +162,15 @@ export class Retirement {
   }
 
   /**
-   * Views of which so many others answer that one of them holds whatever was acknowledged there. They are told of the view
+   * Views of which so many others answer, and stay, that one of them holds whatever was acknowledged there. They are told of the view
    * with the question: this node may be the only one who has heard of it.
    */
   async #sharedViews(): Promise<readonly View[]> {
-    const { replica, peers } = this.#deps
+    const { replica, peers, upkeep } = this.#deps
     const views = replica.state.acceptors.map(({ view }) => view)
     const areShared = await Promise.all(
       views.map(async (view) => {
-        const others = view.members.filter((one) => one.id !== replica.party.id)
+        const others = view.members.filter((one) => one.id !== replica.party.id && !upkeep.retires(one.id))
         const knows = ({ id, life }: Member): Promise<boolean> =>
           peers.call(id, 'install', { views: [view] }).then(
             (answer) => answer.life === life,

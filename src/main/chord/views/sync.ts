@@ -166,10 +166,18 @@ export class Sync {
     for (let at = 0; at < replaced.length; at += PAGE) await this.#send(peer, arc, [], replaced.slice(at, at + PAGE))
   }
 
+  /**
+   * Whether this node can still tell what was deleted in a view. It cannot after the view has ended: what it handed over and
+   * dropped since then was not deleted.
+   */
+  knowsDeleted({ end, epoch, forgottenMs }: Held): boolean {
+    return forgottenMs === 0 || (this.#deps.epochAt(end) ?? Number.POSITIVE_INFINITY) <= epoch
+  }
+
   /** Tombstones for what the peer holds of these ids and was deleted long ago. */
   async #gravesFor(peer: Id, view: Held, ids: readonly Id[]): Promise<StoredRecord[]> {
     if (view.forgottenMs === 0) return []
-    const { storage, party, epochAt } = this.#deps
+    const { storage, party } = this.#deps
     const graves: StoredRecord[] = []
     // Of a record that is here the peer gets the newest version anyway.
     const unknown = ids.filter(
@@ -177,8 +185,7 @@ export class Sync {
     )
     for await (const records of this.#fetch(peer, unknown))
       for (const record of records) {
-        // The view may have ended meanwhile. What this node handed over and dropped since then was not deleted.
-        if ((epochAt(record.keyId) ?? Number.POSITIVE_INFINITY) > view.epoch) continue
+        if (!this.knowsDeleted({ ...view, end: record.keyId })) continue
         const isUnknown = storage.store.get(record.keyId, record.key) === undefined
         if (isUnknown && !record.deleted && isForgotten(record, view)) graves.push(buried(record, party.id))
       }

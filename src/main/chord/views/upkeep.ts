@@ -94,6 +94,12 @@ export class ViewUpkeep {
     this.check(false)
   }
 
+  /** Whether another node is known to leave. */
+  retires(id: Id): boolean {
+    const { peers, clock } = this.#deps
+    return this.#deps.leavesWith(id) || (this.#retiring.get(peers.partyOf(id).life) ?? 0) > clock.now()
+  }
+
   /** A plain node gave all of its range away: it leaves, and must not get it back. It does not say so again. */
   gave(party: Party): void {
     this.#retiring.set(party.life, Number.POSITIVE_INFINITY)
@@ -167,8 +173,8 @@ export class ViewUpkeep {
       const isTheirs = this.#deps.ring.state.pred === plan.arc.end
       const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
       // Only the coordinator holds all records, and so can tell which of a learner's were deleted.
-      const forgottenMs = this.#deps.coordinatorOf(view) === undefined ? 0 : view.forgottenMs
-      const arc = { ...plan.arc, epoch: view.epoch, forgottenMs }
+      const epoch = this.#deps.coordinatorOf(view) === undefined ? 0 : view.epoch
+      const arc = { ...plan.arc, epoch, forgottenMs: view.forgottenMs }
       for (const id of plan.who) learners.teach(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
     if (next !== null) void this.#change(view, next)
@@ -212,16 +218,14 @@ export class ViewUpkeep {
   }
 
   #facts(): Facts {
-    const { self, ring, peers, learners, lives, replica, clock } = this.#deps
+    const { self, ring, peers, learners, lives, replica } = this.#deps
     const { pred, succ } = ring.state
     const isThere = (id: Id): boolean =>
       id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id)
-    const retires = (id: Id): boolean =>
-      this.#deps.leavesWith(id) || (this.#retiring.get(peers.partyOf(id).life) ?? 0) > clock.now()
     return {
       self: { ...replica.party, address: self.address },
-      predecessor: isThere(pred) && !retires(pred) ? pred : null,
-      successors: [...new Set(succ)].filter((id) => isThere(id) && !retires(id)),
+      predecessor: isThere(pred) && !this.retires(pred) ? pred : null,
+      successors: [...new Set(succ)].filter((id) => isThere(id) && !this.retires(id)),
       replicas: this.#deps.replicas(),
       isNextPlain: peers.isPlain(ring.head),
       leaves: this.#deps.leaves(),
