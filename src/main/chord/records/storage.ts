@@ -163,7 +163,9 @@ export class Storage {
   #knownDeleted(record: StoredRecord): readonly Forgotten[] {
     const { forgotten } = this.store
     if (forgotten.length === 0) return forgotten
-    return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && inArc(one.start, record.keyId, one.end))
+    // A note of the whole circle is from a node that was alone. The ring that it is on now may be another one.
+    const covers = ({ start, end }: Forgotten): boolean => start !== end && inArc(start, record.keyId, end)
+    return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && covers(one))
   }
 
   #keep(record: StoredRecord, cause: RecordCause): void {

@@ -3,6 +3,7 @@ import type { MemoryTransport } from '../../sim/memory-network'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, fill, inOrder, missing, ownerOf, text, until } from '../../sim/ring-keys'
 import { addToId } from '../../../shared/ids'
+import { MemoryStore } from '../../store/memory-store'
 import type { StoredRecord } from '../messages'
 import type { ChordNode } from '../node'
 import type { Store } from '../ports'
@@ -218,4 +219,36 @@ test('a learner of a takeover becomes no member while it holds a deleted key', a
   const isMember = ({ id }: { id: string }): boolean => id === learner.self.id
   await until(ring, () => heir.views().some(({ end, members }) => end === owner.self.id && members.some(isMember)))
   expect(store.get(old.keyId, KEY)?.deleted).not.toBe(false)
+})
+
+test('an old tombstone from a disk condemns no keys of nodes that come a moment later', async () => {
+  const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
+  await ring.start(2)
+  const keys = await fill(ring, 40)
+  const deleter = ownerOf(ring, 'deleted')
+  await ring.finish(deleter.delete('deleted'))
+  const nodes = [deleter, after(ring, deleter)]
+  const disks = nodes.map(({ self }) => ring.stores.get(self.id))
+  for (const node of nodes) ring.crash(node)
+  await ring.clock.run(2 * TOMBSTONE_MS)
+  // It has no disk, and leaves nearly all of the circle to the first that joins.
+  const first = ring.make('in memory', addToId(ring.space, deleter.self.id, 1n))
+  first.bootstrap()
+  for (const [i, { self }] of nodes.entries()) {
+    void ring.make(self.address, self.id, disks[i]).join([first.self])
+    await rest(ring, 1)
+  }
+  expect(await missing(ring, keys)).toEqual([])
+})
+
+test('what a node forgot while it was a ring of its own says nothing of the ring that it joins', async () => {
+  const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
+  const [contact] = (await ring.start(2)) as [ChordNode]
+  const keys = await fill(ring, 40)
+  const store = new MemoryStore()
+  const id = addToId(ring.space, contact.self.id, -1n)
+  store.forgotten = [{ start: id, end: id, wallMs: ring.clock.wall() + 5000 }]
+  void ring.make('loner', id, store).join([contact.self])
+  await rest(ring, 1)
+  expect(await missing(ring, keys)).toEqual([])
 })

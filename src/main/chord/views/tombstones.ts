@@ -25,17 +25,21 @@ export class Tombstones {
   readonly #deps: TombstonesDeps
   /** When the view that ends at an id was looked through last, ms. */
   readonly #lookedMs = new Map<Id, number>()
+  readonly #startedMs: number
 
   constructor(deps: TombstonesDeps) {
     this.#deps = deps
+    this.#startedMs = deps.clock.now()
   }
 
   /**
    * The wall time up to which deletions may be forgotten, once all members hold the same. Null if no tombstone is old enough,
-   * the view was looked through a moment ago, or parted members are still waited for.
+   * the view was looked through a moment ago, or other nodes are still waited for.
    */
   horizon(view: View): number | null {
     const { storage, clock, tombstoneMs } = this.#deps
+    // Tombstones from a disk may be old at once, while other nodes have yet to come back with their disks.
+    if (clock.now() < this.#startedMs + tombstoneMs) return null
     const looked = this.#lookedMs.get(view.end) ?? Number.NEGATIVE_INFINITY
     if (clock.now() < looked + tombstoneMs / LOOKS) return null
     this.#lookedMs.set(view.end, clock.now())
