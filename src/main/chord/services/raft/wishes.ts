@@ -4,6 +4,7 @@ import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import { ChordError, Unsent } from '../../errors'
 import { WAIT_SHARE } from '../../patience'
 import type { Random } from '../../ports'
+import { insist } from '../../waiting'
 import type { Driver } from './driver'
 import { baseAt, fulfilledAt, lastIndex, type Member, membersOf, termAt } from './log'
 import { change, mayChange, propose, question } from './log-steps'
@@ -180,14 +181,19 @@ export class Wishes {
   }
 
   async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<Member> {
-    try {
-      const { cell } = await this.#driver.seat.call(node, 'raftInvite', request, ms)
-      return { ...node, cell, isLearner: true }
-    } catch (cause) {
-      const { code, message } = ChordError.from(cause)
-      const why = code === 'unavailable' || code === 'timeout' ? 'it does not answer' : message
-      throw new ChordError('invalid', `${node.id.slice(0, 4)} cannot become a member: ${why}`)
-    }
+    const { seat } = this.#driver
+    const refusal = (why: string): ChordError =>
+      new ChordError('invalid', `${node.id.slice(0, 4)} cannot become a member: ${why}`)
+    // One lost message must not end an order for which others have forgotten their logs.
+    const answer = await insist(seat.clock, ms, (leftMs) =>
+      seat.call(node, 'raftInvite', request, leftMs).catch((cause) => {
+        const { code, message } = ChordError.from(cause)
+        if (code === 'timeout') return null
+        throw refusal(code === 'unavailable' ? 'it does not answer' : message)
+      })
+    )
+    if (answer === null) throw refusal('it does not answer')
+    return { ...node, cell: answer.cell, isLearner: true }
   }
 
   /** Takes invited nodes in; one that is a member already stays what it is, at the address that it has now. */
