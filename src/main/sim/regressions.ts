@@ -340,5 +340,16 @@ export const REGRESSIONS: readonly Regression[] = [
     replicas: 2,
     why: 'false refusals parted the views, and a write of the losing side passed for deleted',
     seeds: [3787]
+  },
+  {
+    events: 5000,
+    replicas: 5,
+    why: 'two silent members were found down by turns and never at once, so the third did not take over',
+    seeds: [314751]
+  },
+  {
+    events: 5000,
+    why: 'a node that got its range before its place stayed a joiner for ever',
+    seeds: [321301]
   }
 ]

@@ -149,6 +149,8 @@ export class Ranges {
   /** What a round of maintenance does. `calm`: nothing has changed for a while. */
   check(calm: boolean): void {
     if (this.#closed) return
+    // A node may get its range before it has its place.
+    this.#tellWhenServing()
     this.#upkeep.check(calm)
     if (!this.#retirement.leaves) this.#claims.check()
     if (calm) void this.#strays.sendHome()
@@ -240,7 +242,7 @@ export class Ranges {
 
   #changed(before: ReplicaState): void {
     if (this.#closed) return
-    const { storage, membership, peers, self, wake, emit, clock } = this.#deps
+    const { storage, peers, self, wake, emit, clock } = this.#deps
     const { acceptors } = this.replica.state
     for (const { view } of acceptors) {
       if (before.acceptors.some((one) => one.view === view)) continue
@@ -267,7 +269,7 @@ export class Ranges {
     this.#coordinators = own.map(({ view }) => this.#coordinatorOf(view) ?? this.#begin(view))
     this.serving.begin(this.#coordinators.filter((_, i) => own[i]?.promised === null))
     storage.serve(this.#servedFrom(), 'view changed')
-    if (this.coordinates(self.id) && membership.takesPart) membership.serves()
+    this.#tellWhenServing()
     this.serving.changed()
     // The new coordinator has all records of the range. Copies that stayed here would grow old.
     const gaveAway = before.acceptors.some(
@@ -275,6 +277,11 @@ export class Ranges {
     )
     if (gaveAway && !this.#retirement.leaves) void this.#strays.sendHome()
     wake()
+  }
+
+  #tellWhenServing(): void {
+    const { membership, self } = this.#deps
+    if (this.coordinates(self.id) && membership.takesPart) membership.serves()
   }
 
   /** Whether the range was lost with its members a moment ago, and this node is in a view of it for the first time since. */

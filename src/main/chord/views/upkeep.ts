@@ -164,9 +164,10 @@ export class ViewUpkeep {
     this.#compare(view, calm)
   }
 
-  #follow(view: View): void {
+  /** `down`: members that were found down one after the other, so that the first verdicts may have run out. */
+  #follow(view: View, down: readonly Member[] = []): void {
     const { learners, self } = this.#deps
-    const plan = planOf(view, this.#facts())
+    const plan = planOf(view, { ...this.#facts(), isDown: (one) => down.includes(one) || this.#isDown(one) })
     if (plan.do === 'nothing') return
     const next = plan.do === 'change' ? plan.next : plan.change
     if (plan.do === 'learn') {
@@ -276,7 +277,7 @@ export class ViewUpkeep {
         if (answer.life === one.life) return this.#unlessMoved(view, one)
       } else lives.look([one])
     }
-    if (replica.state.acceptors.some((one) => one.view === view)) this.#follow(view)
+    if (replica.state.acceptors.some((one) => one.view === view)) this.#follow(view, before)
   }
 
   /** A member before this one lives: if it is in another view by now, that one holds. */
