@@ -16,9 +16,21 @@ export const RECORDS = [
       'records/storage'
     ],
     [
-      'an older record replaces a newer one',
-      'if (!replaces(record, this.store.get(record.keyId, record.key))) return null',
+      'a record from a disk makes its node forget the write that it outranks',
+      'if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)',
       '',
+      'views/retries'
+    ],
+    [
+      'a stray makes the coordinator forget the write that it outranks',
+      'if (held !== undefined) this.#noteReplaced(held, record)',
+      '',
+      'views/retries'
+    ],
+    [
+      'an older record replaces a newer one',
+      'if (held !== undefined && !replaces(record, held)) {',
+      'if (held === record) {',
       'records/storage'
     ],
     [

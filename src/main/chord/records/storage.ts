@@ -25,6 +25,9 @@ export class Storage {
   readonly #self: Id
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
+  /** Records from before this life, while retries from then may come. What they replaced went with that life's memory. */
+  readonly #fromDisk: Set<StoredRecord>
+  readonly #startedMs: number
   #servedFrom: Id | null = null
   #lastVersion: Version
   /** The latest wall time of a version that was ever kept here; null before somebody asks for the first time. */
@@ -37,6 +40,8 @@ export class Storage {
     this.store = store
     this.#clock = clock
     this.#emit = emit
+    this.#fromDisk = new Set(store.range(self, self))
+    this.#startedMs = clock.now()
     this.#lastVersion = { wallMs: 0, counter: 0, writer: self }
   }
 
@@ -140,10 +145,27 @@ export class Storage {
    * deleted long ago, it stores and returns a tombstone instead.
    */
   keepCopy(record: StoredRecord): StoredRecord | null {
-    if (!replaces(record, this.store.get(record.keyId, record.key))) return null
+    const held = this.store.get(record.keyId, record.key)
+    if (held !== undefined && !replaces(record, held)) {
+      if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)
+      return null
+    }
     const kept = this.#isLongDeleted(record) ? buried(record, this.#self) : record
     this.#keep(kept, 'copy')
     return kept
+  }
+
+  /** Keeps a record that comes from outside of its view, if it is newer than the one here. */
+  keepStray(record: StoredRecord): void {
+    const held = this.store.get(record.keyId, record.key)
+    if (!replaces(record, held)) return
+    if (held !== undefined) this.#noteReplaced(held, record)
+    this.keepCopy(record)
+  }
+
+  /** A record without its past takes the place of a view's record. A retry of that one, or of one before it, must not undo this. */
+  #noteReplaced(record: StoredRecord, by: StoredRecord): void {
+    this.recent.replaced.add(replaced(record, by.version), this.#clock.now())
   }
 
   /** Remembers of an arc: a record that is as old as this, and is not held here, was deleted. */
@@ -203,6 +225,7 @@ export class Storage {
 
   /** Expired records become tombstones of the same version, which outrank every older copy. */
   sweep(): void {
+    if (this.#clock.now() > this.#startedMs + RETRY_MS) this.#fromDisk.clear()
     const wallMs = this.#clock.wall()
     for (const record of [...this.store.range(this.#self, this.#self)]) {
       if (record.deleted || !isExpired(record, wallMs)) continue

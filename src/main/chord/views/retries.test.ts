@@ -3,6 +3,7 @@ import { clockwiseFrom } from '../../../shared/ids'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
+import { idBefore } from '../arcs'
 import type { RequestOf } from '../messages'
 import type { ChordNode } from '../node'
 import { expect, test } from 'vitest'
@@ -204,3 +205,38 @@ test('a retry is in doubt at a node that joined after the range was lost', async
   const reply = ring.finish(Promise.resolve(joiner.handle('write', { ...request, ageMs }, 5000)))
   expect(await reply).toEqual({ kind: 'doubtful' })
 })
+
+test.each([
+  ['coordinates the view again', true],
+  ['brings it home as a stray', false]
+])(
+  'a write is not applied again after a newer one came back from the disk of a node that %s',
+  async (_how, isOwner) => {
+    const all = await setting()
+    const { ring, c, p, reader, heldAt, read } = all
+    const keyId = ring.hash(KEY)
+    const one: RequestOf<'write'> = {
+      ...{ keyId, key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false },
+      ...{ operation: 'one', ageMs: 0, consistency: 'all' }
+    }
+    const ask = (node: ChordNode, ageMs: number) =>
+      ring.finish(Promise.resolve(node.handle('write', { ...one, ageMs }, 5000)))
+    await ask(c, 0)
+    // "two" is on the disk of c alone. That it replaced "one" goes with the memory of c.
+    all.lose = ({ from }) => from === c
+    c.put(KEY, bytes('two'), 0).catch(() => {})
+    await until(ring, () => heldAt(c) === 'two')
+    const disk = ring.stores.get(c.self.id)
+    ring.crash(c)
+    await until(ring, () => p.coordinates(keyId))
+    expect(await read(reader)).toBe('one')
+    const id = isOwner ? c.self.id : idBefore(reader.self.id)
+    const back = ring.make('back', id, disk)
+    void back.join([reader.self])
+    const owner = isOwner ? back : p
+    await until(ring, () => owner.coordinates(keyId) && heldAt(owner) === 'two')
+    expect(await read(reader)).toBe('two')
+    await ask(owner, 3000)
+    expect(await read(reader)).toBe('two')
+  }
+)

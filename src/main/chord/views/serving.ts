@@ -93,7 +93,7 @@ export class Serving {
       const coordinator = await this.#steady(record.keyId, deadlineMs)
       if (coordinator === null || isMember(coordinator.view, from)) return void refused.push(i)
       const held = storage.store.get(record.keyId, record.key)
-      if (held !== undefined || !isForgotten(record, coordinator.view)) storage.keepCopy(record)
+      if (held !== undefined || !isForgotten(record, coordinator.view)) storage.keepStray(record)
       const newest = storage.store.get(record.keyId, record.key)
       // A member may have kept the record, and then promised the next view to somebody else. So the members are asked once
       // more whether this view still holds, before the record counts as kept.
