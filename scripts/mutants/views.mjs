@@ -100,10 +100,11 @@ export const VIEWS = [
       'this.#begin(one, one.view)',
       'views/versions'
     ],
+    ['a range is begun anew though the heir of its leaver serves it', 'await this.#askHeirs(one)', '', 'views/claims'],
     [
       'a range is begun anew below the versions that its members gave',
-      'Math.max(before?.floorMs ?? 0, replica.ceilingMs, aheadMs)',
-      'before?.floorMs ?? 0',
+      'unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))',
+      '{ ...unknownPast(clock.wall()), floorMs: before?.floorMs ?? 0 }',
       'views/versions'
     ]
   ]),
@@ -126,9 +127,15 @@ export const VIEWS = [
   ...rowsOf('views/ranges.ts', [
     [
       'the first node of a ring that starts again takes the records of the others for deleted',
-      'isAgain ? Math.floor(clock.wall()) : 0',
-      '0',
+      '? unknownPast(clock.wall())',
+      '? { ...unknownPast(clock.wall()), partedMs: 0 }',
       'views/deletions'
+    ],
+    [
+      'a ring that starts again gives versions below those on its disks',
+      '? unknownPast(clock.wall())',
+      '? { ...unknownPast(clock.wall()), floorMs: 0 }',
+      'views/versions'
     ],
     [
       'a coordinator serves on though it promised the next view',

@@ -16,7 +16,7 @@ import type { Lives } from './lives'
 import { acceptorOf, type Known } from './member-steps'
 import type { SilentPeers } from './silent-peers'
 import type { Replica } from './replica'
-import { coordinatorOf, type Member, type View } from './view'
+import { coordinatorOf, type Member, unknownPast, type View } from './view'
 
 /** Asked no more often than this, ms. */
 const PAUSE_MS = 100
@@ -24,8 +24,6 @@ const PAUSE_MS = 100
 const FOREIGN_MS = 500
 /** For so long a node that knows no view of its range asks only the two beside it, with whom it speaks anyway, ms: most are new. */
 const NEAR_MS = 500
-/** Versions may run so far ahead of the clock of who gave them, ms. */
-const AHEAD_MS = 2000
 /** A range of which nobody knows a view is claimed after nobody did for so long, ms: news of it may be on its way. */
 const UNKNOWN_MS = 3000
 /** So many nodes behind this one are asked before that. */
@@ -161,8 +159,9 @@ export class Claims {
     )
     if (!membership.takesPart || !isSure) return
     for (const one of this.#abandoned()) {
-      if (!(await lives.areDead(one.view.members)) || !(await this.#isNext()) || !this.#abandoned().includes(one))
-        continue
+      if (!(await lives.areDead(one.view.members))) continue
+      await this.#askHeirs(one)
+      if (!(await this.#isNext()) || !this.#abandoned().includes(one)) continue
       // A plain node took it over by its own rules, and brings it once it knows this one.
       if (answers.some((answer) => answer?.views.some((view) => view.epoch === 0 && overlaps(view, one)))) continue
       // Only the part in this node's range: the rest would have to be handed from node to node around the ring.
@@ -175,6 +174,30 @@ export class Claims {
     // The range that they were asked about, and no other.
     if (!membership.takesPart || silent.askAgain() || ring.state.pred !== start) return
     for (const arc of this.#unknown()) this.#begin(arc, null)
+  }
+
+  /**
+   * Whoever holds what lies behind an arc hears of the views that follow there. Mostly that is this node. While many join at
+   * one place it may be another, which the pointers here skip.
+   */
+  async #askHeirs({ end }: Arc): Promise<void> {
+    const { peers, self } = this.#deps
+    const asked = new Set([self.id])
+    for (let id = this.#holderBehind(end); !asked.has(id); id = this.#holderBehind(end)) {
+      asked.add(id)
+      const answer = await peers.ask(id, 'viewsOf', { start: self.id, end: self.id }).catch(() => null)
+      if (answer !== null) this.#learn(answer)
+    }
+  }
+
+  /** A living member of the view right behind an id, as far as this node knows. The next node may know where it does not. */
+  #holderBehind(id: Id): Id {
+    const { replica, ring, peers, lives, self } = this.#deps
+    const known = replica.state.known.find(({ start, end }) => start === id || between(start, id, end))
+    if (known === undefined) return ring.head
+    const member = known.view.members.find((one) => !lives.isDead(one) && !peers.isDown(one.id))
+    if (member !== undefined && !peers.isKnown(member.id)) peers.learn(member)
+    return member?.id ?? self.id
   }
 
   /**
@@ -247,13 +270,8 @@ export class Claims {
     // Of what a plain node served nobody knows how many views came before.
     const epoch = (before?.epoch || Math.max(0, ...epochs)) + 1
     const member: Member = { ...replica.party, address: self.address }
-    // Above all that the dead may have given: a disk can bring it back.
-    const aheadMs = Math.floor(clock.wall()) + AHEAD_MS
-    const floorMs = Math.max(before?.floorMs ?? 0, replica.ceilingMs, aheadMs)
-    const view: View = {
-      ...{ start, end, epoch, members: [member], floorMs },
-      ...{ lossy: true, forgottenMs: 0, lostMs: floorMs, partedMs: floorMs }
-    }
+    const past = unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))
+    const view: View = { start, end, epoch, members: [member], ...past, lossy: true }
     replica.install([view])
     // Other new nodes may be about to claim the same range.
     for (const id of new Set([ring.state.pred, ...ring.state.succ])) peers.hint(id, 'install', { views: [view] })

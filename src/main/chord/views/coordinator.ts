@@ -17,13 +17,8 @@ import type { Clock } from '../ports'
 import { deferred, inTime, pause } from '../waiting'
 import { Holdings, type Outcome } from './holdings'
 import { Outbox } from './outbox'
-import { type Member, nameOf, type View } from './view'
+import { CEILING_MS, type Member, nameOf, type View } from './view'
 
-/**
- * A majority stores a ceiling of this view's versions, and the next view begins above it: so a write that stays here
- * unacknowledged cannot outrank a later one. The ceiling lies so far ahead of the clock, ms.
- */
-const CEILING_MS = 2000
 /** Pause before a majority that was out of reach is asked again, ms. */
 const RETRY_MS = 25
 

@@ -31,7 +31,7 @@ import { type LeaveOptions, type LeaveOutcome, Retirement } from './retirement'
 import { Sync } from './sync'
 import { Serving } from './serving'
 import { Tombstones } from './tombstones'
-import { coordinatorOf, type Member, NO_PAST, type View } from './view'
+import { coordinatorOf, type Member, NO_PAST, unknownPast, type View } from './view'
 
 /** Nodes behind the members that are told of new views: they know them if all members die at once. */
 const AUDIENCE = 2
@@ -140,10 +140,9 @@ export class Ranges {
   start(from: Id, hasDisks = false): void {
     const { self, storage, clock } = this.#deps
     const member: Member = { ...this.replica.party, address: self.address }
-    // A ring that starts again from its disks: the other records come with the other nodes, and must not pass for deleted.
-    const isAgain = hasDisks || storage.store.size > 0
-    const partedMs = isAgain ? Math.floor(clock.wall()) : 0
-    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...NO_PAST, partedMs }])
+    // A ring that starts again from its disks: the other records come with the other nodes.
+    const past = hasDisks || storage.store.size > 0 ? unknownPast(clock.wall()) : NO_PAST
+    this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...past }])
   }
 
   /** What a round of maintenance does. `calm`: nothing has changed for a while. */

@@ -62,6 +62,8 @@ export class Retirement {
   #leaves = false
   #together: readonly Id[] = []
   #toldAtMs = Number.NEGATIVE_INFINITY
+  /** The next node when they were told last: a new one has to hear it before it gets a range. */
+  #toldHead: Id | null = null
 
   constructor(deps: RetirementDeps) {
     this.#deps = deps
@@ -123,9 +125,10 @@ export class Retirement {
   }
 
   #giveAway(): void {
-    const { replica, upkeep, strays, clock } = this.#deps
-    if (clock.now() >= this.#toldAtMs + TELL_MS) {
+    const { replica, upkeep, strays, ring, clock } = this.#deps
+    if (clock.now() >= this.#toldAtMs + TELL_MS || ring.head !== this.#toldHead) {
       this.#toldAtMs = clock.now()
+      this.#toldHead = ring.head
       this.#tell()
     }
     upkeep.check(false)

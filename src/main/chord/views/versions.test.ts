@@ -32,6 +32,21 @@ test('a clock that was ahead keeps nobody from writing once it is right, and all
   expect(await read()).toBeUndefined()
 })
 
+test('what is written right after a ring started again wins over what the disks of later nodes hold', async () => {
+  const { ring, c, client } = await setting()
+  const old = await ring.finish(client.put(KEY, bytes('old'), 0, 5000, 'all'))
+  const disk = ring.stores.get(c.self.id)
+  for (const one of inOrder(ring)) ring.crash(one)
+  expect(old.version?.wallMs).toBeGreaterThan(ring.clock.wall())
+  const first = ring.make('first')
+  first.bootstrap(true)
+  await ring.finish(first.put(KEY, bytes('new'), 0))
+  void ring.make(c.self.address, c.self.id, disk).join([first.self])
+  await ring.settle()
+  await ring.clock.run(5000)
+  expect(text((await ring.finish(first.get(KEY))).record?.value)).toBe('new')
+})
+
 test('versions do not run further ahead with each change of a view', async () => {
   const { ring, client } = await setting()
   const aheadMs = async (): Promise<number> => {

@@ -35,8 +35,23 @@ export interface View extends ViewName {
   readonly partedMs: number
 }
 
+/**
+ * A majority stores a ceiling of a view's versions, and the next view begins above it: so a write that stays at the coordinator
+ * unacknowledged cannot outrank a later one. The ceiling lies so far ahead of the clock, ms.
+ */
+export const CEILING_MS = 2000
+
 /** What a view says of those before it where there were none. */
 export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, partedMs: 0 } as const
+
+/**
+ * What a view says of those before it where nobody is left to ask. Disks may bring their records back: these must neither
+ * outrank new writes, nor pass for deleted.
+ */
+export function unknownPast(wallMs: number, knownCeilingMs = 0): Omit<View, keyof ViewName | 'members'> {
+  const floorMs = Math.max(Math.floor(wallMs) + CEILING_MS, knownCeilingMs)
+  return { ...NO_PAST, floorMs, lostMs: floorMs, partedMs: floorMs }
+}
 
 /** The member that orders writes and answers. */
 export function coordinatorOf(view: View): Member {
