@@ -64,6 +64,13 @@ export class DataWatch {
     })
   }
 
+  /** All nodes have stopped. Versions of the next ring lie above those on the disks only as far as the clocks agree. */
+  blackout(): void {
+    const { clock, profile } = this.#world
+    const agree = profile.skewMs === 0 && !profile.faults.some(({ kind }) => kind === 'clock-set-right')
+    this.histories.beganAnew({ atMs: clock.now(), has: () => true, isAlone: agree })
+  }
+
   /** No two nodes answer for one key without asking anybody. */
   lookAtOwners(): void {
     const alone = this.#world.slots.flatMap(({ id, node }) =>

@@ -4,6 +4,7 @@
  */
 import { type Fault, faultWords } from '../../shared/fault'
 import { addToId, between, type Id, SPACE_160, toId } from '../../shared/ids'
+import { Blackouts } from './blackouts'
 import { DiskFaults } from './disk-faults'
 import { mayFail } from './guard'
 import { HandoffFaults } from './handoff-faults'
@@ -38,6 +39,7 @@ export class FaultPlayer {
   readonly #handoff: HandoffFaults
   readonly #disks: DiskFaults
   readonly #machines: MachineFaults
+  readonly #blackouts: Blackouts
   /** The sides of the network, and until when it is split. */
   #split: { readonly sides: Id[][]; readonly untilMs: number } | null = null
   played = 0
@@ -59,6 +61,11 @@ export class FaultPlayer {
       restart: (slot, fault) => !this.#stopped && this.#startAgain(slot, fault)
     })
     this.#machines = new MachineFaults(world, this.#faults, (text) => this.#say(text))
+    this.#blackouts = new Blackouts(world, this.#faults, {
+      say: (text) => this.#say(text),
+      freshId: (share) => this.#freshId(share),
+      prepare: (slot) => this.#prepare(slot)
+    })
     this.#players = this.#all()
   }
 
@@ -76,6 +83,7 @@ export class FaultPlayer {
     await this.#faults.clear(({ what, title }) => !STAYS.has(what.kind) || title === SET_RIGHT)
     faults.tray.releaseAll()
     this.#disks.stop()
+    await this.#blackouts.stop()
   }
 
   /** Plays the faults that are due at `event`. */
@@ -171,6 +179,7 @@ export class FaultPlayer {
       'clock-set-right': (fault) => this.#clockSetRight(fault),
       'machine-crash': (fault) => this.#machines.play(fault, this.#member(fault.a)),
       'machine-leave': (fault) => this.#machines.play(fault, this.#member(fault.a)),
+      blackout: (fault) => this.#blackouts.play(fault),
       'disk-full': (fault) => this.#disks.play(fault),
       'disk-error': (fault) => this.#disks.play(fault),
       'disk-damage': (fault) => this.#disks.play(fault)
@@ -237,12 +246,17 @@ export class FaultPlayer {
 
   /** A process starts, with a clock of its own, and during a partition on the side of the one through which it joins. */
   async #enter(slot: Slot, contacts: readonly Slot[]): Promise<void> {
+    if (await this.#prepare(slot, contacts[0])) this.#world.join(slot, contacts)
+  }
+
+  /** Resolves to whether the process can start. */
+  async #prepare(slot: Slot, contact?: Slot): Promise<boolean> {
     await this.#misset([slot])
-    await this.#sideWith(slot, contacts[0] as Slot)
+    if (contact !== undefined) await this.#sideWith(slot, contact)
     const { disk } = slot
     const why = disk === null ? null : await this.#world.disks.open(slot, disk)
-    if (why !== null) return this.#world.say(`${name(slot)} cannot start: ${why}`)
-    this.#world.join(slot, contacts)
+    if (why !== null) this.#world.say(`${name(slot)} cannot start: ${why}`)
+    return why === null
   }
 
   async #misset(slots: readonly Slot[]): Promise<void> {

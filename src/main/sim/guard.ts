@@ -91,7 +91,11 @@ function survives(
       const reaches = (one: Id): boolean => one !== id && lives(one) && known.get(id)?.has(one) === true
       const isMet = ([other, belief]: [Id, Belief]): boolean =>
         reaches(other) || (other !== id && belief.succ.includes(id))
-      if (!(succ[0] === id ? [...left].some(isMet) : succ.some(reaches))) return false
+      const head = succ[0] as Id
+      if (!(head === id ? [...left].some(isMet) : succ.some(reaches))) return false
+      // Before its head has left, the node may copy that one's list in place of its own.
+      const copied = answering.has(head) ? ring.get(head)?.succ.slice(0, r - 1) : undefined
+      if (gone.has(head) && !small && copied?.some(lives) === false) return false
     }
     const here = principals(new Map([...ring].filter(([id]) => left.has(id) || answering.has(id))))
     unskipped = new Set([...unskipped].filter((id) => here.has(id)))

@@ -37,6 +37,7 @@ export const PLANNED_KINDS = [
   ...HANDOFF_KINDS,
   'crash-behind-pause',
   'clock-set-right',
+  'blackout',
   ...DISK_KINDS
 ] as const
 export type PlannedKind = (typeof PLANNED_KINDS)[number]
@@ -117,8 +118,25 @@ export function profileOf(
   const usual = usualProfile(seed, events, replicas)
   const random = new SimRandom(`${seed}/busy`)
   const isBusy = random.chance(0.5)
-  const profile = clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
+  const asked = clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
+  const profile = withBlackouts(asked, events)
   return places === 1 ? profile : withMachines(profile, places, events)
+}
+
+/** In a sixth of the seeds that need not keep to the theorem, all nodes stop and start again. Most of them have disks there. */
+function withBlackouts(profile: Profile, events: number): Profile {
+  const random = new SimRandom(`${profile.seed}/blackouts`)
+  if (profile.clean || !random.chance(1 / 6)) return profile
+  const faults = Array.from({ length: 1 + random.int(2) }, (): PlannedFault => ({
+    atEvent: random.int(events),
+    kind: 'blackout',
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(50, 8000)
+  }))
+  const disks = random.pick([1, 1, 0.8])
+  return { ...profile, disks, faults: [...profile.faults, ...faults].sort((a, b) => a.atEvent - b.atEvent) }
 }
 
 /** The same ring on fewer machines, which crash and leave as a whole beside everything else that happens. */

@@ -351,5 +351,18 @@ export const REGRESSIONS: readonly Regression[] = [
     events: 5000,
     why: 'a node that got its range before its place stayed a joiner for ever',
     seeds: [321301]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    why: 'the guard let a node crash that a leaver was about to hand on as the only other successor',
+    seeds: [401448]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    clients: 'busy',
+    why: 'a record came back from a disk without its past, and a retry of the write before it was done again',
+    seeds: [411673]
   }
 ]

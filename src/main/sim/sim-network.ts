@@ -78,6 +78,8 @@ export class SimNetwork {
   /** Told of the views that somebody says were decided. */
   onViews: (views: readonly View[]) => void = () => {}
   messages = 0
+  /** Counts the blackouts: no connection, and so no message, outlasts one. */
+  era = 0
   #tellings = 0
   readonly #lastAtMs = new Map<string, number>()
 

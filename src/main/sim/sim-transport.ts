@@ -12,6 +12,7 @@ import type { Adoption, Endpoint, SimNetwork } from './sim-network'
 
 export class SimTransport implements Transport {
   readonly #network: SimNetwork
+  readonly #era: number
   readonly #self: NodeRef
   readonly #process: Process
   readonly #linked = new Map<Id, NodeRef>()
@@ -23,6 +24,7 @@ export class SimTransport implements Transport {
 
   constructor(network: SimNetwork, self: NodeRef, process: Process) {
     this.#network = network
+    this.#era = network.era
     this.#self = self
     this.#process = process
   }
@@ -75,7 +77,8 @@ export class SimTransport implements Transport {
 
   /** A request arrives at an address: at its process, or at a host that refuses it, or nowhere. */
   #reach(to: NodeRef, pending: Pending, then: (server: Endpoint) => void): void {
-    const { endpoints, vanished } = this.#network
+    const { endpoints, vanished, era } = this.#network
+    if (era !== this.#era && !this.#process.alive) return
     const server = endpoints.get(to.address)
     if (server === undefined) {
       if (vanished.has(to.address)) return

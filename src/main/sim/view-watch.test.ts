@@ -7,7 +7,7 @@ const slotOf = (id: string, isUp: boolean, known = 0): Slot =>
   ({ id, node: isUp ? { life: id, epochAt: () => known } : null }) as unknown as Slot
 
 test('what a later view leaves of one whose majority is out of reach still waits for the host', () => {
-  const [up, away] = [slotOf('80', true), slotOf('c0', false)]
+  const [up, away] = [slotOf('80', true, 2), slotOf('c0', false)]
   const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
   const view = (start: string, end: string, epoch: number, ...members: Slot[]) => ({
     ...{ start, end, epoch, forgottenMs: 0 },
@@ -21,6 +21,13 @@ test('what a later view leaves of one whose majority is out of reach still waits
   // News of the first view that comes late changes nothing.
   watch.decided([view('40', '80', 2, up), view('00', '80', 1, up, away)])
   expect(isStuck()).toBe(false)
+})
+
+test('a view of which no living node has heard waits for a host that might have', () => {
+  const [up, away] = [slotOf('80', true, 1), slotOf('c0', false)]
+  const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
+  watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '80', life: '80' }] }])
+  expect([watch.isStuck((slot) => slot === away), watch.isStuck(() => false)]).toEqual([true, false])
 })
 
 test.each([

@@ -32,7 +32,7 @@ export class ViewWatch {
   readonly #slots: readonly Slot[]
   readonly #replicas: number
   readonly #successors: number
-  readonly #seen: ViewChanged[] = []
+  #seen: ViewChanged[] = []
   /** Those of which nothing was taken over by later ones. */
   #open: OpenView[] = []
   readonly #forgotten: Pick<View, 'start' | 'end' | 'forgottenMs'>[] = []
@@ -61,6 +61,12 @@ export class ViewWatch {
       if (known >= 0) this.#open[known] = view
       else this.#opens(view)
     }
+  }
+
+  /** All nodes have stopped: the next ring counts its epochs from the start. */
+  forget(): void {
+    this.#seen = []
+    this.#open = []
   }
 
   /** Whether deletions of that time were forgotten where the id lies: a copy as old that no member holds is left over. */
@@ -216,15 +222,15 @@ export class ViewWatch {
 
   /**
    * Whether a range is out of reach until a host is back: fewer members than a majority live on, and another one is on a
-   * host that vanished, where silence is no proof of its death. Where none lives nobody may be left who knows the view,
+   * host that vanished, where silence is no proof of its death. Or nobody who lives knows the view,
    * and whoever vanished might. `isVanished` says it of a slot.
    */
   isStuck(isVanished: (slot: Slot) => boolean): boolean {
     const vanished = this.#slots.filter(isVanished)
     if (vanished.length === 0) return false
-    return this.#open.some(({ members }) => {
+    return this.#open.some(({ members, end, epoch }) => {
       const live = members.filter((one) => this.#lives(one))
-      if (live.length === 0) return true
+      if (live.length === 0 || !this.#isKnown(end, epoch, Number.POSITIVE_INFINITY)) return true
       return live.length < majorityOf(members.length) && members.some(({ id }) => vanished.some((one) => one.id === id))
     })
   }
