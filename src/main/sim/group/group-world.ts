@@ -45,6 +45,8 @@ export class GroupWorld {
   readonly broken: BrokenPredicate[] = []
   /** Nodes that no message passes between: each of the one side with each of the other. */
   apart: ReadonlySet<string> = new Set()
+  /** As in a lab that is paused for good: waits of protocol time that begin never end. */
+  isPaused = false
   /** Leaders that were elected. */
   elections = 0
   #disks = 0
@@ -114,7 +116,7 @@ export class GroupWorld {
     const clock = new SteeredClock({
       now: () => this.clock.now(),
       wall: () => this.clock.wall(),
-      schedule: later,
+      schedule: (delayMs, task) => (this.isPaused ? () => {} : later(delayMs, task)),
       deadline: later
     })
     const { disk } = node

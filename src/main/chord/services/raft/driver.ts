@@ -34,6 +34,8 @@ const CALMER = 0.9
  * host end together (rpc/lab-clock.ts).
  */
 const OWN_WAIT_MS = 155
+/** A group that had no leader for so long may be over, ms: an election takes a second or two. */
+const OVER_MS = 10_000
 /** Committed entries that a log has at most, and how many it keeps for members that are a little behind. */
 const MAX_LOG = 256
 const KEPT_ENTRIES = 64
@@ -59,8 +61,8 @@ export class Driver {
   #told = 0
   /** The term of an election that somebody ordered. */
   #forcedTerm = 0
-  /** When it last had a leader, or began to wait for one. */
-  #ledAtMs: number
+  #isOver = false
+  #cancelOver: Cancel = () => {}
   #cancelWait: Cancel = () => {}
   #cancelBeat: Cancel = () => {}
   /** Members that have yet to answer, with the term. */
@@ -74,12 +76,13 @@ export class Driver {
     this.seat = seat
     this.#steps = steps
     this.#onSeen = onSeen
-    this.#ledAtMs = seat.clock.now()
     const kept = seat.cell.read()
     this.#raft = kept === null ? null : restart({ ...kept, log: logKept(kept.log) })
     this.#keptIndex = kept === null ? 0 : lastIndex(kept.log)
     this.#shown = this.#raft
-    if (kept !== null) this.wait()
+    if (kept === null) return
+    this.wait()
+    this.#awaitLeader()
   }
 
   /** Null while the node is in no group. */
@@ -102,9 +105,16 @@ export class Driver {
     this.#told = Math.max(this.#told, index)
   }
 
-  /** How long it has had no leader, ms. */
-  get leaderlessMs(): number {
-    return this.#raft?.isLed === true ? 0 : this.seat.clock.now() - this.#ledAtMs
+  /** Whether it has had no leader for so long that its group may be over. */
+  get isOver(): boolean {
+    return this.#isOver
+  }
+
+  /** Begins to count the time without a leader, or ends that. */
+  #awaitLeader(): void {
+    this.#cancelOver()
+    this.#isOver = false
+    if (this.#raft?.isLed === false) this.#cancelOver = this.seat.clock.schedule(OVER_MS, () => (this.#isOver = true))
   }
 
   /** What the committed entries come to. */
@@ -133,7 +143,7 @@ export class Driver {
     const { log } = next
     if (next.commit - log.base.index > MAX_LOG) return this.take(compact(next, next.commit - KEPT_ENTRIES))
     this.#raft = next
-    if (before?.isLed !== false) this.#ledAtMs = this.seat.clock.now()
+    if (before?.isLed !== next.isLed || before.group !== next.group) this.#awaitLeader()
     if (before?.term !== next.term || before.vote !== next.vote || before.log !== log || before.cell !== next.cell)
       this.#keep(next)
     this.#show()
@@ -236,6 +246,7 @@ export class Driver {
     this.#isHalted = true
     this.#cancelWait()
     this.#cancelBeat()
+    this.#cancelOver()
   }
 
   #step(step: (raft: Raft) => Raft): void {

@@ -266,6 +266,18 @@ test('members go into another group once theirs is over, and not between two lea
   expect(await order(world, 3, { do: 'form', nodes: [refs[2]!, refs[4]!] })).toMatchObject({ found: [] })
 })
 
+test('a group that has no leader because the lab is paused is not over', async () => {
+  const world = await formed(3, 4)
+  const members = world.nodes.slice(0, 3)
+  for (const node of members) world.crash(node)
+  await world.clock.run(1_000)
+  world.isPaused = true
+  for (const node of members) world.start(node)
+  await world.clock.run(15_000)
+  const nodes = members.slice(1).map((one) => one.ref)
+  expect(await order(world, 3, { do: 'form', nodes })).toMatch(/in another group/)
+})
+
 test('a node that an order names twice becomes one voter', async () => {
   const world = await formed(3, 4)
   const { ref } = world.nodes[3] as SimNode

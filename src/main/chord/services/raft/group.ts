@@ -15,9 +15,6 @@ import { mayStand, type Raft, restart } from './state'
 import { viewOf } from './view'
 import { eachOnce, newName, Wishes } from './wishes'
 
-/** A group that had no leader for so long may be over, ms: an election takes a second or two. */
-const OVER_MS = 10_000
-
 export type GroupOrder = PlacedOrder<RaftOrder>
 
 export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, RaftAnswer> {
@@ -114,8 +111,8 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
 
   /** Whoever goes into another group forgets the log of the one before, which others may need. */
   #checkFree(group: string): void {
-    const { raft, leaderlessMs } = this.#driver
-    if (raft !== null && raft.group !== group && leaderlessMs < OVER_MS && viewOf(raft) !== null)
+    const { raft, isOver } = this.#driver
+    if (raft !== null && raft.group !== group && !isOver && viewOf(raft) !== null)
       throw new ChordError('invalid', 'it is in another group: remove it there first')
   }
 
