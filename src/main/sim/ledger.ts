@@ -15,10 +15,16 @@ interface Debt {
   readonly version: Version
 }
 
+/** Versions of a key that nobody holds any more: those above `left`, up to `newest`. */
+interface Destroyed {
+  readonly newest: Version
+  readonly left: Version | undefined
+}
+
 export class Ledger {
   readonly #debts = new Map<Id, Debt>()
-  /** The newest version of each key of which every copy was destroyed; its acknowledgement may still be on its way. */
-  readonly #destroyed = new Map<Id, Version>()
+  /** The acknowledgement of such a version may still be on its way. */
+  readonly #destroyed = new Map<Id, Destroyed>()
   /** The newest version of each key of which some copy was destroyed, and when. */
   readonly #copies = new Map<Id, { version: Version; atMs: number }>()
   /** Acknowledged writes in all, and debts whose last copy was destroyed. */
@@ -33,8 +39,7 @@ export class Ledger {
     this.acknowledged++
     const known = this.#debts.get(keyId)
     if (known !== undefined && compareVersions(known.version, version) >= 0) return
-    const gone = this.#destroyed.get(keyId)
-    if (gone !== undefined && compareVersions(gone, version) >= 0) this.forgiven++
+    if (this.#isGone(keyId, version)) this.forgiven++
     else this.#debts.set(keyId, { key, version })
   }
 
@@ -44,8 +49,7 @@ export class Ledger {
       const known = this.#copies.get(keyId)
       if (known === undefined || compareVersions(version, known.version) >= 0)
         this.#copies.set(keyId, { version, atMs })
-      if (others.some((one) => holds(one, keyId, key, version))) continue
-      this.#forgive(keyId, version)
+      this.#forgive({ keyId, key, version }, others)
     }
   }
 
@@ -54,18 +58,25 @@ export class Ledger {
    * acknowledged it then, unless by a copy that was destroyed since.
    */
   cutOff(held: Store, left: readonly Store[]): void {
-    for (const { keyId, key, version } of held.range('', '')) {
-      if (left.some((one) => holds(one, keyId, key, version))) continue
-      if (this.wasDestroyed(keyId, version, Number.NEGATIVE_INFINITY)) this.#forgive(keyId, version)
-    }
+    for (const record of held.range('', ''))
+      if (this.wasDestroyed(record.keyId, record.version, Number.NEGATIVE_INFINITY)) this.#forgive(record, left)
   }
 
-  #forgive(keyId: Id, version: Version): void {
-    this.#destroyed.set(keyId, version)
+  /** A copy is gone. An older write that other `disks` hold is still owed. */
+  #forgive({ keyId, key, version }: Debt & { readonly keyId: Id }, disks: readonly Store[]): void {
+    const left = newestOf(disks.map((one) => one.get(keyId, key)?.version))
+    if (left !== undefined && compareVersions(left, version) >= 0) return
+    this.#destroyed.set(keyId, { newest: newestOf([version, this.#destroyed.get(keyId)?.newest]) ?? version, left })
     const debt = this.#debts.get(keyId)
-    if (debt === undefined || compareVersions(debt.version, version) > 0) return
+    if (debt === undefined || !this.#isGone(keyId, debt.version)) return
     this.#debts.delete(keyId)
     this.forgiven++
+  }
+
+  #isGone(keyId: Id, version: Version): boolean {
+    const gone = this.#destroyed.get(keyId)
+    if (gone === undefined || compareVersions(version, gone.newest) > 0) return false
+    return gone.left === undefined || compareVersions(version, gone.left) > 0
   }
 
   /** Whether some copy as new as `version` was destroyed, not long before `atMs`. */
@@ -81,8 +92,15 @@ export class Ledger {
   drop(keyId: Id, key: string, disks: readonly Store[], atMs: number): void {
     const copy = this.#copies.get(keyId)
     if (copy === undefined || copy.atMs + MESSAGE_LIFE_MS < atMs) return
-    if (!disks.some((one) => holds(one, keyId, key, copy.version))) this.#forgive(keyId, copy.version)
+    this.#forgive({ keyId, key, version: copy.version }, disks)
   }
+}
+
+function newestOf(versions: readonly (Version | undefined)[]): Version | undefined {
+  return versions
+    .filter((one) => one !== undefined)
+    .sort(compareVersions)
+    .at(-1)
 }
 
 /** Whether a disk has the key at least as new as `version`. */

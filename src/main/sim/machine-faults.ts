@@ -36,7 +36,9 @@ export class MachineFaults {
 
   async #crash(ids: readonly Id[], who: string, silent: boolean): Promise<void> {
     const { ledger, views, data } = this.#world
-    const kept = [...ledger.debts].filter(([keyId]) => views.survives(keyId, ids))
+    const kept = [...ledger.debts].filter(
+      ([keyId, { version }]) => views.survives(keyId, ids) && !data.wasForgotten(keyId, version)
+    )
     this.#say(`a machine crashes${silent ? ' and is silent' : ''}: ${who}`)
     await this.#faults.set({ faults: [{ kind: 'crash', nodes: [...ids], silent }] })
     const lost = kept.find(([keyId]) => !ledger.debts.has(keyId))

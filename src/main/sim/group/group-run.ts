@@ -27,9 +27,10 @@ interface Changes {
 
 const NAMES = ['config/a', 'config/b']
 const CLIENTS = 3
-/** A run lasts so long, and has as much again to recover, ms. */
+/** Faults go on for so long, ms. */
 const RUN_MS = 15_000
-const RECOVERY_MS = 30_000
+/** Messages stay slow and lossy afterwards. Where each voter that is left is needed, an election may take 26 s (seed 41195). */
+const RECOVERY_MS = 60_000
 const ORDER_MS = 2_000
 
 export async function runGroup(seed: number): Promise<GroupResult> {
