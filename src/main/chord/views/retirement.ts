@@ -76,17 +76,17 @@ export class Retirement {
 
   /** Whether another node leaves together with this one. */
   isWithIt(id: Id): boolean {
-    return this.#leaves && this.#together.includes(id)
+    return this.#together.includes(id)
   }
 
   async leave(timeoutMs: number, { abandonKeys = false, together = [] }: LeaveOptions): Promise<LeaveOutcome> {
     const { membership, storage, clock, ring, peers, serving, wake } = this.#deps
     const before = storage.liveKeys()
     const deadlineMs = clock.now() + timeoutMs
+    this.#together = together
     await this.#begun(clock.now() + timeoutMs / 2)
     membership.enter('leaves')
     this.#leaves = true
-    this.#together = together
     this.#toldAtMs = Number.NEGATIVE_INFINITY
     let reason = this.#reason()
     while (reason !== null && !ring.isAlone && clock.now() + PAUSE_MS < deadlineMs) {
@@ -103,6 +103,7 @@ export class Retirement {
     const others = !ring.isAlone || peers.hasSilent
     if (reason !== null && !abandonKeys && (keysAtStake > 0 || (others && !this.#isHeldByOthers(shared)))) {
       this.#leaves = false
+      this.#together = []
       membership.enter('stays')
       wake()
       return { complete: false, handedOver, keysAtStake, stays: true, reason }
