@@ -88,6 +88,14 @@ test('pulses over the cap are counted, the rest always arrives, and every RPC is
   expect({ droppedPulses, rpcs }).toEqual({ droppedPulses: 100, rpcs: MAX_PULSES_PER_BATCH + 100 })
 })
 
+test('a flood is sampled more thinly while it lasts', () => {
+  for (const count of [3, 3, 1, 1].map((times) => times * MAX_PULSES_PER_BATCH)) {
+    for (let i = 0; i < count; i++) outbox.pulse(pulse())
+    outbox.flush()
+  }
+  expect(sent.map(({ events }) => events.length / MAX_PULSES_PER_BATCH)).toEqual([1, 1 / 4, 1 / 4, 1])
+})
+
 test('a side that takes nothing in is waited for, and then gets everything in one batch', () => {
   for (let i = 0; i < 20; i++) {
     outbox.tell(state())

@@ -23,11 +23,15 @@ export interface OutboxOptions {
 
 /** Batches on their way that nobody has taken in yet; above this, changes wait and are folded together. */
 const MAX_AHEAD = 4
+/** Of a flood only a sample arrives anyway. A full one costs a tenth of the nodes' thread, to copy it to the lab's. */
+const FLOOD_SHARE = 1 / 4
 
 export class Outbox {
   private readonly options: OutboxOptions
   /** Traffic events in one batch; threads of one ring have the room for them together. */
   mostPulses = MAX_PULSES_PER_BATCH
+  /** How much of that room the next batch gets. */
+  private share = 1
   private events: Timed[] = []
   private pulses = 0
   private dropped = 0
@@ -51,7 +55,7 @@ export class Outbox {
 
   /** An event that a busy stream may drop. */
   pulse(event: LabEvent): void {
-    if (this.pulses >= this.mostPulses) {
+    if (this.pulses >= this.mostPulses * this.share) {
       this.dropped++
       return
     }
@@ -126,6 +130,7 @@ export class Outbox {
     this.stop()
     const { events, dropped, rpcs } = this
     const atMs = this.options.atMs()
+    this.share = dropped > this.mostPulses ? FLOOD_SHARE : 1
     this.events = []
     this.pulses = 0
     this.dropped = 0
