@@ -58,7 +58,9 @@ export class Blackouts {
   async #startNext(): Promise<void> {
     const world = this.#world
     const slot = this.#down.shift()
-    if (slot === undefined || slot.node !== null || !(await this.#deps.prepare(slot))) return
+    if (slot === undefined || slot.node !== null) return
+    // Its disk is in order again when the faults end, at the latest.
+    if (!(await this.#deps.prepare(slot))) return void this.#down.push(slot)
     const contacts = world.members().slice(0, 3)
     world.say(`${name(slot)} ${contacts.length === 0 ? 'founds the ring' : 'joins'} with ${slot.store.size} records`)
     if (contacts.length === 0) world.boot(slot).bootstrap(true)

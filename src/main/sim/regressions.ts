@@ -364,5 +364,6 @@ export const REGRESSIONS: readonly Regression[] = [
     clients: 'busy',
     why: 'a record came back from a disk without its past, and a retry of the write before it was done again',
     seeds: [411673]
-  }
+  },
+  { events: 5000, replicas: 2, why: 'no disk let its node start again after a blackout', seeds: [502524] }
 ]
