@@ -3,7 +3,7 @@
  * and what clients were told.
  */
 import { type Id, inArc } from '../../shared/ids'
-import { overlaps } from '../chord/arcs'
+import { type Arc, common, overlaps } from '../chord/arcs'
 import { compareVersions, forgettableMs } from '../chord/records/records'
 import type { StoredRecord, Version } from '../chord/messages'
 import { Histories } from './histories'
@@ -55,13 +55,18 @@ export class DataWatch {
 
   /** So many members of a view died that what only they held is gone, or was taken for gone. */
   lossy(start: Id, end: Id): void {
-    const { clock, profile } = this.#world
+    const { clock } = this.#world
     this.histories.beganAnew({
       atMs: clock.now(),
       has: (key) => inArc(start, this.#world.hash(key), end),
-      // Where a refusal proves nothing the view before may go on as well.
-      isAlone: !profile.faults.some(({ kind }) => kind === 'false-refusal')
+      isAlone: !this.#mayHaveTwoLines({ start, end })
     })
+  }
+
+  /** Where a refusal proves nothing the view before may go on as well. */
+  #mayHaveTwoLines(arc: Arc): boolean {
+    const { profile, views } = this.#world
+    return profile.faults.some(({ kind }) => kind === 'false-refusal') || views.wasBegunTwice(arc)
   }
 
   /** All nodes have stopped. Versions of the next ring lie above those on the disks only as far as the clocks agree. */
@@ -88,8 +93,7 @@ export class DataWatch {
     if (pairs.length > this.#overlaps) {
       this.doubleOwners++
       const who = pairs.map((pair) => pair.map(({ id, start }) => `${this.#name(id)} from ${start.slice(-4)}`))
-      // Where a refusal proves nothing the view before may go on as well.
-      if (!this.#world.profile.faults.some(({ kind }) => kind === 'false-refusal'))
+      if (pairs.some(([one, other]) => common(one, other).some((arc) => !this.#mayHaveTwoLines(arc))))
         this.found('K3 one owner', who.map((pair) => pair.join(' and ')).join('; '))
     }
     this.#overlaps = pairs.length

@@ -365,5 +365,18 @@ export const REGRESSIONS: readonly Regression[] = [
     why: 'a record came back from a disk without its past, and a retry of the write before it was done again',
     seeds: [411673]
   },
-  { events: 5000, replicas: 2, why: 'no disk let its node start again after a blackout', seeds: [502524] }
+  { events: 5000, replicas: 2, why: 'no disk let its node start again after a blackout', seeds: [502524] },
+  {
+    events: 5000,
+    why: 'two nodes began one lost range anew, and their lines of views had to meet',
+    seeds: [522535, 523492]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    places: 4,
+    clients: 'busy',
+    why: 'a node that could not leave gave the other nodes of its machine no copies ever after',
+    seeds: [515792]
+  }
 ]

@@ -116,6 +116,19 @@ export class ViewWatch {
     return this.#seen.some((one) => one.lossy && sameView(one, view))
   }
 
+  /**
+   * Whether two nodes began a part of this arc anew, the second without knowing of the first. With the members dead nobody
+   * is left to decide between them, so two lines of views go on until they meet (docs/replication.md, limits).
+   */
+  wasBegunTwice(arc: Arc): boolean {
+    const lossy = this.#seen.filter((one) => one.lossy && overlaps(one, arc))
+    return lossy.some((second, i) =>
+      lossy
+        .slice(0, i)
+        .some((first) => first.epoch >= second.epoch && first.node !== second.node && overlaps(first, second))
+    )
+  }
+
   /** A view before this one of which so many members live that nothing acknowledged is missing. */
   #unlost(event: ViewChanged): OpenView | undefined {
     return this.#open.find(({ members, epoch, ...arc }) => {

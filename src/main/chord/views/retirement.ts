@@ -80,10 +80,18 @@ export class Retirement {
   }
 
   async leave(timeoutMs: number, { abandonKeys = false, together = [] }: LeaveOptions): Promise<LeaveOutcome> {
+    this.#together = together
+    try {
+      return await this.#leave(timeoutMs, abandonKeys)
+    } finally {
+      this.#together = []
+    }
+  }
+
+  async #leave(timeoutMs: number, abandonKeys: boolean): Promise<LeaveOutcome> {
     const { membership, storage, clock, ring, peers, serving, wake } = this.#deps
     const before = storage.liveKeys()
     const deadlineMs = clock.now() + timeoutMs
-    this.#together = together
     await this.#begun(clock.now() + timeoutMs / 2)
     membership.enter('leaves')
     this.#leaves = true
@@ -103,7 +111,6 @@ export class Retirement {
     const others = !ring.isAlone || peers.hasSilent
     if (reason !== null && !abandonKeys && (keysAtStake > 0 || (others && !this.#isHeldByOthers(shared)))) {
       this.#leaves = false
-      this.#together = []
       membership.enter('stays')
       wake()
       return { complete: false, handedOver, keysAtStake, stays: true, reason }
