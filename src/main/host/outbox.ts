@@ -23,7 +23,7 @@ export interface OutboxOptions {
 
 /** Batches on their way that nobody has taken in yet; above this, changes wait and are folded together. */
 const MAX_AHEAD = 4
-/** Of a flood only a sample arrives anyway. A full one costs a tenth of the nodes' thread, to copy it to the lab's. */
+/** Only a sample of a flood arrives anyway, and copying full batches takes a tenth of the nodes' thread. */
 const FLOOD_SHARE = 1 / 4
 
 export class Outbox {

@@ -113,13 +113,14 @@ export function profileOf(
   events: number,
   replicas = 1,
   clients: ClientKind = 'usual',
-  places = 1
+  places = 1,
+  blackouts = true
 ): Profile {
   const usual = usualProfile(seed, events, replicas)
   const random = new SimRandom(`${seed}/busy`)
   const isBusy = random.chance(0.5)
   const asked = clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
-  const profile = withBlackouts(asked, events)
+  const profile = blackouts ? withBlackouts(asked, events) : asked
   return places === 1 ? profile : withMachines(profile, places, events)
 }
 

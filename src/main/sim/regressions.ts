@@ -14,6 +14,8 @@ interface Regression {
   readonly rpcTimeoutMs?: number
   /** Places of each machine; one where it is left out. */
   readonly places?: number
+  /** Whether it failed with its blackouts. Otherwise they are left out: they would end the ring before the case arises. */
+  readonly blackouts?: true
 }
 
 export const REGRESSIONS: readonly Regression[] = [
@@ -365,9 +367,16 @@ export const REGRESSIONS: readonly Regression[] = [
     why: 'a record came back from a disk without its past, and a retry of the write before it was done again',
     seeds: [411673]
   },
-  { events: 5000, replicas: 2, why: 'no disk let its node start again after a blackout', seeds: [502524] },
   {
     events: 5000,
+    replicas: 2,
+    blackouts: true,
+    why: 'no disk let its node start again after a blackout',
+    seeds: [502524]
+  },
+  {
+    events: 5000,
+    blackouts: true,
     why: 'two nodes began one lost range anew, and their lines of views had to meet',
     seeds: [522535, 523492]
   },

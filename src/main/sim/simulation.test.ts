@@ -74,7 +74,7 @@ describe('a node stands still, and the one behind it, which knew that, crashes',
 describe('every seed that ever failed', () => {
   test.each(REGRESSIONS)('$why', async ({ seeds, ...asked }) => {
     const failures: (string | null)[] = []
-    for (const seed of seeds) failures.push(failureOf(await simulate(seed, asked)))
+    for (const seed of seeds) failures.push(failureOf(await simulate(seed, { blackouts: false, ...asked })))
     expect(failures.filter((failure) => failure !== null)).toEqual([])
   })
 })

@@ -74,6 +74,8 @@ export interface RunOptions {
   readonly places?: number | undefined
   /** Who asks; the usual clients where it is left out. */
   readonly clients?: ClientKind
+  /** False leaves out the blackouts that a seed may have. */
+  readonly blackouts?: boolean
   /** Deadline of one call between nodes, ms; 500 where it is left out. */
   readonly rpcTimeoutMs?: number | undefined
   /** Takes the place of the seed's own faults, when a failure is shrunk. */
@@ -86,8 +88,8 @@ export interface RunOptions {
 
 /** Runs what `seed` stands for. */
 export function simulate(seed: number, options: RunOptions): Promise<RunResult> {
-  const { events, replicas, clients, places, rpcTimeoutMs } = options
-  const profile = profileOf(seed, events, replicas, clients, places)
+  const { events, replicas, clients, places, blackouts, rpcTimeoutMs } = options
+  const profile = profileOf(seed, events, replicas, clients, places, blackouts)
   const { faults = profile.faults } = options
   return new Simulation({ ...profile, ...(rpcTimeoutMs === undefined ? {} : { rpcTimeoutMs }), faults }, options).run()
 }

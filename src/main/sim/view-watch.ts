@@ -235,8 +235,8 @@ export class ViewWatch {
 
   /**
    * Whether a range is out of reach until a host is back: fewer members than a majority live on, and another one is on a
-   * host that vanished, where silence is no proof of its death. Or nobody who lives knows the view,
-   * and whoever vanished might. `isVanished` says it of a slot.
+   * host that vanished, where silence is no proof of its death. The same holds if no living node
+   * knows the view, for the vanished one might. `isVanished` says it of a slot.
    */
   isStuck(isVanished: (slot: Slot) => boolean): boolean {
     const vanished = this.#slots.filter(isVanished)

@@ -241,6 +241,23 @@ test('an old tombstone from a disk condemns no keys of nodes that come a moment 
   expect(await missing(ring, keys)).toEqual([])
 })
 
+test('the first node of a ring that starts again waits for the keys of the others, however late they come', async () => {
+  const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
+  await ring.start(2)
+  const keys = await fill(ring, 40)
+  const deleter = ownerOf(ring, 'deleted')
+  const late = after(ring, deleter)
+  await ring.finish(deleter.delete('deleted'))
+  const [own, theirs] = [deleter, late].map(({ self }) => ring.stores.get(self.id))
+  for (const node of [deleter, late]) ring.crash(node)
+  const first = ring.make(deleter.self.address, deleter.self.id, own)
+  first.bootstrap(true)
+  await ring.clock.run(4 * TOMBSTONE_MS)
+  void ring.make(late.self.address, late.self.id, theirs).join([first.self])
+  await rest(ring, 1)
+  expect(await missing(ring, keys)).toEqual([])
+})
+
 test('what a node forgot while it was a ring of its own says nothing of the ring that it joins', async () => {
   const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
   const [contact] = (await ring.start(2)) as [ChordNode]
