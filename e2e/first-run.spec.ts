@@ -53,6 +53,15 @@ test('the list does not lie over the nodes of a small ring', async ({ win }) => 
   await expect(things).toBeHidden()
 })
 
+test('the list does not lie over the term of a group', async ({ win }) => {
+  const things = win.page.getByRole('region', { name: 'Three things to try' })
+  await expect(things).toBeVisible()
+  await win.chooseFromMenu('View', 'Group')
+  await win.button('Form a group of 5').click()
+  await expect(win.page.getByTestId('ring-group')).toContainText('elected before the others joined')
+  await expect(things).toBeHidden()
+})
+
 test('the list makes room for a fault, for several chosen nodes, and for a lesson', async ({ win, lab }) => {
   const { page } = win
   const things = page.getByRole('region', { name: 'Three things to try' })

@@ -23,9 +23,21 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   }
   return (
     <form className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>
-      <input aria-label="Name" value={name} spellCheck={false} onChange={(event) => setName(event.target.value)} />
+      <input
+        className="input"
+        aria-label="Name"
+        value={name}
+        spellCheck={false}
+        onChange={(event) => setName(event.target.value)}
+      />
       <span className="soft">=</span>
-      <input aria-label="Value" value={value} spellCheck={false} onChange={(event) => setValue(event.target.value)} />
+      <input
+        className="input"
+        aria-label="Value"
+        value={value}
+        spellCheck={false}
+        onChange={(event) => setValue(event.target.value)}
+      />
       <div className="buttons">
         <button type="submit" className="button">
           Write

@@ -75,9 +75,11 @@ export function groupSentence({ first, members, majority, term }: GroupFigure): 
 }
 
 /** How an election stands: "3 of 5 votes: elected". */
-export function votesSentence({ first, votes, members }: GroupFigure): string {
+export function votesSentence({ first, votes, members, majority }: GroupFigure): string {
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
+  // A founder elects itself before the others are members.
+  if (first.raft?.role === 'leader' && votes.length < majority) return 'elected before the others joined'
   return `${votes.length} of ${voters} votes${first.raft?.role === 'leader' ? ': elected' : ' so far'}`
 }
 

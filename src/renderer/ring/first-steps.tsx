@@ -53,7 +53,7 @@ export function FirstSteps({ frame }: { frame: RingFrame }) {
 function hasMoreToShow(state: WindowState): boolean {
   const { health, faults } = shownLab(state)
   const isChosen = state.selection !== null || state.shownLookup !== null || state.chosen.size > 0
-  return isChosen || health.level !== 'ideal' || faults.length > 0
+  return isChosen || state.pinned?.kind === 'service' || health.level !== 'ideal' || faults.length > 0
 }
 
 const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
