@@ -3,8 +3,11 @@
 /** A timer that is so late was held up, ms. */
 const STOOD_STILL_MS = 1000
 
-/** Readers for whom something waits. One timer serves them all: most have read it within the same turn. */
-const waiting = new Set<Unread>()
+/**
+ * Readers for whom something waits. One timer serves them all: most have read it within the same turn. A Set would keep those
+ * that left it alive, until the garbage collector's next full run.
+ */
+const waiting: Unread[] = []
 let timer: ReturnType<typeof setTimeout> | undefined
 let wakeAtMs = Infinity
 
@@ -15,6 +18,8 @@ export class Unread {
   private readonly readMs: number
   private readonly letGo: () => void
   private count = 0
+  /** Its index in `waiting`, while `count` is above 0. */
+  private place = 0
 
   /** `letGo` is called once, when nothing was taken for `readMs`. */
   constructor(readMs: number, letGo: () => void) {
@@ -23,19 +28,26 @@ export class Unread {
   }
 
   sent(): void {
-    if (this.count++ === 0) this.wait()
+    if (this.count++ > 0) return
+    this.place = waiting.push(this) - 1
+    this.wait()
   }
 
   taken(): void {
-    if (this.count === 0) return
-    if (--this.count === 0) waiting.delete(this)
-    else this.wait()
+    if (this.count <= 1) return this.end()
+    this.count--
+    this.wait()
   }
 
   /** Nothing is waited for any more. */
   end(): void {
+    if (this.count === 0) return
     this.count = 0
-    waiting.delete(this)
+    this.untilMs = Infinity
+    const last = waiting.pop() as Unread
+    if (last === this) return
+    waiting[this.place] = last
+    last.place = this.place
   }
 
   /** Time is up. */
@@ -46,7 +58,6 @@ export class Unread {
 
   private wait(): void {
     this.untilMs = performance.now() + this.readMs
-    waiting.add(this)
     if (this.untilMs < wakeAtMs) wakeAt(this.untilMs)
   }
 }
@@ -66,7 +77,7 @@ function look(): void {
   // While this process stood still nobody could take anything.
   if (lateMs > STOOD_STILL_MS) for (const unread of waiting) unread.untilMs += lateMs
   let next = Infinity
-  for (const unread of waiting)
+  for (const unread of [...waiting])
     if (unread.untilMs <= now) unread.expire()
     else next = Math.min(next, unread.untilMs)
   if (next < wakeAtMs) wakeAt(next)

@@ -1,11 +1,11 @@
 /** What every call passes before its handler: who may not ask is turned away, a request that never becomes whole ends and so does an answer that nobody reads, and a hung server stays silent. */
-import { type Metadata, ServerInterceptingCall, status } from '@grpc/grpc-js'
+import { type Metadata, ServerInterceptingCall } from '@grpc/grpc-js'
 import type { ServerInterceptor } from '@grpc/grpc-js'
 import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../shared/limits'
 import { Credentials, type Refusal } from './credentials'
 import { LINK_PATH, OBSERVER_PATHS } from './protos'
 import type { Named } from './ring-tls'
-import { endWhenUnread } from './unread-calls'
+import { endWhenHalf, endWhenUnread } from './stalled-calls'
 
 type Call = Parameters<ServerInterceptor>[1]
 
@@ -38,9 +38,6 @@ export class Admission {
   /** Accepts and never answers, whatever service is asked. Links that come meanwhile are taken up afterwards. */
   private silent = false
   private held: (() => void)[] = []
-  /** Calls whose next message is not whole yet, with the time by which it must be. */
-  private readonly waiting = new Map<Call, number>()
-  private timer: NodeJS.Timeout | null = null
   private readonly halfMessageMs: number
   private readonly readMs: number
   private readonly credentials: Credentials
@@ -58,14 +55,25 @@ export class Admission {
     this.hasObservers = hasObservers ?? (() => false)
   }
 
-  readonly interceptor: ServerInterceptor = (method, call) => {
+  readonly interceptor: ServerInterceptor = ({ path, requestStream }, call) => {
     endWhenUnread(call, this.readMs)
-    if (method.path !== LINK_PATH)
-      return new ServerInterceptingCall(call, { start: (next) => this.start(method.path, call, next) })
-    // Links look after themselves: a hello has its own time, and silence of a proved peer is nothing wrong. Whoever stands
-    // between a link and its messages costs each of them something.
-    if (!this.silent && !this.credentials.asks) return call as ServerInterceptingCall
-    return new ServerInterceptingCall(call, { start: (next) => this.link(() => next(this.guard(method.path, call))) })
+    // What is asked of a hung server is never answered, not even after it was resumed. Who hangs it can resume it.
+    if (this.silent && path !== LINK_PATH && !path.startsWith(OBSERVER_PATHS))
+      return new ServerInterceptingCall(call, { start: () => undefined })
+    // Links look after themselves: a hello has its own time, and silence of a proved peer is nothing wrong.
+    const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.halfMessageMs)
+    const isHeld = this.silent && path === LINK_PATH
+    const hearsMessages = requestStream && waitAgain !== null
+    // To stand between a call and its handler costs an eighth of a unary call.
+    if (!isHeld && !hearsMessages && !this.credentials.asks) return call as ServerInterceptingCall
+    const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
+      waitAgain?.(IDLE_FACTOR * this.halfMessageMs)
+      pass(message)
+    }
+    const listener = { ...this.guard(path, call), ...(hearsMessages ? { onReceiveMessage } : {}) }
+    return new ServerInterceptingCall(call, {
+      start: (next) => (isHeld ? void this.held.push(() => next(listener)) : next(listener))
+    })
   }
 
   get hung(): boolean {
@@ -77,30 +85,6 @@ export class Admission {
     if (!hung) for (const next of this.held.splice(0)) next()
   }
 
-  private link(next: () => void): void {
-    if (this.silent) this.held.push(next)
-    else next()
-  }
-
-  private start(path: string, call: Call, next: (listener: object) => void): void {
-    // What is asked of a hung server is never answered, not even after it was resumed. Who hangs it can resume it.
-    if (this.silent && !path.startsWith(OBSERVER_PATHS)) return
-    this.wait(call)
-    next({
-      ...this.guard(path, call),
-      onReceiveMessage: (message: unknown, pass: (message: unknown) => void) => {
-        // A stream may pause before its next message.
-        this.wait(call, IDLE_FACTOR * this.halfMessageMs)
-        pass(message)
-      },
-      onReceiveHalfClose: (pass: () => void) => {
-        this.waiting.delete(call)
-        pass()
-      },
-      onCancel: () => this.waiting.delete(call)
-    })
-  }
-
   /** Asks for credentials before anything else of the call is looked at. */
   private guard(path: string, call: Call): { onReceiveMetadata?: Listener } {
     if (!this.credentials.asks) return {}
@@ -109,26 +93,9 @@ export class Admission {
         if (path.startsWith(OBSERVER_PATHS) && this.hasObservers()) return pass(metadata)
         const refusal = this.credentials.refusal(path, metadata, this.named(call.getPeer()))
         if (refusal === null) return pass(metadata)
-        this.waiting.delete(call)
         call.sendStatus(refusal)
         this.onRefused({ ...refusal, path, peer: call.getPeer() })
       }
     }
-  }
-
-  private wait(call: Call, ms = this.halfMessageMs): void {
-    this.waiting.set(call, Date.now() + ms)
-    this.timer ??= setTimeout(this.sweep, this.halfMessageMs).unref()
-  }
-
-  private readonly sweep = (): void => {
-    this.timer = null
-    const now = Date.now()
-    for (const [call, untilMs] of this.waiting) {
-      if (untilMs > now) continue
-      this.waiting.delete(call)
-      call.sendStatus({ code: status.DEADLINE_EXCEEDED, details: 'request is not whole in time' })
-    }
-    if (this.waiting.size > 0) this.timer = setTimeout(this.sweep, this.halfMessageMs).unref()
   }
 }

@@ -1,5 +1,5 @@
-/** Calls whose caller does not read what it is answered. */
-import type { ServerInterceptor } from '@grpc/grpc-js'
+/** Ends calls whose caller stalls: it does not finish its request, or does not read the answer. */
+import { type ServerInterceptor, status } from '@grpc/grpc-js'
 import { constants, type ServerHttp2Stream } from 'node:http2'
 import { Unread } from '../../shared/unread'
 
@@ -8,12 +8,32 @@ type Call = Parameters<ServerInterceptor>[1]
 /** How long a connection has to show that only one of its streams is not read, ms. */
 const PING_MS = 5000
 
+/** The HTTP/2 stream of a call. Its name in grpc-js is private. */
+function streamOf(call: Call): ServerHttp2Stream {
+  return (call as unknown as { readonly stream: ServerHttp2Stream }).stream
+}
+
+/** Ends a call of a server unless its request is whole within `ms`. The function that it returns sets another time. */
+export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
+  const stream = streamOf(call)
+  const end = (): void => {
+    if (!stream.readableEnded)
+      call.sendStatus({ code: status.DEADLINE_EXCEEDED, details: 'request is not whole in time' })
+  }
+  let timer = setTimeout(end, ms).unref()
+  stream.on('close', () => clearTimeout(timer))
+  return (laterMs) => {
+    clearTimeout(timer)
+    timer = setTimeout(end, laterMs).unref()
+  }
+}
+
 /**
  * Ends a call of a server when its caller takes nothing in for `readMs`. grpc-js itself ends a stream once all that was
- * written has left, which is never then; so its HTTP/2 stream is broken, whose name in grpc-js is private.
+ * written has left, which is never then; so its HTTP/2 stream is broken.
  */
 export function endWhenUnread(call: Call, readMs: number): void {
-  const { stream } = call as unknown as { readonly stream: ServerHttp2Stream }
+  const stream = streamOf(call)
   const unread = new Unread(readMs, () => breakOff(stream, Math.min(readMs, PING_MS)))
   const send = call.sendMessage.bind(call)
   call.sendMessage = (message, done) => {
@@ -23,7 +43,7 @@ export function endWhenUnread(call: Call, readMs: number): void {
       done()
     })
   }
-  stream.once('close', () => unread.end())
+  stream.on('close', () => unread.end())
 }
 
 /** What waits in the connection itself is given back only with the connection. */
