@@ -13,6 +13,13 @@ export function isWellFormed(text: string): boolean {
   return !LONE_SURROGATE.test(text)
 }
 
+/** FNV-1a, cut to the 30 bits that V8 keeps in an array without boxing them. */
+export function textHash(text: string): number {
+  let hash = 0x811c9dc5
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
+  return hash >>> 2
+}
+
 /**
  * UTF-8 as text, or UTF-16 as spreadsheets and Windows save it, without a byte order mark. Throws TextError that names the
  * first line with other bytes.

@@ -269,43 +269,38 @@ export class ChordNode implements Handler {
   }
 
   /** Stores `value` under `key` at its owner; `ttlMs` 0 means for ever. */
-  async put(
+  put(
     key: string,
     value: Uint8Array,
     ttlMs: number,
     timeoutMs = REQUEST_TIMEOUT_MS,
     consistency: Consistency = 'quorum'
   ): Promise<RequestOutcome> {
-    checkValue(value)
-    checkTtl(ttlMs)
-    const expiresAtMs = ttlMs === 0 ? 0 : Math.floor(this.#environment.clock.wall()) + ttlMs
-    return await this.#write({ key, value, expiresAtMs, deleted: false, consistency }, timeoutMs)
+    return this.#request(() => {
+      checkValue(value)
+      checkTtl(ttlMs)
+      const expiresAtMs = ttlMs === 0 ? 0 : Math.floor(this.#environment.clock.wall()) + ttlMs
+      return this.#write({ key, value, expiresAtMs, deleted: false, consistency }, timeoutMs)
+    })
   }
 
-  async delete(
-    key: string,
-    timeoutMs = REQUEST_TIMEOUT_MS,
-    consistency: Consistency = 'quorum'
-  ): Promise<RequestOutcome> {
-    return await this.#write({ key, value: NO_BYTES, expiresAtMs: 0, deleted: true, consistency }, timeoutMs)
-  }
-
-  async get(key: string, timeoutMs = REQUEST_TIMEOUT_MS, consistency: Consistency = 'quorum'): Promise<RequestOutcome> {
-    checkKey(key)
-    const request = { keyId: this.#environment.hash(key), key, consistency }
-    const ask = (owner: Id, leftMs: number): Promise<DataReply> | DataReply =>
-      owner === this.self.id
-        ? this.#parts.ranges.serving.read(request, leftMs)
-        : this.#parts.peers.call(owner, 'read', request, leftMs)
-    const mayAnswerHere = this.#mayAnswerHere(request.keyId, consistency)
-    return await this.#request(() =>
-      atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
+  delete(key: string, timeoutMs = REQUEST_TIMEOUT_MS, consistency: Consistency = 'quorum'): Promise<RequestOutcome> {
+    return this.#request(() =>
+      this.#write({ key, value: NO_BYTES, expiresAtMs: 0, deleted: true, consistency }, timeoutMs)
     )
   }
 
-  /** Runs a request in the current trace, or starts a trace if there is none. */
-  #request<T>(work: () => T): T {
-    return this.tracing.current === null ? this.tracing.start('request', work) : work()
+  get(key: string, timeoutMs = REQUEST_TIMEOUT_MS, consistency: Consistency = 'quorum'): Promise<RequestOutcome> {
+    return this.#request(() => this.#read(key, timeoutMs, consistency))
+  }
+
+  /** Runs a request in the current trace, or starts a trace if there is none. What `work` throws rejects the request. */
+  #request(work: () => Promise<RequestOutcome>): Promise<RequestOutcome> {
+    try {
+      return this.tracing.current === null ? this.tracing.start('request', work) : work()
+    } catch (cause) {
+      return Promise.reject(cause)
+    }
   }
 
   /**
@@ -353,6 +348,17 @@ export class ChordNode implements Handler {
     return members.find((one) => isThere(one.id) && isOne(one.address))?.address ?? null
   }
 
+  #read(key: string, timeoutMs: number, consistency: Consistency): Promise<RequestOutcome> {
+    checkKey(key)
+    const request = { keyId: this.#environment.hash(key), key, consistency }
+    const ask = (owner: Id, leftMs: number): Promise<DataReply> | DataReply =>
+      owner === this.self.id
+        ? this.#parts.ranges.serving.read(request, leftMs)
+        : this.#parts.peers.call(owner, 'read', request, leftMs)
+    const mayAnswerHere = this.#mayAnswerHere(request.keyId, consistency)
+    return atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
+  }
+
   #write(
     { key, value, expiresAtMs, deleted, consistency }: Omit<WriteRequest, 'keyId' | 'operation' | 'ageMs'>,
     timeoutMs: number
@@ -368,9 +374,7 @@ export class ChordNode implements Handler {
         : this.#parts.peers.call(owner, 'write', request, leftMs)
     }
     const mayAnswerHere = this.#mayAnswerHere(keyId, consistency)
-    return this.#request(() =>
-      atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
-    )
+    return atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
   }
 
   /** Whether the request names a number of copies, and this node holds one: then it does not need the owner. */

@@ -258,7 +258,7 @@ export class Peers {
     return this.#call(ref, method, request, timeoutMs, by, false)
   }
 
-  async #call<M extends Method>(
+  #call<M extends Method>(
     ref: NodeRef,
     method: M,
     request: RequestOf<M>,
@@ -266,25 +266,28 @@ export class Peers {
     by: Activity | null,
     isPeer: boolean
   ): Promise<ResponseOf<M>> {
-    if (ref.address === '') throw new ChordError('unavailable', `address unknown: ${ref.id}`)
+    if (ref.address === '') return Promise.reject(new ChordError('unavailable', `address unknown: ${ref.id}`))
     const startedMs = this.#clock.now()
     const trace = this.tracing.call(by)
-    let error: ChordError | null = null
-    try {
-      const response = await this.#transport.call(ref, method, request, timeoutMs, trace)
-      if (by !== null) by.last = trace.rpc
-      if (PROMPT_METHODS.has(method)) this.#patience.answered(this.#clock.now() - startedMs)
-      if (!isPeer) return response
-      this.#noteAlive(ref.id)
-      this.#book.used(ref)
-      return response
-    } catch (cause) {
-      error = ChordError.from(cause)
-      throw cause
-    } finally {
+    const answered = this.#transport.call(ref, method, request, timeoutMs, trace)
+    const ended = (error: ChordError | null): void => {
       const tookMs = this.#clock.now() - startedMs
+      if (error === null && by !== null) by.last = trace.rpc
+      if (error === null && PROMPT_METHODS.has(method)) this.#patience.answered(tookMs)
+      if (error === null && isPeer) this.#answered(ref)
       this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, startedMs, tookMs }, trace, error), trace)
     }
+    // This runs before whatever the caller does with the answer.
+    answered.then(
+      () => ended(null),
+      (cause) => ended(ChordError.from(cause))
+    )
+    return answered
+  }
+
+  #answered(ref: NodeRef): void {
+    this.#noteAlive(ref.id)
+    this.#book.used(ref)
   }
 
   /**

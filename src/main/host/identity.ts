@@ -1,25 +1,18 @@
 /** Ids from names: the first bits of SHA-256 (docs/protocol.md §1). */
 import * as crypto from 'node:crypto'
 import { type Id, type IdSpace, idSpace, toId } from '../../shared/ids'
-import { Newest } from '../../shared/newest'
+import { textHash } from '../../shared/text'
 import { MACHINE_DIGITS } from '../chord/party'
 
-/** Texts whose ids are remembered: as many as there may be requests under way. */
-const REMEMBERED = 128
+/** Places for texts whose ids are remembered: far more than there are requests under way. */
+const PLACES = 1024
 
-/** In one call where this Node has it, which takes a third of the time. */
-const sha256: (text: string | Uint8Array) => string =
-  'hash' in crypto
-    ? (text) => (crypto as unknown as OneShot).hash('sha256', text, 'hex')
-    : (text) => crypto.createHash('sha256').update(text).digest('hex')
-
-interface OneShot {
-  hash(algorithm: string, data: string | Uint8Array, encoding: 'hex'): string
-}
+/** One call, where this Node has it; that takes a third of the time. */
+const { hash } = crypto as { hash?: (algorithm: string, data: string | Uint8Array, encoding: 'hex') => string }
 
 /** The id of a text or of bytes: on 160 bits the first 20 bytes of the hash, on a smaller circle its leading bits. */
 export function hashId(space: IdSpace, text: string | Uint8Array): Id {
-  const whole = sha256(text)
+  const whole = hash?.('sha256', text, 'hex') ?? crypto.createHash('sha256').update(text).digest('hex')
   // Joined, for a mere slice keeps the whole hash alive, and V8 compares slices several times as slowly.
   const digest = [whole.slice(0, 20), whole.slice(20, 40)].join('')
   return space.bits === 160 ? digest : toId(space, BigInt(`0x${digest}`) >> BigInt(160 - space.bits))
@@ -38,12 +31,11 @@ export function machineDigits(startedAt: number, machine: string | undefined): s
  * that is asked for it and a moment later by its owner.
  */
 export function hasherOf(space: IdSpace): (text: string) => Id {
-  const known = new Newest<string, Id>(REMEMBERED)
+  const known = Array.from({ length: PLACES }, () => ({ text: null as string | null, id: '' }))
   return (text) => {
-    const before = known.get(text)
-    if (before !== undefined) return before
-    const id = hashId(space, text)
-    known.set(text, id)
-    return id
+    const place = known[textHash(text) % PLACES]!
+    if (place.text !== text) place.id = hashId(space, text)
+    place.text = text
+    return place.id
   }
 }

@@ -95,9 +95,9 @@ export class KeyIndex {
     return this.entries.values()
   }
 
-  /** Every copy of now, which stays so while the ring goes on: a change makes other lists. */
+  /** Every copy of now, which stays so while the ring goes on. */
   held(): HeldKey[] {
-    return Array.from(this.entries.values(), ({ key, holders, copies }) => ({ key, holders, copies }))
+    return Array.from(this.entries.values(), ({ key, holders, copies }) => ({ key, holders, copies: copies.slice() }))
   }
 
   /** Live keys of which every copy is at one of these nodes. */
@@ -116,7 +116,7 @@ export class KeyIndex {
     const at = entry.holders.indexOf(node)
     const before = entry.copies[at]
     this.history.note(this.deps.atMs(), node, before ?? null, record)
-    if (before !== undefined) entry.copies = entry.copies.map((copy, i) => (i === at ? record : copy))
+    if (before !== undefined) entry.copies[at] = record
     else {
       entry.holders = [...entry.holders, node]
       entry.copies = [...entry.copies, record]

@@ -127,6 +127,11 @@ export function id(number: number): Field<Id> {
   return { ...idOrEmpty(number), required: true }
 }
 
+/** The id of a node, which must be there. */
+export function nodeId(number: number): Field<Id> {
+  return { ...id(number), take: (reader) => reader.nodeId() }
+}
+
 /** An id that may be absent, as the empty string. */
 export function idOrEmpty(number: number): Field<Id> {
   return {

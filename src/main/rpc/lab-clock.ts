@@ -12,7 +12,9 @@ interface Task {
 
 /** What ends at one point of a grid, and the timer for all of it. */
 interface Slot {
-  readonly tasks: Set<() => void>
+  /** Null where one has run or was cancelled. */
+  readonly tasks: ((() => void) | null)[]
+  left: number
   readonly timer: NodeJS.Timeout
 }
 
@@ -100,11 +102,12 @@ export class LabClock implements Clock {
 
   private onGrid(atMs: number, task: () => void): Cancel {
     const slot = this.slots.get(atMs) ?? this.slotAt(atMs)
-    // Two waits may have the same task.
-    const mine = (): void => task()
-    slot.tasks.add(mine)
+    const place = slot.tasks.push(task) - 1
+    slot.left++
     return () => {
-      if (!slot.tasks.delete(mine) || slot.tasks.size > 0) return
+      if (slot.tasks[place] === null) return
+      slot.tasks[place] = null
+      if (--slot.left > 0) return
       // An empty slot would keep a process alive that has nothing left to do.
       clearTimeout(slot.timer)
       this.slots.delete(atMs)
@@ -112,15 +115,15 @@ export class LabClock implements Clock {
   }
 
   private slotAt(atMs: number): Slot {
-    const tasks = new Set<() => void>()
+    const tasks: Slot['tasks'] = []
     const end = (): void => {
       this.slots.delete(atMs)
-      for (const task of tasks) {
-        tasks.delete(task)
-        task()
-      }
+      tasks.forEach((task, place) => {
+        tasks[place] = null
+        task?.()
+      })
     }
-    const slot = { tasks, timer: setTimeout(end, Math.ceil(atMs - this.now())) }
+    const slot = { tasks, left: 0, timer: setTimeout(end, Math.ceil(atMs - this.now())) }
     this.slots.set(atMs, slot)
     return slot
   }

@@ -37,6 +37,7 @@ import {
   key,
   many,
   message,
+  nodeId,
   nodeRef,
   one,
   oneOf,
@@ -63,7 +64,7 @@ const consistency = (number: number) => choice<Consistency>(number, CONSISTENCIE
 export const version = message<Version>({
   wallMs: uint(1),
   counter: uint(2),
-  writer: id(3)
+  writer: nodeId(3)
 })
 
 /** A stored value, as it goes from node to node. */
@@ -83,7 +84,7 @@ export const record = message<StoredRecord>(recordFields)
 /** What was read is shown to somebody and kept nowhere. */
 const readRecord = message<StoredRecord>({ ...recordFields, value: valueInPlace(3, MAX_VALUE_BYTES) })
 
-const party = message<Party>({ id: id(1), life: text(2) })
+const party = message<Party>({ id: nodeId(1), life: text(2) })
 
 const givenRange = message<GivenRange>({ start: id(1), end: id(2), whole: bool(3) })
 
@@ -188,7 +189,7 @@ const ring: {
   resolve: [9, message({ id: id(1), hopsLeft: uint(2) }), message({ owner: one(1, nodeRef) })]
 }
 
-const viewName = message<ViewName>({ start: id(1), end: id(2), epoch: uint(3) })
+const viewName = message<ViewName>({ start: nodeId(1), end: nodeId(2), epoch: uint(3) })
 const view = message<View>({
   start: id(1),
   end: id(2),

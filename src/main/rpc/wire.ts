@@ -18,6 +18,8 @@ const HEX_VALUE = new Uint8Array(128)
 for (let i = 0; i < 16; i++) HEX_VALUE['0123456789abcdef'.charCodeAt(i)] = i
 const TWO_28 = 2 ** 28
 const TWO_32 = 2 ** 32
+/** The ids of nodes that were read last, by their last byte. */
+const NODE_IDS: Id[] = Array.from({ length: 256 }, () => '')
 
 /** How the ids of one circle travel: `bytes` big-endian bytes, of which `topBits` bits of the first are used. */
 export interface IdWidth {
@@ -242,6 +244,28 @@ export class WireReader {
     this.position = at + size
     if (topBits < 8 && this.buffer[at]! >> topBits !== 0) throw new ChordError('invalid', `id does not fit: ${hex}`)
     return hex.length === digits ? hex : hex.slice(1)
+  }
+
+  /** As `id`. The same few come in every message and stay with every record, so they share their strings. */
+  nodeId(): Id {
+    const place = this.buffer[this.position + this.width.bytes] ?? 0
+    const known = NODE_IDS[place]!
+    if (!this.isNext(known)) return (NODE_IDS[place] = this.id())
+    this.position += 1 + this.width.bytes
+    return known
+  }
+
+  /** Whether this id comes next, with its length. */
+  private isNext(id: Id): boolean {
+    const { buffer, position } = this
+    const { bytes, topBits } = this.width
+    if (topBits < 8 || id.length !== 2 * bytes || buffer[position] !== bytes || position + bytes >= this.end)
+      return false
+    for (let i = 0; i < bytes; i++) {
+      const byte = (HEX_VALUE[id.charCodeAt(2 * i)]! << 4) | HEX_VALUE[id.charCodeAt(2 * i + 1)]!
+      if (buffer[position + 1 + i] !== byte) return false
+    }
+    return true
   }
 
   text(): string {

@@ -3,6 +3,7 @@
  * its record names the operation. After that it is remembered here, for as long as a client may ask for it again.
  */
 import { type Id, inArc } from '../../../shared/ids'
+import { textHash } from '../../../shared/text'
 import type { ReplacedWrite, StoredRecord, Version } from '../messages'
 import { compareVersions } from './records'
 
@@ -37,7 +38,7 @@ export class ReplacedWrites {
    * up: it has to be done anew.
    */
   find(operation: string, keyId: Id, held: StoredRecord | undefined): ReplacedWrite | undefined {
-    if (this.#pasts.get(keyId)?.hashes.includes(hashOf(operation)) !== true) return undefined
+    if (this.#pasts.get(keyId)?.hashes.includes(textHash(operation)) !== true) return undefined
     for (const write of this.past(keyId, held)) if (write.operation === operation) return write
     return undefined
   }
@@ -59,9 +60,10 @@ export class ReplacedWrites {
 
   add({ operation, keyId, version, existed, by }: ReplacedWrite, nowMs: number): void {
     this.#forget(nowMs)
-    const kept = { operation, keyId, version, existed, by, atMs: nowMs }
     const past = this.#pasts.get(keyId)
-    if (past === undefined) this.#pasts.set(keyId, { writes: [kept], hashes: [hashOf(operation)] })
+    // Hundreds of thousands are kept: those of a key share the text of its id, and a whole number needs no box.
+    const kept = { operation, keyId: past?.writes[0]?.keyId ?? keyId, version, existed, by, atMs: Math.ceil(nowMs) }
+    if (past === undefined) this.#pasts.set(keyId, { writes: [kept], hashes: [textHash(operation)] })
     else if (!insert(past, kept)) return
     this.#size++
   }
@@ -111,13 +113,13 @@ export function replaced({ operation, keyId, version, existed }: StoredRecord, b
 function insert({ writes, hashes }: Past, kept: Kept): boolean {
   if (compare((writes.at(-1) as Kept).by, kept.by) < 0) {
     writes.push(kept)
-    hashes.push(hashOf(kept.operation))
+    hashes.push(textHash(kept.operation))
     return true
   }
   const at = placeOf(writes, kept.by)
   if (compare((writes[at] as Kept).by, kept.by) === 0) return false
   writes.splice(at, 0, kept)
-  hashes.splice(at, 0, hashOf(kept.operation))
+  hashes.splice(at, 0, textHash(kept.operation))
   return true
 }
 
@@ -141,11 +143,4 @@ function placeOf(writes: readonly Kept[], by: Version | null): number {
 /** Null comes before every version. */
 function compare(a: Version | null, b: Version | null): number {
   return a === null || b === null ? Number(a !== null) - Number(b !== null) : compareVersions(a, b)
-}
-
-/** FNV-1a, cut to the 30 bits that V8 keeps in an array without boxing them. */
-function hashOf(operation: string): number {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < operation.length; i++) hash = Math.imul(hash ^ operation.charCodeAt(i), 0x01000193)
-  return hash >>> 2
 }

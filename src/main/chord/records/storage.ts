@@ -110,10 +110,11 @@ export class Storage {
     const { keyId, key, operation } = request
     this.store.check(request.value.length)
     const held = this.store.get(keyId, key)
-    const done = operation === '' ? undefined : this.#doneBefore(operation, keyId, held)
+    const done = operation === '' ? undefined : this.#doneBefore(operation, held?.keyId ?? keyId, held)
     if (done !== undefined) return this.#acknowledge(done)
-    if (this.recent.isDoubtful(keyId, request.ageMs, this.#clock.now())) return { kind: 'doubtful' }
-    if (held !== undefined && this.recent.replaced.isFull(this.#clock.now()))
+    const nowMs = this.#clock.now()
+    if (this.recent.isDoubtful(keyId, request.ageMs, nowMs)) return { kind: 'doubtful' }
+    if (held !== undefined && this.recent.replaced.isFull(nowMs))
       throw new ChordError('full', `too many keys were written again in the last ${RETRY_MS / 1000} s: ${key}`)
     return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0)))
   }
@@ -131,12 +132,15 @@ export class Storage {
   }
 
   #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number): StoredRecord {
-    const { keyId, key, value, expiresAtMs, deleted, operation } = request
-    const version = nextVersion(this.#self, Math.floor(this.#clock.wall()), this.#lastVersion, held?.version)
+    const { value, expiresAtMs, deleted, operation } = request
+    // The versions of a key share its texts.
+    const { keyId, key } = held ?? request
+    const wallMs = this.#clock.wall()
+    const version = nextVersion(this.#self, Math.floor(wallMs), this.#lastVersion, held?.version)
     this.#lastVersion = version
-    const existed = isVisible(held, this.#clock.wall())
+    const existed = isVisible(held, wallMs)
     const record: StoredRecord = { keyId, key, value, version, expiresAtMs, deleted, operation, existed, partedMs }
-    this.#keep(record, deleted ? 'delete' : 'put')
+    this.#keep(record, held, deleted ? 'delete' : 'put')
     return record
   }
 
@@ -150,8 +154,8 @@ export class Storage {
       if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)
       return null
     }
-    const kept = this.#isLongDeleted(record) ? buried(record, this.#self) : record
-    this.#keep(kept, 'copy')
+    const kept = held === undefined && this.#isLongDeleted(record) ? buried(record, this.#self) : record
+    this.#keep(kept, held, 'copy')
     return kept
   }
 
@@ -175,10 +179,9 @@ export class Storage {
     this.store.forgotten = [...others, arc].slice(-MAX_FORGOTTEN)
   }
 
-  /** Whether a record was deleted so long ago that its tombstone is gone. */
+  /** Whether a record that is missing here was deleted so long ago that its tombstone is gone. */
   #isLongDeleted(record: StoredRecord): boolean {
-    const { keyId, key, deleted } = record
-    return !deleted && this.#knownDeleted(record).length > 0 && this.store.get(keyId, key) === undefined
+    return !record.deleted && this.#knownDeleted(record).length > 0
   }
 
   /** What is remembered of deletions, as far as it covers a record of this id and age. */
@@ -190,8 +193,7 @@ export class Storage {
     return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && covers(one))
   }
 
-  #keep(record: StoredRecord, cause: RecordCause): void {
-    const before = this.store.get(record.keyId, record.key)
+  #keep(record: StoredRecord, before: StoredRecord | undefined, cause: RecordCause): void {
     // A copy may replace a write that no majority ever held. That write was never done, so it is not remembered as done.
     const past = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
     if (past !== null) this.recent.replaced.add(past, this.#clock.now())

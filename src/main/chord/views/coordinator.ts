@@ -40,7 +40,7 @@ export class Coordinator {
   readonly #deps: CoordinatorDeps
   readonly #others: readonly Member[]
   readonly #majority: number
-  readonly #outboxes = new Map<Id, Outbox>()
+  readonly #outboxes: readonly Outbox[]
   readonly #holdings: Holdings
   #ceilingMs: number
   /** The highest wall time that a waiting write needs, ms. It is ahead of this clock if a faster one wrote the key before. */
@@ -64,7 +64,7 @@ export class Coordinator {
     this.#holdings = new Holdings(this.#majority)
     this.#toldMs = view.floorMs
     this.#ceilingMs = view.members.length === 1 ? Number.POSITIVE_INFINITY : view.floorMs
-    for (const one of this.#others) this.#outboxes.set(one.id, this.#outboxOf(one))
+    this.#outboxes = this.#others.map((one, place) => this.#outboxOf(one, place))
   }
 
   /** Whether this node is the only member: then nobody has to be asked or waited for. */
@@ -74,7 +74,7 @@ export class Coordinator {
 
   /** Whether every member has all that was written. */
   get isIdle(): boolean {
-    return [...this.#outboxes.values()].every((one) => one.isEmpty)
+    return this.#outboxes.every((one) => one.isEmpty)
   }
 
   /** Whether a majority answered when it was asked last. */
@@ -90,7 +90,7 @@ export class Coordinator {
   /** The view is over. Nothing is acknowledged by that: whoever waits asks again in the next view. */
   close(): void {
     this.#closed = true
-    for (const outbox of this.#outboxes.values()) outbox.close()
+    for (const outbox of this.#outboxes) outbox.close()
     for (const end of this.#openRounds) end('over')
     this.#holdings.close()
   }
@@ -130,7 +130,7 @@ export class Coordinator {
       this.#wantedMs = Math.max(this.#wantedMs, nextMs)
       const confirmed = await this.#within(this.confirm(), deadlineMs)
       if (confirmed === 'over' || this.#closed) return null
-      if (confirmed !== 'unreachable') continue
+      if (confirmed === 'held') continue
       if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
       await pause(clock, RETRY_MS)
     }
@@ -145,11 +145,13 @@ export class Coordinator {
     const need = consistency === 'all' ? this.view.members.length : this.#majority
     // A retry waits, too: enough members may still have to get what its first attempt wrote.
     const kept = this.awaitCopies(record, need)
-    const reply = await written
+    const reply = written instanceof Promise ? await written : written
     if (reply.kind !== 'written') return reply
     const outcome = await this.#within(kept, deadlineMs)
     if (outcome === 'over') return null
-    return outcome === 'held' ? { ...reply, copies: need, members: this.view.members.length } : this.#unreachable()
+    if (outcome !== 'held') return this.#unreachable()
+    const { version, existed } = reply
+    return { kind: 'written', version, existed, copies: need, members: this.view.members.length }
   }
 
   /** Writes where this node is the only member. */
@@ -169,7 +171,7 @@ export class Coordinator {
     this.#holdings.took(record)
     const { recent } = this.#deps.storage
     const past = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
-    for (const outbox of this.#outboxes.values()) outbox.add(record, past)
+    for (const outbox of this.#outboxes) outbox.add(record, past)
   }
 
   /** Resolves when so many members hold a record that is here, this node included. */
@@ -203,18 +205,18 @@ export class Coordinator {
     if (this.#nextCeilingMs() > this.#ceilingMs + CEILING_MS / 2) void this.confirm()
   }
 
-  #outboxOf(member: Member): Outbox {
+  #outboxOf(member: Member, place: number): Outbox {
     const { clock } = this.#deps
     return new Outbox({
       send: (records, replaced) => this.#send(member, records, replaced),
-      onKept: (record) => this.#holdings.holds(member.id, record),
+      onKept: (record) => this.#holdings.holds(place, record),
       isRecent: (write) => this.#deps.storage.recent.replaced.remembers(write),
       pause: (ms) => pause(clock, ms),
       soon: (task) => void Promise.resolve().then(task)
     })
   }
 
-  async #send(
+  #send(
     member: Member,
     records: readonly StoredRecord[],
     replaced: readonly ReplacedWrite[]
@@ -296,9 +298,10 @@ export class Coordinator {
     return outcome
   }
 
-  async #within(awaited: Promise<Outcome>, deadlineMs: number): Promise<Outcome> {
+  /** Resolves to null when the deadline comes first. */
+  #within(awaited: Promise<Outcome>, deadlineMs: number): Promise<Outcome | null> {
     const { clock } = this.#deps
-    return (await inTime(clock, awaited, deadlineMs - clock.now())) ?? 'unreachable'
+    return inTime(clock, awaited, deadlineMs - clock.now())
   }
 
   #unreachable(): DataReply {

@@ -22,8 +22,8 @@ interface Waiting {
 /** The copies of one key. */
 interface Holding {
   newest: Version
-  /** What each other member is known to hold. */
-  readonly held: Map<Id, Version>
+  /** What each other member is known to hold, by its place among them. */
+  readonly held: (Version | undefined)[]
   waiting: readonly Waiting[]
 }
 
@@ -50,7 +50,7 @@ export class Holdings {
   /** A record was taken in, which nobody else is known to hold. */
   took({ key, version }: StoredRecord): void {
     const holding = this.#keys.get(key)
-    if (holding === undefined) this.#keys.set(key, { newest: version, held: new Map(), waiting: [] })
+    if (holding === undefined) this.#keys.set(key, { newest: version, held: [], waiting: [] })
     else holding.newest = version
   }
 
@@ -70,14 +70,16 @@ export class Holdings {
     return outcome
   }
 
-  /** A member has this version, and so no need of those before it. */
-  holds(member: Id, { key, version }: StoredRecord): void {
+  /** The member at this place has this version, and so no need of those before it. */
+  holds(place: number, { key, version }: StoredRecord): void {
     const holding = this.#keys.get(key)
     if (holding === undefined) return
-    holding.held.set(member, version)
-    const done = holding.waiting.filter((one) => count(holding, one.version) >= one.need)
-    if (done.length > 0) holding.waiting = holding.waiting.filter((one) => !done.includes(one))
-    for (const { end } of done) end('held')
+    holding.held[place] = version
+    holding.waiting = holding.waiting.filter((one) => {
+      const isHeld = count(holding, one.version) >= one.need
+      if (isHeld) one.end('held')
+      return !isHeld
+    })
     this.#tidy(key, holding)
   }
 
@@ -103,6 +105,6 @@ export class Holdings {
 /** Members that hold the version or a newer one, the coordinator included. */
 function count({ held }: Pick<Holding, 'held'>, version: Version): number {
   let holders = 1
-  for (const one of held.values()) if (compareVersions(one, version) >= 0) holders++
+  for (const one of held) if (one !== undefined && compareVersions(one, version) >= 0) holders++
   return holders
 }

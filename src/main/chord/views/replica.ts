@@ -107,19 +107,18 @@ export class Replica {
   // What peers ask. The members choose the next view by Paxos (`prepare`, `accept`). A member that has promised a ballot is
   // fenced: it refuses `replicate` and `confirm` for the rest of this view.
 
-  async replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): Promise<ViewAnswer> {
+  replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): ViewAnswer | Promise<ViewAnswer> {
     const { storage, check, clock } = this.#deps
     for (const record of records) {
       check(record)
       if (!inArc(view.start, record.keyId, view.end)) throw outside(record)
     }
-    const answer = this.#support(from, view, ceilingMs)
-    if (answer.verdict === 'granted') {
-      this.#keep(from, view, records)
-      for (const write of replaced) storage.recent.replaced.add(write, clock.now())
-      await storage.store.flushed()
-    }
-    return this.#toViewAnswer(answer)
+    const answer = this.#toViewAnswer(this.#support(from, view, ceilingMs))
+    if (answer.verdict !== 'granted') return answer
+    this.#keep(from, view, records)
+    const nowMs = clock.now()
+    for (const write of replaced) storage.recent.replaced.add(write, nowMs)
+    return storage.store.flushed()?.then(() => answer) ?? answer
   }
 
   confirm({ view, from, ceilingMs }: RequestOf<'confirm'>): ViewAnswer {
