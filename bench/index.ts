@@ -9,6 +9,7 @@ import { faultFigures } from './faults'
 import { Report } from './figures'
 import { holdFigures } from './holds'
 import { idle, runIdle } from './idle'
+import { bareLoad } from './links'
 import { hungNode, insideLoad, runClient, unaryLoad } from './load'
 import { recordFigures } from './record'
 import { repair } from './repair'
@@ -54,6 +55,7 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
   inside: (report) => insideLoad(report, Math.min(runs, 3), options.quick ? 20_000 : 100_000),
   faults: (report) => faultFigures(report, Math.min(runs, 3), options.quick ? 5000 : 50_000),
   unary: (report) => unaryLoad(report, 20_000),
+  bare: (report) => bareLoad(report, 20_000),
   rest: async (report) => {
     const { restLoad, scrape } = await rest()
     await restLoad(report, options.quick ? 4000 : 20_000)

@@ -6,8 +6,8 @@ import { RingClient } from '../src/main/rpc/client'
 import { median, quantile, type Report } from './figures'
 import { startedRing } from './ring'
 
-const NODES = 5
-const VALUE_BYTES = 100
+export const NODES = 5
+export const VALUE_BYTES = 100
 
 /** Begins the names of figures about several copies. */
 export const ofCopies = (replicas: number): string => (replicas === 1 ? '' : `n${replicas}_`)

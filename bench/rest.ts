@@ -4,11 +4,9 @@ import { performance } from 'node:perf_hooks'
 import { labRest } from '../src/main/gateway/rest/lab-rest'
 import type { BenchLab } from './bench-lab'
 import { median, type Report } from './figures'
-import { type ClientResult, flood, inChild } from './load'
+import { type ClientResult, flood, inChild, NODES, VALUE_BYTES } from './load'
 import { startedRing } from './ring'
 
-const NODES = 5
-const VALUE_BYTES = 100
 const IN_FLIGHT = 16
 const SCRAPES = 20
 const TOKEN = 'a-token-for-measuring'

@@ -9,6 +9,7 @@ import {
   READ_TIMEOUT_MS
 } from '../../shared/limits'
 import { Turns } from '../../shared/turns'
+import { Unread } from '../../shared/unread'
 import { type Named, namedBy, type RingTls } from './ring-tls'
 
 /** What HTTP/2 begins with: the client's preface and an empty SETTINGS frame, in bytes. */
@@ -38,41 +39,30 @@ class Connection {
   readonly named: Named | null | undefined
   readonly certificate: PeerCertificate | undefined
   readonly socket: Socket
-  private readonly readMs: number
   private readonly own = new Turns(MAX_VALUES_PER_CONNECTION)
-  private unread = 0
-  private timer: NodeJS.Timeout | null = null
+  private readonly unread: Unread
 
   constructor(socket: Socket, readMs: number, certificate: PeerCertificate | undefined) {
     this.socket = socket
     this.certificate = certificate
     this.named = certificate === undefined ? undefined : namedBy(certificate)
-    this.readMs = readMs
-    socket.on('close', () => this.rest())
+    this.unread = new Unread(readMs, () => socket.destroy())
+    socket.on('close', () => this.unread.end())
   }
 
   /** Resolves when there is room for one more large answer, with what to call when the peer has it. */
   async room(): Promise<() => void> {
     const endOwn = await this.own.take()
     const end = await everybody.take()
-    this.unread++
-    this.timer ??= setTimeout(() => this.socket.destroy(), this.readMs).unref()
+    this.unread.sent()
     let ended = false
     return () => {
       if (ended) return
       ended = true
       end()
       endOwn()
-      this.unread--
-      this.rest()
-      // It reads: the next answer gets its own time.
-      if (this.unread > 0) this.timer = setTimeout(() => this.socket.destroy(), this.readMs).unref()
+      this.unread.taken()
     }
-  }
-
-  private rest(): void {
-    if (this.timer !== null) clearTimeout(this.timer)
-    this.timer = null
   }
 }
 
