@@ -3,6 +3,7 @@ import { beforeEach, expect, test } from 'vitest'
 import { type Id, idSpace, inArc, toId } from '../../shared/ids'
 import type { StoredRecord, Version } from '../chord/messages'
 import { MemoryStore } from '../store/memory-store'
+import { keyAnswers } from './key-answers'
 import { KeyIndex } from './key-index'
 import { StoreWatch } from './store-watch'
 import type { KeyQuery } from './protocol'
@@ -360,4 +361,22 @@ test('lists the keys of an arc, around the top too, in any order', () => {
     expect(ids(arc, 'id')).toEqual(wanted)
     expect(ids(arc, 'key')).toEqual(wanted)
   }
+})
+
+test('a deleted key stays away when its tombstones are dropped, though a hung node holds its old value', async () => {
+  for (const node of ['4000', '8000', 'c000']) store(node).store.set(record(1))
+  store('4000').hide()
+  for (const node of ['8000', 'c000']) store(node).store.set(record(1, { version: version(2), deleted: true }))
+  for (const node of ['8000', 'c000']) store(node).store.delete(record(1).keyId, 'key:1')
+  expect(
+    await keyAnswers(
+      index,
+      () => [],
+      () => nowMs
+    ).records({})
+  ).toEqual({ records: [] })
+  store('4000').show()
+  expect([index.keys, page().keys, index.losses.size]).toEqual([0, [], 0])
+  store('4000').store.delete(record(1).keyId, 'key:1')
+  expect([index.keys, index.heldBy('4000'), index.losses.size]).toEqual([0, 0, 0])
 })

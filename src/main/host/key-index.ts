@@ -136,6 +136,11 @@ export class KeyIndex {
   /** A node's store dropped its record of this key. */
   dropped(node: Id, key: string): void {
     this.feed?.dropped(node, key, '')
+    const { holders = [], copies = [], record } = this.entries.get(key) ?? {}
+    const tombstones = holders.filter((_, i) => copies[i]?.deleted === true)
+    // The last tombstone is dropped when the deletion is final. What a hung node holds of the key never counts again.
+    if (record?.deleted === true && tombstones.length === 1 && tombstones[0] === node)
+      for (const holder of holders) if (holder !== node && this.hidden.has(holder)) this.release(holder, key, null)
     this.release(node, key, 'dropped')
   }
 
