@@ -9,7 +9,8 @@ const MAX_RUNS = 150
 /** The failing run again with as few faults as were needed; the run itself when none could be left out. */
 export async function shrink(failing: RunResult, options: RunOptions): Promise<RunResult> {
   let best = failing
-  const { faults } = profileOf(failing.seed, options.events, options.replicas, options.clients)
+  const { events, replicas, clients, places, blackouts } = options
+  const { faults } = profileOf(failing.seed, events, replicas, clients, places, blackouts)
   const fails = async (some: readonly PlannedFault[]): Promise<boolean> => {
     const result = await simulate(failing.seed, { ...options, faults: some })
     const isSame = sameFailure(result, failing)
