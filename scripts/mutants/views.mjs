@@ -3,6 +3,7 @@ import { rowsOf } from './rows.mjs'
 
 export const VIEWS = [
   ...rowsOf('views/coordinator.ts', [
+    ['a view that ends does not say that it stored the write', "return 'stored'", 'return null', 'views/retries'],
     [
       'a write is read before a majority holds it',
       'if (held === undefined || this.#holdings.isCommitted(held)) return',
@@ -33,6 +34,14 @@ export const VIEWS = [
       'what came home goes on to the members without its past',
       'replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]',
       'replaced === null ? [] : [replaced]',
+      'views/retries'
+    ]
+  ]),
+  ...rowsOf('routing/requests.ts', [
+    [
+      'a write that a node stored without acknowledging it is sent again as a new one',
+      'if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs',
+      '',
       'views/retries'
     ]
   ]),

@@ -70,13 +70,13 @@ export type DataReply =
    * this was said; both are 0 where each key has one copy.
    */
   | { kind: 'written'; version: Version; existed: boolean; copies: number; members: number }
-  /** Not mine to serve: ask `hint` if there is one, else look the key up again. */
-  | { kind: 'moved'; hint: NodeRef | null }
+  /** Not mine to serve: ask `hint` if there is one, else look the key up again. `wasStored`: the write may count all the same. */
+  | { kind: 'moved'; hint: NodeRef | null; wasStored?: boolean }
   /** The only copy is at `holder`, which does not answer. */
   | { kind: 'absent'; holder: Id }
   /** A retry of a write that may have been applied at a node that is out of reach: it is not applied here. */
   | { kind: 'doubtful' }
-  /** The members of the view of (start, end] did not do it in time; `reached` of `copies` answered when they were asked last. */
+  /** The members of the view of (start, end] did not do it in time, though a write may be stored; `reached` of `copies` answered last. */
   | { kind: 'unreachable'; start: Id; end: Id; reached: number; copies: number }
 
 /** Where a record lies on the circle: several keys may share one id. Places are ordered by id, then by key. */

@@ -272,9 +272,12 @@ export class Peers {
     const answered = this.#transport.call(ref, method, request, timeoutMs, trace)
     const ended = (error: ChordError | null): void => {
       const tookMs = this.#clock.now() - startedMs
-      if (error === null && by !== null) by.last = trace.rpc
-      if (error === null && PROMPT_METHODS.has(method)) this.#patience.answered(tookMs)
-      if (error === null && isPeer) this.#answered(ref)
+      if (error === null) {
+        if (by !== null) by.last = trace.rpc
+        if (PROMPT_METHODS.has(method)) this.#patience.answered(tookMs)
+        if (isPeer) this.#noteAlive(ref.id)
+        if (isPeer) this.#book.used(ref)
+      }
       this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, startedMs, tookMs }, trace, error), trace)
     }
     // This runs before whatever the caller does with the answer.
@@ -283,11 +286,6 @@ export class Peers {
       (cause) => ended(ChordError.from(cause))
     )
     return answered
-  }
-
-  #answered(ref: NodeRef): void {
-    this.#noteAlive(ref.id)
-    this.#book.used(ref)
   }
 
   /**

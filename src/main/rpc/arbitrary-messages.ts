@@ -121,7 +121,7 @@ const dataReply: fc.Arbitrary<DataReply> = fc.oneof(
     copies: fc.nat(8),
     members: fc.nat(8)
   }),
-  fc.record({ kind: fc.constant('moved' as const), hint: fc.option(node) }),
+  fc.record({ kind: fc.constant('moved' as const), hint: fc.option(node), wasStored: fc.boolean() }),
   fc.record({ kind: fc.constant('absent' as const), holder: id }),
   fc.record({ kind: fc.constant('doubtful' as const) }),
   fc.record({ kind: fc.constant('unreachable' as const), start: id, end: id, reached: uint, copies: uint })

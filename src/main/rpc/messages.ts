@@ -116,7 +116,7 @@ const routeReply = oneOf<RouteReply>({
 const dataReply = oneOf<DataReply>({
   found: [1, message({ record: oneOrNull(1, readRecord) }, 'found')],
   written: [3, message({ version: one(1, version), existed: bool(2), copies: uint(3), members: uint(4) }, 'written')],
-  moved: [2, message({ hint: oneOrNull(1, nodeRef) }, 'moved')],
+  moved: [2, message({ hint: oneOrNull(1, nodeRef), wasStored: bool(2) }, 'moved')],
   absent: [4, message({ holder: id(1) }, 'absent')],
   doubtful: [6, message({}, 'doubtful')],
   unreachable: [7, message({ start: id(1), end: id(2), reached: uint(3), copies: uint(4) }, 'unreachable')]

@@ -140,6 +140,11 @@ interface Answered {
   readonly redirected: boolean
 }
 
+/** Whether a write that got this answer may count all the same. */
+export function mayBeStored(reply: DataReply): boolean {
+  return reply.kind === 'unreachable' || (reply.kind === 'moved' && reply.wasStored === true)
+}
+
 /** Ends a request at once: no other node could do better. */
 class FinalError extends ChordError {}
 
@@ -249,6 +254,7 @@ class Attempts {
         hop.tookMs = clock.now() - startedMs
         if (owner !== self.id || from !== self.id) this.path.push(hop)
         if (reply.kind === 'found' || reply.kind === 'written') return { owner, reply, redirected: redirects > 0 }
+        if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs
         const hint = this.#next(reply)
         if (hint === null || hint.id === owner || this.avoid().includes(hint.id)) return null
         peers.learn(hint)

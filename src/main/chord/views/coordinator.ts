@@ -5,7 +5,7 @@
  * majority does not hold (holdings.ts). No clocks are compared.
  */
 import type { Id } from '../../../shared/ids'
-import { type Consistency, majorityOf } from '../../../shared/consistency'
+import { majorityOf } from '../../../shared/consistency'
 import type { Party } from '../party'
 import { isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
@@ -120,8 +120,8 @@ export class Coordinator {
     }
   }
 
-  /** As `read`; the write is known by its operation wherever it is tried again. */
-  async write(request: WriteRequest, timeoutMs: number, consistency: Consistency): Promise<DataReply | null> {
+  /** As `read`, or `stored` when the view ended with the write kept here. Its operation names it wherever it is tried again. */
+  async write(request: WriteRequest, timeoutMs: number): Promise<DataReply | 'stored' | null> {
     const { storage, clock } = this.#deps
     const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
     for (;;) {
@@ -142,13 +142,13 @@ export class Coordinator {
     // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
     if (record === undefined) return written
     if (record.version.wallMs > this.#toldMs) this.#tellNeighbours()
-    const need = consistency === 'all' ? this.view.members.length : this.#majority
+    const need = request.consistency === 'all' ? this.view.members.length : this.#majority
     // A retry waits, too: enough members may still have to get what its first attempt wrote.
     const kept = this.awaitCopies(record, need)
     const reply = written instanceof Promise ? await written : written
     if (reply.kind !== 'written') return reply
     const outcome = await this.#within(kept, deadlineMs)
-    if (outcome === 'over') return null
+    if (outcome === 'over') return 'stored'
     if (outcome !== 'held') return this.#unreachable()
     const { version, existed } = reply
     return { kind: 'written', version, existed, copies: need, members: this.view.members.length }

@@ -2,10 +2,12 @@
 import { clockwiseFrom } from '../../../shared/ids'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys'
-import { KEY, setting } from '../../sim/three-copies'
+import { KEY, type Message, setting } from '../../sim/three-copies'
 import { idBefore } from '../arcs'
+import { Unsent } from '../errors'
 import type { RequestOf } from '../messages'
 import type { ChordNode } from '../node'
+import type { Transport } from '../ports'
 import { expect, test } from 'vitest'
 
 test('a write that was replaced is not applied again when it is retried at the next coordinator', async () => {
@@ -184,6 +186,44 @@ test('a retry is in doubt where those who knew of the write have died, though on
   expect(await ring.finish(Promise.resolve(m.handle('write', { ...request, ageMs }, 5000)))).toEqual({
     kind: 'doubtful'
   })
+})
+
+test.each([
+  ['moved', 'quorum'],
+  ['unreachable', 'two']
+] as const)('a write that was stored and answered "%s" is in doubt after its range is lost', async (_, consistency) => {
+  const all = await setting(5, 8)
+  const { ring, c, reader, heldAt, read } = all
+  const client = after(ring, c, 5)
+  const keyId = ring.hash(KEY)
+  // After its first attempt the client gets no connection for a while, so it knows that the others did nothing.
+  const transport = ring.network.transports.get(client.self.address) as Transport
+  const call = transport.call.bind(transport)
+  let isCut = false
+  transport.call = (to, method, ...rest) =>
+    isCut && method === 'write' ? Promise.reject(new Unsent('no connection')) : call(to, method, ...rest)
+  const isCopy = ({ from, method }: Message): boolean => from === c && ['replicate', 'push'].includes(method)
+  all.breaks = isCopy
+  const one = client.put(KEY, bytes('one'), 0, 5000, consistency).then(() => 'written', String)
+  await until(ring, () => heldAt(c) === 'one')
+  isCut = true
+  if (consistency === 'two') await ring.clock.run(10)
+  all.breaks = (message) => isCopy(message) && message.method === 'replicate'
+  const joiner = ring.make('joiner', keyId)
+  void joiner.join([reader.self])
+  await until(ring, () => joiner.coordinates(keyId))
+  all.breaks = () => false
+  expect(await read(reader)).toBe('one')
+  await ring.finish(reader.put(KEY, bytes('two'), 0, 5000, 'all'))
+  for (const dead of [joiner, c]) ring.crash(dead)
+  await until(ring, () => inOrder(ring).some((node) => node.coordinates(keyId)))
+  // The one member that is left knows of both writes, and goes as well.
+  const last = inOrder(ring).filter((node) => heldAt(node) !== undefined)
+  for (const dead of last) ring.crash(dead)
+  await until(ring, () => inOrder(ring).some((node) => node.coordinates(keyId)))
+  isCut = false
+  expect(await ring.finish(one)).toMatch(/write in doubt/)
+  expect(await read(client)).toBeUndefined()
 })
 
 test('a retry is in doubt at a node that joined after the range was lost', async () => {

@@ -78,7 +78,7 @@ export class Serving {
     if (count !== null) {
       return this.#atMember(keyId, ({ view }) => this.#anyMember.write(view, request, count, timeoutMs))
     }
-    return this.#serve(request.keyId, timeoutMs, (one, leftMs) => one.write(request, leftMs, consistency))
+    return this.#serve(request.keyId, timeoutMs, (one, leftMs) => one.write(request, leftMs))
   }
 
   /**
@@ -132,25 +132,27 @@ export class Serving {
   async #serve(
     keyId: Id,
     timeoutMs: number,
-    ask: (coordinator: Coordinator, leftMs: number) => Promise<DataReply | null>
+    ask: (coordinator: Coordinator, leftMs: number) => Promise<DataReply | 'stored' | null>
   ): Promise<DataReply> {
     const { clock, self, membership, peers, lives } = this.#deps
     const deadlineMs = clock.now() + timeoutMs
+    let wasStored = false
     for (;;) {
       if (membership.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${self.id}`)
       // This node has stopped serving: the caller looks the owner up again.
-      if (this.#closed) return { kind: 'moved', hint: null }
+      if (this.#closed) return { kind: 'moved', hint: null, wasStored }
       const leftMs = deadlineMs - clock.now()
       if (leftMs <= 0) throw new ChordError('timeout', `caller has given up after ${timeoutMs} ms`)
       const coordinator = this.coordinatorAt(keyId)
       if (coordinator !== undefined) {
         const reply = await ask(coordinator, leftMs)
-        if (reply !== null) return reply
+        if (reply === 'stored') wasStored = true
+        else if (reply !== null) return reply
         if (this.coordinatorAt(keyId) !== coordinator) continue
       }
       const acceptor = this.#deps.replica.acceptorAt(keyId)
       if (acceptor === undefined || this.#living(acceptor.view)[0]?.id !== self.id) {
-        const reply = this.#elsewhere(keyId)
+        const reply = this.#elsewhere(keyId, wasStored)
         // Whoever has the only copy may have died a moment ago: then this node is about to begin the range anew.
         const waitMs = Math.min(leftMs, peers.timeoutMs) * WAIT_SHARE
         if (reply.kind === 'absent' && lives.isLooking && (await this.#changesWithin(waitMs))) continue
@@ -172,7 +174,7 @@ export class Serving {
   }
 
   /** What is said of a key that this node does not coordinate: who may, or that the only one who holds it is silent. */
-  #elsewhere(keyId: Id): DataReply {
+  #elsewhere(keyId: Id, wasStored = false): DataReply {
     const { replica, ring, peers, lives } = this.#deps
     const [only, ...others] = replica.knownAt(keyId)?.members ?? []
     const isOut = only !== undefined && others.length === 0 && ring.owns(keyId) && !sameParty(only, replica.party)
@@ -180,7 +182,7 @@ export class Serving {
       lives.look([only])
       return { kind: 'absent', holder: only.id }
     }
-    return { kind: 'moved', hint: this.#hint(keyId) }
+    return { kind: 'moved', hint: this.#hint(keyId), wasStored }
   }
 
   /** Who may serve a key that this node does not coordinate. */

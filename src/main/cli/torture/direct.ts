@@ -7,6 +7,7 @@ import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
+import { mayBeStored } from '../../chord/routing/requests'
 import { hashId } from '../../host/identity'
 import { RingClient } from '../../rpc/client'
 import type { Value } from '../../sim/linearizability'
@@ -102,10 +103,9 @@ export class DirectWrites {
       return code === 'refused' || code === 'off-ring' ? null : 'unheard'
     }
     if (reply.kind === 'written') return this.#random.chance(UNHEARD) ? 'unheard' : 'done'
-    if (reply.kind === 'moved') return reply.hint
+    if (mayBeStored(reply)) return 'unheard'
     if (reply.kind === 'doubtful' || reply.kind === 'absent') return 'in doubt'
-    // Too few copies answered in time: one of them may have it.
-    return reply.kind === 'unreachable' ? 'unheard' : null
+    return reply.kind === 'moved' ? reply.hint : null
   }
 
   /** Who owns an id, by the word of any node; any node where that one does not say. */

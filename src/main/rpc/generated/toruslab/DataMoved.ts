@@ -10,6 +10,10 @@ export interface DataMoved {
    * Who serves it now; absent when the key must be looked up again.
    */
   'hint'?: (_toruslab_NodeRef | null);
+  /**
+   * The node stored the write before its view ended. The write may count, so its next attempt is a retry.
+   */
+  'wasStored'?: (boolean);
 }
 
 /**
@@ -20,4 +24,8 @@ export interface DataMoved__Output {
    * Who serves it now; absent when the key must be looked up again.
    */
   'hint': (_toruslab_NodeRef__Output | null);
+  /**
+   * The node stored the write before its view ended. The write may count, so its next attempt is a retry.
+   */
+  'wasStored': (boolean);
 }

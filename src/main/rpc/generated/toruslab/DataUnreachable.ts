@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 /**
- * Too few members of the view of (start, end] answered.
+ * Too few members of the view of (start, end] answered. A write may be stored, so its next attempt is a retry.
  */
 export interface DataUnreachable {
   'start'?: (Buffer | Uint8Array | string);
@@ -13,7 +13,7 @@ export interface DataUnreachable {
 }
 
 /**
- * Too few members of the view of (start, end] answered.
+ * Too few members of the view of (start, end] answered. A write may be stored, so its next attempt is a retry.
  */
 export interface DataUnreachable__Output {
   'start': (Buffer);
