@@ -8,8 +8,6 @@ import { RingClient } from '../src/main/rpc/client'
 import { LabClock } from '../src/main/rpc/lab-clock'
 import { LinkTransport } from '../src/main/rpc/link-transport'
 import { RingServer } from '../src/main/rpc/server'
-import type { Report } from './figures'
-import { type ClientResult, inChild, NODES, VALUE_BYTES } from './load'
 
 /** Medians over all calls of one way to ask. */
 export interface RoundTrips {
@@ -52,30 +50,15 @@ export async function benchLinks(options: LinkBenchOptions = {}): Promise<LinkFi
   }
 }
 
-/** The loads of `load.ts` on servers that have no node behind them: no ring can be faster than these. */
-export async function bareLoad(report: Report, count: number): Promise<void> {
-  const nodes = await Promise.all(Array.from({ length: NODES }, (_, i) => echoNode(String(i + 1).repeat(40))))
-  const anyNode = () => nodes[Math.floor(Math.random() * NODES)]!
-  const request = { keyId: '0'.repeat(40), key: 'load-1000', consistency: 'quorum' } as const
-  const ask = async (): Promise<unknown> => {
-    const [from, to] = [anyNode(), anyNode()]
-    return from === to ? null : from.links.call(to.ref, 'read', request, 5000)
-  }
-  await flood(ask, 64, 3000)
-  const { calls, tookMs } = await flood(ask, 64, 10_000)
-  report.add({ name: 'bare_per_s/inside64', value: (calls / tookMs) * 1000, unit: '/s' })
-  const addresses = nodes.map(({ ref }) => ref.address).join(',')
-  const [put] = await inChild<[ClientResult]>(['--client', addresses, '--count', String(count)])
-  report.add({ name: 'bare_per_s/unary16', value: put.perSecond, unit: '/s', note: `${put.failed} failed of ${count}` })
-  await Promise.all(nodes.map((node) => node.close()))
-}
-
 /** A server that has one answer for each question. */
-async function echoNode(id: string): Promise<{ ref: NodeRef; links: LinkTransport; close(): Promise<void> }> {
+export async function echoNode(
+  id: string,
+  valueBytes = 0
+): Promise<{ ref: NodeRef; links: LinkTransport; close(): Promise<void> }> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const ref = { id, address: server.address }
   const links = new LinkTransport({ self: ref, space: SPACE_160, clock: new LabClock() })
-  const value = new Uint8Array(VALUE_BYTES)
+  const value = new Uint8Array(valueBytes)
   const version = { wallMs: Date.now(), counter: 0, writer: id }
   const past = { expiresAtMs: 0, deleted: false, operation: id.slice(0, 20), existed: true, partedMs: 0 }
   const replies: { [M in Method]?: ResponseOf<M> } = {

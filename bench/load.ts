@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks'
 import type { WorkloadResult } from '../src/main/host/protocol'
 import { RingClient } from '../src/main/rpc/client'
 import { median, quantile, type Report } from './figures'
+import { echoNode } from './links'
 import { startedRing } from './ring'
 
 export const NODES = 5
@@ -104,6 +105,26 @@ export async function unaryLoad(report: Report, count: number, replicas = 1): Pr
     })
     report.add({ name: `${op}_p99_ms/${ofCopies(replicas)}unary16`, value: p99Ms, unit: 'ms', aim: { atMost: 20 } })
   }
+}
+
+/** The same loads on servers that have no node behind them: no ring can be faster than these. */
+export async function bareLoad(report: Report, count: number): Promise<void> {
+  const nodes = await Promise.all(
+    Array.from({ length: NODES }, (_, i) => echoNode(String(i + 1).repeat(40), VALUE_BYTES))
+  )
+  const anyNode = () => nodes[Math.floor(Math.random() * NODES)]!
+  const request = { keyId: '0'.repeat(40), key: 'load-1000', consistency: 'quorum' } as const
+  const ask = async (): Promise<unknown> => {
+    const [from, to] = [anyNode(), anyNode()]
+    return from === to ? null : from.links.call(to.ref, 'read', request, 5000)
+  }
+  await flood(ask, 10 * count, 64)
+  const { perSecond } = await flood(ask, 30 * count, 64)
+  report.add({ name: 'bare_per_s/inside64', value: perSecond, unit: '/s' })
+  const addresses = nodes.map(({ ref }) => ref.address).join(',')
+  const [put] = await inChild<[ClientResult]>(['--client', addresses, '--count', String(count)])
+  report.add({ name: 'bare_per_s/unary16', value: put.perSecond, unit: '/s', note: `${put.failed} failed of ${count}` })
+  await Promise.all(nodes.map((node) => node.close()))
 }
 
 /** The client's side, in its own process. */
