@@ -3,6 +3,12 @@ import { rowsOf } from './rows.mjs'
 
 export const VIEWS = [
   ...rowsOf('views/coordinator.ts', [
+    [
+      'a retry does not grow older while it waits',
+      'aged(request, clock.now() - startedMs)',
+      'request',
+      'views/retries'
+    ],
     ['a view that ends does not say that it stored the write', "return 'stored'", 'return null', 'views/retries'],
     [
       'a write is read before a majority holds it',

@@ -70,7 +70,10 @@ export type DataReply =
    * this was said; both are 0 where each key has one copy.
    */
   | { kind: 'written'; version: Version; existed: boolean; copies: number; members: number }
-  /** Not mine to serve: ask `hint` if there is one, else look the key up again. `wasStored`: the write may count all the same. */
+  /**
+   * Not mine to serve: ask `hint` if there is one, else look the key up again. `wasStored`: this node stored the write before
+   * its view ended, so the next attempt is a retry.
+   */
   | { kind: 'moved'; hint: NodeRef | null; wasStored?: boolean }
   /** The only copy is at `holder`, which does not answer. */
   | { kind: 'absent'; holder: Id }

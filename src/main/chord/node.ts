@@ -337,10 +337,7 @@ export class ChordNode implements Handler {
     return this.tracing.tick()
   }
 
-  /**
-   * Address of another node that holds a key, as far as this one knows, of those that `isOne` says yes to: it got the range,
-   * or has a copy. Null when there is none.
-   */
+  /** The address of another member of the key's view that is not down and passes `isOne`; null if there is none. */
   keptAt(keyId: Id, isOne: (address: string) => boolean): string | null {
     const { ranges, peers } = this.#parts
     const members = ranges.replica.knownAt(keyId)?.members ?? []

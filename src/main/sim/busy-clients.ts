@@ -8,7 +8,7 @@ import type { NodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../chord/messages'
 import type { ChordNode } from '../chord/node'
-import type { RequestOutcome } from '../chord/routing/requests'
+import { mayBeStored, type RequestOutcome } from '../chord/routing/requests'
 import { pause } from '../chord/waiting'
 import { Process } from './process'
 import type { BusyProfile } from './profile'
@@ -173,6 +173,7 @@ class Client {
         const reply = to === null ? null : await ask(to, ageMs)
         if (reply?.kind === 'found' || reply?.kind === 'written') return reply
         if (reply?.kind === 'doubtful' || reply?.kind === 'absent') return null
+        if (reply !== null && mayBeStored(reply)) unknownSinceMs ??= askedMs
         to = reply?.kind === 'moved' ? reply.hint : null
         // Two nodes may send it to each other while nobody serves the key.
         if (++redirects % MAX_REDIRECTS === 0) await pause(clock, this.random.magnitude(1, 30))

@@ -1,6 +1,7 @@
 /** What a node has to know of writes of the last moments, so that none is done twice when its client asks again. */
 import { type Id, inArc } from '../../../shared/ids'
 import type { Arc } from '../arcs'
+import type { WriteRequest } from '../messages'
 import { ReplacedWrites, RETRY_MS } from './replaced-writes'
 
 /** A range that began anew, as the memory of who served it is gone. */
@@ -22,4 +23,9 @@ export class RecentWrites {
     if (ageMs === 0 || this.#begunAnew.length === 0) return false
     return this.#begunAnew.some(({ start, end, atMs }) => nowMs - ageMs < atMs && inArc(start, keyId, end))
   }
+}
+
+/** A write after it has waited at a node: a retry is that much older, and a write that `wasStored` has become a retry. */
+export function aged(request: WriteRequest, waitedMs: number, wasStored = false): WriteRequest {
+  return request.ageMs === 0 && !wasStored ? request : { ...request, ageMs: Math.max(1, request.ageMs + waitedMs) }
 }

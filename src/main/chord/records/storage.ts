@@ -25,7 +25,7 @@ export class Storage {
   readonly #self: Id
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
-  /** Records from before this life, while retries from then may come. What they replaced went with that life's memory. */
+  /** Records from the disk, while retries from before may come. What they replaced is unknown, so older copies count as replaced. */
   readonly #fromDisk: Set<StoredRecord>
   readonly #startedMs: number
   #servedFrom: Id | null = null
@@ -40,6 +40,7 @@ export class Storage {
     this.store = store
     this.#clock = clock
     this.#emit = emit
+    // An arc from an id to itself is the whole circle.
     this.#fromDisk = new Set(store.range(self, self))
     this.#startedMs = clock.now()
     this.#lastVersion = { wallMs: 0, counter: 0, writer: self }
@@ -167,7 +168,7 @@ export class Storage {
     this.keepCopy(record)
   }
 
-  /** A record without its past takes the place of a view's record. A retry of that one, or of one before it, must not undo this. */
+  /** Notes `record` as replaced, so that a retry of it cannot overwrite `by`, which came without its past. */
   #noteReplaced(record: StoredRecord, by: StoredRecord): void {
     this.recent.replaced.add(replaced(record, by.version), this.#clock.now())
   }

@@ -3,8 +3,8 @@
  * believes and what a peer answered, and returns what the node believes next. The driver (ring.ts) asks the peers, the
  * simulator runs that driver, and the exhaustive checker enumerates these same functions.
  *
- * The theorem holds from r + 1 live nodes on. Below that the ring is in its bootstrap phase: a successor list holds all
- * other members and ends where it comes back to its own node, so it is shorter than r; a node alone has the list
+ * A successor list has r entries, and the theorem holds from r + 1 live nodes on. Below that, in the bootstrap phase, a list holds all
+ * other nodes and ends where it comes back to its own node, so it is shorter than r; a node alone has the list
  * [self] and is its own predecessor. A list is also shorter until the joins that filled the ring have spread.
  */
 import { between, type Id, type IdSpace, nextId } from '../../../shared/ids'

@@ -163,7 +163,7 @@ class Attempts {
   readonly #deadlineMs: number
   /** What the calls of this request belong to. */
   readonly #by: Activity | null
-  /** When a node was first asked that may have done the work though its answer did not come; null while there is none. */
+  /** When the first attempt was sent that may be stored without an acknowledgement; null while there is none. */
   #unknownSinceMs: number | null = null
   /** The last answer that too few copies of a view can be reached; null before. */
   #lastUnreachable: Extract<DataReply, { kind: 'unreachable' }> | null = null

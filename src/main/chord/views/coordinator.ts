@@ -2,11 +2,12 @@
  * The coordinator of one view, from its beginning to its end. It alone orders writes: it gives the version, keeps the
  * record, and acknowledges when enough members keep it too. It answers a read after a majority has confirmed, since the
  * read began, that the view still holds: then nobody else can have acknowledged anything. It answers with nothing that a
- * majority does not hold (holdings.ts). No clocks are compared.
+ * majority does not hold (holdings.ts). There is no lease, so a wrong clock cannot make a read stale.
  */
 import type { Id } from '../../../shared/ids'
 import { majorityOf } from '../../../shared/consistency'
 import type { Party } from '../party'
+import { aged } from '../records/recent-writes'
 import { isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
@@ -20,7 +21,7 @@ import { Outbox } from './outbox'
 import { CEILING_MS, type Member, nameOf, type View } from './view'
 
 /** Pause before a majority that was out of reach is asked again, ms. */
-const RETRY_MS = 25
+const PAUSE_MS = 25
 
 export interface CoordinatorDeps {
   readonly party: Party
@@ -115,15 +116,17 @@ export class Coordinator {
         if (outcome === 'over' || this.#isClosedOrFenced) return null
         if (outcome === 'held') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
       }
-      if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
-      await pause(clock, RETRY_MS)
+      if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
+      await pause(clock, PAUSE_MS)
     }
   }
 
-  /** As `read`, or `stored` when the view ended with the write kept here. Its operation names it wherever it is tried again. */
+  /** Resolves to the reply. If the view ends first: to `stored` when the write is kept here, else to null. */
   async write(request: WriteRequest, timeoutMs: number): Promise<DataReply | 'stored' | null> {
     const { storage, clock } = this.#deps
-    const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
+    const startedMs = clock.now()
+    const deadlineMs = startedMs + timeoutMs * WAIT_SHARE
+    // A version may not pass the ceiling that a majority knows, so the ceiling is raised first.
     for (;;) {
       const nextMs = storage.nextWallMs(request.keyId, request.key)
       if (nextMs <= this.#ceilingMs) break
@@ -131,13 +134,13 @@ export class Coordinator {
       const confirmed = await this.#within(this.confirm(), deadlineMs)
       if (confirmed === 'over' || this.#closed) return null
       if (confirmed === 'held') continue
-      if (clock.now() + RETRY_MS >= deadlineMs) return this.#unreachable()
-      await pause(clock, RETRY_MS)
+      if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
+      await pause(clock, PAUSE_MS)
     }
     if (this.#isClosedOrFenced) return null
     this.#lookAhead()
     // The storage calls `took`, which queues the record for every member. A disk is waited for below.
-    const written = storage.write(request, this.view.partedMs)
+    const written = storage.write(aged(request, clock.now() - startedMs), this.view.partedMs)
     const record = storage.store.get(request.keyId, request.key)
     // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
     if (record === undefined) return written
@@ -230,6 +233,7 @@ export class Coordinator {
   /** The ceiling that members are asked for next, ms. Where versions run ahead of the clock it covers one more version only. */
   #nextCeilingMs(): number {
     const { storage, clock } = this.#deps
+    // The empty key stands for one that has no record.
     return Math.max(Math.floor(clock.wall()) + CEILING_MS, storage.nextWallMs('', '') + 1, this.#wantedMs + 1)
   }
 

@@ -8,7 +8,7 @@ import { compareVersions } from '../records/records'
 import type { StoredRecord, Version } from '../messages'
 import { deferred } from '../waiting'
 
-/** How the wait for copies ended. */
+/** `held`: enough members have it. `over`: the view ended. `unreachable`: too few answered. */
 export type Outcome = 'held' | 'over' | 'unreachable'
 
 /** Somebody waits until so many members hold a version, or a newer one. */

@@ -6,6 +6,7 @@ import { countOf } from '../../../shared/consistency'
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { sameParty } from '../party'
+import { aged } from '../records/recent-writes'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { DataReply, RequestOf, ResponseOf, StoredRecord, WriteRequest } from '../messages'
@@ -49,7 +50,7 @@ export class Serving {
     this.#anyMember = new AnyMember({ ...deps, party: deps.replica.party })
   }
 
-  /** What coordinates views here from now on, but for those of which the next one is being decided. */
+  /** Sets the coordinators that answer here. Those of views whose next one is being decided are left out. */
   begin(coordinators: readonly Coordinator[]): void {
     // A view may still come to a node that says goodbye: what it acknowledged there would go with it.
     if (!this.#closed) this.#coordinators = coordinators
@@ -78,12 +79,15 @@ export class Serving {
     if (count !== null) {
       return this.#atMember(keyId, ({ view }) => this.#anyMember.write(view, request, count, timeoutMs))
     }
-    return this.#serve(request.keyId, timeoutMs, (one, leftMs) => one.write(request, leftMs))
+    const arrivedMs = this.#deps.clock.now()
+    return this.#serve(keyId, timeoutMs, (one, leftMs, wasStored) =>
+      one.write(aged(request, this.#deps.clock.now() - arrivedMs, wasStored), leftMs)
+    )
   }
 
   /**
-   * Takes strays from another node, with their versions. The sender drops what is not refused. So this refuses what it does
-   * not coordinate, and all from a member that has not heard of its view: those copies count.
+   * Takes strays from another node, with their versions. The sender drops every record that is not refused. So this
+   * refuses keys that it does not coordinate, and records from a member of the view, whose copies must stay.
    */
   async bringHome({ from, records }: RequestOf<'bringHome'>, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
     const { storage, clock } = this.#deps
@@ -132,7 +136,7 @@ export class Serving {
   async #serve(
     keyId: Id,
     timeoutMs: number,
-    ask: (coordinator: Coordinator, leftMs: number) => Promise<DataReply | 'stored' | null>
+    ask: (coordinator: Coordinator, leftMs: number, wasStored: boolean) => Promise<DataReply | 'stored' | null>
   ): Promise<DataReply> {
     const { clock, self, membership, peers, lives } = this.#deps
     const deadlineMs = clock.now() + timeoutMs
@@ -145,7 +149,7 @@ export class Serving {
       if (leftMs <= 0) throw new ChordError('timeout', `caller has given up after ${timeoutMs} ms`)
       const coordinator = this.coordinatorAt(keyId)
       if (coordinator !== undefined) {
-        const reply = await ask(coordinator, leftMs)
+        const reply = await ask(coordinator, leftMs, wasStored)
         if (reply === 'stored') wasStored = true
         else if (reply !== null) return reply
         if (this.coordinatorAt(keyId) !== coordinator) continue
