@@ -1,19 +1,22 @@
 // npm run mutants: puts one deliberate fault at a time into the core (scripts/mutants/) and runs the tests that must notice.
-// `-- TEXT` chooses those whose file or fault contains it; `-- --quick` leaves out the slower half of the tests.
-import { resolve } from 'node:path'
+// `-- TEXT` chooses those whose file or fault contains it.
+import { posix, resolve } from 'node:path'
 import { startVitest } from 'vitest/node'
 import { inRoot, requireNode } from './lib/project.mjs'
 import { MUTANTS } from './mutants/table.mjs'
 
+/** The table names tests from `src/main/chord`; some lie beside it. */
+const pathOf = (test) => posix.join('src/main/chord', test)
+
 requireNode(20, 19)
-const args = process.argv.slice(2)
-const wanted = args.filter((arg) => !arg.startsWith('--'))
+const wanted = process.argv.slice(2)
 const mutants = MUTANTS.filter(({ file, fault }) => wanted.every((text) => `${file} ${fault}`.includes(text)))
 if (mutants.length === 0) {
   process.stderr.write(`mutants: none matches ${wanted.join(' ')}\n`)
   process.exit(2)
 }
 
+const TESTS = [...new Set(mutants.flatMap(({ tests }) => tests))].map(pathOf)
 let active = null
 const plugin = {
   name: 'mutant',
@@ -29,7 +32,7 @@ const vitest = await startVitest(
   // Not by vitest.config.ts: its projects do not take plugins from here, and share modules between files.
   {
     ...{ root: inRoot(), config: false, watch: true, standalone: true, reporters: [{}] },
-    ...{ include: ['src/main/chord/**/*.test.ts'], setupFiles: ['scripts/lib/patient-tests.ts'], testTimeout: 180_000 }
+    ...{ include: TESTS, setupFiles: ['scripts/lib/patient-tests.ts'], testTimeout: 180_000 }
   },
   { plugins: [plugin], server: { watch: null } }
 )
@@ -38,7 +41,7 @@ const vitest = await startVitest(
 async function firstToFail(mutant, tests) {
   for (const { file } of [active, mutant].filter((one) => one !== null)) vitest.invalidateFile(resolve(inRoot(), file))
   active = mutant
-  const found = await vitest.globTestSpecifications(tests.map((test) => `src/main/chord/${test}`))
+  const found = await vitest.globTestSpecifications(tests.map(pathOf))
   if (found.length < tests.length) throw new Error(`test missing: ${tests.join(', ')}`)
   const { testModules } = await vitest.rerunTestSpecifications(found)
   // Those of earlier runs are in there as well.
