@@ -15,7 +15,7 @@ import { Churn } from './churn'
 import { Clients } from './clients'
 import { judgeKey, type KeyVerdict } from './judge'
 import { readTorture, type TortureOptions } from './options'
-import { report, type Rest } from './report'
+import { type Outcome, report, type Rest } from './report'
 import { Verdicts } from './verdicts'
 
 export { USAGE } from './options'
@@ -71,14 +71,16 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
  * What the lab itself says became of each key that it ever counted as lost, and of the range of each key of which the copies
  * went with too many members. Kept up to date until `stop` is called.
  */
-function followLedger(lab: Lab, keys: Iterable<string>): { losses: ReadonlyMap<string, string>; stop: () => void } {
-  const losses = new Map<string, string>()
+function followLedger(lab: Lab, keys: Iterable<string>): { losses: Outcome['losses']; stop: () => void } {
+  const losses = new Map<string, Set<string>>()
+  const note = (key: string, text: string): void =>
+    void losses.set(key, (losses.get(key) ?? new Set<string>()).add(text))
   const ids = Array.from(keys, (key) => [key, hashId(SPACE_160, key)] as const)
   const look = async (): Promise<void> => {
     const reply = await ask(lab, 'losses.list', { limit: 1000 })
     if (!reply.ok) return
     for (const { key, node, cause, atMs } of reply.value.rows)
-      losses.set(key, `${cause} with ${shortId(node)} at ${Math.round(atMs)} ms`)
+      note(key, `${cause} with ${shortId(node)} at ${Math.round(atMs)} ms`)
   }
   const stop = lab.subscribe((update) => {
     if (update.kind !== 'batch') return
@@ -86,7 +88,7 @@ function followLedger(lab: Lab, keys: Iterable<string>): { losses: ReadonlyMap<s
     for (const event of update.events) {
       if (event.type !== 'view-changed' || !event.lossy) continue
       const text = `too many members of (${shortId(event.start)}, ${shortId(event.end)}] gone at ${Math.round(event.atMs)} ms`
-      for (const [key, id] of ids) if (inArc(event.start, id, event.end)) losses.set(key, text)
+      for (const [key, id] of ids) if (inArc(event.start, id, event.end)) note(key, text)
     }
   })
   return { losses, stop }

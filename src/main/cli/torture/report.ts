@@ -24,8 +24,8 @@ export interface Outcome {
   readonly keys: readonly KeyVerdict[]
   readonly rest: Rest
   readonly verdicts: VerdictCounts
-  /** What the lab itself says of each key that it ever counted as lost. */
-  readonly losses: ReadonlyMap<string, string>
+  /** What the lab itself says of each key that it ever counted as lost, oldest first. */
+  readonly losses: ReadonlyMap<string, ReadonlySet<string>>
 }
 
 /** The lines to print, of which the last ones count, and whether a promise was broken. */
@@ -59,7 +59,7 @@ export function report(outcome: Outcome): { lines: readonly string[]; failed: bo
 function toldKeys({ keys, losses }: Outcome): string[] {
   const told = keys.flatMap(({ detail, end, key }) => {
     const what = detail ?? (end === 'unanswered' ? `${key}: no answer` : null)
-    return what === null ? [] : `${what}; the lab lost it last: ${losses.get(key) ?? 'never'}`
+    return what === null ? [] : `${what}; the lab lost it: ${[...(losses.get(key) ?? ['never'])].join('; ')}`
   })
   return [...told.slice(0, MAX_TOLD), ...(told.length > MAX_TOLD ? [`and ${told.length - MAX_TOLD} more keys`] : [])]
 }
