@@ -51,6 +51,9 @@ export const VIEWS = [
       'views/retries'
     ]
   ]),
+  ...rowsOf('views/ranges.ts', [
+    ['strays of a range that began anew wait for calm', 'this.#sendToLost(before)', 'void 0', 'views/strays']
+  ]),
   ...rowsOf('views/holdings.ts', [
     ['the end of a view acknowledges what waits', "end('over')", "end('held')", 'views/committed'],
     [

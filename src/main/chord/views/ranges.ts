@@ -253,6 +253,7 @@ export class Ranges {
         before.acceptors.map((one) => one.view)
       )
     }
+    if (this.replica.state.known !== before.known) this.#sendToLost(before)
     if (
       acceptors.length === before.acceptors.length &&
       acceptors.every((one, i) => isSameAcceptor(one, before.acceptors[i] as Acceptor))
@@ -276,6 +277,14 @@ export class Ranges {
     )
     if (gaveAway && !this.#retirement.leaves) void this.#strays.sendHome()
     wake()
+  }
+
+  /** A range that began anew lacks the strays that lie here, and reads miss them until they are home. So they do not wait for calm. */
+  #sendToLost(before: ReplicaState): void {
+    const isNews = (view: View): boolean => view.lossy && before.known.every((one) => one.view !== view)
+    if (this.#retirement.leaves || !this.replica.state.known.some(({ view }) => isNews(view))) return
+    // A sending that is under way may still be trying the dead coordinator.
+    void this.#strays.sendHome().then((isDone) => isDone || this.#closed || this.#strays.sendHome())
   }
 
   #tellWhenServing(): void {

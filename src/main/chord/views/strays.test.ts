@@ -54,3 +54,15 @@ test('a stray on its way home stays when its owner begins to bring the range bac
   await ring.clock.run(100)
   expect(store?.get(record.keyId, KEY)).toEqual(record)
 })
+
+test('a stray goes home as soon as its range begins anew, though the ring is not calm', async () => {
+  const { ring, c, m, p, reader, read } = await setting(5, 6, 1)
+  const keyId = ring.hash(KEY)
+  const record = ring.stores.get(c.self.id)?.get(keyId, KEY)
+  // M still has the record from when it held the range.
+  if (record !== undefined) ring.stores.get(m.self.id)?.set(record)
+  ring.crash(c)
+  await until(ring, () => p.coordinates(keyId))
+  await ring.clock.run(100)
+  expect(await read(reader)).toBe('old')
+})
