@@ -2,7 +2,7 @@
  * What the ring owes its clients: the newest acknowledged write of every key. A debt ends only when the last copy that
  * is as new is destroyed with its disk.
  */
-import type { Id } from '../../shared/ids'
+import { type Id, inArc } from '../../shared/ids'
 import type { Version } from '../chord/messages'
 import type { Store } from '../chord/ports'
 import { compareVersions } from '../chord/records/records'
@@ -107,4 +107,9 @@ function newestOf(versions: readonly (Version | undefined)[]): Version | undefin
 export function holds(disk: Pick<Store, 'get'>, keyId: Id, key: string, version: Version): boolean {
   const record = disk.get(keyId, key)
   return record !== undefined && compareVersions(record.version, version) >= 0
+}
+
+/** Whether a disk has a note that deletions of this id and age are forgotten: it stands for their tombstones. */
+export function notesDeletion({ forgotten }: Pick<Store, 'forgotten'>, keyId: Id, version: Version): boolean {
+  return forgotten.some(({ start, end, wallMs }) => inArc(start, keyId, end) && version.wallMs <= wallMs)
 }

@@ -387,5 +387,13 @@ export const REGRESSIONS: readonly Regression[] = [
     clients: 'busy',
     why: 'a node that could not leave gave the other nodes of its machine no copies ever after',
     seeds: [515792]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    places: 4,
+    blackouts: true,
+    why: 'only the disk of a node that stayed down knew of a deletion',
+    seeds: [625366]
   }
 ]

@@ -7,9 +7,9 @@ import { compareVersions } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { Cancel } from '../chord/ports'
 import type { Disk, DiskWrite } from '../store/disk'
-import { RECORDS } from '../store/disk-store'
+import { FORGOTTEN, RECORDS } from '../store/disk-store'
 import { MemoryStore } from '../store/memory-store'
-import { decodeRecord, placeOnDisk } from '../store/record-codec'
+import { decodeJson, decodeRecord, placeOnDisk } from '../store/record-codec'
 import type { Process } from './process'
 import type { SimRandom } from './sim-random'
 
@@ -100,13 +100,15 @@ export class SimDisk implements Disk {
     return Promise.resolve()
   }
 
-  /** The records that lie there, as a next process would find them. */
+  /** The records and notes of deletions that lie there, as a next process would find them. */
   image(): MemoryStore {
     const image = new MemoryStore()
     for (const key of this.#entries.keys()) {
       const record = this.#recordAt(key)
       if (record !== null) image.set(record)
     }
+    const notes = this.#entries.get(FORGOTTEN)
+    if (notes !== undefined) image.forgotten = decodeJson(FORGOTTEN, notes) ?? []
     return image
   }
 

@@ -11,7 +11,7 @@ import { layers } from './guard'
 import { LivenessBound } from './liveness'
 import { type Broken, brokenSafety, notIdeal, PREDICATE_NAMES } from './predicates'
 import { type ClientKind, type PlannedFault, type Profile, profileOf } from './profile'
-import { holds } from './ledger'
+import { holds, notesDeletion } from './ledger'
 import { BusyClients } from './busy-clients'
 import { SimRandom } from './sim-random'
 import { Workload } from './workload'
@@ -296,8 +296,10 @@ class Simulation {
       const isKept = newest !== undefined && compareVersions(newest.version, version) >= 0
       const isForgotten = data.wasForgotten(keyId, version)
       if (!isKept && !(isForgotten && !isVisible(newest, clock.wall()))) {
-        // A copy on the disk of a node that is down is out of reach, not lost.
-        if (this.#world.slots.some((slot) => slot.node === null && holds(slot.store, keyId, key, version))) continue
+        // What the disk of a node that is down knows is out of reach, not lost.
+        const disks = this.#world.slots.filter((slot) => slot.node === null).map((slot) => slot.store)
+        if (disks.some((disk) => holds(disk, keyId, key, version))) continue
+        if (isForgotten && disks.some((disk) => notesDeletion(disk, keyId, version))) continue
         const predicate = isForgotten ? 'K8 deleted stays deleted' : 'K1 acknowledged write kept'
         return this.#fail('safety', predicate, `${key} version ${version.wallMs}.${version.counter}`)
       }

@@ -19,7 +19,7 @@ import { unsealed } from './sealed-disk'
 export const RECORDS = 'r'
 export const DAMAGED = 'x'
 /** Where it is remembered what was deleted. */
-const FORGOTTEN = 'forgotten'
+export const FORGOTTEN = 'forgotten'
 /** What services keep, and the name of the place where they do. */
 const CELLS = 'cell/'
 const NAME = ''
