@@ -3,6 +3,9 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { idSpace, SPACE_160 } from '../../shared/ids'
 import type { Method, RequestOf } from '../chord/messages'
+import { CHUNK_RECORDS } from '../chord/records/chunks'
+import { PAGE, replaced } from '../chord/records/replaced-writes'
+import { recordWith } from '../chord/testing'
 import { arbitraryMessages } from './arbitrary-messages'
 import { decode, encode } from './codec'
 import type { Shape } from './fields'
@@ -189,5 +192,20 @@ test.each([1, 3, 4, 6, 8, 10, 12, 17, 159, 160])('ids of %i bits travel as whole
   if (bits % 8 !== 0) {
     const tooLarge = Buffer.concat([Buffer.from([0x0a, Math.ceil(bits / 8)]), Buffer.alloc(Math.ceil(bits / 8), 255)])
     expect(() => decode(space, shape, tooLarge)).toThrow(/^id does not fit: ff/)
+  }
+})
+
+test('the wire takes as many records and replaced writes as a node puts into one message', () => {
+  const id = 'a'.repeat(40)
+  const record = recordWith({ keyId: id, version: { wallMs: 1, counter: 0, writer: id } })
+  const lists = {
+    records: Array.from({ length: CHUNK_RECORDS }, () => record),
+    replaced: Array.from({ length: PAGE }, () => replaced(record, record.version))
+  }
+  const arc = { start: id, end: id }
+  const all = { ...lists, ...arc, view: { ...arc, epoch: 1 }, from: { id, life: 'a' }, ceilingMs: 0, more: false }
+  for (const shape of [METHODS.push.request, METHODS.replicate.request, METHODS.replacedWrites.response]) {
+    const wire = shape as Shape<Pick<typeof all, 'replaced'>>
+    expect(decode(SPACE_160, wire, encode(SPACE_160, wire, all)).replaced).toHaveLength(PAGE)
   }
 })

@@ -4,6 +4,7 @@ import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '
 import { CONSISTENCIES, type Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import type { Party } from '../chord/party'
+import { PAGE } from '../chord/records/replaced-writes'
 import {
   REPLICA_METHODS,
   type DataReply,
@@ -219,7 +220,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
       from: one(2, party),
       ceilingMs: uint(3),
       records: many(4, record),
-      replaced: many(5, replacedWrite)
+      replaced: many(5, replacedWrite, PAGE)
     }),
     viewAnswer
   ],
@@ -246,7 +247,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
       start: id(2),
       end: id(3),
       records: many(4, record),
-      replaced: many(6, replacedWrite)
+      replaced: many(6, replacedWrite, PAGE)
     }),
     lifeOnly
   ],
@@ -263,7 +264,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
   replacedWrites: [
     50,
     message({ start: id(1), end: id(2), after: oneOrNull(3, replacedWrite) }),
-    message({ replaced: many(1, replacedWrite), more: bool(2) })
+    message({ replaced: many(1, replacedWrite, PAGE), more: bool(2) })
   ],
   viewsOf: [
     48,
