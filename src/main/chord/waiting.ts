@@ -13,13 +13,8 @@ export function inTime<T>(clock: Timer, awaited: Promise<T>, ms: number): Promis
   if (ms === Number.POSITIVE_INFINITY) return awaited
   return new Promise((resolve, reject) => {
     const cancel = clock.deadline(Math.max(0, ms), () => resolve(null))
-    const stop =
-      <V>(settle: (value: V) => void) =>
-      (value: V) => {
-        cancel()
-        settle(value)
-      }
-    awaited.then(stop(resolve), stop(reject))
+    awaited.then(resolve, reject)
+    awaited.then(cancel, cancel)
   })
 }
 

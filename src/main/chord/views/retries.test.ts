@@ -169,7 +169,10 @@ test.each([
   expect(await read(last)).toBe('two')
 })
 
-test('a retry is in doubt where those who knew of the write have died, though one member of their view lives', async () => {
+test.each([
+  ['though one member of their view lives', 1],
+  ['however long it waits for the members of the next view', 3]
+])('a retry is in doubt where those who knew of the write have died, %s', async (_, copies) => {
   const all = await setting()
   const { ring, c, p, m, client, heldAt } = all
   // M hears of neither write.
@@ -180,7 +183,8 @@ test('a retry is in doubt where those who knew of the write have died, though on
   await ring.finish(Promise.resolve(c.handle('write', request, 5000)))
   await ring.finish(client.put(KEY, bytes('two'), 0))
   for (const dead of [c, p]) ring.crash(dead)
-  await until(ring, () => m.coordinates(ring.hash(KEY)))
+  all.delayMs = ({ method }) => (method === 'confirm' ? 400 : 0)
+  await until(ring, () => m.views().some(({ end, members }) => end === c.self.id && members.length >= copies))
   expect(heldAt(m)).toBe('old')
   const ageMs = ring.clock.now() - startedMs
   expect(await ring.finish(Promise.resolve(m.handle('write', { ...request, ageMs }, 5000)))).toEqual({
@@ -224,25 +228,6 @@ test.each([
   isCut = false
   expect(await ring.finish(one)).toMatch(/write in doubt/)
   expect(await read(client)).toBeUndefined()
-})
-
-test('a retry is in doubt however long it waits at the coordinator of a range that began anew', async () => {
-  const all = await setting()
-  const { ring, c, p, m, client } = all
-  all.lose = ({ from, to, method }) => from === c && to === m && ['replicate', 'branches', 'push'].includes(method)
-  const one = { keyId: ring.hash(KEY), key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false }
-  const request = { ...one, operation: 'one', ageMs: 0, consistency: 'quorum' as const }
-  const startedMs = ring.clock.now()
-  await ring.finish(Promise.resolve(c.handle('write', request, 5000)))
-  await ring.finish(client.put(KEY, bytes('two'), 0))
-  for (const dead of [c, p]) ring.crash(dead)
-  // The retry waits for the next view, and then for its members to confirm it.
-  all.delayMs = ({ method }) => (method === 'confirm' ? 400 : 0)
-  await until(ring, () => m.coordinates(ring.hash(KEY)))
-  await until(ring, () => m.views().some(({ end, members }) => end === c.self.id && members.length > 1))
-  const ageMs = ring.clock.now() - startedMs
-  const reply = ring.finish(Promise.resolve(m.handle('write', { ...request, ageMs }, 5000)))
-  expect(await reply).toEqual({ kind: 'doubtful' })
 })
 
 test('a retry is in doubt at a node that joined after the range was lost', async () => {
