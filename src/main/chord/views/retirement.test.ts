@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../../sim/memory-ring'
 import { bytes, missing, ownerOf, until } from '../../sim/ring-keys'
-import { setting } from '../../sim/three-copies'
+import { KEY, setting } from '../../sim/three-copies'
 import { ChordError } from '../errors'
 
 test('a node that says goodbye acknowledges no write, for the record would go with it', async () => {
@@ -58,4 +58,21 @@ test('members that leave at the same time do not count on each other', async () 
   all.lose = ({ method }) => method === 'push'
   const outcomes = await ring.finish(Promise.all([c, p, m].map((node) => node.leave(2000))))
   expect(outcomes.filter(({ stays }) => stays).length).toBeGreaterThanOrEqual(2)
+})
+
+test('a write that waits for the ceiling when its coordinator says goodbye is not acknowledged without copies', async () => {
+  const all = await setting(20)
+  const { ring, c, client, reader } = all
+  // The ceiling lies behind, and no node can take the range over.
+  await ring.clock.run(5000)
+  all.lose = ({ method }) => method === 'branches'
+  const left = c.leave(1000)
+  await ring.clock.run(900)
+  all.delayMs = ({ method }) => (method === 'confirm' ? 80 : 0)
+  const written = client.put(KEY, bytes('new'), 0)
+  expect(await ring.finish(left)).toMatchObject({ stays: false })
+  ring.crash(c)
+  all.lose = () => false
+  await ring.finish(written)
+  expect(await all.read(reader)).toBe('new')
 })

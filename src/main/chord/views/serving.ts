@@ -225,6 +225,8 @@ export class Serving {
   /** Nothing is answered here any more, whatever views come. */
   close(): void {
     this.#closed = true
+    // A write that waits in a coordinator must not go on.
+    for (const one of this.#coordinators) one.close()
     this.#coordinators = []
     this.changed()
   }
