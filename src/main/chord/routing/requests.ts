@@ -30,7 +30,7 @@ export interface RequestOutcome {
   hops: number
   timeouts: number
   tookMs: number
-  /** What was read; null for absent. */
+  /** What was read; null where the key is missing. */
   record: StoredRecord | null
   /** What was written; null for a read. */
   version: Version | null
@@ -74,37 +74,16 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
  * could say that it serves; `timeout` when no owner answered in time, or a write is in doubt.
  */
 export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: AskOwner): Promise<RequestOutcome> {
-  const { clock, peers } = deps
+  const { clock } = deps
   const { target, mayAnswerHere = false } = request
-  const startedMs = clock.now()
-  const attempts = new Attempts(deps, request, startedMs + request.timeoutMs)
+  const attempts = new Attempts(deps, request, ask)
   try {
-    let retryMs = FIRST_RETRY_MS
-    for (;;) {
-      const found = (mayAnswerHere ? here(deps) : guess(deps, target, attempts.avoid())) ?? (await attempts.find())
-      const answered = found === null ? null : await attempts.orLate(attempts.ask(found, ask))
-      if (answered !== null && found !== null) {
-        const { owner, reply, redirected } = answered
-        const { hops, timeouts } = attempts
-        const path = [...attempts.path]
-        return {
-          target,
-          owner: peers.ref(owner),
-          predecessor: redirected || mayAnswerHere ? null : found.predecessor,
-          path,
-          hops,
-          timeouts,
-          tookMs: clock.now() - startedMs,
-          record: reply.kind === 'found' ? reply.record : null,
-          version: reply.kind === 'written' ? reply.version : null,
-          existed: reply.kind === 'written' && reply.existed,
-          copies: reply.kind === 'written' ? reply.copies : 0,
-          members: reply.kind === 'written' ? reply.members : 0
-        }
-      }
+    for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)) {
+      const known = mayAnswerHere ? here(deps) : guess(deps, target, attempts.avoid())
+      const outcome = await attempts.orLateAnswer(known === null ? attempts.findAndAsk() : attempts.ask(known))
+      if (outcome !== null) return outcome
       if (clock.now() + retryMs >= attempts.deadlineMs) throw attempts.gaveUp()
       await pause(clock, retryMs)
-      retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)
     }
   } catch (cause) {
     throw Object.assign(ChordError.from(cause), { path: attempts.path })
@@ -133,20 +112,10 @@ function guess(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null
 
 type Done = Extract<DataReply, { kind: 'found' | 'written' }>
 
-/** What was asked for, with who did it. */
-interface Answered {
-  readonly owner: Id
-  readonly reply: Done
-  readonly redirected: boolean
-}
-
 /** Whether a write that got this answer may count all the same. */
 export function mayBeStored(reply: DataReply): boolean {
   return reply.kind === 'unreachable' || (reply.kind === 'moved' && reply.wasStored === true)
 }
-
-/** Ends a request at once: no other node could do better. */
-class FinalError extends ChordError {}
 
 const MAX_EXCERPT = 60
 
@@ -158,9 +127,9 @@ function excerpt(key: string): string {
 /** One request over all its lookups and the owners that it asks, with what they said. */
 class Attempts {
   readonly #deps: LookupDeps
-  readonly #target: Id
   readonly #request: OwnerRequest
-  readonly #deadlineMs: number
+  readonly #ask: AskOwner
+  readonly #startedMs: number
   /** What the calls of this request belong to. */
   readonly #by: Activity | null
   /** When the first attempt was sent that may be stored without an acknowledgement; null while there is none. */
@@ -171,15 +140,15 @@ class Attempts {
   /** Owners that did not answer: they are being judged, or were found down. Null while there are none. */
   #silent: Map<Id, 'judging' | 'down'> | null = null
   /** Answers to earlier questions, which may still come; null while there are none. */
-  #late: Promise<Answered> | null = null
-  hops = 0
-  timeouts = 0
+  #late: Promise<RequestOutcome> | null = null
+  #hops = 0
+  #timeouts = 0
 
-  constructor(deps: LookupDeps, request: OwnerRequest, deadlineMs: number) {
+  constructor(deps: LookupDeps, request: OwnerRequest, ask: AskOwner) {
     this.#deps = deps
     this.#request = request
-    this.#target = request.target
-    this.#deadlineMs = deadlineMs
+    this.#ask = ask
+    this.#startedMs = deps.clock.now()
     this.#by = deps.peers.tracing.current
   }
 
@@ -188,9 +157,9 @@ class Attempts {
    * for one timeout only, because nodes soon forget its operation.
    */
   get deadlineMs(): number {
-    const laterMs = this.#deadlineMs + this.#deps.peers.heldMs(this.#by)
-    if (this.#unknownSinceMs === null) return laterMs
-    return Math.min(laterMs, Math.max(this.#deadlineMs, this.#unknownSinceMs + this.#request.timeoutMs))
+    const { timeoutMs } = this.#request
+    const laterMs = this.#startedMs + timeoutMs + this.#deps.peers.heldMs(this.#by)
+    return this.#unknownSinceMs === null ? laterMs : Math.min(laterMs, this.#unknownSinceMs + timeoutMs)
   }
 
   /** Owners that are not asked now: those being judged, and those that still count as down. */
@@ -201,34 +170,36 @@ class Attempts {
       .map(([id]) => id)
   }
 
-  /** A lookup; null when the ring gave no answer now. */
-  async find(): Promise<Found | null> {
-    const leftMs = this.deadlineMs - this.#deps.clock.now()
+  /** Looks the owner up, and asks it. Null when the ring gave no answer. */
+  async findAndAsk(): Promise<RequestOutcome | null> {
+    const { clock, peers } = this.#deps
+    const leftMs = this.deadlineMs - clock.now()
+    let found: Found
     try {
-      const { tracing } = this.#deps.peers
-      const found = await tracing.within(this.#by, () => find(this.#deps, this.#target, this.avoid(), null, leftMs))
-      this.path.push(...found.path)
-      this.hops += found.hops
-      this.timeouts += found.timeouts
-      return found
+      const { target } = this.#request
+      found = await peers.tracing.within(this.#by, () => find(this.#deps, target, this.avoid(), null, leftMs))
     } catch (cause) {
       const error = ChordError.from(cause)
       this.path.push(...error.path)
-      this.#throwIfFinal(error)
+      throwIfFinal(error)
       return null
     }
+    this.path.push(...found.path)
+    this.#hops += found.hops
+    this.#timeouts += found.timeouts
+    return this.ask(found)
   }
 
   /** Why it ends: what the last owner that answered said, or that none did. */
   gaveUp(): ChordError {
-    const { key, timeoutMs } = this.#request
+    const { target, key, timeoutMs } = this.#request
     if (this.#lastUnreachable !== null)
-      return new ChordError('unavailable', `${this.#whyOut(this.#lastUnreachable)}: ${excerpt(key)}`)
-    return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(this.#target)}`)
+      return new ChordError('unavailable', `${this.#whyUnreachable(this.#lastUnreachable)}: ${excerpt(key)}`)
+    return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(target)}`)
   }
 
   /** Why a view did not do it: too few members answered, or it took them too long. */
-  #whyOut({ start, end, reached, copies }: Extract<DataReply, { kind: 'unreachable' }>): string {
+  #whyUnreachable({ start, end, reached, copies }: Extract<DataReply, { kind: 'unreachable' }>): string {
     const { consistency, timeoutMs } = this.#request
     const arc = `(${shortId(start)}, ${shortId(end)}]`
     return reached < reach(consistency, copies)
@@ -237,49 +208,64 @@ class Attempts {
   }
 
   /** Asks the owner, and whoever it sends us to. Null when none of them did it. */
-  async ask(found: Found, ask: AskOwner): Promise<Answered | null> {
-    const { self, clock, peers, ring } = this.#deps
+  async ask(found: Found): Promise<RequestOutcome | null> {
+    const { self, clock, peers } = this.#deps
     let from = found.from
     let owner = found.owner.id
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       const startedMs = clock.now()
       const hop: Hop = { from, to: owner, via: redirects === 0 ? 'owner' : 'predecessor', tookMs: 0, ok: true }
+      let reply: DataReply
       try {
-        const ageMs = this.#unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(startedMs - this.#unknownSinceMs))
-        const leftMs = this.deadlineMs - startedMs
-        const inMs = Math.min(peers.timeoutMs, leftMs)
-        // With several copies the owner waits for its members, so it gets all the time that is left.
-        const asked = peers.tracing.within(this.#by, () => ask(owner, ring.copies > 1 ? leftMs : inMs, ageMs))
-        const reply = await (inMs < leftMs && ring.copies > 1 ? this.#withinOneCall(owner, asked, inMs) : asked)
-        hop.tookMs = clock.now() - startedMs
-        if (owner !== self.id || from !== self.id) this.path.push(hop)
-        if (reply.kind === 'found' || reply.kind === 'written') return { owner, reply, redirected: redirects > 0 }
-        if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs
-        const hint = this.#next(reply)
-        if (hint === null || hint.id === owner || this.avoid().includes(hint.id)) return null
-        peers.learn(hint)
-        from = owner
-        owner = hint.id
+        reply = await this.#askOnce(owner, startedMs)
       } catch (cause) {
-        if (cause instanceof FinalError) throw cause
-        const error = ChordError.from(cause)
-        this.#throwIfFinal(error)
-        // What never left, or was refused, was not done; a broken link and silence say nothing.
-        const isUndone = error instanceof Unsent || error.code === 'refused' || error.code === 'off-ring'
-        if (!isUndone) this.#unknownSinceMs ??= startedMs
-        this.path.push({ ...hop, tookMs: clock.now() - startedMs, ok: false, ...endOf(error) })
-        this.timeouts++
-        this.#judge(owner, error)
+        this.#failed(hop, startedMs, ChordError.from(cause))
         return null
       }
+      hop.tookMs = clock.now() - startedMs
+      if (owner !== self.id || from !== self.id) this.path.push(hop)
+      if (reply.kind === 'found' || reply.kind === 'written')
+        return this.#outcome(owner, reply, redirects > 0 || this.#request.mayAnswerHere ? null : found.predecessor)
+      if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs
+      const hint = this.#next(reply)
+      if (hint === null || hint.id === owner || this.avoid().includes(hint.id)) return null
+      peers.learn(hint)
+      from = owner
+      owner = hint.id
     }
     return null
   }
 
-  /**
-   * The answer, if it comes within the time of one call. After that others are asked, but a late answer still counts: a
-   * coordinator that is asked again starts to wait again.
-   */
+  #askOnce(owner: Id, nowMs: number): Promise<DataReply> | DataReply {
+    const { peers, ring } = this.#deps
+    const ageMs = this.#unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(nowMs - this.#unknownSinceMs))
+    const leftMs = this.deadlineMs - nowMs
+    const callMs = Math.min(peers.timeoutMs, leftMs)
+    // With several copies the owner waits for its members, so it gets all the time that is left.
+    const givenMs = ring.copies > 1 ? leftMs : callMs
+    const asked = peers.tracing.within(this.#by, () => this.#ask(owner, givenMs, ageMs))
+    return callMs < givenMs ? this.#withinOneCall(owner, asked, callMs) : asked
+  }
+
+  #outcome(owner: Id, reply: Done, predecessor: Id | null): RequestOutcome {
+    const { version, existed, copies, members } = reply.kind === 'written' ? reply : NOTHING
+    return {
+      target: this.#request.target,
+      owner: this.#deps.peers.ref(owner),
+      predecessor,
+      path: [...this.path],
+      hops: this.#hops,
+      timeouts: this.#timeouts,
+      tookMs: this.#deps.clock.now() - this.#startedMs,
+      record: reply.kind === 'found' ? reply.record : null,
+      version,
+      existed,
+      copies,
+      members
+    }
+  }
+
+  /** Stops waiting after the time of one call, so that a silent owner is noticed. A later answer still counts (`orLateAnswer`). */
   #withinOneCall(owner: Id, asked: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
     if (!(asked instanceof Promise)) return asked
     const { clock, peers } = this.#deps
@@ -303,7 +289,7 @@ class Attempts {
     this.#late = new Promise((resolve) => {
       void before?.then(resolve)
       const take = (reply: DataReply): void => {
-        if (reply.kind === 'found' || reply.kind === 'written') resolve({ owner, reply, redirected: true })
+        if (reply.kind === 'found' || reply.kind === 'written') resolve(this.#outcome(owner, reply, null))
         else if (reply.kind === 'unreachable') this.#lastUnreachable = reply
       }
       asked.then(take, () => {})
@@ -311,7 +297,7 @@ class Attempts {
   }
 
   /** What is awaited, or an answer to an earlier question that comes first. */
-  orLate(awaited: Promise<Answered | null>): Promise<Answered | null> {
+  orLateAnswer(awaited: Promise<RequestOutcome | null>): Promise<RequestOutcome | null> {
     return this.#late === null ? awaited : Promise.race([this.#late, awaited])
   }
 
@@ -322,7 +308,7 @@ class Attempts {
       case 'moved':
         return reply.hint
       case 'absent':
-        throw new FinalError(
+        throw new ChordError(
           'unavailable',
           `the only copy of ${key} is at ${shortId(reply.holder)}, which does not answer`
         )
@@ -330,12 +316,19 @@ class Attempts {
         this.#lastUnreachable = reply
         return null
       case 'doubtful':
-        throw new FinalError('timeout', `write in doubt: ${key} may have been written at a node that is out of reach`)
+        throw new ChordError('timeout', `write in doubt: ${key} may have been written at a node that is out of reach`)
     }
   }
 
-  /** Avoids the owner until it is known that it lives. */
-  #judge(owner: Id, error: ChordError): void {
+  /** A call to an owner failed. That owner is avoided until it is known to live. */
+  #failed(hop: Hop, startedMs: number, error: ChordError): void {
+    throwIfFinal(error)
+    // What never left, or was refused, was not applied; a broken link and silence say nothing.
+    const wasNotApplied = error instanceof Unsent || error.code === 'refused' || error.code === 'off-ring'
+    if (!wasNotApplied) this.#unknownSinceMs ??= startedMs
+    this.path.push({ ...hop, tookMs: this.#deps.clock.now() - startedMs, ok: false, ...endOf(error) })
+    this.#timeouts++
+    const owner = hop.to
     const silent = (this.#silent ??= new Map())
     silent.set(owner, 'judging')
     void this.#deps.peers.suspect(owner, error, this.#by).then((isDown) => {
@@ -343,9 +336,10 @@ class Attempts {
       else silent.delete(owner)
     })
   }
+}
 
-  #throwIfFinal(error: ChordError): void {
-    if (error.code === 'full') throw new FinalError('unavailable', error.message)
-    if (error.code === 'cancelled' || error.code === 'invalid' || error.code === 'internal') throw error
-  }
+/** Ends a request at once where no other node could do better. */
+function throwIfFinal(error: ChordError): void {
+  if (error.code === 'full') throw new ChordError('unavailable', error.message)
+  if (error.code === 'cancelled' || error.code === 'invalid' || error.code === 'internal') throw error
 }

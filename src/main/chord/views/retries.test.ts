@@ -284,3 +284,15 @@ test.each([
     expect(await read(reader)).toBe('two')
   }
 )
+
+test('an acknowledgement that comes late counts, though no lookup succeeds any more', async () => {
+  const all = await setting()
+  const { ring, c, client } = all
+  all.delayMs = ({ from, method }) => (from === client && method === 'write' ? 800 : 0)
+  const written = client.put(KEY, bytes('new'), 0, 1000)
+  await ring.clock.run(1)
+  all.lose = ({ from, method }) => from === client && method !== 'write'
+  all.breaks = ({ from, method }) => from === client && method === 'write'
+  await ring.finish(written)
+  expect(all.heldAt(c)).toBe('new')
+})
