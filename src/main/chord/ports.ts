@@ -100,7 +100,7 @@ export interface Store {
   readonly tree: RangeTree
   /** Deletions that nobody remembers by tombstones any more. Kept like the records: a disk brings them back with these. */
   forgotten: readonly Forgotten[]
-  /** Throws ChordError `full` when no value of this size can be kept now: a write is then refused before it is applied. */
+  /** Throws ChordError `full` when it takes no writes, or cannot grow by this many bytes: a write is then refused before it is applied. */
   check(bytes: number): void
   /**
    * Resolves when all that was written until now outlives the process, as far as this store can; null when it does already.

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
 import type { StoredRecord } from '../chord/messages'
+import { Storage } from '../chord/records/storage'
+import { SimClock } from '../sim/sim-clock'
 import { MemoryStore } from '../store/memory-store'
 import { SPACE_160 } from '../../shared/ids'
 import { KeyIndex } from './key-index'
@@ -34,4 +36,20 @@ it('counts what stores hold, and refuses new values when it is enough', () => {
   take(8000)
   store.destroy('crashed')
   take(10_000)
+})
+
+it('lets keys be deleted or made smaller, and answers a retry, when the nodes are full', async () => {
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
+  const { store } = new StoreWatch(new MemoryStore(), ID, index, new StoreBudget(1000))
+  const storage = new Storage(ID, store, new SimClock(), () => {})
+  const write = async (key: string, size: number, operation: string): Promise<string> => {
+    const request = { ...record(key, size), operation, deleted: size === 0, ageMs: 0, consistency: 'quorum' } as const
+    return (await storage.write(request)).kind
+  }
+  await write('a', 900, 'first')
+  await expect(write('b', 1, 'second')).rejects.toThrow('full')
+  expect(await write('a', 900, 'first')).toBe('written')
+  expect(await write('a', 899, 'smaller')).toBe('written')
+  expect(await write('a', 0, 'deletion')).toBe('written')
+  expect(await write('b', 1, 'second')).toBe('written')
 })

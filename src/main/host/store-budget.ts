@@ -26,9 +26,9 @@ export class StoreBudget {
     this.held += sizeOf(record) - sizeOf(before)
   }
 
-  /** Throws ChordError `full` when a value of this size is more than there is room for. */
+  /** Throws ChordError `full` when there is no room for this many more bytes. What takes no more room may always come. */
   check(bytes: number): void {
-    if (this.held + bytes <= this.limit) return
+    if (bytes <= 0 || this.held + bytes <= this.limit) return
     throw new ChordError('full', `nodes of this process are full: ${this.held} bytes (limit ${this.limit})`)
   }
 }

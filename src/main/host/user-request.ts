@@ -12,7 +12,6 @@ import type { KeyIndex } from './key-index'
 import { outcomeView } from './outcome'
 import type { HostRequest } from './protocol'
 import { bytesOf, checkKey, valueView } from './values'
-import { STORED } from './store-budget'
 
 /** What a request needs of its surroundings. */
 export interface RequestDeps {
@@ -87,7 +86,6 @@ export class UserRequests {
     const name = key ?? ''
     if (op === 'put') {
       const bytes = bytesOf(value ?? { encoding: 'utf8', data: '' })
-      STORED.check(bytes.length)
       return (node: ChordNode) => node.put(name, bytes, ttlMs, undefined, consistency)
     }
     if (op === 'get') return (node: ChordNode) => node.get(name, undefined, consistency)

@@ -104,20 +104,20 @@ export class Storage {
   }
 
   /**
-   * Writes a key that this node serves: at once, unless the store has a disk to write to. `partedMs` is that of its view.
-   * Throws ChordError `full` when the store takes no writes.
+   * Writes a key that this node serves: at once, unless the store has a disk to write to. `partedMs` is copied from the view
+   * into the record; `wallMs` is the time for its version. Throws ChordError `full` when the store cannot take it.
    */
-  write(request: WriteRequest, partedMs = 0): DataReply | Promise<DataReply> {
-    const { keyId, key, operation } = request
-    this.store.check(request.value.length)
+  write(request: WriteRequest, partedMs = 0, wallMs = this.#clock.wall()): DataReply | Promise<DataReply> {
+    const { keyId, key, value, operation } = request
     const held = this.store.get(keyId, key)
     const done = operation === '' ? undefined : this.#doneBefore(operation, held?.keyId ?? keyId, held)
     if (done !== undefined) return this.#acknowledge(done)
+    this.store.check(held === undefined ? key.length + value.length : value.length - held.value.length)
     const nowMs = this.#clock.now()
     if (this.recent.isDoubtful(keyId, request.ageMs, nowMs)) return { kind: 'doubtful' }
     if (held !== undefined && this.recent.replaced.isFull(nowMs))
       throw new ChordError('full', `too many keys were written again in the last ${RETRY_MS / 1000} s: ${key}`)
-    return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0)))
+    return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0), wallMs))
   }
 
   /** A retry waits for the disk, too: its first attempt may not be there. */
@@ -132,14 +132,13 @@ export class Storage {
     return held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)
   }
 
-  #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number): StoredRecord {
+  #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number, wallMs: number): StoredRecord {
     const { value, expiresAtMs, deleted, operation } = request
     // The versions of a key share its texts.
     const { keyId, key } = held ?? request
-    const wallMs = this.#clock.wall()
     const version = nextVersion(this.#self, Math.floor(wallMs), this.#lastVersion, held?.version)
     this.#lastVersion = version
-    const existed = isVisible(held, wallMs)
+    const existed = isVisible(held, this.#clock.wall())
     const record: StoredRecord = { keyId, key, value, version, expiresAtMs, deleted, operation, existed, partedMs }
     this.#keep(record, held, deleted ? 'delete' : 'put')
     return record

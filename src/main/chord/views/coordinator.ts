@@ -127,9 +127,8 @@ export class Coordinator {
     const startedMs = clock.now()
     const deadlineMs = startedMs + timeoutMs * WAIT_SHARE
     // A version may not pass the ceiling that a majority knows, so the ceiling is raised first.
-    for (;;) {
-      const nextMs = storage.nextWallMs(request.keyId, request.key)
-      if (nextMs <= this.#ceilingMs) break
+    let nextMs: number
+    while ((nextMs = storage.nextWallMs(request.keyId, request.key)) > this.#ceilingMs) {
       this.#wantedMs = Math.max(this.#wantedMs, nextMs)
       const confirmed = await this.#within(this.confirm(), deadlineMs)
       if (confirmed === 'over' || this.#closed) return null
@@ -140,7 +139,7 @@ export class Coordinator {
     if (this.#isClosedOrFenced) return null
     this.#lookAhead()
     // The storage calls `took`, which queues the record for every member. A disk is waited for below.
-    const written = storage.write(aged(request, clock.now() - startedMs), this.view.partedMs)
+    const written = storage.write(aged(request, clock.now() - startedMs), this.view.partedMs, nextMs)
     const record = storage.store.get(request.keyId, request.key)
     // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
     if (record === undefined) return written
@@ -271,7 +270,7 @@ export class Coordinator {
     // The round under way began earlier, so it does not count: all who ask now share the next one.
     this.#nextRound ??= this.#round.then(() => {
       this.#nextRound = null
-      return (this.#round = this.#ask())
+      return this.#closed ? 'over' : (this.#round = this.#ask())
     })
     return this.#nextRound
   }

@@ -37,3 +37,13 @@ test('a founder that stops before its first round is still', async () => {
   await ring.clock.run(60_000)
   expect(ring.clock.ran - ran).toBe(0)
 })
+
+test('a coordinator whose view has ended starts no round for the reads that waited', async () => {
+  const all = await setting()
+  const reads = Promise.allSettled([all.c.get(KEY), all.c.get(KEY)])
+  all.ring.crash(all.c)
+  let confirms = 0
+  all.lose = ({ from, method }) => from === all.c && method === 'confirm' && ++confirms > 0
+  await all.ring.finish(reads)
+  expect(confirms).toBe(0)
+})

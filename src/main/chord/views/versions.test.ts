@@ -5,7 +5,8 @@ import type { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import type { ChordNode } from '../node'
-import type { View } from './view'
+import type { Store } from '../ports'
+import { CEILING_MS, type View } from './view'
 
 const HOUR_MS = 3_600_000
 
@@ -155,4 +156,18 @@ test('a coordinator whose clock is a week ahead keeps nobody from writing once i
     expect(await member.handle('confirm', request, 500)).toMatchObject({ verdict: 'granted' })
   ring.crash(c)
   expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ copies: 2 })
+})
+
+test('a version stays below the ceiling though the process stands still in the middle of the write', async () => {
+  const { ring, c, client } = await setting()
+  await ring.finish(client.put(KEY, bytes('raises the ceiling'), 0))
+  const store = ring.stores.get(c.self.id) as Store
+  const check = store.check.bind(store)
+  const beforeMs = ring.clock.wall()
+  store.check = (size) => {
+    setClock(ring, HOUR_MS)
+    check(size)
+  }
+  const { version } = await ring.finish(client.put(KEY, bytes('x'), 0))
+  expect(version?.wallMs).toBeLessThan(beforeMs + 2 * CEILING_MS)
 })
