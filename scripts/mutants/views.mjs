@@ -32,8 +32,8 @@ export const VIEWS = [
     ],
     [
       'versions run further ahead with each change of a view',
-      "storage.nextWallMs('', '') + 1",
-      "storage.nextWallMs('', '') + CEILING_MS",
+      'storage.givenMs + 1',
+      "storage.nextWallMs('', '') + CEILING_LEAD_MS",
       'views/versions'
     ],
     [
@@ -55,7 +55,7 @@ export const VIEWS = [
     ['strays of a range that began anew wait for calm', 'this.#sendToLost(before)', 'void 0', 'views/strays']
   ]),
   ...rowsOf('views/holdings.ts', [
-    ['the end of a view acknowledges what waits', "end('over')", "end('held')", 'views/committed'],
+    ['the end of a view acknowledges what waits', "end('ended')", "end('enough')", 'views/committed'],
     [
       'what lay at a coordinator when its view began passes for committed',
       'holding === undefined ? this.#hasBegun :',

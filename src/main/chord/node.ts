@@ -24,7 +24,7 @@ import { atOwner, lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from '.
 import type { Incoming, Tracing } from './tracing'
 
 const NO_BYTES = new Uint8Array(0)
-/** What clients ask of a node: the beginning of a trace where they bring none. */
+/** The methods of clients. They start a trace if the caller sent none. */
 const CLIENT_METHODS: ReadonlySet<Method> = new Set<Method>(['put', 'get', 'delete', 'lookup'])
 
 export class ChordNode implements Handler {
@@ -69,8 +69,8 @@ export class ChordNode implements Handler {
     const { ring, fingers, fingerNews, peers, ranges, maintenance } = this.#parts
     fingers.setSuccessors(ring.state.succ)
     const [head] = before.succ
-    // Those whose fingers name a head that is gone are to know.
-    if (head !== undefined && head !== ring.head && peers.isDown(head)) fingerNews.headGone(head)
+    // Those whose fingers name a head that is down are told.
+    if (head !== undefined && head !== ring.head && peers.isDown(head)) fingerNews.headDown(head)
     if (head !== ring.head) ranges.headChanged()
     if (ring.concernsPredecessor(before)) this.#announceTo(ring.state.pred)
     maintenance.shortenPauses()
@@ -78,7 +78,7 @@ export class ChordNode implements Handler {
 
   #predecessorChanged(before: RingState): void {
     const { ring, ranges, maintenance } = this.#parts
-    ranges.ringChanged()
+    ranges.recheck()
     // Whoever believed to be our predecessor has a nearer successor now.
     this.#announceTo(before.pred)
     // The first predecessor of a lone node is its first successor, too.
@@ -86,12 +86,13 @@ export class ChordNode implements Handler {
     else maintenance.shortenPauses()
   }
 
+  /** `evidence`: the peer said goodbye (`told`), its port is closed (`refused`), or it is silent (`timeout`). */
   #peerDown(id: Id, evidence: Evidence, isNews: boolean): void {
     const { fingers, membership, ranges, ring, maintenance } = this.#parts
-    if (fingers.drop(id)) this.#rounds.fingerGone()
+    if (fingers.drop(id)) this.#rounds.fingerDown()
     if (evidence !== 'told') membership.gaveUp(id)
     if (evidence !== 'timeout') ranges.mayHaveDied(id)
-    else ranges.ringChanged()
+    else ranges.recheck()
     // A peer that was down before, and still is, changes nothing.
     if (id === ring.head) maintenance.wake()
     else if (isNews) maintenance.shortenPauses()
@@ -100,7 +101,7 @@ export class ChordNode implements Handler {
   /** Tells a peer this node's place and range, as the answer to its next question would. */
   #announceTo(peer: Id): void {
     const { ring, peers } = this.#parts
-    if (ring.isOnRing && !this.#skipsAnnouncements) peers.hint(peer, 'changed', placeOf(this.#parts))
+    if (ring.isOnRing && !this.#skipsAnnouncements) peers.tell(peer, 'changed', placeOf(this.#parts))
   }
 
   get state(): MemberState {
@@ -144,7 +145,7 @@ export class ChordNode implements Handler {
     return this.#parts.ring.copies
   }
 
-  /** So many copies of each record from now on. */
+  /** Sets the number of copies of each record. */
   setCopies(copies: number): void {
     this.#parts.ring.changeCopies(copies)
     this.#parts.maintenance.wake()
@@ -170,7 +171,7 @@ export class ChordNode implements Handler {
     await this.#parts.peers.callAt(to, 'ping', {}, timeoutMs)
   }
 
-  /** The successor list with addresses; padding has none. */
+  /** The successor list with addresses; padding (`dropHead` of ring/steps.ts) has none. */
   successors(): NodeRef[] {
     return this.#parts.ring.state.succ.map((id) => this.#parts.peers.ref(id))
   }
@@ -193,30 +194,30 @@ export class ChordNode implements Handler {
    */
   place(beliefs: Placed, maintain = true): void {
     this.#parts.peers.learn(...beliefs.others)
-    // In a calm ring the neighbours know this node already.
+    // In a ring that was at rest (`calm`) the neighbours know this node already.
     this.#skipsAnnouncements = beliefs.calm === true
     this.#parts.membership.place(beliefs.predecessor, beliefs.successors)
-    this.#hold(beliefs)
+    this.#installViewsAndFingers(beliefs)
     this.#skipsAnnouncements = false
     if (maintain) this.#rounds.start(beliefs.calm)
   }
 
-  /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `verify` has to follow. */
-  found(beliefs: Placed): void {
+  /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `finishFounding` follows. */
+  placeAsFounder(beliefs: Placed): void {
     this.#skipsAnnouncements = true
     this.#parts.peers.learn(...beliefs.others)
     this.#parts.ring.place(beliefs.predecessor, beliefs.successors)
-    this.#hold(beliefs)
+    this.#installViewsAndFingers(beliefs)
   }
 
   /** The first round of a founder, which asks its successor. Resolves when this node serves its range. */
-  async verify(): Promise<void> {
+  async finishFounding(): Promise<void> {
     this.#skipsAnnouncements = false
     await this.#rounds.startAmongFounders()
     this.#parts.membership.enter('placed')
   }
 
-  #hold({ servedFrom, others, views = [] }: Placed): void {
+  #installViewsAndFingers({ servedFrom, others, views = [] }: Placed): void {
     if (views.length === 0) this.#parts.ranges.start(servedFrom)
     else this.#parts.ranges.replica.install(views)
     this.#parts.fingers.considerAll(others.map(({ id }) => id))
@@ -305,7 +306,7 @@ export class ChordNode implements Handler {
 
   /**
    * The owner of an id by a full lookup, with the path to its predecessor. With `confirm` the owner is contacted as well,
-   * and passed over for the next node when it is dead; that contact ends the path.
+   * and passed over for the next node when it is down; that contact ends the path.
    */
   lookup(id: Id, confirm = false): Promise<RequestOutcome> {
     return this.#request(() => lookupOwner(this.#parts.lookup, id, confirm))

@@ -73,7 +73,7 @@ export function makeParts(
     firstFar: () => fingers.firstFar(),
     tracing,
     owner: (target) => resolve(lookup, target),
-    nudge: (peer) => peers.hint(peer, 'nudge', {})
+    nudge: (peer) => peers.tell(peer, 'nudge', {})
   })
   const maintenance = new Maintenance(clock, random, options.stabilizeIntervalMs, round, tracing)
   const wake = (): void => maintenance.wake()

@@ -391,8 +391,8 @@ export class Peers {
     this.#closed = true
   }
 
-  /** A hint that needs no answer and may be lost. */
-  hint<M extends Method>(id: Id, method: M, request: RequestOf<M>): void {
+  /** Sends a message that needs no answer and may be lost. */
+  tell<M extends Method>(id: Id, method: M, request: RequestOf<M>): void {
     if (id === this.#self.id || this.isDown(id)) return
     this.call(id, method, request).catch(() => {})
   }

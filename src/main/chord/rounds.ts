@@ -54,7 +54,7 @@ export class Rounds {
   }
 
   /** A finger is gone: what took its place is to be checked. */
-  fingerGone(): void {
+  fingerDown(): void {
     this.#fingers.unsettle()
   }
 

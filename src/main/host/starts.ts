@@ -171,14 +171,14 @@ export class Starts {
     const founding = new Founding(founders, { space, successors, replicas })
     const coming = this.founders?.coming ?? []
     this.wait(coming, PATIENCE)
-    for (const { row } of coming) row.running?.node.found(founding.placeOf(row.id))
+    for (const { row } of coming) row.running?.node.placeAsFounder(founding.placeOf(row.id))
   }
 
   private async verify(came: () => void): Promise<Id[]> {
     const coming = this.founders?.coming ?? []
     this.founders = null
     const up: Id[] = []
-    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.comeUp(one, up, came, (node) => node.verify()))
+    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.comeUp(one, up, came, (node) => node.finishFounding()))
     this.wait(coming, 1)
     return up
   }

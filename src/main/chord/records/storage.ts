@@ -21,11 +21,12 @@ type KeptListener = (record: StoredRecord, past: ReplacedWrite | null) => void
 
 export class Storage {
   readonly store: Store
+  /** Writes that were replaced in the last seconds, the *past* of their keys. Their retries are recognised by it. */
   readonly recent = new RecentWrites()
   readonly #self: Id
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
-  /** Records from the disk, while retries from before may come. What they replaced is unknown, so older copies count as replaced. */
+  /** Records that were loaded at the start. They have no past, so an older copy of one is noted as replaced. */
   readonly #fromDisk: Set<StoredRecord>
   readonly #startedMs: number
   #servedFrom: Id | null = null
@@ -110,6 +111,7 @@ export class Storage {
   write(request: WriteRequest, partedMs = 0, wallMs = this.#clock.wall()): DataReply | Promise<DataReply> {
     const { keyId, key, value, operation } = request
     const held = this.store.get(keyId, key)
+    // Maps find the id that is stored sooner than an equal text from the wire.
     const done = operation === '' ? undefined : this.#doneBefore(operation, held?.keyId ?? keyId, held)
     if (done !== undefined) return this.#acknowledge(done)
     this.store.check(held === undefined ? key.length + value.length : value.length - held.value.length)
@@ -167,7 +169,7 @@ export class Storage {
     this.keepCopy(record)
   }
 
-  /** Notes `record` as replaced, so that a retry of it cannot overwrite `by`, which came without its past. */
+  /** Remembers that `by` replaced `record`, so that a retry of `record` is not applied again. */
   #noteReplaced(record: StoredRecord, by: StoredRecord): void {
     this.recent.replaced.add(replaced(record, by.version), this.#clock.now())
   }

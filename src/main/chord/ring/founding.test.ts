@@ -16,12 +16,12 @@ function founders(ring: MemoryRing, count: number): ChordNode[] {
     nodes.map(({ self, life }) => ({ ...self, life })),
     { space, successors, replicas }
   )
-  for (const node of nodes) node.found(founding.placeOf(node.self.id))
+  for (const node of nodes) node.placeAsFounder(founding.placeOf(node.self.id))
   return nodes
 }
 
 const verifyAll = (ring: MemoryRing, nodes: readonly ChordNode[]): Promise<unknown> =>
-  ring.finish(Promise.all(nodes.map((node) => node.verify())))
+  ring.finish(Promise.all(nodes.map((node) => node.finishFounding())))
 
 describe('the place of a founder', () => {
   const space = idSpace(6)

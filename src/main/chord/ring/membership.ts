@@ -112,7 +112,7 @@ export class Membership {
     return this.#within(() => {
       const hasPlace = ring.takePlaceBehind(answer.node.id, answer)
       // The member has a new neighbour, or still believes in an earlier life of this node: have it look.
-      peers.hint(answer.node.id, 'nudge', {})
+      peers.tell(answer.node.id, 'nudge', {})
       return hasPlace
     })
   }

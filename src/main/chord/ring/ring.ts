@@ -170,7 +170,7 @@ export class Ring {
       const answer = await this.#askAbout(head)
       if (this.#state.succ !== asked.succ) continue
       const { state, next } = steps.stabilizeFromSuccessor(space, this.#state, answer, r)
-      this.#within(() => this.#set(state, answer === 'dead' ? 'dead' : 'stabilize'))
+      this.#within(() => this.#set(state, answer === 'down' ? 'dead' : 'stabilize'))
       if (next.do === 'retry') {
         if (this.#onlyPaddingLeft()) throw this.#allDead()
         continue
@@ -184,7 +184,7 @@ export class Ring {
     const answer = await this.#askAbout(peer)
     if (this.#state.succ !== asked.succ) return this.head
     // Alone by this step; whether it really is, reunion.ts finds out.
-    if (answer === 'dead' && this.isAlone) throw this.#allDead()
+    if (answer === 'down' && this.isAlone) throw this.#allDead()
     const { state, next } = steps.stabilizeFromPredecessor(this.#state, peer, answer, this.#options.successors)
     this.#within(() => this.#set(state, 'stabilize'))
     return next.do === 'notify' ? next.peer : this.head
@@ -193,9 +193,9 @@ export class Ring {
   /** A peer's neighbours in the form that the steps take. Asking oneself costs no message. */
   async #askAbout(id: Id): Promise<steps.Answer> {
     if (id === this.#options.self.id) return { pred: this.#state.pred, succ: this.#state.succ }
-    if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'dead'
+    if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'down'
     const answer = this.#takeAnnounced(id) ?? (await this.#ask(id))
-    if (answer === null) return 'dead'
+    if (answer === null) return 'down'
     this.#peers.heardLife(answer.node.id, answer.life)
     this.#heardCopies(answer)
     this.#used = answer

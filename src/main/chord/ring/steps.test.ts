@@ -57,7 +57,7 @@ describe('join (§2)', () => {
   })
 
   test('if m is dead, look up again', () => {
-    expect(join('15', '10', 'dead', R)).toBeNull()
+    expect(join('15', '10', 'down', R)).toBeNull()
   })
 
   test.each([
@@ -91,7 +91,7 @@ describe('stabilize, step 1 (§2)', () => {
   const before = state('10', '00', '20', '30', '40')
 
   test('dead: drop the head, pad with the identifier right after the last entry, try the new head', () => {
-    expect(stabilizeFromSuccessor(space, before, 'dead', R)).toEqual({
+    expect(stabilizeFromSuccessor(space, before, 'down', R)).toEqual({
       state: state('10', '00', '30', '40', '41'),
       next: { do: 'retry' }
     })
@@ -114,14 +114,14 @@ describe('stabilize, step 1 (§2)', () => {
   test('a list stays exactly r long through r deaths, without doubles', () => {
     let now: RingState = before
     for (let death = 0; death < R; death++) {
-      now = stabilizeFromSuccessor(space, now, 'dead', R).state
+      now = stabilizeFromSuccessor(space, now, 'down', R).state
       expect(now.succ).toHaveLength(R)
       expect(isClean(now)).toBe(true)
     }
   })
 
   test('the predecessor is never touched', () => {
-    expect(stabilizeFromSuccessor(space, before, 'dead', R).state.pred).toBe('00')
+    expect(stabilizeFromSuccessor(space, before, 'down', R).state.pred).toBe('00')
     expect(stabilizeFromSuccessor(space, before, answer('10', '30', '40', '50'), R).state.pred).toBe('00')
     expect(stabilizeFromPredecessor(before, '18', answer('10', '20', '30', '40'), R).state.pred).toBe('00')
   })
@@ -166,7 +166,7 @@ describe('stabilize, step 2 (§2)', () => {
   })
 
   test('dead: keep, notify s', () => {
-    expect(stabilizeFromPredecessor(before, '18', 'dead', R)).toEqual({
+    expect(stabilizeFromPredecessor(before, '18', 'down', R)).toEqual({
       state: before,
       next: { do: 'notify', peer: '20' }
     })
@@ -259,7 +259,7 @@ describe('the bootstrap phase (§2): full membership known to all until there ar
     expect(two.succ).toEqual(['30'])
     const one = dropHead(space, two, R)
     expect(one.succ).toEqual(['10'])
-    expect(stabilizeFromPredecessor(one, '30', 'dead', R).state).toEqual(alone('10'))
+    expect(stabilizeFromPredecessor(one, '30', 'down', R).state).toEqual(alone('10'))
   })
 
   test.each([1, 2, 3, 4, 5, 6])('%i nodes stay as they are once each knows all others', (count) => {

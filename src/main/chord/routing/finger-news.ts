@@ -35,7 +35,7 @@ export class FingerNews {
   }
 
   /** The first successor was found dead or left, and another one has its place. */
-  headGone(id: Id): void {
+  headDown(id: Id): void {
     const { self } = this.#deps
     if (this.#gone === null || clockwiseFrom(self)(this.#gone, id) < 0) this.#gone = id
   }

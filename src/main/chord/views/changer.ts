@@ -229,7 +229,7 @@ class Run {
         const error = ChordError.from(cause)
         if (error.code === 'cancelled' || error.code === 'internal') return null
         await peers.suspect(member.id, error)
-        lives.look([member])
+        lives.probe([member])
         await pause(this.#deps.clock, RETRY_MS)
       }
     }
@@ -249,7 +249,7 @@ class Run {
       } catch (cause) {
         await peers.suspect(from, ChordError.from(cause))
         if (lives.isDead(member)) return
-        lives.look([member])
+        lives.probe([member])
         await pause(this.#deps.clock, RETRY_MS)
       }
     }
@@ -299,7 +299,7 @@ class Run {
     const told = new Set([...members.map((one) => one.id), ...audience()])
     told.delete(replica.party.id)
     for (const id of told) {
-      if (!coordinators.has(id)) peers.hint(id, 'install', { views: next })
+      if (!coordinators.has(id)) peers.tell(id, 'install', { views: next })
       else void peers.ask(id, 'install', { views: next }).catch(() => null)
     }
     this.#finish(true)

@@ -88,12 +88,12 @@ export class Claims {
     this.#foreignSinceMs = clock.now()
     for (const { view } of foreign) {
       peers.learn(...view.members.filter(({ id }) => !peers.isKnown(id)))
-      lives.look(view.members)
+      lives.probe(view.members)
       for (const { id } of view.members) {
         // They may still wait for an earlier life of this node, at its old address.
-        peers.hint(id, 'notify', ring.introduction)
+        peers.tell(id, 'notify', ring.introduction)
         // They may not have heard that they are members.
-        peers.hint(id, 'install', { views: [view] })
+        peers.tell(id, 'install', { views: [view] })
       }
     }
     // This node may have missed a newer view, of which it is a member itself: the members of the foreign one know it.
@@ -274,6 +274,6 @@ export class Claims {
     const view: View = { start, end, epoch, members: [member], ...past, lossy: true }
     replica.install([view])
     // Other new nodes may be about to claim the same range.
-    for (const id of new Set([ring.state.pred, ...ring.state.succ])) peers.hint(id, 'install', { views: [view] })
+    for (const id of new Set([ring.state.pred, ...ring.state.succ])) peers.tell(id, 'install', { views: [view] })
   }
 }

@@ -18,7 +18,7 @@ import type { Clock } from '../ports'
 import { deferred, inTime, pause } from '../waiting'
 import { Holdings, type Outcome } from './holdings'
 import { Outbox } from './outbox'
-import { CEILING_MS, type Member, nameOf, type View } from './view'
+import { CEILING_LEAD_MS, type Member, nameOf, type View } from './view'
 
 /** Pause before a majority that was out of reach is asked again, ms. */
 const PAUSE_MS = 25
@@ -43,11 +43,12 @@ export class Coordinator {
   readonly #majority: number
   readonly #outboxes: readonly Outbox[]
   readonly #holdings: Holdings
-  #ceilingMs: number
+  /** The highest ceiling that a majority knows, ms: no version may pass it. */
+  #confirmedCeilingMs: number
   /** The highest wall time that a waiting write needs, ms. It is ahead of this clock if a faster one wrote the key before. */
   #wantedMs = 0
   /** The highest ceiling that the neighbours know, ms. */
-  #toldMs: number
+  #neighboursCeilingMs: number
   /** The confirmation under way, and the one that begins after it. */
   #round: Promise<Outcome> | null = null
   #nextRound: Promise<Outcome> | null = null
@@ -63,8 +64,8 @@ export class Coordinator {
     this.#others = view.members.slice(1)
     this.#majority = majorityOf(view.members.length)
     this.#holdings = new Holdings(this.#majority)
-    this.#toldMs = view.floorMs
-    this.#ceilingMs = view.members.length === 1 ? Number.POSITIVE_INFINITY : view.floorMs
+    this.#neighboursCeilingMs = view.floorMs
+    this.#confirmedCeilingMs = this.isAlone ? Number.POSITIVE_INFINITY : view.floorMs
     this.#outboxes = this.#others.map((one, place) => this.#outboxOf(one, place))
   }
 
@@ -92,7 +93,7 @@ export class Coordinator {
   close(): void {
     this.#closed = true
     for (const outbox of this.#outboxes) outbox.close()
-    for (const end of this.#openRounds) end('over')
+    for (const end of this.#openRounds) end('ended')
     this.#holdings.close()
   }
 
@@ -107,14 +108,14 @@ export class Coordinator {
     const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
     for (;;) {
       const confirmed = await this.#within(this.confirm(), deadlineMs)
-      if (confirmed === 'over' || this.#isClosedOrFenced) return null
-      if (confirmed === 'held') {
+      if (confirmed === 'ended' || this.#isClosedOrFenced) return null
+      if (confirmed === 'enough') {
         const held = storage.store.get(keyId, key)
         if (held === undefined || this.#holdings.isCommitted(held)) return storage.read(keyId, key)
         // The read waits for this version only, not for writes that come after it.
         const outcome = await this.#within(this.awaitCopies(held), deadlineMs)
-        if (outcome === 'over' || this.#isClosedOrFenced) return null
-        if (outcome === 'held') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
+        if (outcome === 'ended' || this.#isClosedOrFenced) return null
+        if (outcome === 'enough') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
       }
       if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
       await pause(clock, PAUSE_MS)
@@ -128,11 +129,11 @@ export class Coordinator {
     const deadlineMs = startedMs + timeoutMs * WAIT_SHARE
     // A version may not pass the ceiling that a majority knows, so the ceiling is raised first.
     let nextMs: number
-    while ((nextMs = storage.nextWallMs(request.keyId, request.key)) > this.#ceilingMs) {
+    while ((nextMs = storage.nextWallMs(request.keyId, request.key)) > this.#confirmedCeilingMs) {
       this.#wantedMs = Math.max(this.#wantedMs, nextMs)
       const confirmed = await this.#within(this.confirm(), deadlineMs)
-      if (confirmed === 'over' || this.#closed) return null
-      if (confirmed === 'held') continue
+      if (confirmed === 'ended' || this.#closed) return null
+      if (confirmed === 'enough') continue
       if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
       await pause(clock, PAUSE_MS)
     }
@@ -143,15 +144,15 @@ export class Coordinator {
     const record = storage.store.get(request.keyId, request.key)
     // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
     if (record === undefined) return written
-    if (record.version.wallMs > this.#toldMs) this.#tellNeighbours()
+    if (record.version.wallMs > this.#neighboursCeilingMs) this.#tellNeighbours()
     const need = request.consistency === 'all' ? this.view.members.length : this.#majority
     // A retry waits, too: enough members may still have to get what its first attempt wrote.
     const kept = this.awaitCopies(record, need)
     const reply = written instanceof Promise ? await written : written
     if (reply.kind !== 'written') return reply
     const outcome = await this.#within(kept, deadlineMs)
-    if (outcome === 'over') return 'stored'
-    if (outcome !== 'held') return this.#unreachable()
+    if (outcome === 'ended') return 'stored'
+    if (outcome !== 'enough') return this.#unreachable()
     const { version, existed } = reply
     return { kind: 'written', version, existed, copies: need, members: this.view.members.length }
   }
@@ -160,7 +161,7 @@ export class Coordinator {
   writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
     const { storage } = this.#deps
     const reply = storage.write(request, this.view.partedMs)
-    if (storage.givenMs > this.#toldMs) this.#tellNeighbours()
+    if (storage.givenMs > this.#neighboursCeilingMs) this.#tellNeighbours()
     return reply
   }
 
@@ -169,18 +170,18 @@ export class Coordinator {
    * from another node it sends all remembered writes of the key.
    */
   took(record: StoredRecord, replaced: ReplacedWrite | null): void {
-    if (this.#isClosedOrFenced || this.#others.length === 0) return
+    if (this.#isClosedOrFenced || this.isAlone) return
     this.#holdings.took(record)
     const { recent } = this.#deps.storage
     const past = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
     for (const outbox of this.#outboxes) outbox.add(record, past)
   }
 
-  /** Resolves when so many members hold a record that is here, this node included. */
+  /** Resolves when `copies` members hold a record that is here, this node included. */
   awaitCopies(record: StoredRecord, copies = this.#majority): Promise<Outcome> {
-    if (this.#isClosedOrFenced) return Promise.resolve('over')
-    if (this.#others.length === 0) return Promise.resolve('held')
-    // Nobody counts its copies: it was here before the view began, or was committed long ago.
+    if (this.#isClosedOrFenced) return Promise.resolve('ended')
+    if (this.isAlone) return Promise.resolve('enough')
+    // A record whose copies are not counted is sent again, unless it is committed and a majority is enough.
     if (!this.#holdings.isCounted(record) && !(copies <= this.#majority && this.#holdings.isCommitted(record)))
       this.took(record, null)
     return this.#holdings.wait(record, copies)
@@ -194,17 +195,17 @@ export class Coordinator {
     if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.noteInSync(member.id)
   }
 
-  /** Tells the neighbours how far versions run, so that a range that they begin anew has later ones. */
+  /** Neighbours that are no members refuse `confirm` but note its ceiling. If the range is lost, they begin it above that. */
   #tellNeighbours(): void {
     const { peers, party, neighbours } = this.#deps
-    this.#toldMs = this.#nextCeilingMs()
-    const request = { view: nameOf(this.view), from: party, ceilingMs: this.#toldMs }
-    for (const id of neighbours(this.view)) peers.hint(id, 'confirm', request)
+    this.#neighboursCeilingMs = this.#nextCeilingMs()
+    const request = { view: nameOf(this.view), from: party, ceilingMs: this.#neighboursCeilingMs }
+    for (const id of neighbours(this.view)) peers.tell(id, 'confirm', request)
   }
 
   /** A majority hears of the next ceiling before this one is reached: no write has to wait for it. */
   #lookAhead(): void {
-    if (this.#nextCeilingMs() > this.#ceilingMs + CEILING_MS / 2) void this.confirm()
+    if (this.#nextCeilingMs() > this.#confirmedCeilingMs + CEILING_LEAD_MS / 2) void this.confirm()
   }
 
   #outboxOf(member: Member, place: number): Outbox {
@@ -232,8 +233,7 @@ export class Coordinator {
   /** The ceiling that members are asked for next, ms. Where versions run ahead of the clock it covers one more version only. */
   #nextCeilingMs(): number {
     const { storage, clock } = this.#deps
-    // The empty key stands for one that has no record.
-    return Math.max(Math.floor(clock.wall()) + CEILING_MS, storage.nextWallMs('', '') + 1, this.#wantedMs + 1)
+    return Math.max(Math.floor(clock.wall()) + CEILING_LEAD_MS, storage.givenMs + 1, this.#wantedMs + 1)
   }
 
   async #answerOf<M extends 'replicate' | 'confirm'>(
@@ -264,13 +264,13 @@ export class Coordinator {
 
   /** Resolves when a majority has confirmed the view by questions that are asked from now on. */
   confirm(): Promise<Outcome> {
-    if (this.#closed) return Promise.resolve('over')
-    if (this.view.members.length === 1) return Promise.resolve('held')
+    if (this.#closed) return Promise.resolve('ended')
+    if (this.isAlone) return Promise.resolve('enough')
     if (this.#round === null) return (this.#round = this.#ask())
     // The round under way began earlier, so it does not count: all who ask now share the next one.
     this.#nextRound ??= this.#round.then(() => {
       this.#nextRound = null
-      return this.#closed ? 'over' : (this.#round = this.#ask())
+      return this.#closed ? 'ended' : (this.#round = this.#ask())
     })
     return this.#nextRound
   }
@@ -287,8 +287,8 @@ export class Coordinator {
         left--
         if (answer?.verdict === 'granted') granted++
         if (granted === this.#majority && answer?.verdict === 'granted') {
-          this.#ceilingMs = Math.max(this.#ceilingMs, ceilingMs)
-          end('held')
+          this.#confirmedCeilingMs = Math.max(this.#confirmedCeilingMs, ceilingMs)
+          end('enough')
         }
         if (left === 0) end('unreachable')
       })

@@ -98,6 +98,6 @@ export class Gifts {
     const { start, end } = arc
     const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs, partedMs }
     replica.install([view])
-    for (const id of new Set(audience())) if (id !== self.id) peers.hint(id, 'install', { views: [view] })
+    for (const id of new Set(audience())) if (id !== self.id) peers.tell(id, 'install', { views: [view] })
   }
 }

@@ -8,10 +8,10 @@ import { compareVersions } from '../records/records'
 import type { StoredRecord, Version } from '../messages'
 import { deferred } from '../waiting'
 
-/** `held`: enough members have it. `over`: the view ended. `unreachable`: too few answered. */
-export type Outcome = 'held' | 'over' | 'unreachable'
+/** `enough` members have the record, or confirmed the view; the view `ended` first; or too many are `unreachable`. */
+export type Outcome = 'enough' | 'ended' | 'unreachable'
 
-/** Somebody waits until so many members hold a version, or a newer one. */
+/** Somebody waits until `need` members hold a version, or a newer one. */
 interface Waiting {
   readonly version: Version
   readonly need: number
@@ -59,10 +59,10 @@ export class Holdings {
     return this.#keys.has(key)
   }
 
-  /** Resolves when so many members hold the record or a newer one; it has to be on its way to them. */
+  /** Resolves when `need` members hold the record or a newer one; it has to be on its way to them. */
   wait({ key, version }: StoredRecord, need: number): Promise<Outcome> {
     const holding = this.#keys.get(key)
-    if (holding === undefined || count(holding, version) >= need) return Promise.resolve('held')
+    if (holding === undefined || count(holding, version) >= need) return Promise.resolve('enough')
     const same = holding.waiting.find((one) => one.need === need && compareVersions(one.version, version) === 0)
     if (same !== undefined) return same.outcome
     const { promise: outcome, resolve: end } = deferred<Outcome>()
@@ -77,7 +77,7 @@ export class Holdings {
     holding.held[place] = version
     holding.waiting = holding.waiting.filter((one) => {
       const isHeld = count(holding, one.version) >= one.need
-      if (isHeld) one.end('held')
+      if (isHeld) one.end('enough')
       return !isHeld
     })
     this.#tidy(key, holding)
@@ -97,7 +97,7 @@ export class Holdings {
 
   /** The view is over. That says nothing of who holds what: whoever waits asks again in the next one. */
   close(): void {
-    for (const { waiting } of this.#keys.values()) for (const { end } of waiting) end('over')
+    for (const { waiting } of this.#keys.values()) for (const { end } of waiting) end('ended')
     this.#keys.clear()
   }
 }

@@ -10,10 +10,10 @@ import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import type { Member } from './view'
 
-/** A member that was not dead a moment ago is not looked at again before this, ms. */
+/** A member that was not dead a moment ago is not probed again before this, ms. */
 const PAUSE_MS = 200
-/** Looks remembered. */
-const MAX_LOOKS = 1024
+/** How many probed lives are remembered. */
+const MAX_PROBED = 1024
 
 export interface LivesDeps {
   readonly party: Party
@@ -29,8 +29,8 @@ export class Lives {
   readonly #dead = new Set<string>()
   /** Those of them that a person declared dead: their nodes may still take connections. */
   readonly #declared = new Set<string>()
-  /** When each life was looked at last, ms; infinite while that goes on. */
-  readonly #looked = new Map<string, number>()
+  /** When each life was probed last, ms; infinite while that goes on. */
+  readonly #probed = new Map<string, number>()
 
   constructor(deps: LivesDeps) {
     this.#deps = deps
@@ -61,25 +61,25 @@ export class Lives {
     this.#declared.delete(life)
   }
 
-  /** Whether it is being found out whether some member is there. */
-  get isLooking(): boolean {
-    return [...this.#looked.values()].includes(Number.POSITIVE_INFINITY)
+  /** Whether a probe is under way. */
+  get isProbing(): boolean {
+    return [...this.#probed.values()].includes(Number.POSITIVE_INFINITY)
   }
 
-  /** Looks whether members are there; `soon` also if that was done a moment ago. */
-  look(members: readonly Member[], soon = false): void {
+  /** Probes whether members are dead; with `soon` also those that were probed a moment ago. */
+  probe(members: readonly Member[], soon = false): void {
     const { clock, party } = this.#deps
     for (const member of members) {
-      const atMs = this.#looked.get(member.life) ?? Number.NEGATIVE_INFINITY
+      const atMs = this.#probed.get(member.life) ?? Number.NEGATIVE_INFINITY
       const isWaited = atMs === Number.POSITIVE_INFINITY || (!soon && clock.now() < atMs + PAUSE_MS)
       if (isWaited || member.id === party.id || this.isDead(member)) continue
-      this.#looked.set(member.life, Number.POSITIVE_INFINITY)
-      keepNewest(this.#looked, MAX_LOOKS)
-      void this.#look(member).finally(() => this.#looked.set(member.life, clock.now()))
+      this.#probed.set(member.life, Number.POSITIVE_INFINITY)
+      keepNewest(this.#probed, MAX_PROBED)
+      void this.#probe(member).finally(() => this.#probed.set(member.life, clock.now()))
     }
   }
 
-  /** Whether these are dead, by a new look: a refusal may have been an error, and what follows cannot be undone. */
+  /** Whether these are dead, by a new probe: a refusal may have been an error, and what follows cannot be undone. */
   async areDead(members: readonly Member[]): Promise<boolean> {
     const found = await Promise.all(members.map((one) => this.#isStillDead(one)))
     return found.every((isDead) => isDead)
@@ -91,11 +91,11 @@ export class Lives {
     if (this.#declared.has(member.life)) return true
     if ((await signOfLife(transport, member, peers.timeoutMs)) !== 'alive') return true
     this.#dead.delete(member.life)
-    await this.#look(member)
+    await this.#probe(member)
     return this.isDead(member)
   }
 
-  async #look(member: Member): Promise<void> {
+  async #probe(member: Member): Promise<void> {
     const { transport, peers, onDead } = this.#deps
     const found = await signOfLife(transport, member, peers.timeoutMs)
     if (found === 'refused') this.#dead.add(member.life)

@@ -83,8 +83,8 @@ export class Ranges {
       ...deps,
       hasSilent: () => silent.askAgain(),
       heard: ({ life }) => lives.spoke(life),
-      awaited: (view) => lives.look([coordinatorOf(view)]),
-      supported: (view) => this.#upkeep.supported(view)
+      probeCoordinator: (view) => lives.probe([coordinatorOf(view)]),
+      onConfirmed: (view) => this.#upkeep.confirmed(view)
     })
     const replica = this.replica
     const silent = new SilentPeers({ ...deps, heard: (views) => replica.install(views) })
@@ -111,7 +111,7 @@ export class Ranges {
       replicas: () => deps.ring.copies,
       leaves: () => this.#retirement.leaves,
       leavesWith: (id) => this.#retirement.isWithIt(id),
-      lookAgain: () => this.ringChanged()
+      lookAgain: () => this.recheck()
     })
     this.#claims = new Claims({ ...shared, silent })
     this.serving = new Serving(shared)
@@ -173,7 +173,7 @@ export class Ranges {
   #partyDied(): void {
     if (this.#closed) return
     this.#changer.partyDied()
-    this.ringChanged()
+    this.recheck()
   }
 
   /** Tells a new successor of the views here: it needs them if this node dies. */
@@ -181,11 +181,11 @@ export class Ranges {
     const { ring, peers, self } = this.#deps
     const own = this.replica.state.acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
     if (own.length > 0 && ring.head !== self.id)
-      peers.hint(ring.head, 'install', { views: own.map(({ view }) => view) })
+      peers.tell(ring.head, 'install', { views: own.map(({ view }) => view) })
   }
 
-  /** The pointers changed, or a peer fell silent. */
-  ringChanged(): void {
+  /** Checks views and claims at once: the pointers changed, or a peer is down. */
+  recheck(): void {
     if (this.#closed) return
     this.#upkeep.check(false)
     if (!this.#retirement.leaves) this.#claims.check()

@@ -31,20 +31,20 @@ export interface ReplicaDeps {
   hasSilent(): boolean
   /** The party spoke. */
   heard(party: Party): void
-  /** Somebody waits for the coordinator of a view that this node is in. */
-  awaited(view: View): void
-  /** The coordinator of a view looked whether this member supports it, and it does. */
-  supported(view: ViewName): void
+  /** Finds out whether the coordinator of a view is dead. */
+  probeCoordinator(view: View): void
+  /** This member has confirmed a view to its coordinator. */
+  onConfirmed(view: ViewName): void
 }
 
 export class Replica {
   readonly party: Party
   readonly #deps: ReplicaDeps
   #state: ReplicaState
-  /** Arcs that somebody compared, or brought records of, since `watch` was called. */
+  /** Arcs that somebody compared, or brought records of, since `clearTouched`. */
   #touched: Arc[] = []
   #onChange: (before: ReplicaState) => void = () => {}
-  #ceilingMs = 0
+  #highestHeardMs = 0
 
   constructor(deps: ReplicaDeps) {
     this.#deps = deps
@@ -58,12 +58,12 @@ export class Replica {
 
   /** No version that this node has heard of has a later wall time, ms. */
   get ceilingMs(): number {
-    return Math.max(this.#ceilingMs, this.#deps.storage.latestMs)
+    return Math.max(this.#highestHeardMs, this.#deps.storage.latestMs)
   }
 
   /** Another node says that versions were given up to this wall time. */
   heardOfVersions(untilMs: number): void {
-    this.#ceilingMs = Math.max(this.#ceilingMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
+    this.#highestHeardMs = Math.max(this.#highestHeardMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
   }
 
   /** `listener` is told after each change of views and promises, with the state before. */
@@ -71,8 +71,8 @@ export class Replica {
     this.#onChange = listener
   }
 
-  /** Notes from now on which arcs others compare or push. strays.ts calls it before it sends records home. */
-  watch(): void {
+  /** strays.ts calls this before it sends records home. */
+  clearTouched(): void {
     this.#touched = []
   }
 
@@ -80,7 +80,7 @@ export class Replica {
     if (!this.#touched.some((one) => one.start === arc.start && one.end === arc.end)) this.#touched.push(arc)
   }
 
-  /** Whether somebody did so since `watch`. Then the records stay, because that node may count on them. */
+  /** Whether a peer compared or pushed records of the arc meanwhile. Then its strays stay: that peer may count on them. */
   wasTouched(arc: Arc): boolean {
     return this.#touched.some((one) => overlaps(one, arc))
   }
@@ -108,22 +108,16 @@ export class Replica {
   // fenced: it refuses `replicate` and `confirm` for the rest of this view.
 
   replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): ViewAnswer | Promise<ViewAnswer> {
-    const { storage, check, clock } = this.#deps
-    for (const record of records) {
-      check(record)
-      if (!inArc(view.start, record.keyId, view.end)) throw outside(record)
-    }
+    this.#check(records, view)
     const answer = this.#toViewAnswer(this.#support(from, view, ceilingMs))
     if (answer.verdict !== 'granted') return answer
-    this.#keep(from, view, records)
-    const nowMs = clock.now()
-    for (const write of replaced) storage.recent.replaced.add(write, nowMs)
-    return storage.store.flushed()?.then(() => answer) ?? answer
+    this.#keep(from, view, records, replaced)
+    return this.#deps.storage.store.flushed()?.then(() => answer) ?? answer
   }
 
   confirm({ view, from, ceilingMs }: RequestOf<'confirm'>): ViewAnswer {
     const answer = this.#support(from, view, ceilingMs)
-    if (answer.verdict === 'granted') this.#deps.supported(view)
+    if (answer.verdict === 'granted') this.#deps.onConfirmed(view)
     return this.#toViewAnswer(answer)
   }
 
@@ -148,36 +142,41 @@ export class Replica {
 
   onInstall({ views }: RequestOf<'install'>): ResponseOf<'install'> {
     checkViews(views)
-    // Somebody tells of a view that this node is a member of already: it waits for the coordinator.
-    for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.awaited(view)
+    // Whoever sends a view that is known here may be waiting for its coordinator.
+    for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.probeCoordinator(view)
     this.install(views)
     return { life: this.party.life }
   }
 
   async push({ from, start, end, records, replaced }: RequestOf<'push'>): Promise<ResponseOf<'push'>> {
-    const { storage, check, clock } = this.#deps
-    for (const record of records) {
-      check(record)
-      if (!inArc(start, record.keyId, end)) throw outside(record)
-    }
+    this.#check(records, { start, end })
     this.#touch({ start, end })
     const wanted = records.filter((record) => !this.#passesForDeleted(record, from))
-    this.#keep(from, { start, end }, wanted)
-    for (const write of replaced) storage.recent.replaced.add(write, clock.now())
-    await storage.store.flushed()
+    this.#keep(from, { start, end }, wanted, replaced)
+    await this.#deps.storage.store.flushed()
     return { life: this.party.life }
   }
 
+  #check(records: readonly StoredRecord[], { start, end }: Arc): void {
+    for (const record of records) {
+      this.#deps.check(record)
+      if (!inArc(start, record.keyId, end))
+        throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
+    }
+  }
+
   /** Keeps what is new here. The sender gets a tombstone for each record that was deleted long ago. */
-  #keep(from: Party, { start, end }: Arc, records: readonly StoredRecord[]): void {
-    const { storage, peers } = this.#deps
-    const graves: StoredRecord[] = []
+  #keep(from: Party, { start, end }: Arc, records: readonly StoredRecord[], replaced: readonly ReplacedWrite[]): void {
+    const { storage, peers, clock } = this.#deps
+    const tombstones: StoredRecord[] = []
     for (const record of records) {
       const kept = storage.keepCopy(record)
-      if (kept !== null && kept !== record) graves.push(kept)
+      if (kept !== null && kept !== record) tombstones.push(kept)
     }
-    const request = { from: this.party, start, end, records: graves, replaced: [] }
-    if (graves.length > 0) peers.hint(from.id, 'push', request)
+    const nowMs = clock.now()
+    for (const write of replaced) storage.recent.replaced.add(write, nowMs)
+    const request = { from: this.party, start, end, records: tombstones, replaced: [] }
+    if (tombstones.length > 0) peers.tell(from.id, 'push', request)
   }
 
   /** An old record that a non-member brings and this node lacks is ignored, because its tombstone may have been dropped. */
@@ -227,10 +226,6 @@ export class Replica {
   #toViewAnswer({ verdict, promised, newer }: Answer): ViewAnswer {
     return { verdict, promised, newer, life: this.party.life }
   }
-}
-
-function outside({ keyId }: StoredRecord): ChordError {
-  return new ChordError('invalid', `record is outside of the arc: ${keyId}`)
 }
 
 function checkViews(views: readonly View[]): void {

@@ -154,7 +154,7 @@ export class Retirement {
     const coordinators = [...acceptors, ...behind.slice(0, COORDINATORS)].map(({ view }) => coordinatorOf(view).id)
     const members = acceptors.flatMap(({ view }) => view.members.map(({ id }) => id))
     for (const id of new Set([...coordinators, ...members, ...ring.state.succ])) {
-      if (id !== replica.party.id) peers.hint(id, 'retire', { from: replica.party })
+      if (id !== replica.party.id) peers.tell(id, 'retire', { from: replica.party })
     }
   }
 

@@ -19,7 +19,6 @@ import { inTime } from '../waiting'
 import { AnyMember } from './any-member'
 import type { Coordinator } from './coordinator'
 import type { Lives } from './lives'
-import type { Acceptor } from './member-steps'
 import type { Replica } from './replica'
 import { isForgotten } from './tombstones'
 import { coordinatorOf, isMember, type Member, type View } from './view'
@@ -52,7 +51,7 @@ export class Serving {
 
   /** Sets the coordinators that answer here. Those of views whose next one is being decided are left out. */
   begin(coordinators: readonly Coordinator[]): void {
-    // A view may still come to a node that says goodbye: what it acknowledged there would go with it.
+    // A node that says goodbye ignores new views: a write that it acknowledged would be lost with it.
     if (!this.#closed) this.#coordinators = coordinators
   }
 
@@ -66,7 +65,7 @@ export class Serving {
     if (this.coordinatorAt(keyId)?.isAlone === true) return this.#deps.storage.read(keyId, request.key)
     const count = countOf(consistency)
     if (count !== null) {
-      return this.#atMember(keyId, ({ view }) => this.#anyMember.read(view, request, count, timeoutMs))
+      return this.#atMember(keyId, (view) => this.#anyMember.read(view, request, count, timeoutMs))
     }
     return this.#serve(request.keyId, timeoutMs, (coordinator, leftMs) => coordinator.read(request, leftMs))
   }
@@ -77,7 +76,7 @@ export class Serving {
     if (coordinator?.isAlone === true) return coordinator.writeAlone(request)
     const count = countOf(consistency)
     if (count !== null) {
-      return this.#atMember(keyId, ({ view }) => this.#anyMember.write(view, request, count, timeoutMs))
+      return this.#atMember(keyId, (view) => this.#anyMember.write(view, request, count, timeoutMs))
     }
     const arrivedMs = this.#deps.clock.now()
     return this.#serve(keyId, timeoutMs, (one, leftMs, wasStored) =>
@@ -102,7 +101,7 @@ export class Serving {
       // A member may have kept the record, and then promised the next view to somebody else. So the members are asked once
       // more whether this view still holds, before the record counts as kept.
       const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]
-      if ((await Promise.all(outcomes)).some((one) => one !== 'held')) refused.push(i)
+      if ((await Promise.all(outcomes)).some((one) => one !== 'enough')) refused.push(i)
     }
     const keepAll = async (): Promise<true> => {
       await Promise.all(records.map(take))
@@ -128,9 +127,9 @@ export class Serving {
   }
 
   /** Does what any member may do, by the view that this node knows. */
-  async #atMember(keyId: Id, work: (acceptor: Acceptor) => Promise<DataReply>): Promise<DataReply> {
+  async #atMember(keyId: Id, work: (view: View) => Promise<DataReply>): Promise<DataReply> {
     const acceptor = this.#closed ? undefined : this.#deps.replica.acceptorAt(keyId)
-    return acceptor === undefined ? this.#elsewhere(keyId) : work(acceptor)
+    return acceptor === undefined ? this.#elsewhere(keyId) : work(acceptor.view)
   }
 
   async #serve(
@@ -159,7 +158,7 @@ export class Serving {
         const reply = this.#elsewhere(keyId, wasStored)
         // Whoever has the only copy may have died a moment ago: then this node is about to begin the range anew.
         const waitMs = Math.min(leftMs, peers.timeoutMs) * WAIT_SHARE
-        if (reply.kind === 'absent' && lives.isLooking && (await this.#changesWithin(waitMs))) continue
+        if (reply.kind === 'absent' && lives.isProbing && (await this.#changesWithin(waitMs))) continue
         return reply
       }
       // The next view is being decided, or the coordinator is dead or silent and this node is about to take its place.
@@ -177,13 +176,14 @@ export class Serving {
     return members.filter((one) => sameParty(one, replica.party) || (!lives.isDead(one) && !peers.isDown(one.id)))
   }
 
-  /** What is said of a key that this node does not coordinate: who may, or that the only one who holds it is silent. */
+  /** What is said of a key that this node does not coordinate: who may (`moved`), or that its only holder is silent (`absent`). */
   #elsewhere(keyId: Id, wasStored = false): DataReply {
     const { replica, ring, peers, lives } = this.#deps
     const [only, ...others] = replica.knownAt(keyId)?.members ?? []
-    const isOut = only !== undefined && others.length === 0 && ring.owns(keyId) && !sameParty(only, replica.party)
-    if (isOut && peers.isDown(only.id) && !lives.isDead(only)) {
-      lives.look([only])
+    const isOnlyCopyElsewhere =
+      only !== undefined && others.length === 0 && ring.owns(keyId) && !sameParty(only, replica.party)
+    if (isOnlyCopyElsewhere && peers.isDown(only.id) && !lives.isDead(only)) {
+      lives.probe([only])
       return { kind: 'absent', holder: only.id }
     }
     return { kind: 'moved', hint: this.#hint(keyId), wasStored }
@@ -195,7 +195,7 @@ export class Serving {
     const known = this.#deps.replica.knownAt(keyId)
     if (known !== undefined) {
       // Whoever asks here instead of the coordinator may have found that one down.
-      this.#deps.lives.look([coordinatorOf(known)])
+      this.#deps.lives.probe([coordinatorOf(known)])
       const [next] = this.#living(known)
       if (next !== undefined && next.id !== self.id) return { id: next.id, address: next.address }
     }
@@ -203,7 +203,7 @@ export class Serving {
     return id === self.id || peers.isDown(id) ? null : peers.ref(id)
   }
 
-  /** Whether a view changes within so many ms. */
+  /** Whether a view changes within `ms`. */
   #changesWithin(ms: number): Promise<boolean> {
     return new Promise((resolve) => {
       const end = (changes: boolean): void => {

@@ -30,9 +30,9 @@ test('a founder that stops before its first round is still', async () => {
   const ring = new MemoryRing()
   const node = ring.make('founder')
   const { self } = node
-  node.found({ predecessor: self, successors: [self], others: [], servedFrom: self.id })
+  node.placeAsFounder({ predecessor: self, successors: [self], others: [], servedFrom: self.id })
   ring.crash(node)
-  await ring.finish(node.verify().catch(() => {}))
+  await ring.finish(node.finishFounding().catch(() => {}))
   const { ran } = ring.clock
   await ring.clock.run(60_000)
   expect(ring.clock.ran - ran).toBe(0)

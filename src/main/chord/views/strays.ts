@@ -70,7 +70,7 @@ export class Strays {
     for (let asksOwner = false; ;) {
       if (this.none) return true
       const parts = await this.#parts(asksOwner)
-      replica.watch()
+      replica.clearTouched()
       const sent = await Promise.all(parts.map((part) => this.#sendPart(part)))
       const areSent = parts.length > 0 && sent.every((one) => one)
       if (!areSent && asksOwner) return false

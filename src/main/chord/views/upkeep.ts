@@ -84,7 +84,7 @@ export class ViewUpkeep {
   mayHaveDied(id: Id): void {
     const { replica, lives } = this.#deps
     const members = replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
-    lives.look(members, true)
+    lives.probe(members, true)
     this.check(false)
   }
 
@@ -105,8 +105,8 @@ export class ViewUpkeep {
     this.#retiring.set(party.life, Number.POSITIVE_INFINITY)
   }
 
-  /** The coordinator of a view asked for support in it: it is there, and in that view. */
-  supported(view: ViewName): void {
+  /** This member confirmed a view to its coordinator: so that one is there, and in that view. */
+  confirmed(view: ViewName): void {
     this.#doubted.set(textOf(view), this.#deps.clock.now())
   }
 
@@ -138,7 +138,7 @@ export class ViewUpkeep {
   /** Part of what followed on a view is unknown here. The first member that lives finds it out: the others accepted it. */
   #end(view: View): void {
     const { replica, changer, lives } = this.#deps
-    lives.look(view.members.filter((one) => this.#isDown(one)))
+    lives.probe(view.members.filter((one) => this.#isDown(one)))
     const at = view.members.findIndex((one) => one.id === replica.party.id)
     if (changer.isChanging(view) || this.#backsOff(view)) return
     if (!view.members.slice(0, at).every((one) => this.#isDown(one))) return
@@ -156,7 +156,7 @@ export class ViewUpkeep {
     const { view } = acceptor
     const { replica, changer, lives } = this.#deps
     // A silent member may be dead: then nobody has to wait for it.
-    lives.look(view.members.filter((one) => this.#isDown(one)))
+    lives.probe(view.members.filter((one) => this.#isDown(one)))
     if (changer.isChanging(view) || this.#backsOff(view)) return
     if (!replica.coordinates(acceptor)) return this.#lookAtCoordinator(view)
     if (acceptor.promised !== null) return this.#renew(view)
@@ -275,7 +275,7 @@ export class ViewUpkeep {
       if (answer !== null) {
         lives.heard(one, answer.life)
         if (answer.life === one.life) return this.#unlessMoved(view, one)
-      } else lives.look([one])
+      } else lives.probe([one])
     }
     if (replica.state.acceptors.some((one) => one.view === view)) this.#follow(view, before)
   }
@@ -322,7 +322,7 @@ export class ViewUpkeep {
 
   async #equalize(view: View, coordinator: Coordinator): Promise<boolean> {
     const { sync } = this.#deps
-    if ((await coordinator.confirm()) !== 'held') return false
+    if ((await coordinator.confirm()) !== 'enough') return false
     let isEven = true
     for (const member of view.members.slice(1)) {
       const { id } = member

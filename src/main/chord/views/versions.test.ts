@@ -6,7 +6,7 @@ import { after, bytes, inOrder, ownerOf, text, until } from '../../sim/ring-keys
 import { KEY, setting } from '../../sim/three-copies'
 import type { ChordNode } from '../node'
 import type { Store } from '../ports'
-import { CEILING_MS, type View } from './view'
+import { CEILING_LEAD_MS, type View } from './view'
 
 const HOUR_MS = 3_600_000
 
@@ -169,5 +169,5 @@ test('a version stays below the ceiling though the process stands still in the m
     check(size)
   }
   const { version } = await ring.finish(client.put(KEY, bytes('x'), 0))
-  expect(version?.wallMs).toBeLessThan(beforeMs + 2 * CEILING_MS)
+  expect(version?.wallMs).toBeLessThan(beforeMs + 2 * CEILING_LEAD_MS)
 })

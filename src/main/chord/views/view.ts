@@ -26,7 +26,7 @@ export interface View extends ViewName {
   readonly lossy: boolean
   /** Tombstones up to this wall time are dropped. A record this old that the coordinator lacks counts as deleted. */
   readonly forgottenMs: number
-  /** When a view before this one was last lossy, ms; 0 for never. Retries from before that are in doubt. */
+  /** When this view or an earlier one last began `lossy`, ms; 0 for never. Retries from before that are in doubt. */
   readonly lostMs: number
   /**
    * When a view before this one last ended without a majority of its members, ms; 0 for never. Those members may be back with
@@ -37,9 +37,9 @@ export interface View extends ViewName {
 
 /**
  * A majority stores a ceiling of a view's versions, and the next view begins above it: so a write that stays at the coordinator
- * unacknowledged cannot outrank a later one. The ceiling lies so far ahead of the clock, ms.
+ * unacknowledged cannot outrank a later one. The ceiling is this many ms ahead of the clock.
  */
-export const CEILING_MS = 2000
+export const CEILING_LEAD_MS = 2000
 
 /** What a view says of those before it where there were none. */
 export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, partedMs: 0 } as const
@@ -49,7 +49,7 @@ export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, pa
  * outrank new writes, nor pass for deleted.
  */
 export function unknownPast(wallMs: number, knownCeilingMs = 0): Omit<View, keyof ViewName | 'members'> {
-  const floorMs = Math.max(Math.floor(wallMs) + CEILING_MS, knownCeilingMs)
+  const floorMs = Math.max(Math.floor(wallMs) + CEILING_LEAD_MS, knownCeilingMs)
   return { ...NO_PAST, floorMs, lostMs: floorMs, partedMs: floorMs }
 }
 

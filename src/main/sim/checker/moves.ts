@@ -148,8 +148,8 @@ export class Moves {
     return locals.asking[code] === NOBODY ? code : locals.code(locals.states[code]!, NOBODY)
   }
 
-  #answer(node: number, code: number): Pick<RingState, 'pred' | 'succ'> | 'dead' {
-    if (code === 0 || node === NOBODY) return 'dead'
+  #answer(node: number, code: number): Pick<RingState, 'pred' | 'succ'> | 'down' {
+    if (code === 0 || node === NOBODY) return 'down'
     const { pred, succ } = this.nodes[node]!.states[code]!
     return { pred, succ }
   }

@@ -43,7 +43,7 @@ export const LOSSES: readonly Loss[] = [
         const { awaitCopies } = prototype
         prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<Outcome> {
           void awaitCopies.apply(this, asked)
-          return Promise.resolve('held')
+          return Promise.resolve('enough')
         }
         return original
       }

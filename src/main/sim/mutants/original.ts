@@ -12,7 +12,7 @@ export const UNSET: Id = ''
 
 /** join: one lookup gives the joiner its successor, and nothing else. */
 export function originalJoin(self: Id, member: Id, answer: Answer): RingState | null {
-  const head = answer === 'dead' ? undefined : answer.succ[0]
+  const head = answer === 'down' ? undefined : answer.succ[0]
   if (head === undefined || !between(member, self, head)) return null
   return { self, succ: [head], pred: UNSET }
 }
@@ -42,7 +42,7 @@ export function forgetDeadPredecessor(state: RingState, predecessorAlive: boolea
 function stabilize(state: RingState, answer: Answer, r: number): Stepped {
   const head = state.succ[0]
   if (head === undefined) return { state, next: { do: 'retry' } }
-  if (answer === 'dead') return { state: update(state), next: { do: 'retry' } }
+  if (answer === 'down') return { state: update(state), next: { do: 'retry' } }
   const { pred } = answer
   const better = pred !== UNSET && between(state.self, pred, head)
   if (!better) return { state: reconcile(state, answer.succ, r), next: { do: 'notify', peer: head } }

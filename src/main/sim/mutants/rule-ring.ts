@@ -71,7 +71,7 @@ export class RuleRing {
   }
 
   #answer(id: Id): Answer {
-    return this.#nodes.get(id) ?? 'dead'
+    return this.#nodes.get(id) ?? 'down'
   }
 
   #state(id: Id): RingState {

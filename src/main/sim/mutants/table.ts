@@ -19,7 +19,7 @@ export interface Mutant {
 
 const { join, stabilizeFromSuccessor, stabilizeFromPredecessor, rectify, rectifyNeedsPing } = CORRECT_RULES
 
-type Alive = Exclude<Answer, 'dead'>
+type Alive = Exclude<Answer, 'down'>
 type OnAlive = (state: RingState, answer: Alive, head: Id, r: number) => RingState
 
 /** Changes the join of a node that belongs where it asks. */
@@ -27,7 +27,7 @@ function joining(change: (state: RingState, answer: Alive, member: Id, r: number
   return {
     join: (self, member, answer, r) => {
       const state = join(self, member, answer, r)
-      return state === null || answer === 'dead' ? state : change(state, answer, member, r)
+      return state === null || answer === 'down' ? state : change(state, answer, member, r)
     }
   }
 }
@@ -37,7 +37,7 @@ function dropping(change: (space: IdSpace, state: RingState, r: number) => reado
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
       const stepped = stabilizeFromSuccessor(space, state, answer, r)
-      return answer === 'dead' ? { ...stepped, state: { ...state, succ: change(space, state, r) } } : stepped
+      return answer === 'down' ? { ...stepped, state: { ...state, succ: change(space, state, r) } } : stepped
     }
   }
 }
@@ -47,7 +47,7 @@ function adopting(change: OnAlive): Partial<Rules> {
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
       const stepped = stabilizeFromSuccessor(space, state, answer, r)
-      return answer === 'dead' ? stepped : { ...stepped, state: change(state, answer, state.succ[0]!, r) }
+      return answer === 'down' ? stepped : { ...stepped, state: change(state, answer, state.succ[0]!, r) }
     }
   }
 }
@@ -57,7 +57,7 @@ function following(next: (state: RingState, answer: Alive, head: Id) => Stepped[
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
       const stepped = stabilizeFromSuccessor(space, state, answer, r)
-      return answer === 'dead' ? stepped : { ...stepped, next: next(state, answer, state.succ[0]!) }
+      return answer === 'down' ? stepped : { ...stepped, next: next(state, answer, state.succ[0]!) }
     }
   }
 }
@@ -90,7 +90,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
         stabilizeFromSuccessor(
           space,
           state,
-          answer === 'dead' || answer.pred !== UNSET ? answer : { ...answer, pred: state.self },
+          answer === 'down' || answer.pred !== UNSET ? answer : { ...answer, pred: state.self },
           r
         ),
       rectify: (state, candidate, alive) =>
@@ -122,7 +122,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     'protocol.md §2 join: between(m, j, m.succ[0])',
     {
       join: (self, member, answer, r) =>
-        answer === 'dead' || member === self ? null : { self, succ: answer.succ.slice(0, r), pred: member }
+        answer === 'down' || member === self ? null : { self, succ: answer.succ.slice(0, r), pred: member }
     }
   ],
   'join-inclusive': [
@@ -130,7 +130,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     'protocol.md §2 join: both ends open',
     {
       join: (self, member, answer, r) =>
-        answer !== 'dead' && answer.succ[0] === self
+        answer !== 'down' && answer.succ[0] === self
           ? { self, succ: answer.succ.slice(0, r), pred: member }
           : join(self, member, answer, r)
     }
@@ -238,7 +238,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
           : { do: 'ask', peer: answer.pred }
       ),
       stabilizeFromPredecessor: (state, peer, answer, r) =>
-        answer === 'dead'
+        answer === 'down'
           ? { state, next: { do: 'notify', peer: state.succ[0]! } }
           : { state: { ...state, succ: [peer, ...answer.succ].slice(0, r) }, next: { do: 'notify', peer } }
     }
@@ -248,7 +248,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     'the node that was asked is adopted though it did not answer',
     'protocol.md §2 step 2: dead: keep',
     asking((state, peer, answer, r) =>
-      answer === 'dead'
+      answer === 'down'
         ? { ...state, succ: [peer, ...state.succ].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
     )
@@ -257,7 +257,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     'when the node that was asked is dead, the live head is dropped',
     'protocol.md §2 step 2: dead: keep',
     asking((state, peer, answer, r) =>
-      answer === 'dead'
+      answer === 'down'
         ? { ...state, succ: [...state.succ.slice(1), peer].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
     )
@@ -266,7 +266,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     "the asked node's list is adopted without the node",
     'protocol.md §2 step 2: [p, ...succ(p)]',
     asking((state, peer, answer, r) =>
-      answer === 'dead' || !between(state.self, peer, state.succ[0]!)
+      answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: answer.succ.slice(0, r) }
     )
@@ -275,7 +275,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     'the asked node is put before the old list, and its own list is ignored',
     'protocol.md §2 step 2: [p, ...succ(p)]',
     asking((state, peer, answer, r) =>
-      answer === 'dead' || !between(state.self, peer, state.succ[0]!)
+      answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: [peer, ...state.succ].slice(0, r) }
     )
@@ -349,7 +349,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
         stabilizeFromSuccessor(
           space,
           state,
-          answer === 'dead' || answer.pred !== UNSET ? answer : { ...answer, pred: state.self },
+          answer === 'down' || answer.pred !== UNSET ? answer : { ...answer, pred: state.self },
           r
         )
     }
