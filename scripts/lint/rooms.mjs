@@ -22,7 +22,7 @@ export const ROOMS = {
   rpc: inMain('shared', 'chord'),
   torus: inMain('shared', 'chord', 'rpc'),
   recorder: inMain('shared', 'files'),
-  sim: inMain('shared', 'chord', 'faults', 'store'),
+  sim: inMain('shared', 'chord', 'faults', 'store', 'rpc'),
   host: inMain('shared', 'files', 'chord', 'faults', 'store', 'rpc', 'torus', 'recorder'),
   scenario: inMain('shared', 'files', 'chord', 'faults', 'recorder', 'sim', 'host'),
   cluster: inMain(

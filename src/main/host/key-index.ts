@@ -5,9 +5,11 @@
  * A write counts from when its owner stored it, a moment before the owner acknowledges it: the ledger may name a write
  * whose answer was still on its way, and misses none that was acknowledged.
  */
-import { type Id, type IdSpace, turnOf } from '../../shared/ids'
+import { type Id, type IdSpace, inArc, turnOf } from '../../shared/ids'
 import { DENSITY_BINS, type LossCause } from '../../shared/model'
+import { type Arc, covered } from '../chord/arcs'
 import type { StoredRecord, Version } from '../chord/messages'
+import type { Store } from '../chord/ports'
 import { compareVersions, isVisible } from '../chord/records/records'
 import { Copies } from './copies'
 import { type HeldKey, KeyHistory } from './key-history'
@@ -42,7 +44,7 @@ export class KeyIndex {
   private readonly entries = new Map<string, KeyEntry>()
   private readonly counts = new Map<Id, number>()
   /** Of nodes that hold keys for others: which are their own, and how many of those live. */
-  private readonly owners = new Map<Id, { owns: (keyId: Id) => boolean; keys: number }>()
+  private readonly owners = new Map<Id, { arcs: readonly Arc[]; keys: number }>()
   /** Nodes whose copies nobody reaches: they hang, and others serve in their place. */
   private readonly hidden = new Set<Id>()
   private readonly expiring = new Set<KeyEntry>()
@@ -73,16 +75,16 @@ export class KeyIndex {
     return this.owners.get(node)?.keys ?? this.heldBy(node)
   }
 
-  /** A node owns all that it holds from now on. */
-  ownsAll(node: Id): void {
-    if (this.owners.delete(node)) this.dirtyNodes.add(node)
-  }
-
-  /** What a node owns of the keys that it holds is another: `owns` says which, until it is told anew. */
-  owned(node: Id, owns: (keyId: Id) => boolean, held: Iterable<StoredRecord>): void {
+  /** Of the keys that it holds, a node owns those in these arcs from now on. */
+  owned(node: Id, arcs: readonly Arc[], store: Pick<Store, 'range'>): void {
+    const before = this.owners.get(node)?.arcs
+    // Most changes of a view leave its arc as it is, and counting takes long.
+    if (before !== undefined && before.every((one) => covered(one, arcs)) && arcs.every((one) => covered(one, before)))
+      return
     let keys = 0
-    for (const record of held) if (owns(record.keyId) && this.entries.get(record.key)?.live === true) keys++
-    this.owners.set(node, { owns, keys })
+    for (const { start, end } of arcs)
+      for (const { key } of store.range(start, end)) if (this.entries.get(key)?.live === true) keys++
+    this.owners.set(node, { arcs, keys })
     this.dirtyNodes.add(node)
   }
 
@@ -357,7 +359,7 @@ export class KeyIndex {
   private count(node: Id, keyId: Id, by: number): void {
     this.counts.set(node, (this.counts.get(node) ?? 0) + by)
     const owner = this.owners.get(node)
-    if (owner?.owns(keyId) === true) owner.keys += by
+    if (owner?.arcs.some(({ start, end }) => inArc(start, keyId, end)) === true) owner.keys += by
     this.dirtyNodes.add(node)
   }
 

@@ -101,7 +101,7 @@ export class RunningNode {
       if (this.silent) return
       if (event.type === 'served-changed' && speaksTorus) this.torus.servedChanged()
       if (event.type === 'view-changed' || event.type === 'view-ended' || event.type === 'served-changed')
-        this.records.countOwned(this.node?.views() ?? null)
+        this.records.countOwned(this.node.views())
       deps.emit(event, trace)
     }
     this.server = server

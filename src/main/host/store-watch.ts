@@ -1,5 +1,5 @@
 /** Tells the observer's key index what goes in and out of a node's store. The node sees an ordinary Store. */
-import { type Id, inArc } from '../../shared/ids'
+import type { Id } from '../../shared/ids'
 import type { StoredRecord } from '../chord/messages'
 import type { HeldStore } from '../store/held-store'
 import type { LossCause, RangeView } from '../../shared/model'
@@ -46,10 +46,8 @@ export class StoreWatch {
   }
 
   /** With copies a node holds keys of others as well; its own are those of `views`, which it coordinates. */
-  countOwned(views: readonly RangeView[] | null): void {
-    if (views === null) return this.index.ownsAll(this.node)
-    const owns = (keyId: Id): boolean => views.some(({ start, end }) => inArc(start, keyId, end))
-    this.index.owned(this.node, owns, this.all())
+  countOwned(views: readonly RangeView[]): void {
+    this.index.owned(this.node, views, this.store)
   }
 
   /** This node hangs: nobody reaches what it holds. */

@@ -173,6 +173,8 @@ export class WireReader {
   private buffer: Buffer = Buffer.alloc(0)
   position = 0
   end = 0
+  /** False where nobody dials what is read. */
+  checksAddresses = true
 
   constructor(width: IdWidth) {
     this.width = width

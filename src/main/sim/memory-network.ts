@@ -4,6 +4,7 @@ import type { NodeRef } from '../../shared/model'
 import { ChordError, Unsent } from '../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../chord/messages'
 import type { Clock, Handler, Transport } from '../chord/ports'
+import type { WireCheck } from './wire-check'
 
 export class MemoryNetwork {
   readonly clock: Clock
@@ -32,6 +33,9 @@ export class MemoryNetwork {
 
   /** Says between which addresses a firewall refuses connections, as if nobody listened; none at first. */
   refuses: (from: string, to: string) => boolean = () => false
+
+  /** Throws for a message that the wire would refuse. */
+  checkWire: WireCheck = () => {}
 
   /** Addresses of nodes that hang: nothing reaches them and nothing comes from them. */
   readonly #hung = new Set<string>()
@@ -116,7 +120,7 @@ export class MemoryTransport implements Transport {
         const server = this.#serverAt(to)
         if (server === undefined) return pending.fail(new Unsent(`nobody listens: ${to.address}`))
         this.#link(to)
-        answer(server, method, request, timeoutMs - latencyMs).then(
+        answer(server, method, request, timeoutMs - latencyMs, this.#network.checkWire).then(
           (response) =>
             clock.deadline(this.#network.wayMs(to.address, this.self.address), () => {
               if (this.#isCut(to)) return
@@ -185,7 +189,11 @@ async function answer<M extends Method>(
   server: Handler,
   method: M,
   request: RequestOf<M>,
-  timeoutMs: number
+  timeoutMs: number,
+  checkWire: WireCheck
 ): Promise<ResponseOf<M>> {
-  return server.handle(method, request, timeoutMs)
+  checkWire(method, 'request', request)
+  const response = await server.handle(method, request, timeoutMs)
+  checkWire(method, 'response', response)
+  return response
 }

@@ -16,6 +16,7 @@ import { FaultTable } from '../faults/table'
 import { MemoryNetwork } from './memory-network'
 import { SimClock } from './sim-clock'
 import { SimRandom } from './sim-random'
+import { wireCheck } from './wire-check'
 
 /** Looking at the whole ring after every event would cost more than the ring. */
 const LOOK_EVERY_MS = 1
@@ -55,6 +56,9 @@ export class MemoryRing {
     this.successors = successors
     this.replicas = replicas
     this.network = new MemoryNetwork(this.clock, latencyMs)
+    this.network.checkWire = wireCheck(space, (error) => {
+      throw error
+    })
   }
 
   /** SHA-256 cut to the ring's bits. */

@@ -1,5 +1,5 @@
 /** Keys on a ring in memory: filled, found missing, and who serves them. The core's tests share it. */
-import { clockwiseFrom } from '../../shared/ids'
+import { clockwiseFrom, inArc } from '../../shared/ids'
 import type { MemoryRing } from './memory-ring'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
@@ -56,4 +56,13 @@ export function covers(node: ChordNode, id: string): boolean {
   const { servedFrom } = node.beliefs()
   const order = clockwiseFrom(servedFrom as string)
   return id === node.self.id || (id !== servedFrom && order(id, node.self.id) < 0)
+}
+
+/** Keys whose ids lie in the range of a node, by its pointers. */
+export function keysOf(ring: MemoryRing, node: ChordNode, count: number): string[] {
+  const { predecessor } = node.beliefs()
+  const keys: string[] = []
+  for (let i = 0; keys.length < count; i++)
+    if (inArc(predecessor, ring.hash(`k-${i}`), node.self.id)) keys.push(`k-${i}`)
+  return keys
 }

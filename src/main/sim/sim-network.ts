@@ -13,6 +13,7 @@ import type { Process } from './process'
 import type { SimClock } from './sim-clock'
 import type { SimRandom } from './sim-random'
 import type { Trace } from './trace'
+import type { WireCheck } from './wire-check'
 
 /** What the network is like when nothing is wrong with it. */
 export interface Conditions {
@@ -77,6 +78,7 @@ export class SimNetwork {
   readonly adoptions = new Set<Adoption>()
   /** Told of the views that somebody says were decided. */
   onViews: (views: readonly View[]) => void = () => {}
+  checkWire: WireCheck = () => {}
   messages = 0
   /** Counts the blackouts: no connection, and so no message, outlasts one. */
   era = 0

@@ -39,6 +39,7 @@ export class SimTransport implements Transport {
     return new Promise((resolve, reject) => {
       const pending = this.#begin(to, timeoutMs, `${method} at ${to.address}`, reject)
       if (pending === null) return
+      this.#network.checkWire(method, 'request', request)
       if (method === 'changed') this.#noteTelling(to.id, request as RequestOf<'changed'>, timeoutMs)
       if (method === 'install') this.#network.onViews((request as RequestOf<'install'>).views)
       this.#network.send(this.#message(to, method, request, trace), {
@@ -102,6 +103,7 @@ export class SimTransport implements Transport {
     finish: () => void
   ): void {
     if (!server.process.alive) return
+    if (response !== null) this.#network.checkWire(method, 'response', response)
     const adoption = this.#noteAdoption(method, response, pending)
     const over = (): void => {
       if (adoption !== null) this.#network.adoptions.delete(adoption)

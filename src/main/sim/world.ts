@@ -24,6 +24,7 @@ import { addressesOf, addressOf, name, type Slot } from './slot'
 import { Trace } from './trace'
 import { ViewWatch } from './view-watch'
 import { WatchedStore } from './watched-store'
+import { wireCheck } from './wire-check'
 
 /** Slow maintenance period of simulated nodes, ms: that of the lab. */
 export const STABILIZE_INTERVAL_MS = 2000
@@ -81,6 +82,7 @@ export class World {
     this.data = new DataWatch(this)
     this.views = new ViewWatch(this.slots, profile)
     this.disks = new Disks(this)
+    this.network.checkWire = wireCheck(this.space, ({ message }) => this.data.found('W1 the wire takes it', message))
     this.network.onViews = (views) => this.views.decided(views)
     this.random = { faults: new SimRandom(`${seed}/victims`), workload: new SimRandom(`${seed}/workload`) }
   }

@@ -6,11 +6,14 @@
 import type { Party } from '../party'
 import { compareVersions, isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
-import type { DataReply, RequestOf, StoredRecord, WriteRequest } from '../messages'
+import type { DataReply, ReplacedWrite, RequestOf, StoredRecord, WriteRequest } from '../messages'
 import { WAIT_SHARE } from '../patience'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Member, View } from './view'
+
+/** This many replaced writes go with a record, the newest ones. A key that is written all the time has thousands. */
+const MAX_PAST = 64
 
 export interface AnyMemberDeps {
   readonly party: Party
@@ -50,8 +53,9 @@ export class AnyMember {
     const record = storage.store.get(request.keyId, request.key)
     if (reply.kind !== 'written' || record === undefined) return reply
     const { start, end } = view
-    // Who missed what it replaced may be asked to write that again.
-    const replaced = [...storage.recent.replaced.past(record.keyId, record)]
+    // A member that missed the writes before this one may get their retries.
+    const replaced: ReplacedWrite[] = []
+    for (const write of storage.recent.replaced.past(record.keyId, record)) if (replaced.push(write) === MAX_PAST) break
     const push = { from: party, start, end, records: [record], replaced }
     const reached = await this.#others(view, count, timeoutMs, async ({ id }, leftMs) => {
       await peers.call(id, 'push', push, leftMs)

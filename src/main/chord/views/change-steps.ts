@@ -176,7 +176,7 @@ function isLossy({ view, dead, self }: Change): boolean {
   return coordinatorOf(view).id !== self.id && dead.length >= majorityOf(view.members.length)
 }
 
-/** What was forgotten stays so, unless what the dead held may yet come back from their disks. */
+/** `forgottenMs` never falls, except to 0 in a lossy view: then records from the disks of the dead are taken. */
 function begun(state: Change, view: View): View {
   const { lostMs, partedMs } = state.view
   const lossy = isLossy(state)

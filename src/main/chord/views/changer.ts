@@ -14,9 +14,10 @@ import { coordinatorOf, isMember, type Member, nameOf, textOf, type View } from 
 
 /** A member that did not answer is asked again after this, ms. */
 const RETRY_MS = 40
-/** A change that makes no step for so long is given up, and planned anew, ms. */
+/** A change that makes no progress for this long is given up and planned anew: ms, or round trips where these take longer. */
 const PATIENCE_MS = 1500
-/** Whoever is left is asked for newer views for so long, ms, or as long as two answers take: one that hangs must not keep a range from being served. */
+const PATIENCE_TRIPS = 3
+/** How long to wait for the neighbours' newer views before deciding without a majority: ms, or two round trips. */
 const AROUND_MS = 300
 /** Rounds remembered, of views whose ballots were outbid. */
 const MAX_ROUNDS = 64
@@ -90,6 +91,8 @@ class Run {
   readonly #deps: ChangerDeps
   readonly #view: View
   readonly #ballot: Ballot
+  /** Each of its answers counts as progress. */
+  readonly #sync: Sync
   #state: Change
   #over: (decided: boolean) => void = () => {}
   readonly #end: Promise<boolean>
@@ -105,6 +108,7 @@ class Run {
     this.#deps = deps
     this.#view = view
     this.#ballot = ballot
+    this.#sync = deps.sync.watched(() => this.#keepPatience())
     this.#state = begin(view, deps.replica.party, ballot, wanted, Math.floor(deps.clock.wall()))
     this.#end = new Promise((resolve) => {
       this.#over = resolve
@@ -150,7 +154,9 @@ class Run {
 
   #keepPatience(): void {
     this.#cancelPatience()
-    if (!this.#isOver) this.#cancelPatience = this.#deps.clock.deadline(PATIENCE_MS, () => this.#giveUp())
+    const { clock, peers } = this.#deps
+    const ms = Math.max(PATIENCE_MS, PATIENCE_TRIPS * peers.answerMs)
+    if (!this.#isOver) this.#cancelPatience = clock.deadline(ms, () => this.#giveUp())
   }
 
   #giveUp(): void {
@@ -237,12 +243,12 @@ class Run {
   }
 
   async #collect(from: Id): Promise<void> {
-    const { sync, peers, lives } = this.#deps
+    const { peers, lives } = this.#deps
     const member = this.#memberOf(from)
     while (!this.#isOver && this.#state.phase === 'preparing') {
       try {
-        await sync.pull(from, this.#view)
-        // What another life of it holds is not what the member held.
+        await this.#sync.pull(from, this.#view)
+        // If it restarted during the pull, the pull does not count.
         lives.heard(member, (await peers.call(from, 'ping', {})).life)
         if (lives.isDead(member)) return this.lookAtDead()
         return this.#apply({ type: 'collected', from: member })
@@ -260,16 +266,12 @@ class Run {
   }
 
   async #push(to: Member): Promise<void> {
-    const { sync, peers, lives } = this.#deps
+    const { peers, lives } = this.#deps
     try {
-      for (const view of this.#state.next) {
-        if (!isMember(view, to)) continue
-        // A long way of records is a sign of life, and no reason to give up.
-        await sync.push(to.id, view, () => this.#keepPatience())
-      }
+      for (const view of this.#state.next) if (isMember(view, to)) await this.#sync.push(to.id, view)
       const { life } = await peers.call(to.id, 'ping', {})
       lives.heard(to, life)
-      // What was brought to another life of it is with no member.
+      // If it restarted during the push, the push does not count.
       return this.#apply({ type: life === to.life ? 'pushed' : 'unreached', to })
     } catch (cause) {
       await peers.suspect(to.id, ChordError.from(cause))

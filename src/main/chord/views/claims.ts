@@ -171,7 +171,7 @@ export class Claims {
     if (silent.askAgain() || answers.some((answer) => answer?.hasSilent === true)) return
     if (this.#deps.clock.now() < this.#unknownSinceMs + UNKNOWN_MS || !(await this.#isAgreed())) return
     await this.#askFurther()
-    // The range that they were asked about, and no other.
+    // Stop if the predecessor changed while they were asked.
     if (!membership.takesPart || silent.askAgain() || ring.state.pred !== start) return
     for (const arc of this.#unknown()) this.#begin(arc, null)
   }

@@ -74,11 +74,6 @@ export class Coordinator {
     return this.#others.length === 0
   }
 
-  /** Whether every member has all that was written. */
-  get isIdle(): boolean {
-    return this.#outboxes.every((one) => one.isEmpty)
-  }
-
   /** Whether a majority answered when it was asked last. */
   get isReachable(): boolean {
     return this.reached >= this.#majority
@@ -185,6 +180,11 @@ export class Coordinator {
     if (!this.#holdings.isCounted(record) && !(copies <= this.#majority && this.#holdings.isCommitted(record)))
       this.took(record, null)
     return this.#holdings.wait(record, copies)
+  }
+
+  /** One promise for each record that is not committed. */
+  awaitUncommitted(): Promise<Outcome>[] {
+    return this.#holdings.waitForAll()
   }
 
   /**

@@ -60,7 +60,7 @@ export class Holdings {
   }
 
   /** Resolves when `need` members hold the record or a newer one; it has to be on its way to them. */
-  wait({ key, version }: StoredRecord, need: number): Promise<Outcome> {
+  wait({ key, version }: Pick<StoredRecord, 'key' | 'version'>, need: number): Promise<Outcome> {
     const holding = this.#keys.get(key)
     if (holding === undefined || count(holding, version) >= need) return Promise.resolve('enough')
     const same = holding.waiting.find((one) => one.need === need && compareVersions(one.version, version) === 0)
@@ -68,6 +68,11 @@ export class Holdings {
     const { promise: outcome, resolve: end } = deferred<Outcome>()
     holding.waiting = [...holding.waiting, { version, need, outcome, end }]
     return outcome
+  }
+
+  /** As `wait` for a majority, for each key whose copies are being counted. */
+  waitForAll(): Promise<Outcome>[] {
+    return [...this.#keys].map(([key, { newest }]) => this.wait({ key, version: newest }, this.#majority))
   }
 
   /** The member at this place has this version, and so no need of those before it. */

@@ -16,7 +16,7 @@ import type { Member } from './view'
 const READY_IDS = 64
 /** Passes over what is missing, at most: where more is written than a pass brings, the last one must do. */
 const MAX_PASSES = 8
-/** How long a learner counts as ready without being asked again, ms. */
+/** How long a learner counts as ready at least, ms. */
 const READY_MS = 5000
 /** A node that could not learn is left out for so long, ms. */
 const UNABLE_MS = 1000
@@ -104,7 +104,8 @@ export class Learners {
         if ((await sync.push(id, arc, onMoved)) <= READY_IDS) break
       }
       learner.member = { id, life, address: peers.ref(id).address }
-      learner.untilMs = clock.now() + READY_MS
+      // The other half of a split arc is taught next, and may take as long.
+      learner.untilMs = clock.now() + READY_MS + (clock.now() - startedMs)
       // It may still hold keys that were deleted: the next view's coordinator teaches it again.
       if (!sync.knowsDeleted(arc)) this.#learners = this.#learners.filter((one) => one !== learner)
       tell('committed', Math.max(total, moved))

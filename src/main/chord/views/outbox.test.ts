@@ -19,7 +19,7 @@ test('a record does not go before all that it replaced, however much that is', a
   const record = recordWith()
   const past = Array.from({ length: PAGE + 1 }, (_, i) => replaced(record, { wallMs: i, counter: 0, writer: '99' }))
   outbox.add(record, past)
-  while (!outbox.isEmpty) await Promise.resolve()
+  while (kept.length === 0) await Promise.resolve()
   expect({ sent, kept }).toEqual({
     sent: [
       [0, PAGE],
@@ -55,6 +55,6 @@ test('a member that takes nothing for long is kept no writes that nobody asks fo
     soon: (task) => task()
   })
   outbox.add(record, [])
-  while (!outbox.isEmpty) await Promise.resolve()
+  while (arrived === 0) await Promise.resolve()
   expect(arrived).toBe(recent + 1)
 })

@@ -47,10 +47,6 @@ export class Outbox {
     this.#deps = deps
   }
 
-  get isEmpty(): boolean {
-    return this.#waiting.size === 0
-  }
-
   add(record: StoredRecord, past: readonly ReplacedWrite[]): void {
     const waiting = this.#waiting.get(record.key) ?? { newest: record, replaced: [] }
     waiting.newest = record
@@ -83,7 +79,7 @@ export class Outbox {
         continue
       }
       await this.#deps.pause(pauseMs)
-      // A member whose disk is full may take nothing for hours, while the same keys are written again and again.
+      // Drops expired replaced writes, or their list would grow for as long as the member refuses.
       for (const waiting of this.#waiting.values()) waiting.replaced = waiting.replaced.filter(this.#deps.isRecent)
       pauseMs = Math.min(pauseMs * 2, LAST_PAUSE_MS)
     }
@@ -109,8 +105,9 @@ export class Outbox {
   #arrived({ waiting, newest, replaced, isWhole }: Part): void {
     waiting.replaced.splice(0, replaced.length)
     if (!isWhole) return
-    // Something newer may have been written meanwhile.
-    if (waiting.newest === newest) this.#waiting.delete(newest.key)
+    this.#waiting.delete(newest.key)
+    // A key that was written again goes to the end of the queue, or it could fill every message.
+    if (waiting.newest !== newest) this.#waiting.set(newest.key, waiting)
     this.#deps.onKept(newest)
   }
 }

@@ -6,6 +6,7 @@
  */
 import { majorityOf } from '../../../shared/consistency'
 import { between, type Id, inArc } from '../../../shared/ids'
+import { MAX_REPLICAS } from '../../../shared/limits'
 import type { Arc } from '../arcs'
 import { sameParty } from '../party'
 import { coordinatorOf, type Member, NO_PAST, type View } from './view'
@@ -124,9 +125,9 @@ function partsOf(view: View, facts: Facts): Part[] {
   const others = (...first: Id[]): Id[] => first.concat(successors.filter((id) => !first.includes(id)))
   const part = (arc: Arc, ids: readonly Id[]): Part => {
     const wanted = apart(ids, facts.replicas, facts.machineOf)
-    // Its machine has a copy already: it goes once others know of the view.
+    // A node that decides alone stays a member for one more view, so that others learn of the decision.
     const stays = facts.replicas > 1 && !wanted.includes(self.id) && decidesAlone(view, facts)
-    return { arc: { start: arc.start, end: arc.end }, wanted: stays ? [...wanted, self.id] : wanted }
+    return { arc: { start: arc.start, end: arc.end }, wanted: stays ? withLast(wanted, self.id) : wanted }
   }
   if (leaves) return [{ arc: view, wanted: heirs(view, facts) }]
   const own = others(self.id)
@@ -146,8 +147,11 @@ function heirs(view: View, facts: Facts): readonly Id[] {
   const { self, successors, isNextPlain } = facts
   if (isNextPlain) return successors.slice(0, 1)
   const next = apart(successors, facts.replicas, facts.machineOf)
-  return decidesAlone(view, facts) || next.length === 0 ? [...next, self.id] : next
+  return decidesAlone(view, facts) || next.length === 0 ? withLast(next, self.id) : next
 }
+
+/** One more member at the end. It replaces the last one where the view is as large as a view can be. */
+const withLast = (ids: readonly Id[], last: Id): Id[] => [...ids.slice(0, MAX_REPLICAS - 1), last]
 
 const decidesAlone = ({ members }: View, { self, isDown }: Facts): boolean =>
   members.every((one) => one.id === self.id || isDown(one))

@@ -123,7 +123,10 @@ export class Ranges {
     })
     this.#retirement = new Retirement({ ...shared, upkeep: this.#upkeep, strays: this.#strays, serving: this.serving })
     replica.onChange((before) => this.#changed(before))
-    storage.onKept((record, past) => this.serving.coordinatorAt(record.keyId)?.took(record, past))
+    storage.onKept((record, past) => {
+      this.serving.coordinatorAt(record.keyId)?.took(record, past)
+      this.#upkeep.kept(record)
+    })
   }
 
   /** Neighbours that hear of every view which this node decides. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { MAX_REPLICAS } from '../../../shared/limits'
 import { MemoryRing } from '../../sim/memory-ring'
-import { bytes, missing, ownerOf, until } from '../../sim/ring-keys'
+import { bytes, fill, missing, ownerOf, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import { ChordError } from '../errors'
 
@@ -75,4 +76,13 @@ test('a write that waits for the ceiling when its coordinator says goodbye is no
   all.lose = () => false
   await ring.finish(written)
   expect(await all.read(reader)).toBe('new')
+})
+
+test('the only member of a view leaves while the ring goes to the most copies', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const nodes = await ring.start(MAX_REPLICAS + 2)
+  const keys = await fill(ring, 20)
+  for (const node of nodes) node.setCopies(MAX_REPLICAS)
+  expect(await ring.leave(ownerOf(ring, 'key-0'))).toMatchObject({ stays: false })
+  expect(await missing(ring, keys)).toEqual([])
 })

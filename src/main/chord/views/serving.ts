@@ -101,6 +101,8 @@ export class Serving {
       // A member may have kept the record, and then promised the next view to somebody else. So the members are asked once
       // more whether this view still holds, before the record counts as kept.
       const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]
+      // The sender also drops the records that it found here, so those must be committed too.
+      if (i === 0) outcomes.push(...coordinator.awaitUncommitted())
       if ((await Promise.all(outcomes)).some((one) => one !== 'enough')) refused.push(i)
     }
     const keepAll = async (): Promise<true> => {

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
-import { idSpace, inArc } from '../../../shared/ids'
+import { clockwiseFrom, idSpace, inArc } from '../../../shared/ids'
 import { MemoryRing } from '../../sim/memory-ring'
-import { after, ownerOf, until } from '../../sim/ring-keys'
+import { after, bytes, keysOf, ownerOf, text, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import type { ChordNode } from '../node'
+import type { Store } from '../ports'
 import { recordWith } from '../testing'
 
 test('strays go home past a range that waits for a silent node', async () => {
@@ -45,7 +46,11 @@ test('a stray on its way home stays when its owner begins to bring the range bac
   await ring.start(2)
   const owner = ownerOf(ring, KEY)
   const holder = after(ring, owner, 1)
-  const record = recordWith({ keyId: ring.hash(KEY), key: KEY })
+  const record = recordWith({
+    keyId: ring.hash(KEY),
+    key: KEY,
+    version: { wallMs: 1, counter: 0, writer: owner.self.id }
+  })
   const store = ring.stores.get(holder.self.id)
   store?.set(record)
   await until(ring, () => ring.stores.get(owner.self.id)?.size === 1)
@@ -65,4 +70,23 @@ test('a stray goes home as soon as its range begins anew, though the ring is not
   await until(ring, () => p.coordinates(keyId))
   await ring.clock.run(100)
   expect(await read(reader)).toBe('old')
+})
+
+test('a stray is not dropped while no member but its coordinator holds it', async () => {
+  const all = await setting()
+  const { ring, c, p, client, reader } = all
+  const keys = keysOf(ring, c, 20).sort((a, b) => clockwiseFrom(c.self.id)(ring.hash(a), ring.hash(b)))
+  const key = keys.pop() as string
+  const keyId = ring.hash(key)
+  for (const one of keys) await ring.finish(c.put(one, bytes('x'), 0, 5000, 'all'))
+  // A disk brings the range back, with one record that the view has lost.
+  const disk = ring.stores.get(reader.self.id) as Store
+  for (const record of ring.stores.get(c.self.id)?.range(c.beliefs().predecessor, c.self.id) ?? []) disk.set(record)
+  disk.set(recordWith({ keyId, key, value: bytes('only copy'), version: { wallMs: 1, counter: 0, writer: c.self.id } }))
+  all.lose = ({ from, method }) => from === c && (method === 'replicate' || method === 'push')
+  await ring.clock.run(15_000, () => disk.get(keyId, key) === undefined)
+  ring.crash(c)
+  await until(ring, () => p.coordinates(keyId))
+  await ring.clock.run(30_000)
+  expect(text((await ring.finish(client.get(key))).record?.value)).toBe('only copy')
 })

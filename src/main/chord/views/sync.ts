@@ -44,15 +44,22 @@ export interface SyncDeps extends Pick<NodeEnvironment, 'giveAhead'> {
 export class Sync {
   readonly #deps: SyncDeps
   readonly #by: Activity | null
+  readonly #onAnswer: () => void
 
-  constructor(deps: SyncDeps, by: Activity | null = null) {
+  constructor(deps: SyncDeps, by: Activity | null = null, onAnswer = () => {}) {
     this.#deps = deps
     this.#by = by
+    this.#onAnswer = onAnswer
   }
 
   /** The same, as a part of `activity`. */
   within(activity: Activity): Sync {
     return new Sync(this.#deps, activity)
+  }
+
+  /** The same, and `listener` is told of each answer of the peer. */
+  watched(listener: () => void): Sync {
+    return new Sync(this.#deps, this.#by, listener)
   }
 
   /** Ids in the arc whose records are not the same here and there. */
@@ -62,14 +69,16 @@ export class Sync {
     return differingIds(storage.store.tree, { start, end }, async (prefixes) => {
       const request = { start, end, prefixes: prefixes.map((prefix) => ({ prefix })) }
       if (giveAhead !== undefined) await giveAhead(peers.ref(peer), { start, end })
-      const { branches } = await peers.call(peer, 'branches', request, peers.timeoutMs, by)
+      const { branches } = await this.#call(peer, 'branches', request, by)
       return branches.map(({ bytes }) => bytes)
     })
   }
 
-  #call<M extends Method>(peer: Id, method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
-    const { tracing, timeoutMs } = this.#deps.peers
-    return this.#deps.peers.call(peer, method, request, timeoutMs, this.#by ?? tracing.current)
+  #call<M extends Method>(peer: Id, method: M, request: RequestOf<M>, by = this.#by): Promise<ResponseOf<M>> {
+    const { peers } = this.#deps
+    const answered = peers.call(peer, method, request, peers.timeoutMs, by ?? peers.tracing.current)
+    answered.then(this.#onAnswer, () => {})
+    return answered
   }
 
   /** Takes in everything that the peer holds newer, and the writes of the last moments that are no records any more. */

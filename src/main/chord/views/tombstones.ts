@@ -33,18 +33,19 @@ export class Tombstones {
   }
 
   /**
-   * The wall time up to which deletions may be forgotten, once all members hold the same. Null if no tombstone is old enough,
-   * the view was looked through a moment ago, or other nodes are still waited for.
+   * The wall time up to which deletions may be forgotten, where all members hold the same versions up to `inSyncUpToMs`. Null if
+   * no tombstone is old enough, the view was looked through a moment ago, or other nodes are still waited for.
    */
-  horizon(view: View): number | null {
+  horizon(view: View, inSyncUpToMs: number): number | null {
     const { storage, clock, tombstoneMs } = this.#deps
     // Tombstones from a disk may be old at once, while other nodes have yet to come back with their disks.
     if (clock.now() < this.#startedMs + tombstoneMs) return null
+    if (inSyncUpToMs <= view.forgottenMs) return null
     const looked = this.#lookedMs.get(view.end) ?? Number.NEGATIVE_INFINITY
     if (clock.now() < looked + tombstoneMs / LOOKS) return null
     this.#lookedMs.set(view.end, clock.now())
     if (clock.wall() < partedUntilMs(view)) return null
-    const untilMs = Math.floor(clock.wall()) - tombstoneMs
+    const untilMs = Math.min(Math.floor(clock.wall()) - tombstoneMs, inSyncUpToMs)
     let newestMs: number | null = null
     for (const record of storage.store.range(view.start, view.end)) {
       const wallMs = forgettableMs(record)
@@ -72,7 +73,7 @@ export class Tombstones {
 }
 
 /**
- * Whether a view is the one before with more forgotten: then every member was seen to hold the same a moment ago. A member of
+ * Whether a view is the one before with more forgotten: then every member holds all records of that age. A member of
  * any other view may still have to get what was written before it came.
  */
 function forgetsOnly(before: View, view: View): boolean {

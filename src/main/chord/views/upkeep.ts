@@ -6,7 +6,7 @@ import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { machineOf, type Party } from '../party'
 import type { Storage } from '../records/storage'
-import type { ViewAnswer } from '../messages'
+import type { StoredRecord, ViewAnswer } from '../messages'
 import type { Peers } from '../peers'
 import type { Clock, Random } from '../ports'
 import type { Ring } from '../ring/ring'
@@ -33,8 +33,8 @@ const COMPARE_MS = 20_000
  * takes to compare copies anew. Its death shows sooner: its neighbours ask it all along.
  */
 const DOUBT_MS = 30_000
-/** The same while there are signs that it is down: a member before them is, or the arc is theirs by the pointers, ms. */
-const SIGNS_MS = 100
+/** How often they ask a coordinator that seems down: a member before them is, or the arc is theirs by the pointers, ms. */
+const SUSPECT_MS = 100
 /** Notes of so many views may be kept before those of views that are over go. */
 const FORGET_ABOVE = 256
 
@@ -71,8 +71,9 @@ export class ViewUpkeep {
   readonly #doubted = new Map<string, number>()
   readonly #failures = new Map<string, { count: number; untilMs: number }>()
   /** Views whose members were all seen to hold the same, and when that was, ms. */
-  readonly #even = new Map<string, number>()
-  readonly #comparing = new Set<string>()
+  readonly #inSyncAtMs = new Map<string, number>()
+  /** Views that are being compared, each with the wall time up to which no version has arrived meanwhile, ms. */
+  readonly #comparing = new Map<string, number>()
 
   constructor(deps: ViewUpkeepDeps) {
     this.#deps = deps
@@ -118,25 +119,31 @@ export class ViewUpkeep {
     else this.check(false)
   }
 
+  /** A record that arrives during a comparison may not be with all members when that ends. */
+  kept({ version }: StoredRecord): void {
+    if (this.#comparing.size === 0) return
+    for (const [name, upToMs] of this.#comparing) this.#comparing.set(name, Math.min(upToMs, version.wallMs - 1))
+  }
+
   // What is done for the views.
 
   check(calm: boolean): void {
     const { acceptors } = this.#deps.replica.state
-    if (this.#even.size + this.#doubted.size + this.#failures.size > FORGET_ABOVE) this.#forget(acceptors)
+    if (this.#inSyncAtMs.size + this.#doubted.size + this.#failures.size > FORGET_ABOVE) this.#forget(acceptors)
     for (const acceptor of [...acceptors]) this.#look(acceptor, calm)
-    for (const { view } of this.#deps.replica.state.ending) this.#end(view)
+    for (const { view } of this.#deps.replica.state.ending) this.#recoverNextViews(view)
   }
 
   /** What was noted of views that are over, and of leavers that are gone. */
   #forget(acceptors: readonly Acceptor[]): void {
     const now = new Set(acceptors.map(({ view }) => textOf(view)))
-    for (const notes of [this.#even, this.#doubted, this.#failures])
+    for (const notes of [this.#inSyncAtMs, this.#doubted, this.#failures])
       for (const name of notes.keys()) if (!now.has(name)) notes.delete(name)
     for (const [life, untilMs] of this.#retiring) if (untilMs < this.#deps.clock.now()) this.#retiring.delete(life)
   }
 
   /** Part of what followed on a view is unknown here. The first member that lives finds it out: the others accepted it. */
-  #end(view: View): void {
+  #recoverNextViews(view: View): void {
     const { replica, changer, lives } = this.#deps
     lives.probe(view.members.filter((one) => this.#isDown(one)))
     const at = view.members.findIndex((one) => one.id === replica.party.id)
@@ -260,7 +267,7 @@ export class ViewUpkeep {
     const hasSigns = ring.owns(view.end) || before.some((one) => this.#isDown(one))
     const name = textOf(view)
     const askedMs = this.#doubted.get(name)
-    const isDue = askedMs === undefined ? hasSigns : clock.now() - askedMs >= (hasSigns ? SIGNS_MS : DOUBT_MS)
+    const isDue = askedMs === undefined ? hasSigns : clock.now() - askedMs >= (hasSigns ? SUSPECT_MS : DOUBT_MS)
     if (isDue || askedMs === undefined) this.#doubted.set(name, clock.now())
     if (!isDue) return
     void this.#doubt(view, before)
@@ -292,47 +299,43 @@ export class ViewUpkeep {
     const name = textOf(view)
     const coordinator = this.#deps.coordinatorOf(view)
     if (coordinator === undefined || this.#comparing.has(name)) return
-    if (view.members.length === 1) return this.#forgetDeletions(view)
-    const evenMs = this.#even.get(name)
-    if (evenMs !== undefined && (!calm || this.#deps.clock.now() < evenMs + COMPARE_MS)) return
-    this.#comparing.add(name)
-    const { tree } = this.#deps.storage.store
-    const before = tree.digest(view.start, view.end)
+    if (view.members.length === 1) return this.#forgetDeletions(view, Number.POSITIVE_INFINITY)
+    const inSyncAtMs = this.#inSyncAtMs.get(name)
+    if (inSyncAtMs !== undefined && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
+    this.#comparing.set(name, Number.POSITIVE_INFINITY)
     void this.#equalize(view, coordinator)
       .then(
-        (isEven) => {
-          if (!isEven) return
-          this.#even.set(name, this.#deps.clock.now())
-          // What came meanwhile may not be with all of them.
-          if (coordinator.isIdle && tree.digest(view.start, view.end) === before) this.#forgetDeletions(view)
+        (found) => {
+          if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
+          // Under steady writes something always differs.
+          if (found !== 'unreached') this.#forgetDeletions(view, this.#comparing.get(name) ?? 0)
         },
         () => {}
       )
       .finally(() => this.#comparing.delete(name))
   }
 
-  /** All members hold the same: nobody needs to remember its old deletions, once the next view says so. */
-  #forgetDeletions(view: View): void {
+  /** All members hold the same old records: nobody needs to remember old deletions, once the next view says so. */
+  #forgetDeletions(view: View, inSyncUpToMs: number): void {
     const { replica, changer, tombstones } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
     if (acceptor === undefined || acceptor.promised !== null || changer.isChanging(view) || this.#backsOff(view)) return
-    const forgottenMs = tombstones.horizon(view)
+    const forgottenMs = tombstones.horizon(view, inSyncUpToMs)
     if (forgottenMs !== null) void this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }])
   }
 
-  async #equalize(view: View, coordinator: Coordinator): Promise<boolean> {
-    const { sync } = this.#deps
-    if ((await coordinator.confirm()) !== 'enough') return false
-    let isEven = true
+  async #equalize(view: View, coordinator: Coordinator): Promise<'same' | 'repaired' | 'unreached'> {
+    const { sync, peers } = this.#deps
+    if ((await coordinator.confirm()) !== 'enough') return 'unreached'
+    let found: 'same' | 'repaired' | 'unreached' = 'same'
     for (const member of view.members.slice(1)) {
-      const { id } = member
-      if (this.#deps.peers.isDown(id)) {
-        isEven = false
+      if (peers.isDown(member.id)) {
+        found = 'unreached'
         continue
       }
-      if (!(await sync.repair(id, view))) isEven = false
+      if (!(await sync.repair(member.id, view)) && found === 'same') found = 'repaired'
       await coordinator.noteInSync(member)
     }
-    return isEven
+    return found
   }
 }

@@ -146,6 +146,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
     const { clock } = this.#seat
     const task = this.#task
     const follows = task?.does === 'follow' ? (task.nodes[0]?.id ?? '') : ''
-    return { receivedMs, sentMs: clock.plainWall(), shownMs: clock.wall(), follows }
+    const { floor } = Math
+    return { receivedMs: floor(receivedMs), sentMs: floor(clock.plainWall()), shownMs: floor(clock.wall()), follows }
   }
 }

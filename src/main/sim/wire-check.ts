@@ -1,0 +1,26 @@
+/** Simulated messages travel as objects. This writes and reads them as a link does, so that the wire's limits hold here too. */
+import type { IdSpace } from '../../shared/ids'
+import { ChordError } from '../chord/errors'
+import type { Method } from '../chord/messages'
+import { encode } from '../rpc/codec'
+import type { Shape } from '../rpc/fields'
+import { METHODS } from '../rpc/messages'
+import { idWidth, WireReader } from '../rpc/wire'
+
+/** Is told of each request and response that is sent. */
+export type WireCheck = (method: Method, part: 'request' | 'response', message: unknown) => void
+
+/** `onRefused` gets the error with which the receiver would refuse a message. */
+export function wireCheck(space: IdSpace, onRefused: (error: ChordError) => void): WireCheck {
+  const reader = new WireReader(idWidth(space))
+  reader.checksAddresses = false
+  return (method, part, message) => {
+    const shape = METHODS[method][part] as Shape<unknown>
+    try {
+      reader.open(encode(space, shape, message))
+      shape.read(reader, reader.end)
+    } catch (cause) {
+      onRefused(new ChordError('invalid', `${part} of ${method}: ${ChordError.from(cause).message}`))
+    }
+  }
+}
