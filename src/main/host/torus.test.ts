@@ -1,5 +1,5 @@
 /** Torus's service on real nodes, and rings of our nodes and Torus's: values, lives and deletes move both ways. */
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type Id, inArc, SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { FaultTable } from '../faults/table'
@@ -7,6 +7,7 @@ import { LabClock } from '../rpc/lab-clock'
 import { RingServer } from '../rpc/server'
 import { TorusClient } from '../torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../torus/ids'
+import { Shelf } from '../torus/shelf'
 import { TestPeer, torusHash } from '../torus/test-peer'
 import { hashId } from './identity'
 import { KeyIndex } from './key-index'
@@ -248,6 +249,21 @@ describe('a node of Torus on our ring', () => {
     expect([peer.keys.has(torusHash(key)), await get(first, key)]).toEqual([false, undefined])
   })
 
+  test('has the copies of what we write there renewed at all nodes behind it, as it does itself', async () => {
+    const nodes = await ours(5)
+    const peer = await torus()
+    await peer.join(nodes[0].ref.address)
+    await closed(nodes, [peer])
+    await expect.poll(() => peer.successors.length, WAIT).toBe(5)
+    const [key] = keysIn(peer.predecessor?.id as Id, peer.self.id, 1) as [string]
+    const last = (peer.successors.at(-1) as NodeRef).address
+    const copy = { key: hexOf(torusHash(key)) }
+    await expect.poll(() => nodes[0].running.node.put(key, bytes('old'), 0), WAIT).toMatchObject({ owner: peer.self })
+    await client.call(last, 'SetReplica', { ...copy, value: Buffer.from('old') }, TIMEOUT_MS)
+    await nodes[0].running.node.put(key, bytes('new'), 0)
+    expect((await client.call(last, 'GetReplica', copy, TIMEOUT_MS)).value.toString()).toBe('new')
+  })
+
   test('forgets at their time the keys that we lent it', async () => {
     const nodes = await ours(1)
     const [first] = nodes
@@ -321,6 +337,39 @@ describe('our nodes on a ring of Torus', () => {
     for (const key of keys) {
       for (const { self } of peers) expect(await torusGet(self.address, key)).toBe(key === mine ? null : key)
     }
+  })
+
+  test.each([
+    ['the copies that they serve for a dead node', 'SetReplica', 10],
+    ['more keys without names than one message holds', 'BulkStore', 1024 * 1024]
+  ])('hand over %s when they leave', async (_, how, size) => {
+    const { peers } = await torusRing(0)
+    const one = await node([peers[0].self])
+    await closed([one], peers)
+    const ids = keysIn(one.running.node.beliefs().predecessor, one.ref.id, 6).map(torusHash)
+    const value = Buffer.alloc(size, 7)
+    for (const key of ids.map(hexOf)) {
+      if (how === 'SetReplica') await client.call(one.ref.address, how, { key, value }, TIMEOUT_MS)
+      else await client.call(one.ref.address, 'BulkStore', { items: { [key]: value } }, TIMEOUT_MS)
+    }
+    expect(await one.running.node.leave(TIMEOUT_MS)).toMatchObject({ complete: true })
+    expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
+  })
+
+  test('lose no key without a name when they leave to each other, or stay while nobody takes it', async () => {
+    const [leaver, heir] = (await ours(2)) as [Node, Node]
+    await closed([leaver, heir], [])
+    const [key] = keysIn(heir.ref.id, leaver.ref.id, 1) as [string]
+    const items = { [hexOf(torusHash(key))]: Buffer.from('v') }
+    await client.call(leaver.ref.address, 'BulkStore', { items }, TIMEOUT_MS)
+    const full = vi.spyOn(Shelf.prototype, 'put').mockImplementation(() => {
+      throw new Error('no room')
+    })
+    cleanups.push(() => full.mockRestore())
+    expect(await leaver.running.node.leave(300)).toMatchObject({ stays: true })
+    full.mockRestore()
+    expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
+    expect(await get(heir, key)).toBe('v')
   })
 
   test('keep what a node of Torus hands over when it leaves, and its copies when it dies', async () => {

@@ -55,7 +55,7 @@ export function plainDetails(details: string): string {
 }
 
 /** What gRPC itself says of a message, with the status that a node has for a full disk. */
-const TOO_LARGE = /larger than/
+export const TOO_LARGE = /larger than/
 
 /** The error of ours that a gRPC status stands for. */
 export function errorOf(code: number, details: string): ChordError {

@@ -16,8 +16,6 @@ export interface FacadeDeps {
   readonly shelf: Shelf
   readonly handedOut: HandedOut
   readonly taking: Taking
-  /** Others left keys here: those that this node does not serve go on to who does. */
-  readonly left: () => void
   hash(text: string): Id
   /** Milliseconds since 1970. */
   wall(): number

@@ -1,7 +1,8 @@
 /** Torus's service of one node, and the node's way of speaking to nodes of Torus: both from one hand. */
-import { type Id, inArc } from '../../shared/ids'
+import { clockwiseFrom, type Id, inArc } from '../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../shared/model'
-import type { Arc } from '../chord/arcs'
+import { type Arc, idBefore } from '../chord/arcs'
+import { ChordError } from '../chord/errors'
 import type { StoredRecord } from '../chord/messages'
 import type { Handler, Store, Transport } from '../chord/ports'
 import type { TorusMethods } from '../rpc/torus-service'
@@ -9,10 +10,10 @@ import { TorusClient } from './client'
 import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
 import { HandedOut } from './giving'
 import { keyMethods } from './key-methods'
-import { before, TorusPeer } from './peer'
+import { TorusPeer } from './peer'
 import { ringMethods } from './ring-methods'
 import { Shelf, type Shelved } from './shelf'
-import { Strangers } from './strangers'
+import { speaksAnother, Strangers } from './strangers'
 import { Taking } from './taking'
 import { Translator } from './translator'
 
@@ -40,9 +41,9 @@ export interface FacadeNode {
   httpPort(): number
 }
 
-/** Keys that found no other owner are looked at again after this, ms. */
+/** How often keys that the node does not serve are sent on, ms. */
 const AGAIN_MS = 500
-/** A node of Torus is gone so long after it gave its keys away, ms. */
+/** A leaver is gone this long after it gave its keys away, ms. */
 const LEAVING_MS = 5000
 
 export class TorusFacade {
@@ -52,6 +53,7 @@ export class TorusFacade {
   readonly #peer: TorusPeer
   readonly #shelf: Shelf
   readonly #handedOut = new HandedOut()
+  readonly #givenTo = new WeakMap<Shelved, Id>()
   readonly #taking: Taking
   #node: FacadeNode | null = null
   #again: NodeJS.Timeout | null = null
@@ -70,7 +72,9 @@ export class TorusFacade {
       shelf: this.#shelf,
       handler: () => this.#there().handler,
       held: (keyId) => this.#recordOf(keyId),
+      serves: (keyId) => this.#serves(keyId),
       wall,
+      shelved: () => this.servedChanged(),
       predecessor: () => this.#there().predecessor()
     })
   }
@@ -88,12 +92,18 @@ export class TorusFacade {
     })
   }
 
-  /** Somebody is about to get a range: what leavers of Torus left here of it goes ahead. */
+  /** Somebody is about to get a range: its keys without names go ahead. Where that fails, the range stays here. */
   async giveAhead(to: NodeRef, { start, end }: Arc): Promise<void> {
     if (this.#shelf.size === 0) return
     await this.#taking.stopTaking(to)
-    const items = this.#shelf.ownedWithin(start, end)
-    await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS).catch(() => undefined)
+    const items = this.#shelf.where(({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId)))
+    try {
+      await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS)
+      for (const item of items) this.#givenTo.set(item, to.id)
+    } catch (cause) {
+      // A node without Torus's service can take no key without its name.
+      if (!speaksAnother(ChordError.from(cause))) throw cause
+    }
   }
 
   /**
@@ -127,7 +137,6 @@ export class TorusFacade {
       shelf: this.#shelf,
       handedOut: this.#handedOut,
       taking: this.#taking,
-      left: () => this.servedChanged(),
       fingers: () => node.fingers(),
       keyCount: () => node.keyCount(),
       copyCount: () => node.copyCount(),
@@ -136,34 +145,57 @@ export class TorusFacade {
     return { ...ringMethods(deps), ...keyMethods(deps) }
   }
 
-  /** The node serves another range: what leavers left here of ranges that others serve now goes on to them. */
+  /** The node serves another range, or got keys without names: those that it does not serve go on to their owners. */
   servedChanged(): void {
-    if (this.#again !== null) clearTimeout(this.#again)
-    this.#again = null
-    void this.#sendAll()
+    if (this.#closed || this.#again !== null || this.#shelf.size === 0) return
+    const send = async (): Promise<void> => {
+      await this.#sendOn()
+      this.#again = null
+      if (this.#unserved().length > 0) this.servedChanged()
+    }
+    this.#again = setTimeout(() => void send(), AGAIN_MS).unref()
   }
 
-  /** What fails, or has no other owner yet, goes a moment later. */
-  async #sendAll(): Promise<void> {
-    const outside = (): Shelved[] => this.#shelf.ownedOutside(this.#there().servedFrom(), this.#options.self.id)
-    await Promise.all(outside().map((item) => this.#sendOn(item).catch(() => undefined)))
-    if (this.#closed || this.#again !== null || outside().length === 0) return
-    this.#again = setTimeout(() => this.servedChanged(), AGAIN_MS).unref()
+  #unserved(): Shelved[] {
+    return this.#shelf.where(({ keyId, owned }) => owned && !this.#serves(keyId))
   }
 
-  async #sendOn({ keyId, value, atMs }: Shelved): Promise<void> {
-    const { handler } = this.#there()
-    const { owner } = await handler.handle('lookup', { id: keyId }, TORUS_TIMEOUT_MS)
-    if (owner.id === this.#options.self.id) return
+  /** One owner after the other, clockwise. What fails is tried again later. */
+  async #sendOn(): Promise<void> {
+    const { self, wall } = this.#options
+    const order = clockwiseFrom(self.id)
     // A leaver counts as the owner until it is gone: what it gave away must not go back to it.
-    if (this.strangers.wasTorus(owner.address) && this.#options.wall() < atMs + LEAVING_MS) return
-    await this.#peer.storeItems(owner.address, [{ keyId, value }], TORUS_TIMEOUT_MS)
-    // Meanwhile the range may have come here.
-    if (!this.#serves(keyId)) this.#shelf.delete(keyId)
+    let due = this.#unserved().filter(({ atMs }) => wall() >= atMs + LEAVING_MS)
+    due.sort((a, b) => order(a.keyId, b.keyId))
+    for (let [first] = due; first !== undefined && !this.#closed; [first] = due) {
+      const { keyId } = first
+      const owner = await this.#ownerOf(keyId)
+      if (owner === null) return
+      const isTheirs = (item: Shelved): boolean => inArc(idBefore(keyId), item.keyId, owner.id)
+      if (owner.id !== self.id) await this.#sendTo(owner, due.filter(isTheirs)).catch(() => undefined)
+      due = due.filter((item) => !isTheirs(item))
+    }
+  }
+
+  async #ownerOf(id: Id): Promise<NodeRef | null> {
+    try {
+      return (await this.#there().handler.handle('lookup', { id }, TORUS_TIMEOUT_MS)).owner
+    } catch {
+      return null
+    }
+  }
+
+  async #sendTo(owner: NodeRef, items: readonly Shelved[]): Promise<void> {
+    // What went ahead may have been written again there.
+    const unsent = items.filter((item) => this.#givenTo.get(item) !== owner.id)
+    await this.#peer.storeItems(owner.address, unsent, TORUS_TIMEOUT_MS)
+    // Meanwhile the range, or another value, may have come here.
+    for (const item of items)
+      if (!this.#serves(item.keyId) && this.#shelf.get(item.keyId) === item) this.#shelf.delete(item.keyId)
   }
 
   #recordOf(keyId: Id): StoredRecord | undefined {
-    for (const record of this.#there().store.range(before(keyId), keyId)) return record
+    for (const record of this.#there().store.range(idBefore(keyId), keyId)) return record
     return undefined
   }
 

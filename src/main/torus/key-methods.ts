@@ -1,13 +1,13 @@
 /** The methods of Torus's service that speak of keys. */
 import { type Id, inArc } from '../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../shared/limits'
+import { idBefore } from '../chord/arcs'
 import { ChordError } from '../chord/errors'
 import { isVisible } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { TorusMethods } from '../rpc/torus-service'
 import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
 import { hexOf, idFromBytes, idFromHex } from './ids'
-import { before } from './peer'
 
 type KeyMethod =
   | 'Get'
@@ -82,7 +82,7 @@ function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetRepli
 }
 
 function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTransferredKeys' | 'BulkStore'> {
-  const { taking, handedOut, left, wall } = deps
+  const { taking, handedOut, wall } = deps
   return {
     async TransferKeys({ startId, endId }) {
       const [start, end] = [idFromBytes(startId), idFromBytes(endId)]
@@ -115,7 +115,6 @@ function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTr
           if (error === '') error = ChordError.from(cause).message
         }
       }
-      left()
       return { success: count > 0 || error === '', count, error }
     }
   }
@@ -132,14 +131,14 @@ async function held({ self, handler, store, wall }: FacadeDeps, start: Id, end: 
 }
 
 function isKnown({ store }: FacadeDeps, keyId: Id): boolean {
-  for (const _ of store.range(before(keyId), keyId)) return true
+  for (const _ of store.range(idBefore(keyId), keyId)) return true
   return false
 }
 
 function liveAt({ store, wall }: FacadeDeps, keyId: Id): StoredRecord | undefined {
   const now = wall()
   // An arc that starts where it ends is the whole circle, and begins right behind the key.
-  for (const record of store.range(before(keyId), keyId)) if (isVisible(record, now)) return record
+  for (const record of store.range(idBefore(keyId), keyId)) if (isVisible(record, now)) return record
   return undefined
 }
 

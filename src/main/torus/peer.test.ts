@@ -1,7 +1,8 @@
 /** What a node of Torus is asked. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { TorusClient } from './client'
 import { TorusPeer } from './peer'
+import { TestPeer, torusHash } from './test-peer'
 
 test('an address that no node may dial fails the question alone', async () => {
   const client = new TorusClient('')
@@ -9,4 +10,17 @@ test('an address that no node may dial fails the question alone', async () => {
   const place = new TorusPeer(client, Date.now).place('192.0.2.1:8440', 1000)
   await expect(place).rejects.toThrow('address is of no network of this ring: 192.0.2.1:8440')
   client.close()
+})
+
+test('a range that is too large for one message comes in parts', async () => {
+  const there = await TestPeer.start()
+  const client = new TorusClient('')
+  onTestFinished(() => {
+    client.close()
+    there.crash()
+  })
+  for (let i = 0; i < 6; i++) there.keys.set(torusHash(`key${i}`), Buffer.alloc(1024 * 1024))
+  const { id, address } = there.self
+  const items = await new TorusPeer(client, Date.now).range(address, id, id, 10_000)
+  expect(items.map(({ keyId }) => keyId).sort()).toEqual([...there.keys.keys()].sort())
 })

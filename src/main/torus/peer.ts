@@ -1,16 +1,19 @@
 /** A node of Torus as this one speaks to it: its place, and its store by ids, without a lookup on the other side. */
-import { type Id, inArc } from '../../shared/ids'
+import { addToId, type Id, inArc, SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
+import { idBefore } from '../chord/arcs'
+import { ChordError } from '../chord/errors'
 import type { StoredRecord } from '../chord/messages'
 import { isVisible } from '../chord/records/records'
+import { TOO_LARGE } from '../rpc/status'
 import type { TorusClient } from './client'
 import { hexOf, idFromHex, idToRequest, nodeFromWire } from './ids'
 
-/** Nodes behind the owner that keep copies in Torus. */
-const COPIES = 3
 /** Torus ends the call with a panic when an id of DeleteTransferredKeys has fewer hex digits than this. */
 const LEAST_DELETE_DIGITS = 8
-const ID_DIGITS = 40
+/** What one BulkStore carries at most, well below the 4 MiB that Torus takes; and what an item takes beside its value. */
+const MAX_STORE_BYTES = 2 * 1024 * 1024
+const ITEM_BYTES = 64
 
 /** A key as Torus stores it. */
 export interface StoredItem {
@@ -49,8 +52,19 @@ export class TorusPeer {
     return predecessor === null ? null : nodeFromWire(predecessor, 'predecessor')
   }
 
-  /** What it holds of (start, end]. */
+  /** What it holds of (start, end]. An arc that is too large for one message comes in halves. */
   async range(address: string, start: Id, end: Id, timeoutMs: number): Promise<StoredItem[]> {
+    try {
+      return await this.#transfer(address, start, end, timeoutMs)
+    } catch (cause) {
+      const middle = halfway(start, end)
+      if (!TOO_LARGE.test(ChordError.from(cause).message) || middle === start) throw cause
+      const first = await this.range(address, start, middle, timeoutMs)
+      return first.concat(await this.range(address, middle, end, timeoutMs))
+    }
+  }
+
+  async #transfer(address: string, start: Id, end: Id, timeoutMs: number): Promise<StoredItem[]> {
     const request = { startId: idToRequest(start), endId: idToRequest(end) }
     const { keys } = await this.#client.call(address, 'TransferKeys', request, timeoutMs)
     return keys.flatMap(({ key, value, ttlSeconds }) => {
@@ -61,7 +75,7 @@ export class TorusPeer {
 
   /** One key; null when it has none. */
   async read(address: string, keyId: Id, timeoutMs: number): Promise<StoredItem | null> {
-    const items = await this.range(address, before(keyId), keyId, timeoutMs)
+    const items = await this.range(address, idBefore(keyId), keyId, timeoutMs)
     return items.find((item) => item.keyId === keyId) ?? null
   }
 
@@ -80,7 +94,7 @@ export class TorusPeer {
       isLive
         ? this.#client.call(to, 'SetReplica', { key, value: Buffer.from(record.value), ttlSeconds: 0 }, timeoutMs)
         : this.#client.call(to, 'DeleteReplica', { key }, timeoutMs)
-    await Promise.allSettled(behind.slice(0, COPIES).map((one) => tell(one.address)))
+    await Promise.allSettled(behind.map((one) => tell(one.address)))
   }
 
   /** Brings the values among `records`; deletions have nothing to bring where nothing is. */
@@ -96,6 +110,11 @@ export class TorusPeer {
     timeoutMs: number
   ): Promise<void> {
     if (live.length === 0) return
+    if (live.length > 1 && live.reduce((sum, { value }) => sum + value.length + ITEM_BYTES, 0) > MAX_STORE_BYTES) {
+      const half = live.length >> 1
+      await this.storeItems(address, live.slice(0, half), timeoutMs)
+      return this.storeItems(address, live.slice(half), timeoutMs)
+    }
     const items = Object.fromEntries(live.map(({ keyId, value }) => [hexOf(keyId), Buffer.from(value)]))
     const { count, error } = await this.#client.call(address, 'BulkStore', { items }, timeoutMs)
     if (count !== live.length) throw new Error(`node took ${count} of ${live.length} keys: ${address} ${error}`)
@@ -103,7 +122,7 @@ export class TorusPeer {
 
   /** Deletes one key, by its id where Torus can and by its name where it cannot. */
   async delete(address: string, { keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>, timeoutMs: number): Promise<void> {
-    const start = before(keyId)
+    const start = idBefore(keyId)
     if (isSafe(start) && isSafe(keyId)) await this.deleteRange(address, start, keyId, timeoutMs)
     else await this.#client.call(address, 'Delete', { key }, timeoutMs)
   }
@@ -119,7 +138,7 @@ export class TorusPeer {
   /** The owner of an id by its routing. */
   async findOwner(address: string, id: Id, timeoutMs: number): Promise<NodeRef> {
     // It resolves the id after the one it is asked for.
-    const request = { id: idToRequest(before(id)) }
+    const request = { id: idToRequest(idBefore(id)) }
     const { successor } = await this.#client.call(address, 'FindSuccessor', request, timeoutMs)
     return nodeFromWire(successor, 'successor')
   }
@@ -136,10 +155,10 @@ export class TorusPeer {
   }
 }
 
-/** The id right before another one. */
-export function before(id: Id): Id {
+function halfway(start: Id, end: Id): Id {
   const size = 1n << 160n
-  return ((BigInt(`0x${id}`) + size - 1n) % size).toString(16).padStart(ID_DIGITS, '0')
+  const length = (BigInt(`0x${end}`) - BigInt(`0x${start}`) + size) % size || size
+  return addToId(SPACE_160, start, length / 2n)
 }
 
 function isSafe(id: Id): boolean {

@@ -2,7 +2,7 @@
  * What Torus's nodes leave with this one: copies of keys that others own, and the keys of nodes that left. Torus knows a
  * stored key by its id alone, so what lies here has no name until somebody asks for it by one.
  */
-import { type Id, inArc } from '../../shared/ids'
+import type { Id } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
 
 /** Bytes of values that strangers may leave here, and how many. */
@@ -63,17 +63,8 @@ export class Shelf {
     return this.#items.delete(keyId)
   }
 
-  /** The keys of leavers that lie here in (start, end]. */
-  ownedWithin(start: Id, end: Id): Shelved[] {
-    return [...this.#items.values()].filter(
-      ({ keyId, owned }) => owned && inArc(start, keyId, end) && this.get(keyId) !== null
-    )
-  }
-
-  /** The keys of leavers that lie here outside of (start, end], which is what the node serves; null serves nothing. */
-  ownedOutside(start: Id | null, end: Id): Shelved[] {
-    return [...this.#items.values()].filter(
-      ({ keyId, owned }) => owned && (start === null || !inArc(start, keyId, end)) && this.get(keyId) !== null
-    )
+  /** The items that pass a test and have not expired. */
+  where(test: (item: Shelved) => boolean): Shelved[] {
+    return [...this.#items.values()].filter((item) => test(item) && this.get(item.keyId) !== null)
   }
 }

@@ -17,8 +17,6 @@ export class Strangers {
   readonly #client: TorusClient
   /** `host:port` of Torus's nodes, and their ids. */
   readonly #known = new Map<string, Id>()
-  /** Addresses of those that went, the last ones: some still answer for a moment. */
-  readonly #gone = new Set<string>()
   readonly #asking = new Map<string, Promise<{ kind: Kind; id: Id }>>()
   #onChange: () => void = () => {}
 
@@ -33,11 +31,6 @@ export class Strangers {
 
   isTorus(address: string): boolean {
     return this.#known.has(address)
-  }
-
-  /** Whether a node of Torus lives there, or did until it said goodbye. */
-  wasTorus(address: string): boolean {
-    return this.#known.has(address) || this.#gone.has(address)
   }
 
   /** Torus's nodes that this one has met. */
@@ -62,9 +55,6 @@ export class Strangers {
   /** Nobody lives there any more; whoever does next is asked again. */
   forget(address: string): void {
     if (!this.#known.delete(address)) return
-    const [oldest] = this.#gone
-    if (this.#gone.size >= MAX_STRANGERS && oldest !== undefined) this.#gone.delete(oldest)
-    this.#gone.add(address)
     this.#client.forget(address)
     this.#onChange()
   }
@@ -85,7 +75,6 @@ export class Strangers {
     const id = idFromBytes(node.id)
     if (this.#known.size >= MAX_STRANGERS) throw new ChordError('refused', `too many strangers: ${MAX_STRANGERS}`)
     this.#known.set(address, id)
-    this.#gone.delete(address)
     this.#onChange()
     return { kind: 'torus', id }
   }

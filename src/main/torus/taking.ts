@@ -4,7 +4,7 @@
  * this node knows of them from before is put back.
  */
 import { createHash } from 'node:crypto'
-import type { Id } from '../../shared/ids'
+import { clockwiseFrom, type Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { isVisible } from '../chord/records/records'
 import type { StoredRecord, Version } from '../chord/messages'
@@ -23,6 +23,8 @@ const SWEEP_MS = 1000
  */
 const LOOK_MS = 250
 const QUIET_MS = 7000
+/** Stands for the value of a key that was seen to be deleted. */
+const DELETED = new Uint8Array(0)
 
 interface Lent {
   readonly address: string
@@ -41,7 +43,10 @@ export interface TakingDeps {
   readonly shelf: Shelf
   /** The record of an id here; undefined where there is none. */
   readonly held: (keyId: Id) => StoredRecord | undefined
+  readonly serves: (keyId: Id) => boolean
   readonly wall: () => number
+  /** A key was put on the shelf. */
+  readonly shelved: () => void
   /** Start of this node's own range by its pointers. */
   readonly predecessor: () => Id
 }
@@ -87,43 +92,68 @@ export class Taking {
   }
 
   async #take(to: NodeRef): Promise<void> {
-    const { self, peer, handler } = this.#deps
+    const { self, peer, handler, wall } = this.#deps
     const start = this.startBefore(to)
+    // Nothing is deleted there while writes still come: one between a look and the deletion would go unseen.
+    const seen = new Map<Id, Uint8Array>()
+    let lookedMs = wall()
     const fetch = async (): Promise<number> => {
+      const atMs = wall()
       const items = await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)
-      for (const item of items) await this.#takeIn(item)
-      if (items.length > 0) await peer.deleteRange(to.address, start, self.id, TORUS_TIMEOUT_MS)
-      return items.length
+      const written = items.filter(({ keyId, value }) => !isSame(seen.get(keyId), value))
+      const deleted = deletedOf(seen, items, start)
+      for (const item of written) {
+        await this.#takeIn(item, seen.get(item.keyId), lookedMs)
+        seen.set(item.keyId, item.value)
+      }
+      for (const keyId of deleted) {
+        await this.#takeOut(keyId, seen.get(keyId))
+        seen.set(keyId, DELETED)
+      }
+      lookedMs = atMs
+      return written.length + deleted.length
     }
-    for (const item of await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)) this.shelve(item)
+    for (const item of await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)) {
+      this.shelve(item)
+      seen.set(item.keyId, item.value)
+    }
     const from = { id: to.id, life: lifeOf(to.address) }
     const range = { start, end: self.id, whole: true }
     await handler().handle('bringHome', { from, records: [], range }, TORUS_TIMEOUT_MS)
     this.#taken.add(to.address)
-    let quietMs = 0
-    while (quietMs < QUIET_MS && !this.#closed && !this.#over.has(to.address)) {
-      quietMs = (await fetch().catch(() => 0)) > 0 ? 0 : quietMs + LOOK_MS
+    for (let newsMs = wall(); wall() < newsMs + QUIET_MS && !this.#closed && !this.#over.has(to.address);) {
+      if ((await fetch().catch(() => 0)) > 0) newsMs = wall()
       if (!this.#over.has(to.address)) await new Promise((resolve) => setTimeout(resolve, LOOK_MS).unref())
     }
+    if (this.#closed) return
+    await fetch()
+    if (seen.size > 0) await peer.deleteRange(to.address, start, self.id, TORUS_TIMEOUT_MS)
   }
 
-  /** A key that was written at the old owner since: where its name is known it is a write like any other. */
-  async #takeIn(item: StoredItem): Promise<void> {
-    const { handler, held, shelf } = this.#deps
+  /**
+   * A key that was written at the old owner after `sinceMs`, where it had the value `before`: where its name is known it is a
+   * write like any other.
+   */
+  async #takeIn(item: StoredItem, before: Uint8Array | undefined, sinceMs: number): Promise<void> {
+    const { handler, held } = this.#deps
     const record = held(item.keyId)
-    if (record === undefined) {
-      if (shelf.get(item.keyId) === null || !this.#isSame(item)) this.shelve(item)
-      return
-    }
-    if (Buffer.compare(record.value, item.value) === 0) return
+    if (record === undefined) return this.shelve(item)
+    if (isSame(record.value, item.value)) return
+    // Written here in the same time: writers move from the old owner to this node, so this one is taken for the later.
+    if (record.version.wallMs >= sinceMs && !isSame(before, record.value)) return
     const ttlMs = item.ttlSeconds * 1000
     const request = { key: record.key, value: item.value, ttlMs, consistency: 'quorum' } as const
     await handler().handle('put', request, TORUS_TIMEOUT_MS)
   }
 
-  #isSame({ keyId, value }: StoredItem): boolean {
-    const shelved = this.#deps.shelf.get(keyId)
-    return shelved !== null && digestOfValue(shelved.value) === digestOfValue(value)
+  /** A key that was deleted at the old owner goes here too, unless it was written here since. */
+  async #takeOut(keyId: Id, before: Uint8Array | undefined): Promise<void> {
+    const { handler, held, shelf, serves } = this.#deps
+    if (!serves(keyId)) return
+    const record = held(keyId)
+    if (record === undefined) shelf.delete(keyId)
+    else if (isSame(before, record.value))
+      await handler().handle('delete', { key: record.key, consistency: 'quorum' }, TORUS_TIMEOUT_MS)
   }
 
   /** Puts a key that came without its name on the shelf, with what is known of its expiry. */
@@ -131,7 +161,9 @@ export class Taking {
     const { shelf, wall } = this.#deps
     const known = this.#knownAs(keyId, value)
     const expiresAtMs = ttlSeconds > 0 ? wall() + ttlSeconds * 1000 : (known?.expiresAtMs ?? 0)
-    if (expiresAtMs === 0 || expiresAtMs > wall()) shelf.put({ keyId, value, expiresAtMs, owned: true, atMs: wall() })
+    if (expiresAtMs !== 0 && expiresAtMs <= wall()) return
+    shelf.put({ keyId, value, expiresAtMs, owned: true, atMs: wall() })
+    this.#deps.shelved()
   }
 
   /** A key of another node as a record; null once its life is over. */
@@ -198,6 +230,21 @@ export class Taking {
     const item = await peer.read(lent.address, lent.keyId, SWEEP_MS)
     if (item !== null && digestOfValue(item.value) === lent.digest) await peer.delete(lent.address, lent, SWEEP_MS)
   }
+}
+
+/**
+ * The keys that were seen, and are missing among `items`. Those behind the last key that is left do not count: another joiner
+ * may have taken them away, or the old owner has started again.
+ */
+function deletedOf(seen: ReadonlyMap<Id, Uint8Array>, items: readonly StoredItem[], start: Id): Id[] {
+  const left = new Set(items.map(({ keyId }) => keyId))
+  const ids = [...seen].flatMap(([id, value]) => (value === DELETED ? [] : [id])).sort(clockwiseFrom(start))
+  const last = ids.map((id) => left.has(id)).lastIndexOf(true)
+  return ids.filter((id, i) => i < last && !left.has(id))
+}
+
+function isSame(a: Uint8Array | undefined, b: Uint8Array): boolean {
+  return a !== undefined && Buffer.compare(a, b) === 0
 }
 
 function digestOfValue(value: Uint8Array): string {
