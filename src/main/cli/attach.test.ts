@@ -9,10 +9,12 @@ import { createLab } from '../cluster/create-lab'
 import type { Lab } from '../cluster/lab'
 import { inlineLab, keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from '../cluster/testing'
 import { InlineHost } from '../host/inline-host'
+import { NodeChild } from '../host/remote/node-child'
 import { issue } from '../rpc/authority'
 import { RingClient } from '../rpc/client'
 import { Credentials } from '../rpc/credentials'
 import { mintToken } from '../rpc/ring-token'
+import { buildCli } from './built-cli'
 import { authorityIn, writeCertificate } from './certificates'
 import { type CliRing, cliRing } from './test-ring'
 
@@ -80,6 +82,36 @@ test('nodes that refuse the token are seen from outside, and nothing about them 
   expect((await refusal(lab, 'node.crash', { node: id })).message).toBe(
     `node is seen from outside, and takes no commands: ${id}`
   )
+})
+
+test('a node whose process stands still is shown as frozen, can be declared gone, and is shown again when it answers', async () => {
+  const outDir = await buildCli()
+  closing.push(async () => rmSync(outDir, { recursive: true }))
+  const address = (await ringOf(1, 1)).addresses[0]!
+  const child = new NodeChild(
+    { command: process.execPath, args: [join(outDir, 'cli.cjs')] },
+    ['--join', address],
+    SECRET
+  )
+  closing.push(() => (child.kill(), child.ended))
+  await child.running
+  const { id: node } = await child.listening
+  const lab = emptyLab()
+  await ok(lab, 'ring.attach', { address, token: TOKEN })
+  await settled(lab, 2)
+  child.suspend()
+  await expect.poll(() => nodeOf(lab, node).state).toBe('hung')
+  await ok(lab, 'node.declareGone', { node, confirm: true })
+  child.resume()
+  await expect.poll(() => nodeOf(lab, node).state).toBe('running')
+})
+
+test('nobody is declared gone where all nodes are seen from outside', async () => {
+  const ring = await ringOf(2, 0)
+  const lab = emptyLab()
+  await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
+  const { message } = await refusal(lab, 'node.declareGone', { node: ring.ids[0]!, confirm: true })
+  expect(message).toContain('no running node takes commands')
 })
 
 test('a ring that speaks TLS is shown to whoever has a certificate, within what that one allows', async () => {

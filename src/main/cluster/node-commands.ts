@@ -83,7 +83,7 @@ export function nodeCommands(
     },
     'node.declareGone': ({ node: text, confirm }) => {
       const node = find(text)
-      checkSilent(node, text, confirm)
+      checkSilent([...model.nodes.values()], node, text, confirm)
       return act('declareGone', node, () =>
         lab.ask('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
       )
@@ -96,7 +96,9 @@ export function nodeCommands(
 }
 
 /** Only who does not answer can be declared gone, and what it alone holds is lost by that: so that is asked first. */
-function checkSilent(node: NodeView, text: string, confirm: boolean): void {
+function checkSilent(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
+  if (!all.some(({ state, outside }) => state === 'running' && outside !== true))
+    throw new LabFailure('conflict', `no running node takes commands, so none can be told: ${text}`)
   if (node.state !== 'hung') throw notIn(node, text)
   const held = plural(node.keys, 'key')
   if (!confirm)

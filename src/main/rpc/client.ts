@@ -87,6 +87,8 @@ export class RingClient {
   private failure(error: ServiceError): ChordError {
     const { code, message } = errorOf(error.code, error.details)
     if (NOBODY.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
-    return new ChordError(code, code === 'unavailable' ? `node unreachable: ${this.address}: ${message}` : message)
+    // Only an answer has headers. A node that says "unavailable" speaks of others.
+    const isUnreached = code === 'unavailable' && error.metadata.get('content-type').length === 0
+    return new ChordError(code, isUnreached ? `node unreachable: ${this.address}: ${message}` : message)
   }
 }

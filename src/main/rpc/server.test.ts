@@ -95,7 +95,7 @@ describe('unary methods', () => {
         .call('nudge', {})
         .catch((cause: unknown) => cause)) as ChordError
       expect(failure).toMatchObject({ name: 'ChordError', code })
-      expect(failure.message).toContain('reason: 42')
+      expect(failure.message).toBe('reason: 42')
     }
   )
 

@@ -26,6 +26,8 @@ export class AttachedNode extends RemoteHost {
   private row: NodeView
   private isClosed = false
   private isSilent = false
+  /** The state that the node itself told last. */
+  private toldState: NodeState = 'running'
 
   /** `first`: what it answered to whoever asked from outside. */
   constructor(ref: NodeRef, first: Neighbours, options: AttachedNodeOptions) {
@@ -63,7 +65,8 @@ export class AttachedNode extends RemoteHost {
       credentials,
       zeroMs,
       batch: (batch, missed) => this.heard(batch, missed),
-      cut: (why) => this.silent(why.message)
+      cut: (why) => this.silent(why.message),
+      silence: (isSilent) => (isSilent ? this.silent('its process is silent') : this.answersAgain())
     })
     this.line = line
     try {
@@ -95,6 +98,12 @@ export class AttachedNode extends RemoteHost {
     const isGone = /ECONNREFUSED|stream ended/.test(why)
     const now = isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung'
     if (now !== state) this.enter(now, `no answer: ${why}`)
+  }
+
+  /** The node goes on as it was: it tells nothing by itself, because nothing has changed for it. */
+  private answersAgain(): void {
+    this.isSilent = false
+    if (this.row.state === 'hung') this.enter(this.toldState)
   }
 
   async crash(): Promise<HostResponse<'crash'>> {
@@ -145,6 +154,7 @@ export class AttachedNode extends RemoteHost {
   private heard(batch: HostBatch, missed: number): void {
     this.isSilent = false
     const [node] = batch.nodes.slice(-1)
+    this.toldState = node?.state ?? this.toldState
     // Where we found it is where it can be reached from here.
     if (node !== undefined) this.row = { ...node, address: this.ref.address, port: this.row.port }
     const { id } = this.ref

@@ -24,6 +24,11 @@ const CLOCK_ANSWER_MS = 3000
 /** As far may two clocks run apart between two comparisons, ms: 50 parts in a million. */
 const DRIFT_MS = CLOCK_EVERY_MS * 50e-6
 
+/** A process that is frozen, or whose machine is gone, leaves the line open. So one that is quiet for this long is asked, ms. */
+const QUIET_MS = 1000
+/** It is silent when its answer takes longer than this, ms. */
+const SILENT_MS = 3000
+
 const wallNow = (): number => performance.timeOrigin + performance.now()
 
 export interface RemoteNodeOptions {
@@ -35,6 +40,8 @@ export interface RemoteNodeOptions {
   batch(batch: HostBatch, missed: number): void
   /** The line was cut, and could not be taken up again at once; it is tried on. */
   cut?(why: ChordError): void
+  /** The line is open, and the process has stopped answering, or answers again. */
+  silence?(isSilent: boolean): void
 }
 
 export class RemoteNode {
@@ -50,6 +57,8 @@ export class RemoteNode {
   private clockTimer: NodeJS.Timeout | undefined
   private stop: () => void = () => undefined
   private timer: NodeJS.Timeout | undefined
+  private silenceTimer: NodeJS.Timeout | undefined
+  private isSilent = false
   private isClosed = false
   private waiting: { number: number; done: () => void }[] = []
   private readonly firstHeard: Promise<void>
@@ -107,6 +116,7 @@ export class RemoteNode {
     this.isClosed = true
     clearTimeout(this.timer)
     clearTimeout(this.clockTimer)
+    clearTimeout(this.silenceTimer)
     this.stop()
     this.client.close()
     this.tellFirst.failed(new LabFailure('cancelled', `line is closed: ${this.options.address}`))
@@ -151,6 +161,7 @@ export class RemoteNode {
   }
 
   private take({ number, run, zeroMs, missed, changes, calls }: Told__Output): void {
+    this.spoke()
     this.pauseMs = FIRST_PAUSE_MS
     this.run = run
     this.heard = number
@@ -160,6 +171,22 @@ export class RemoteNode {
     this.options.batch(batch, missed)
     this.tellFirst.heard()
     this.letGo(number)
+  }
+
+  private spoke(): void {
+    const { silence } = this.options
+    if (silence === undefined || this.isClosed) return
+    if (this.isSilent) silence((this.isSilent = false))
+    const ask = (): void => {
+      this.silenceTimer = setTimeout(() => silence((this.isSilent = true)), SILENT_MS).unref()
+      // A line that breaks is told by `cut`.
+      this.client.ask('use', '{}', Infinity).then(
+        () => this.spoke(),
+        () => undefined
+      )
+    }
+    clearTimeout(this.silenceTimer)
+    this.silenceTimer = setTimeout(ask, QUIET_MS).unref()
   }
 
   private heardUpTo(number: number): Promise<void> {
