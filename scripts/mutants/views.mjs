@@ -193,6 +193,31 @@ export const VIEWS = [
       'views/deletions'
     ]
   ]),
+  ...rowsOf('views/member-steps.ts', [
+    [
+      'a member proposes for a view that is attached to another',
+      'if (to === undefined) return undefined',
+      'return undefined',
+      'views/merges'
+    ],
+    ['a merged view passes for a merge that failed', 'epoch < to.epoch + MERGE_EPOCHS', 'true', 'views/merges']
+  ]),
+  ...rowsOf('views/merges.ts', [
+    [
+      'a view is merged that not all members have attached',
+      ".every((answer) => answer?.verdict === 'granted')",
+      ".some((answer) => answer?.verdict === 'granted')",
+      'views/merges'
+    ]
+  ]),
+  ...rowsOf('views/serving.ts', [
+    [
+      'a coordinator goes on while its node says goodbye',
+      'for (const one of this.#coordinators) one.close()',
+      '',
+      'views/retirement'
+    ]
+  ]),
   ...rowsOf('views/lives.ts', [
     [
       'a member whose host is gone is not looked for elsewhere',

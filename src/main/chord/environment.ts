@@ -22,6 +22,8 @@ export interface NodeOptions {
   readonly hashedIds?: boolean | undefined
   /** How long a ring with copies keeps a tombstone at least, ms; ten minutes where it is left out. */
   readonly tombstoneMs?: number
+  /** A node that coordinates more views than this merges them; `MAX_VIEWS` where it is left out. */
+  readonly maxViews?: number
   /** Slow maintenance period, ms of protocol time. */
   readonly stabilizeIntervalMs: number
   /** Deadline of one call between peers, ms. */

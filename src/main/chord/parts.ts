@@ -6,6 +6,7 @@ import { Storage, TOMBSTONE_MS } from './records/storage'
 import { checkRecord } from './records/validity'
 import type { NodeEnvironment, NodeOptions } from './environment'
 import type { StoredRecord } from './messages'
+import { MAX_VIEWS } from './views/merges'
 import { Ranges } from './views/ranges'
 import { Peers } from './peers'
 import { Maintenance, type Pace } from './ring/maintenance'
@@ -50,7 +51,7 @@ export function makeParts(
 ): NodeParts {
   const clock = new SteeredClock(surroundings.clock)
   const environment = { ...surroundings, clock }
-  const { self, space, tombstoneMs = TOMBSTONE_MS } = options
+  const { self, space, tombstoneMs = TOMBSTONE_MS, maxViews = MAX_VIEWS } = options
   const { transport, random, store, hash, onCall, giveAhead, cells = new CellTable(life) } = environment
   const tracing = new Tracing(environment.numbers)
   const emit = (event: NodeEvent): void => environment.emit(tracing.stamp(event))
@@ -81,7 +82,7 @@ export function makeParts(
   const storage = new Storage(self.id, store, clock, emit)
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
   const shared = { self, life, peers, ring, lookup, membership, storage, transport, clock, random }
-  const ranges = new Ranges({ ...shared, check, emit, wake, tombstoneMs, giveAhead })
+  const ranges = new Ranges({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, cells, peers, emit, changed })
   const routing = { tracing, peers, ring, fingers, fingerNews, lookup }

@@ -26,7 +26,7 @@ export class StoreBudget {
     this.held += sizeOf(record) - sizeOf(before)
   }
 
-  /** Throws ChordError `full` when there is no room for this many more bytes. What takes no more room may always come. */
+  /** Throws ChordError `full` when there is no room for this many more bytes. There is always room for none. */
   check(bytes: number): void {
     if (bytes <= 0 || this.held + bytes <= this.limit) return
     throw new ChordError('full', `nodes of this process are full: ${this.held} bytes (limit ${this.limit})`)

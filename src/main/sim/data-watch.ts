@@ -40,6 +40,8 @@ export class DataWatch {
   readonly #newest = new Map<Id, Version>()
   /** Keys of which it may come back from a disk that nobody runs on. */
   readonly #away = new Set<Id>()
+  /** Arcs that began anew while their old view may have gone on. */
+  readonly #twoLines: Arc[] = []
   /** The newest tombstone of each key that went. */
   readonly #forgotten = new Map<Id, Version>()
   /** The last record of each key that a node dropped. */
@@ -56,10 +58,12 @@ export class DataWatch {
   /** So many members of a view died that what only they held is gone, or was taken for gone. */
   lossy(start: Id, end: Id): void {
     const { clock } = this.#world
+    const isAlone = !this.#mayHaveTwoLines({ start, end })
+    if (!isAlone) this.#twoLines.push({ start, end })
     this.histories.beganAnew({
       atMs: clock.now(),
       has: (key) => inArc(start, this.#world.hash(key), end),
-      isAlone: !this.#mayHaveTwoLines({ start, end })
+      isAlone
     })
   }
 
@@ -208,6 +212,7 @@ export class DataWatch {
     }
     if (newest === undefined || this.#away.has(keyId) || compareVersions(version, newest) >= 0) return
     if (this.#world.ledger.wasDestroyed(keyId, newest, Number.NEGATIVE_INFINITY)) return
+    if (this.#twoLines.some(({ start, end }) => inArc(start, keyId, end))) return
     this.found(
       'K6 replaced stays replaced',
       `${key} was read at ${version.wallMs} after ${newest.wallMs} was acknowledged`

@@ -101,6 +101,8 @@ export interface Profile {
   readonly machines?: ReadonlyMap<Id, string>
   /** Deadline of one call, ms; 500 where it is left out. */
   readonly rpcTimeoutMs?: number
+  /** Whether nodes merge any two views. Runs are too short for the number at which they usually begin. */
+  readonly mergesAll?: boolean
   readonly faults: readonly PlannedFault[]
 }
 
@@ -192,6 +194,7 @@ function usualProfile(seed: number, events: number, replicas: number): Profile {
     thinkMs: random.magnitude(1, 1000),
     keys: 1 + random.int(60),
     replicas,
+    mergesAll: new SimRandom(`${seed}/merges`).chance(0.5),
     faults: [
       ...planFaults(seed, clean, events),
       ...planHandoffFaults(seed, clean, events),

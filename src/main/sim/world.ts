@@ -158,6 +158,7 @@ export class World {
         replicas,
         machine: slot.machine === undefined ? undefined : digitsOf(slot.machine),
         tombstoneMs: TOMBSTONE_MS,
+        ...(this.profile.mergesAll === true ? { maxViews: 1 } : {}),
         stabilizeIntervalMs: STABILIZE_INTERVAL_MS,
         rpcTimeoutMs
       },

@@ -7,7 +7,7 @@
  */
 import { majorityOf } from '../../../shared/consistency'
 import { type Party, sameParty } from '../party'
-import { type Accepted, type Ballot, compareBallots } from './member-steps'
+import { type Accepted, ATTACH_ROUND, type Ballot, compareBallots } from './member-steps'
 import { coordinatorOf, isMember, type Member, type View } from './view'
 
 /** What a proposer knows of its change. Never changed in place. */
@@ -105,7 +105,9 @@ export function step(state: Change, input: ChangeInput): ChangeStep {
 
 function promised(state: Change, { from, accepted, ceilingMs }: ChangeInput & { type: 'promised' }): ChangeStep {
   if (state.phase !== 'preparing' || has(state.promised, from)) return same(state)
-  const isBetter = accepted !== null && (state.best === null || compareBallots(accepted.ballot, state.best.ballot) > 0)
+  // To attach a view is no proposal of what follows on it.
+  const isProposal = accepted !== null && accepted.ballot.round !== ATTACH_ROUND
+  const isBetter = isProposal && (state.best === null || compareBallots(accepted.ballot, state.best.ballot) > 0)
   const next: Change = {
     ...state,
     promised: plus(state.promised, from),
@@ -178,10 +180,12 @@ function isLossy({ view, dead, self }: Change): boolean {
 
 /** `forgottenMs` never falls, except to 0 in a lossy view: then records from the disks of the dead are taken. */
 function begun(state: Change, view: View): View {
-  const { lostMs, partedMs } = state.view
+  // A merged view brings the past of its other half.
+  const lostMs = Math.max(view.lostMs, state.view.lostMs)
+  const partedMs = Math.max(view.partedMs, state.view.partedMs)
   const lossy = isLossy(state)
   const forgottenMs = lossy ? 0 : Math.max(view.forgottenMs, state.view.forgottenMs)
-  const floorMs = Math.max(state.ceilingMs, forgottenMs)
+  const floorMs = Math.max(state.ceilingMs, view.floorMs, forgottenMs)
   return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? Math.max(floorMs, state.wallMs) : lostMs, partedMs }
 }
 

@@ -6,7 +6,7 @@ import type { Clock } from '../ports'
 import { inTime, pause } from '../waiting'
 import { begin, type Change, type ChangeEffect, type ChangeInput, lacksMajority, step } from './change-steps'
 import type { Lives } from './lives'
-import { anyAcceptorOf, type Ballot } from './member-steps'
+import { anyAcceptorOf, attachedTo, type Ballot } from './member-steps'
 import { learnNewest, type NewestDeps } from './newest'
 import type { SilentPeers } from './silent-peers'
 import type { Sync } from './sync'
@@ -117,6 +117,12 @@ class Run {
 
   async go(): Promise<boolean> {
     const { replica } = this.#deps
+    const acceptor = anyAcceptorOf(replica.state, this.#view)
+    if (acceptor !== undefined && attachedTo(replica.state, acceptor) !== undefined) {
+      // The merge may have happened without this node's knowing.
+      await this.#learnNewest()
+      return false
+    }
     this.#keepPatience()
     const own = replica.prepare({ view: this.#view, ballot: this.#ballot })
     if (!this.#take(own.answer)) return false
@@ -145,11 +151,15 @@ class Run {
     if (this.#around !== 'unasked') return
     this.#around = 'asked'
     this.#keepPatience()
-    const { clock, peers } = this.#deps
-    await inTime(clock, learnNewest(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
+    await this.#learnNewest()
     this.#around = 'answered'
     if (anyAcceptorOf(this.#deps.replica.state, this.#view) === undefined) this.#finish(false)
     else this.lookAtDead()
+  }
+
+  #learnNewest(): Promise<unknown> {
+    const { clock, peers } = this.#deps
+    return inTime(clock, learnNewest(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
   }
 
   #keepPatience(): void {
@@ -245,9 +255,10 @@ class Run {
   async #collect(from: Id): Promise<void> {
     const { peers, lives } = this.#deps
     const member = this.#memberOf(from)
-    while (!this.#isOver && this.#state.phase === 'preparing') {
+    // A pull that fails again and again makes no progress, whatever answers it gets.
+    for (let sync = this.#sync; !this.#isOver && this.#state.phase === 'preparing'; sync = this.#deps.sync) {
       try {
-        await this.#sync.pull(from, this.#view)
+        await sync.pull(from, this.#view)
         // If it restarted during the pull, the pull does not count.
         lives.heard(member, (await peers.call(from, 'ping', {})).life)
         if (lives.isDead(member)) return this.lookAtDead()

@@ -82,6 +82,11 @@ export interface MemberStep {
 /** Views known at most; the oldest of those that this node is no member of go first. */
 const MAX_KNOWN = 1024
 
+/** The round by which a coordinator attaches a view to another (merges.ts). It lies below all proposals, so it needs no `prepare`. */
+export const ATTACH_ROUND = 0
+/** A merged view skips this many epochs. So a view with an epoch in between shows that the merge did not happen. */
+export const MERGE_EPOCHS = 16
+
 /** A node that is a member of nothing and has heard of nothing. */
 export function noViews(self: Party): ReplicaState {
   return { self, acceptors: [], ending: [], known: [] }
@@ -128,6 +133,17 @@ function withAcceptor(state: ReplicaState, acceptor: Acceptor): ReplicaState {
 /** As `acceptorOf`, also for a view that was replaced in part: its members have to tell by what. */
 export function anyAcceptorOf(state: ReplicaState, name: ViewName): Acceptor | undefined {
   return acceptorOf(state, name) ?? state.ending.find(({ view }) => sameView(view, name))
+}
+
+/**
+ * The view that this one is attached to, as long as that one may decide to merge them; until then this member proposes nothing.
+ * A later promise ends it too: its proposer had either never attached the view, or knew that the merge failed.
+ */
+export function attachedTo({ known }: ReplicaState, { promised, accepted }: Acceptor): View | undefined {
+  const to = promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined
+  if (to === undefined) return undefined
+  const isUnmerged = ({ epoch }: View): boolean => epoch > to.epoch && epoch < to.epoch + MERGE_EPOCHS
+  return known.some((one) => overlaps(one, to) && isUnmerged(one.view)) ? undefined : to
 }
 
 /** The coordinator asks for support: to take records in, or to confirm that its view holds. */

@@ -49,6 +49,8 @@ export interface RangesDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly random: Random
   /** How long a tombstone is kept at least, ms. */
   readonly tombstoneMs: number
+  /** A node that coordinates more views than this merges them. */
+  readonly maxViews: number
   /** Throws ChordError `invalid` for a record that may not be taken in. */
   check(record: StoredRecord): void
   emit(event: NodeEvent): void

@@ -33,19 +33,22 @@ export class Tombstones {
   }
 
   /**
-   * The wall time up to which deletions may be forgotten, where all members hold the same versions up to `inSyncUpToMs`. Null if
-   * no tombstone is old enough, the view was looked through a moment ago, or other nodes are still waited for.
+   * The wall time up to which deletions may be forgotten, where all members hold the same versions up to `inSyncUpToMs`. It is 0
+   * while other nodes are still waited for.
    */
-  horizon(view: View, inSyncUpToMs: number): number | null {
-    const { storage, clock, tombstoneMs } = this.#deps
+  forgettableMs(view: View, inSyncUpToMs: number): number {
+    const { clock, tombstoneMs } = this.#deps
     // Tombstones from a disk may be old at once, while other nodes have yet to come back with their disks.
-    if (clock.now() < this.#startedMs + tombstoneMs) return null
-    if (inSyncUpToMs <= view.forgottenMs) return null
+    if (clock.now() < this.#startedMs + tombstoneMs || clock.wall() < partedUntilMs(view)) return 0
+    return Math.min(Math.floor(clock.wall()) - tombstoneMs, inSyncUpToMs)
+  }
+
+  /** The next `forgottenMs`, at most `untilMs`. Null if no tombstone is that old, or the view was looked through a moment ago. */
+  horizon(view: View, untilMs: number): number | null {
+    const { storage, clock, tombstoneMs } = this.#deps
     const looked = this.#lookedMs.get(view.end) ?? Number.NEGATIVE_INFINITY
-    if (clock.now() < looked + tombstoneMs / LOOKS) return null
+    if (untilMs <= view.forgottenMs || clock.now() < looked + tombstoneMs / LOOKS) return null
     this.#lookedMs.set(view.end, clock.now())
-    if (clock.wall() < partedUntilMs(view)) return null
-    const untilMs = Math.min(Math.floor(clock.wall()) - tombstoneMs, inSyncUpToMs)
     let newestMs: number | null = null
     for (const record of storage.store.range(view.start, view.end)) {
       const wallMs = forgettableMs(record)

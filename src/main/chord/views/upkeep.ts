@@ -14,7 +14,8 @@ import type { Changer } from './changer'
 import type { Coordinator } from './coordinator'
 import type { Learners } from './learners'
 import type { Lives } from './lives'
-import { type Acceptor, unknownAfter } from './member-steps'
+import { type Acceptor, acceptorOf, attachedTo, unknownAfter } from './member-steps'
+import { Merges } from './merges'
 import { enough, type Facts, planOf } from './plan-steps'
 import type { Replica } from './replica'
 import type { Sync } from './sync'
@@ -51,6 +52,7 @@ export interface ViewUpkeepDeps {
   readonly tombstones: Tombstones
   readonly clock: Clock
   readonly random: Random
+  readonly maxViews: number
   replicas(): number
   leaves(): boolean
   /** Whether another node leaves together with this one, so that it takes nothing over. */
@@ -72,11 +74,13 @@ export class ViewUpkeep {
   readonly #failures = new Map<string, { count: number; untilMs: number }>()
   /** Views whose members were all seen to hold the same, and when that was, ms. */
   readonly #inSyncAtMs = new Map<string, number>()
-  /** Views that are being compared, each with the wall time up to which no version has arrived meanwhile, ms. */
+  /** Views that are being compared, each with a wall time below all versions that arrived since then, ms. */
   readonly #comparing = new Map<string, number>()
+  readonly #merges: Merges
 
   constructor(deps: ViewUpkeepDeps) {
     this.#deps = deps
+    this.#merges = new Merges({ ...deps, isSettled: (view) => this.#isSettled(view) })
   }
 
   // What is known of the members.
@@ -193,6 +197,11 @@ export class ViewUpkeep {
     const { replica, changer } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
     if (acceptor === undefined || changer.isChanging(view) || this.#backsOff(view)) return
+    if (this.#merges.hasAttached(view)) return
+    // After a merge that failed, the other view has to decide first.
+    const to = attachedTo(replica.state, acceptor)
+    const other = to && acceptorOf(replica.state, to)
+    if (other !== undefined) this.#renew(other.view)
     const facts = this.#facts()
     const plan = planOf(view, facts)
     const living = view.members.filter((one) => !this.#isDown(one))
@@ -211,6 +220,11 @@ export class ViewUpkeep {
     const pauseMs = Math.min(BACKOFF_MS * 2 ** Math.min(count - 1, 5), MAX_BACKOFF_MS) * random.next()
     this.#failures.set(name, { count, untilMs: clock.now() + pauseMs })
     clock.deadline(pauseMs, lookAgain)
+  }
+
+  #isSettled(view: View): boolean {
+    const isThere = (one: Member): boolean => !this.#isDown(one)
+    return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#facts()).do === 'nothing'
   }
 
   #backsOff(view: View): boolean {
@@ -299,7 +313,7 @@ export class ViewUpkeep {
     const name = textOf(view)
     const coordinator = this.#deps.coordinatorOf(view)
     if (coordinator === undefined || this.#comparing.has(name)) return
-    if (view.members.length === 1) return this.#forgetDeletions(view, Number.POSITIVE_INFINITY)
+    if (view.members.length === 1) return this.#tidy(view, Number.POSITIVE_INFINITY)
     const inSyncAtMs = this.#inSyncAtMs.get(name)
     if (inSyncAtMs !== undefined && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
     this.#comparing.set(name, Number.POSITIVE_INFINITY)
@@ -308,20 +322,22 @@ export class ViewUpkeep {
         (found) => {
           if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
           // Under steady writes something always differs.
-          if (found !== 'unreached') this.#forgetDeletions(view, this.#comparing.get(name) ?? 0)
+          if (found !== 'unreached') this.#tidy(view, this.#comparing.get(name) ?? 0)
         },
         () => {}
       )
       .finally(() => this.#comparing.delete(name))
   }
 
-  /** All members hold the same old records: nobody needs to remember old deletions, once the next view says so. */
-  #forgetDeletions(view: View, inSyncUpToMs: number): void {
+  /** All members hold the same old records. So the next view may forget old deletions, or be merged with another. */
+  #tidy(view: View, inSyncUpToMs: number): void {
     const { replica, changer, tombstones } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
     if (acceptor === undefined || acceptor.promised !== null || changer.isChanging(view) || this.#backsOff(view)) return
-    const forgottenMs = tombstones.horizon(view, inSyncUpToMs)
+    const forgettableMs = tombstones.forgettableMs(view, inSyncUpToMs)
+    const forgottenMs = tombstones.horizon(view, forgettableMs)
     if (forgottenMs !== null) void this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }])
+    else this.#merges.consider(view, forgettableMs)
   }
 
   async #equalize(view: View, coordinator: Coordinator): Promise<'same' | 'repaired' | 'unreached'> {
