@@ -206,7 +206,7 @@ export const VIEWS = [
     [
       'a view is merged that not all members have attached',
       ".every((answer) => answer?.verdict === 'granted')",
-      ".some((answer) => answer?.verdict === 'granted')",
+      ".every((answer) => answer?.verdict !== 'outbid')",
       'views/merges'
     ]
   ]),

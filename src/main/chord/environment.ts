@@ -46,7 +46,7 @@ export interface NodeEnvironment {
   /** What the root does beside the core with what is asked; nothing when it is left out. */
   gate?(answers: Answers, tracing: Tracing): Answers
   /** Called before a peer is asked what it holds of an arc: what this node has of it beside the store goes ahead. */
-  giveAhead?(to: NodeRef, arc: Arc): Promise<void>
+  giveAhead?(to: NodeRef, arc: Arc, onAnswer: () => void): Promise<void>
   /** Told of each call to a peer when it has ended, with what travelled with it. */
   readonly onCall?: PeersDeps['onCall']
   /** Numbers of traces and calls; nodes that share them can be told apart in one record. */

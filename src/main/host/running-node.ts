@@ -122,6 +122,7 @@ export class RunningNode {
       self,
       successors: settings.successors,
       token: deps.torusToken ?? deps.credentials?.token ?? '',
+      credentials: deps.credentials,
       hash,
       wall: () => clock.wall(),
       onShelf: (facade) => (store.beside = facade)
@@ -142,7 +143,7 @@ export class RunningNode {
       emit,
       onCall: emit,
       gate: (answers, tracing) => gated(answers, tracing, { self, transport: this.links, plain, refused }),
-      ...(speaksTorus ? { giveAhead: (to, arc) => this.torus.giveAhead(to, arc) } : {}),
+      ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.torus.giveAhead(to, arc, onAnswer) } : {}),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
     server.onRefused = refused
@@ -179,6 +180,8 @@ export class RunningNode {
       fingers: () => this.node.beliefs().fingers,
       predecessor: () => this.node.beliefs().predecessor,
       servedFrom: () => this.node.beliefs().servedFrom,
+      copies: () => this.node.copies,
+      leaves: () => this.node.state === 'leaving',
       keyCount: () => index.ownedBy(this.id),
       copyCount: () => index.heldBy(this.id) - index.ownedBy(this.id),
       httpPort: () => this.httpPortOf(this.id)

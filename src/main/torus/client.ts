@@ -1,7 +1,8 @@
 /** Asks Torus's nodes, as one of them would. */
-import { Metadata } from '@grpc/grpc-js'
+import { Metadata, type ServiceError, status } from '@grpc/grpc-js'
 import { ChordError } from '../chord/errors'
 import { sharedClientTo, type SharedClient } from '../rpc/channel'
+import { Credentials } from '../rpc/credentials'
 import { errorOf } from '../rpc/status'
 import { type TorusAnswer, torusDefinition, type TorusMethod, type TorusRequest } from '../rpc/torus-service'
 
@@ -9,9 +10,11 @@ import { type TorusAnswer, torusDefinition, type TorusMethod, type TorusRequest 
 export class TorusClient {
   readonly #clients = new Map<string, SharedClient>()
   readonly #metadata = new Metadata()
+  readonly #credentials: Credentials
 
-  /** `token` is shown with every call; nothing when it is empty. */
-  constructor(token: string) {
+  /** `token` is shown with every call; nothing when it is empty. Our own nodes ask for the ring's `credentials` as well. */
+  constructor(token: string, credentials = Credentials.none) {
+    this.#credentials = credentials
     if (token !== '') this.#metadata.set('x-auth-token', token)
   }
 
@@ -21,7 +24,7 @@ export class TorusClient {
     request: TorusRequest<M>,
     timeoutMs: number
   ): Promise<TorusAnswer<M>> {
-    const shared = this.#clients.get(address) ?? sharedClientTo(address)
+    const shared = this.#clients.get(address) ?? sharedClientTo(address, this.#credentials)
     this.#clients.set(address, shared)
     const { path, requestSerialize, responseDeserialize } = torusDefinition()[method]
     return new Promise((resolve, reject) => {
@@ -34,9 +37,7 @@ export class TorusClient {
         { deadline: Date.now() + Math.max(1, timeoutMs) },
         (error, answer) => {
           if (error === null && answer !== undefined) return resolve(answer)
-          reject(
-            error === null ? new ChordError('internal', `no answer: ${address}`) : errorOf(error.code, error.details)
-          )
+          reject(error === null ? new ChordError('internal', `no answer: ${address}`) : failureOf(error))
         }
       )
     })
@@ -51,4 +52,9 @@ export class TorusClient {
   close(): void {
     for (const address of [...this.#clients.keys()]) this.forget(address)
   }
+}
+
+/** Each language's gRPC has its own words for a service that is missing; `speaksAnother` knows these. */
+function failureOf({ code, details }: ServiceError): ChordError {
+  return errorOf(code, code === status.UNIMPLEMENTED ? `unimplemented: ${details}` : details)
 }

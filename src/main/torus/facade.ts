@@ -5,6 +5,7 @@ import { type Arc, idBefore } from '../chord/arcs'
 import { ChordError } from '../chord/errors'
 import type { StoredRecord } from '../chord/messages'
 import type { Handler, Store, Transport } from '../chord/ports'
+import type { Credentials } from '../rpc/credentials'
 import type { TorusMethods } from '../rpc/torus-service'
 import { TorusClient } from './client'
 import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
@@ -22,6 +23,7 @@ export interface FacadeOptions {
   /** Length of the successor list. */
   readonly successors: number
   readonly token: string
+  readonly credentials: Credentials | undefined
   hash(text: string): Id
   wall(): number
   /** Strangers left the first value: from now on some lie beside the records of the node. */
@@ -36,6 +38,9 @@ export interface FacadeNode {
   predecessor(): Id
   /** Start of the range that it serves; null while it serves none. */
   servedFrom(): Id | null
+  /** How many copies of each record the ring keeps. */
+  copies(): number
+  leaves(): boolean
   keyCount(): number
   copyCount(): number
   httpPort(): number
@@ -43,7 +48,7 @@ export interface FacadeNode {
 
 /** How often keys that the node does not serve are sent on, ms. */
 const AGAIN_MS = 500
-/** A leaver is gone this long after it gave its keys away, ms. */
+/** Keys are sent on no sooner than this after they came, ms: by then a leaver that gave them is gone. */
 const LEAVING_MS = 5000
 
 export class TorusFacade {
@@ -62,7 +67,7 @@ export class TorusFacade {
   constructor(options: FacadeOptions) {
     const { self, token, wall } = options
     this.#options = options
-    this.#client = new TorusClient(token)
+    this.#client = new TorusClient(token, options.credentials)
     this.#peer = new TorusPeer(this.#client, wall)
     this.strangers = new Strangers(this.#client)
     this.#shelf = new Shelf(wall, () => options.onShelf(this))
@@ -92,13 +97,15 @@ export class TorusFacade {
     })
   }
 
-  /** Somebody is about to get a range: its keys without names go ahead. Where that fails, the range stays here. */
-  async giveAhead(to: NodeRef, { start, end }: Arc): Promise<void> {
+  /** A peer is asked what it holds of a range. If it is to serve that range, the keys without names go ahead. */
+  async giveAhead(to: NodeRef, { start, end }: Arc, onAnswer: () => void): Promise<void> {
     if (this.#shelf.size === 0) return
+    // A mere member would send them back seconds later, over what was written or deleted meanwhile.
+    if (to.id !== end && this.#there().copies() > 1 && !this.#there().leaves()) return
     await this.#taking.stopTaking(to)
     const items = this.#shelf.where(({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId)))
     try {
-      await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS)
+      await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS, onAnswer)
       for (const item of items) this.#givenTo.set(item, to.id)
     } catch (cause) {
       // A node without Torus's service can take no key without its name.
@@ -164,7 +171,6 @@ export class TorusFacade {
   async #sendOn(): Promise<void> {
     const { self, wall } = this.#options
     const order = clockwiseFrom(self.id)
-    // A leaver counts as the owner until it is gone: what it gave away must not go back to it.
     let due = this.#unserved().filter(({ atMs }) => wall() >= atMs + LEAVING_MS)
     due.sort((a, b) => order(a.keyId, b.keyId))
     for (let [first] = due; first !== undefined && !this.#closed; [first] = due) {

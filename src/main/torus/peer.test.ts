@@ -1,7 +1,11 @@
 /** What a node of Torus is asked. */
+import { Server, ServerCredentials, status } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
+import { ChordError } from '../chord/errors'
+import { rawTorusService } from '../rpc/torus-service'
 import { TorusClient } from './client'
 import { TorusPeer } from './peer'
+import { speaksAnother } from './strangers'
 import { TestPeer, torusHash } from './test-peer'
 
 test('an address that no node may dial fails the question alone', async () => {
@@ -23,4 +27,24 @@ test('a range that is too large for one message comes in parts', async () => {
   const { id, address } = there.self
   const items = await new TorusPeer(client, Date.now).range(address, id, id, 10_000)
   expect(items.map(({ keyId }) => keyId).sort()).toEqual([...there.keys.keys()].sort())
+})
+
+test.each([
+  ['Go', 'unknown service protogen.ChordService'],
+  ['Python', 'Method not found!']
+])("an own node in %s is known to lack Torus's service", async (_, details) => {
+  const server = new Server()
+  const BulkStore = (_call: unknown, done: (error: object) => void): void =>
+    done({ code: status.UNIMPLEMENTED, details })
+  server.addService(rawTorusService(), { BulkStore })
+  const port = await new Promise<number>((resolve) =>
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_error, bound) => resolve(bound))
+  )
+  const client = new TorusClient('')
+  onTestFinished(() => {
+    client.close()
+    server.forceShutdown()
+  })
+  const cause = await client.call(`127.0.0.1:${port}`, 'BulkStore', { items: {} }, 5000).catch(ChordError.from)
+  expect(speaksAnother(cause as ChordError)).toBe(true)
 })

@@ -103,21 +103,23 @@ export class TorusPeer {
     await this.storeItems(address, live, timeoutMs)
   }
 
-  /** Brings values by their ids. */
+  /** Brings values by their ids. `onAnswer` is told of each message that was taken. */
   async storeItems(
     address: string,
     live: readonly Pick<StoredItem, 'keyId' | 'value'>[],
-    timeoutMs: number
+    timeoutMs: number,
+    onAnswer = () => {}
   ): Promise<void> {
     if (live.length === 0) return
     if (live.length > 1 && live.reduce((sum, { value }) => sum + value.length + ITEM_BYTES, 0) > MAX_STORE_BYTES) {
       const half = live.length >> 1
-      await this.storeItems(address, live.slice(0, half), timeoutMs)
-      return this.storeItems(address, live.slice(half), timeoutMs)
+      await this.storeItems(address, live.slice(0, half), timeoutMs, onAnswer)
+      return this.storeItems(address, live.slice(half), timeoutMs, onAnswer)
     }
     const items = Object.fromEntries(live.map(({ keyId, value }) => [hexOf(keyId), Buffer.from(value)]))
     const { count, error } = await this.#client.call(address, 'BulkStore', { items }, timeoutMs)
     if (count !== live.length) throw new Error(`node took ${count} of ${live.length} keys: ${address} ${error}`)
+    onAnswer()
   }
 
   /** Deletes one key, by its id where Torus can and by its name where it cannot. */

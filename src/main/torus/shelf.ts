@@ -14,7 +14,7 @@ export interface Shelved {
   readonly value: Uint8Array
   /** Milliseconds since 1970; 0 for never. */
   readonly expiresAtMs: number
-  /** Whether a leaver gave the key away; otherwise it is a copy whose owner lives, or did. */
+  /** Whether the key was handed over or taken over; otherwise it is a copy whose owner lives, or did. */
   readonly owned: boolean
   /** When it came, milliseconds since 1970. */
   readonly atMs: number

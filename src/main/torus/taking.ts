@@ -233,8 +233,8 @@ export class Taking {
 }
 
 /**
- * The keys that were seen, and are missing among `items`. Those behind the last key that is left do not count: another joiner
- * may have taken them away, or the old owner has started again.
+ * The keys that were seen, and are missing among `items`. Those behind the last key that is left do not count: a joiner
+ * between the two nodes takes the range up to its end, and an old owner that starts again holds nothing.
  */
 function deletedOf(seen: ReadonlyMap<Id, Uint8Array>, items: readonly StoredItem[], start: Id): Id[] {
   const left = new Set(items.map(({ keyId }) => keyId))

@@ -5,9 +5,18 @@ import { after, bytes, fill, inOrder, missing, until } from '../../sim/ring-keys
 import { overlaps } from '../arcs'
 import type { RequestOf } from '../messages'
 import type { ChordNode } from '../node'
-import { ATTACH_ROUND, MERGE_EPOCHS } from './member-steps'
+import {
+  accept,
+  type Acceptor,
+  acceptorOf,
+  ATTACH_ROUND,
+  attachedTo,
+  install,
+  MERGE_EPOCHS,
+  noViews
+} from './member-steps'
 import { MAX_VIEWS } from './merges'
-import type { ViewName } from './view'
+import { NO_PAST, type View, type ViewName } from './view'
 
 async function visit(ring: MemoryRing, name: string, id?: string): Promise<void> {
   const contact = inOrder(ring)[0] as ChordNode
@@ -43,7 +52,7 @@ const FAULTS: [string, Fault][] = [
 ]
 
 /** A ring with keys, run until the node at 80 attaches one of its views to another. */
-async function merging() {
+async function merging(before = (_ring: MemoryRing): void => {}) {
   const ring = new MemoryRing({ replicas: 3, latencyMs: 5 })
   const nodes = ['80', 'a0', 'c0', 'e0', '01'].map((id) => ring.make(id, id.padEnd(40, '0')))
   const c = nodes[0] as ChordNode
@@ -61,6 +70,7 @@ async function merging() {
   const last = ring.make('last', '6'.padEnd(40, '8'))
   void last.join([c.self])
   await ring.settle()
+  before(ring)
   void last.leave(5000).then(() => ring.crash(last))
   await until(ring, () => attached !== undefined)
   return { ring, c, keys, attached: attached as ViewName }
@@ -86,4 +96,26 @@ test.each(FAULTS)('a merge happens for both views or for neither, when %s at any
     outcomes.add(isMerged)
   }
   expect(outcomes.has(true)).toBe(true)
+})
+
+test('views are not merged while one member has not attached the first, and both go on', async () => {
+  const { ring, c, keys, attached } = await merging((all) => {
+    all.network.lose = (method, to) => method === 'accept' && to === 'c0'
+  })
+  await until(ring, () => c.epochAt(attached.end) > attached.epoch)
+  expect(c.epochAt(attached.end)).toBe(attached.epoch + 1)
+  expect(await missing(ring, keys)).toEqual([])
+})
+
+test.each([
+  ['a skipped epoch', 1, false],
+  ['a later epoch, which may follow on the merged view', MERGE_EPOCHS + 1, true]
+])('a member that hears of the other arc at %s knows whether it may propose', (_, ahead, isAttached) => {
+  const self = { id: '80', life: 'a', address: '' }
+  const first: View = { start: '10', end: '40', epoch: 3, members: [self], ...NO_PAST }
+  const second = { ...first, start: '40', end: '80' }
+  const ballot = { round: ATTACH_ROUND, proposer: self.id }
+  const { state } = accept(install(noViews(self), [first, second]), first, ballot, [second])
+  const later = install(state, [{ ...second, epoch: second.epoch + ahead }])
+  expect(attachedTo(later, acceptorOf(later, first) as Acceptor)).toBe(isAttached ? second : undefined)
 })

@@ -68,7 +68,7 @@ export class Sync {
     const by = this.#by ?? peers.tracing.current
     return differingIds(storage.store.tree, { start, end }, async (prefixes) => {
       const request = { start, end, prefixes: prefixes.map((prefix) => ({ prefix })) }
-      if (giveAhead !== undefined) await giveAhead(peers.ref(peer), { start, end })
+      if (giveAhead !== undefined) await giveAhead(peers.ref(peer), { start, end }, this.#onAnswer)
       const { branches } = await this.#call(peer, 'branches', request, by)
       return branches.map(({ bytes }) => bytes)
     })

@@ -179,14 +179,14 @@ export class RemoteNode {
     if (this.isSilent) silence((this.isSilent = false))
     const ask = (): void => {
       this.silenceTimer = setTimeout(() => silence((this.isSilent = true)), SILENT_MS).unref()
-      // A line that breaks is told by `cut`.
-      this.client.ask('use', '{}', Infinity).then(
-        () => this.spoke(),
-        () => undefined
-      )
+      // A line that breaks is told by `cut`. It may be taken up again without a batch, so the asking goes on.
+      this.client.ask('use', '{}', Infinity).then(() => this.spoke(), askLater)
     }
-    clearTimeout(this.silenceTimer)
-    this.silenceTimer = setTimeout(ask, QUIET_MS).unref()
+    const askLater = (): void => {
+      clearTimeout(this.silenceTimer)
+      if (!this.isClosed) this.silenceTimer = setTimeout(ask, QUIET_MS).unref()
+    }
+    askLater()
   }
 
   private heardUpTo(number: number): Promise<void> {
