@@ -38,6 +38,7 @@ var (
 	life       = random()
 	member     bool
 	start      []byte // This node serves (start, its id]; nil while it serves nothing.
+	replaced   int    // Rounds in a row in which the successor served this range too.
 	records    = map[string]*pb.StoredRecord{}
 
 	// The range that is on its way to another node: nobody serves it until that one has answered.
@@ -200,6 +201,10 @@ func round(contact string) {
 		pred, member = before.Node, true
 	}
 	next := stabilize()
+	isTheirs := next.ServedFrom != nil && between(next.ServedFrom, self.Id, next.Node.Id)
+	if replaced++; start == nil || !isTheirs {
+		replaced = 0
+	}
 	switch {
 	case gift != nil: // Its gainer has not answered yet.
 	case start != nil && between(start, pred.Id, self.Id):
@@ -208,9 +213,9 @@ func round(contact string) {
 		gift, gainer = &pb.GivenRange{Start: start, End: self.Id}, succ[0]
 	case leaving.Err() != nil:
 		member = false
-	case next.ServedFrom != nil && between(next.ServedFrom, self.Id, next.Node.Id):
-		start = nil // That one will give it. Had this node served, it was replaced while it was away.
-	case start == nil && (bytes.Equal(next.ServedFrom, self.Id) || bytes.Equal(next.Node.Id, self.Id)):
+	case replaced > 1: // One answer proves nothing: it may be older than the range.
+		start = nil // This node was replaced while it was away.
+	case start == nil && !isTheirs && (bytes.Equal(next.ServedFrom, self.Id) || bytes.Equal(next.Node.Id, self.Id)):
 		start = pred.Id // Nobody else serves it.
 	}
 	if gift != nil {

@@ -92,6 +92,7 @@ class Node:
         self.is_member, self.is_leaving = not contact, False
         self.pred, self.succ = self.me, [self.me]
         self.start = None  # This node serves (start, me]; None while it serves nothing.
+        self.replaced = 0  # Rounds in a row in which the successor served this range too.
         self.records = Records()
         self.gift = self.gainer = None  # The range on its way to another node: nobody serves it until that one answers.
 
@@ -137,6 +138,8 @@ class Node:
     async def keep_range(self, successor):
         """Gives away what of its range is another node's, and begins to serve what nobody does."""
         me, after = self.me.id, successor.served_from
+        is_theirs = after and between(after, me, successor.node.id)
+        self.replaced = self.replaced + 1 if self.start and is_theirs else 0
         if self.gift:
             await self.give()
         elif self.start and between(self.start, self.pred.id, me):
@@ -145,9 +148,9 @@ class Node:
             await self.give(self.succ[0], me)
         elif self.is_leaving:
             self.is_member = False
-        elif after and between(after, me, successor.node.id):
-            self.start = None  # That one will give it. Had this node served, it was replaced while it was away.
-        elif self.start is None and me in (after, successor.node.id):
+        elif self.replaced > 1:  # One answer proves nothing: it may be older than the range.
+            self.start = None  # This node was replaced while it was away.
+        elif self.start is None and not is_theirs and me in (after, successor.node.id):
             self.start = self.pred.id
 
     async def give(self, gainer=None, end=None):

@@ -85,6 +85,7 @@ let pred = self
 let succ = [self]
 let [isMember, isLeaving] = [contact === '', false]
 let start: Id | null = null // This node serves (start, its id]; null while it serves nothing.
+let replaced = 0 // Rounds in a row in which the successor served this range too.
 const records = new Map<string, Message>()
 let gift: Message = null // The range on its way to another node: nobody serves it until that one has answered.
 
@@ -119,13 +120,16 @@ async function stabilize(): Promise<Message> {
 /** Gives away what of its range is another node's, and begins to serve what nobody does. */
 async function keepRange({ node, servedFrom }: Message): Promise<void> {
   const [next] = succ as [Ref]
+  const isTheirs = servedFrom && between(servedFrom, self.id, node.id)
+  replaced = start && isTheirs ? replaced + 1 : 0
   if (gift) await give()
   else if (start && between(start, pred.id, self.id)) await give({ start, end: pred.id, to: pred })
   else if (isLeaving && start && next !== self) await give({ start, end: self.id, to: next })
   else if (isLeaving) isMember = false
-  // That one will give it. Had this node served, it was replaced while it was away.
-  else if (servedFrom && between(servedFrom, self.id, node.id)) start = null
-  else if (!start && (self.id.equals(node.id) || (servedFrom && self.id.equals(servedFrom)))) start = pred.id
+  // This node was replaced while it was away. One answer proves nothing: it may be older than the range.
+  else if (replaced > 1) start = null
+  else if (!start && !isTheirs && (self.id.equals(node.id) || (servedFrom && self.id.equals(servedFrom))))
+    start = pred.id
 }
 
 /** Brings a range to another node, or finds that it stays here. */

@@ -3,7 +3,7 @@
  * brought to it is remembered here, so that it can be compared; and the view that makes a range its own is told to it in its
  * own words.
  */
-import type { Id } from '../../shared/ids'
+import { between, type Id, inArc } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { keepNewest } from '../../shared/newest'
 import type { Arc } from '../chord/arcs'
@@ -33,6 +33,8 @@ interface Brought {
   readonly tree: MerkleTree
   readonly records: Map<string, StoredRecord>
   isSettling: boolean
+  /** Epoch of the view that it was told of last; 0 before. */
+  settled: number
 }
 
 type Answers = {
@@ -63,7 +65,8 @@ export class PlainCopies {
         await this.#bring(to, { start, end }, records)
         return { life: (await words.placeOf(to, timeoutMs)).life }
       },
-      branches: (to, { start, end, prefixes }) => {
+      branches: async (to, { start, end, prefixes }, timeoutMs) => {
+        await this.#forgetPassedOn(to, { start, end }, timeoutMs)
         const { tree } = this.#broughtTo(to, { start, end })
         return { branches: prefixes.map(({ prefix }) => ({ bytes: tree.branch(prefix, start, end) })) }
       },
@@ -84,11 +87,22 @@ export class PlainCopies {
     for (const [name, { to }] of this.#brought) if (to === id) this.#brought.delete(name)
   }
 
+  /** The node drops what it passes on, and tells only the one that gets it. */
+  async #forgetPassedOn(to: NodeRef, arc: Arc, timeoutMs: number): Promise<void> {
+    const name = `${to.id} ${arc.start} ${arc.end}`
+    const brought = this.#brought.get(name)
+    if (brought === undefined || brought.settled === 0) return
+    const { servedFrom } = await this.#words.placeOf(to, timeoutMs)
+    const servesAll =
+      servedFrom !== null && !between(arc.start, servedFrom, arc.end) && inArc(servedFrom, arc.end, to.id)
+    if (!servesAll && this.#brought.get(name) === brought) this.#brought.delete(name)
+  }
+
   #broughtTo({ id }: NodeRef, arc: Arc): Brought {
     const name = `${id} ${arc.start} ${arc.end}`
     const known = this.#brought.get(name)
     if (known !== undefined) return known
-    const brought: Brought = { to: id, arc, tree: new MerkleTree(), records: new Map(), isSettling: false }
+    const brought: Brought = { to: id, arc, tree: new MerkleTree(), records: new Map(), isSettling: false, settled: 0 }
     this.#brought.set(name, brought)
     keepNewest(this.#brought, MAX_BROUGHT)
     return brought
@@ -108,10 +122,11 @@ export class PlainCopies {
     const to = coordinatorOf(view)
     const name = `${to.id} ${view.start} ${view.end}`
     const brought = this.#brought.get(name)
-    if (brought === undefined || brought.isSettling) return
+    if (brought === undefined || brought.isSettling || view.epoch <= brought.settled) return
     brought.isSettling = true
     await this.#words.settle(to, brought.arc, brought.records.values())
     brought.isSettling = false
+    brought.settled = view.epoch
     // By then the name may stand for what another life of the node got.
     setTimeout(() => this.#brought.get(name) === brought && this.#brought.delete(name), SETTLED_MS).unref()
   }

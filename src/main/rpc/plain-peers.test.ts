@@ -1,6 +1,7 @@
 /** Peers that answer unary calls and know no links, and the part of our messages that they are made from. */
 import { loadSync } from '@grpc/proto-loader'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect, test, vi } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
@@ -161,6 +162,38 @@ test('what was brought to a peer without links does not count for its next life'
   expect(await tree()).not.toEqual(empty)
   place.life = 'b2'
   await links.call(peer, 'ping', {}, 5000)
+  expect(await tree()).toEqual(empty)
+})
+
+test('a range goes back to a peer without links only after that one has dropped what it gave', async () => {
+  const place = serving(THEIRS)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const links = transport()
+  await links.call(peer, 'ping', {}, 5000)
+  const { bringHome } = links.plain.around({ bringHome: () => ({ refused: [] }) } as never)
+  await bringHome({ from: { id: OWNER, life: 'a1' }, records: [], range: { ...NEAR, whole: true } }, 5000)
+  // The answer is slower than what follows it.
+  const heard = sleep(200).then(() => Object.assign(place, serving(null)))
+  await links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
+  await push(links, peer, NEAR)
+  await heard
+  expect(place.keys).toEqual([OWNER])
+})
+
+test('what a peer without links has passed on counts as brought no more, and is not made its own again', async () => {
+  const place = serving(null)
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const links = transport()
+  const tree = () => links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
+  const empty = await tree()
+  await give(links, peer, NEAR)
+  await vi.waitFor(() => expect(place.servedFrom).toBe(THEIRS))
+  await sleep(100)
+  Object.assign(place, serving(null))
+  const view = { ...NEAR, epoch: 2, members: [{ ...peer, life: 'a1' }], ...NO_PAST }
+  await links.call(peer, 'install', { views: [view] }, 5000)
+  await sleep(100)
+  expect.soft(place.servedFrom).toBeNull()
   expect(await tree()).toEqual(empty)
 })
 

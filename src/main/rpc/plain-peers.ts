@@ -3,7 +3,7 @@
  * proto/own-node.proto and knows no more. What it is asked goes out as unary calls; what it need not know is done without.
  */
 import { status } from '@grpc/grpc-js'
-import { between, type IdSpace, inArc } from '../../shared/ids'
+import { between, type Id, type IdSpace, inArc } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { Answers } from '../chord/answers'
 import { chunksOf } from '../chord/records/chunks'
@@ -28,6 +28,8 @@ const MAX_PLAIN = 256
 /** How long a small node may take for a part of a range, ms, and the pause before it is brought again what it did not answer to. */
 const BRING_MS = 5000
 const AGAIN_MS = 100
+/** The pause between looks whether a giver has heard the answer to its last call, ms. */
+const HEARD_MS = 10
 
 /** The end of a link that the other side does not know at all. */
 export class NoLinks extends ChordError {
@@ -55,6 +57,8 @@ interface Known {
   readonly lacks: Set<string>
   /** Arcs that this node serves no more, while that one has not heard that they are its own. */
   readonly unsettled: Set<Arc>
+  /** The end of the range that it gave last, and until when it may still be about to drop its records, ms. */
+  given: { readonly end: Id; readonly untilMs: number } | null
 }
 
 type Instead = {
@@ -82,7 +86,24 @@ export class PlainPeers {
       bring: (to, records, arc) => this.#bring(to, records, { ...arc, whole: false }),
       settle: (to, arc, records) => this.#settle(to, arc, [...records])
     })
-    this.#instead = { ...this.#ringAnswers(), ...this.#copies.answers }
+    const { answers } = this.#copies
+    this.#instead = {
+      ...this.#ringAnswers(),
+      ...answers,
+      branches: (to, request, timeoutMs) => this.#letGo(to).then(() => answers.branches(to, request, timeoutMs))
+    }
+  }
+
+  /** A giver drops its records when it has the answer to its last call: what is brought back before that goes with them. */
+  async #letGo(to: NodeRef): Promise<void> {
+    const peer = this.#known.get(to.address)
+    while (peer?.given && performance.now() < peer.given.untilMs) {
+      const { given } = peer
+      const { servedFrom } = await this.call(to, 'neighbours', {}, BRING_MS)
+      if (servedFrom !== null && inArc(servedFrom, given.end, to.id))
+        await new Promise((resolve) => setTimeout(resolve, HEARD_MS))
+      else if (peer.given === given) peer.given = null
+    }
   }
 
   #ringAnswers(): Instead {
@@ -111,7 +132,12 @@ export class PlainPeers {
         })
       },
       bringHome: (request, timeoutMs) => {
-        if (request.range !== null) this.#copies.forget(request.from.id)
+        const { from, range } = request
+        if (range !== null) {
+          this.#copies.forget(from.id)
+          for (const peer of this.#known.values())
+            if (peer.node.id === from.id) peer.given = { end: range.end, untilMs: performance.now() + BRING_MS }
+        }
         return answers.bringHome(request, timeoutMs)
       }
     }
@@ -206,7 +232,8 @@ export class PlainPeers {
       client,
       life: '',
       lacks: new Set(Object.keys(this.#copies.answers)),
-      unsettled: new Set()
+      unsettled: new Set(),
+      given: null
     }
     try {
       await this.#ask(peer, 'ping', {}, MEET_MS)

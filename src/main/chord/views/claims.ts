@@ -10,13 +10,12 @@ import type { ResponseOf } from '../messages'
 import { isProof } from '../evidence'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
 import type { Lives } from './lives'
 import { acceptorOf, type Known } from './member-steps'
 import type { SilentPeers } from './silent-peers'
 import type { Replica } from './replica'
-import { coordinatorOf, type Member, unknownPast, type View } from './view'
+import { coordinatorOf, epochAfterPlain, type Member, unknownPast, type View } from './view'
 
 /** Asked no more often than this, ms. */
 const PAUSE_MS = 100
@@ -35,9 +34,10 @@ export interface ClaimsDeps {
   readonly ring: Ring
   readonly peers: Peers
   readonly lives: Lives
-  readonly membership: Membership
   readonly silent: SilentPeers
   readonly clock: Clock
+  /** Whether this node begins ranges anew. */
+  mayClaim(): boolean
 }
 
 export class Claims {
@@ -55,8 +55,8 @@ export class Claims {
 
   /** Looks whether part of this node's range is with nobody any more, and takes it. */
   check(): void {
-    const { clock, membership } = this.#deps
-    if (!membership.takesPart) return
+    const { clock, mayClaim } = this.#deps
+    if (!mayClaim()) return
     this.#lookAtForeign()
     if (this.#isAsking || clock.now() < this.#askedAtMs + PAUSE_MS) return
     const isUnknown = this.#unknown().length > 0
@@ -145,7 +145,7 @@ export class Claims {
   }
 
   async #ask(): Promise<void> {
-    const { ring, peers, replica, membership, silent, self, lives } = this.#deps
+    const { ring, peers, replica, mayClaim, silent, self, lives } = this.#deps
     const { start, end } = this.#own
     const around = new Set([...ring.state.succ, ring.state.pred].filter((id) => peers.isKnown(id)))
     around.delete(self.id)
@@ -157,7 +157,7 @@ export class Claims {
     const isSure = answers.every(
       (answer, i) => answer !== undefined && (answer !== null || isProof(peers.evidenceOf([...around][i] as Id)))
     )
-    if (!membership.takesPart || !isSure) return
+    if (!mayClaim() || !isSure) return
     for (const one of this.#abandoned()) {
       if (!(await lives.areDead(one.view.members))) continue
       await this.#askHeirs(one)
@@ -172,7 +172,7 @@ export class Claims {
     if (this.#deps.clock.now() < this.#unknownSinceMs + UNKNOWN_MS || !(await this.#isAgreed())) return
     await this.#askFurther()
     // Stop if the predecessor changed while they were asked.
-    if (!membership.takesPart || silent.askAgain() || ring.state.pred !== start) return
+    if (!mayClaim() || silent.askAgain() || ring.state.pred !== start) return
     for (const arc of this.#unknown()) this.#begin(arc, null)
   }
 
@@ -266,9 +266,9 @@ export class Claims {
 
   #begin({ start, end }: Arc, before: View | null): void {
     const { replica, self, ring, peers, clock } = this.#deps
-    const epochs = replica.state.known.map((one) => one.view.epoch)
-    // Of what a plain node served nobody knows how many views came before.
-    const epoch = (before?.epoch || Math.max(0, ...epochs)) + 1
+    const known = replica.state.known.map(({ view }) => view)
+    const lastEpoch = before?.epoch ?? Math.max(0, ...known.map((one) => one.epoch))
+    const epoch = before?.epoch === 0 ? epochAfterPlain(clock.wall(), known) : lastEpoch + 1
     const member: Member = { ...replica.party, address: self.address }
     const past = unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))
     const view: View = { start, end, epoch, members: [member], ...past, lossy: true }

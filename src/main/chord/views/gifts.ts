@@ -13,7 +13,7 @@ import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import { learnNewest, type NewestDeps } from './newest'
 import type { Serving } from './serving'
-import { type Member, NO_PAST } from './view'
+import { epochAfterPlain, type Member, NO_PAST } from './view'
 
 export interface GiftsDeps extends NewestDeps {
   readonly self: NodeRef
@@ -32,16 +32,18 @@ const COMING_MS = 10_000
 
 export class Gifts {
   readonly #deps: GiftsDeps
-  /** What is being brought, and when the last of it came. */
-  #coming: (Arc & { readonly atMs: number }) | null = null
+  /** What is being brought, by its end, and when the last of it came. Both neighbours may bring a range at once. */
+  readonly #coming = new Map<Id, Arc & { readonly atMs: number }>()
 
   constructor(deps: GiftsDeps) {
     this.#deps = deps
   }
 
-  /** The range that is being brought: what lies here of it is nobody else's to have. */
-  get coming(): Arc | null {
-    return this.#coming !== null && this.#deps.clock.now() < this.#coming.atMs + COMING_MS ? this.#coming : null
+  /** The ranges that are being brought: what lies here of them is nobody else's to have. */
+  get coming(): Arc[] {
+    const sinceMs = this.#deps.clock.now() - COMING_MS
+    for (const [end, { atMs }] of this.#coming) if (atMs <= sinceMs) this.#coming.delete(end)
+    return [...this.#coming.values()]
   }
 
   /** Keeps what is brought; with the last of it the range is served here. Throws ChordError `unavailable` to be asked again. */
@@ -55,8 +57,9 @@ export class Gifts {
       if (range.end === from.id && range.whole) this.#deps.gaveAll(from)
       return kept
     }
-    if (!this.#isForUs(range.end, from)) throw new ChordError('unavailable', `range cannot be taken now: ${range.end}`)
-    this.#coming = { start: range.start, end: range.end, atMs: this.#deps.clock.now() }
+    // Only a refusal makes the giver look for its new successor: after any other error it asks here again.
+    if (!this.#isForUs(range.end, from)) throw new ChordError('refused', `range does not lie beside mine: ${range.end}`)
+    this.#coming.set(range.end, { start: range.start, end: range.end, atMs: this.#deps.clock.now() })
     for (const record of records) {
       if (!inArc(range.start, record.keyId, range.end))
         throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
@@ -66,7 +69,7 @@ export class Gifts {
     if (range.whole) {
       if (range.end !== self.id) this.#deps.gaveAll(from)
       await this.#begin(range)
-      this.#coming = null
+      this.#coming.delete(range.end)
     }
     return { refused: [] }
   }
@@ -92,7 +95,7 @@ export class Gifts {
     if (replica.acceptorAt(arc.end) !== undefined) return
     const known = replica.state.known.map(({ view }) => view)
     const partedMs = Math.max(0, ...known.filter((one) => overlaps(one, arc)).map((one) => one.partedMs))
-    const epoch = Math.max(0, ...known.map((one) => one.epoch)) + 1
+    const epoch = epochAfterPlain(this.#deps.clock.wall(), known)
     const member: Member = { ...replica.party, address: self.address }
     const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))
     const { start, end } = arc

@@ -115,7 +115,7 @@ export class Ranges {
       leavesWith: (id) => this.#retirement.isWithIt(id),
       lookAgain: () => this.recheck()
     })
-    this.#claims = new Claims({ ...shared, silent })
+    this.#claims = new Claims({ ...shared, silent, mayClaim: () => this.#mayClaim })
     this.serving = new Serving(shared)
     this.gifts = new Gifts({
       ...shared,
@@ -123,7 +123,13 @@ export class Ranges {
       audience: () => this.#audience,
       gaveAll: (party) => this.#upkeep.gave(party)
     })
-    this.#retirement = new Retirement({ ...shared, upkeep: this.#upkeep, strays: this.#strays, serving: this.serving })
+    this.#retirement = new Retirement({
+      ...shared,
+      upkeep: this.#upkeep,
+      claims: this.#claims,
+      strays: this.#strays,
+      serving: this.serving
+    })
     replica.onChange((before) => this.#changed(before))
     storage.onKept((record, past) => {
       this.serving.coordinatorAt(record.keyId)?.took(record, past)
@@ -135,6 +141,12 @@ export class Ranges {
   get #audience(): Id[] {
     const { state, copies } = this.#deps.ring
     return [state.pred, ...state.succ.slice(0, copies - 1 + AUDIENCE)]
+  }
+
+  /** A leaver does while it holds strays: if its heir is gone, nobody else begins the range before it has said goodbye. */
+  get #mayClaim(): boolean {
+    const { membership, ring } = this.#deps
+    return this.#retirement.leaves ? ring.isOnRing && !this.#strays.none : membership.takesPart
   }
 
   #coordinatorOf(view: View): Coordinator | undefined {
@@ -156,7 +168,7 @@ export class Ranges {
     // A node may get its range before it has its place.
     this.#tellWhenServing()
     this.#upkeep.check(calm)
-    if (!this.#retirement.leaves) this.#claims.check()
+    this.#claims.check()
     if (calm) void this.#strays.sendHome()
   }
 
@@ -193,7 +205,7 @@ export class Ranges {
   recheck(): void {
     if (this.#closed) return
     this.#upkeep.check(false)
-    if (!this.#retirement.leaves) this.#claims.check()
+    this.#claims.check()
   }
 
   leave(timeoutMs: number, options: LeaveOptions): Promise<LeaveOutcome> {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MAX_REPLICAS } from '../../../shared/limits'
 import { MemoryRing } from '../../sim/memory-ring'
-import { bytes, fill, missing, ownerOf, until } from '../../sim/ring-keys'
+import { after, bytes, fill, missing, ownerOf, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import { ChordError } from '../errors'
 
@@ -85,4 +85,27 @@ test('the only member of a view leaves while the ring goes to the most copies', 
   for (const node of nodes) node.setCopies(MAX_REPLICAS)
   expect(await ring.leave(ownerOf(ring, 'key-0'))).toMatchObject({ stays: false })
   expect(await missing(ring, keys)).toEqual([])
+})
+
+test('a plain leaver is refused where another node lies between, so that it looks for that one', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  await ring.start(3)
+  const leaver = ownerOf(ring, KEY)
+  const range = { start: leaver.beliefs().predecessor, end: leaver.self.id, whole: false }
+  const request = { from: { id: leaver.self.id, life: '' }, records: [], range }
+  await expect(after(ring, leaver, 2).handle('bringHome', request, 1000)).rejects.toMatchObject({ code: 'refused' })
+})
+
+test('a leaver hands its records over again when its heir is gone before it could drop them', async () => {
+  const all = await setting(5, 6, 1)
+  const { ring, c, p, reader } = all
+  all.lose = ({ method }) => method === 'bringHome'
+  const left = c.leave(10_000)
+  await until(ring, () => c.views()?.length === 0 && p.coordinates(ring.hash(KEY)))
+  await ring.clock.run(200)
+  ring.crash(p)
+  all.lose = () => false
+  expect(await ring.finish(left)).toMatchObject({ complete: true, stays: false })
+  ring.crash(c)
+  expect(await all.read(reader)).toBe('old')
 })

@@ -11,6 +11,7 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
+import type { Claims } from './claims'
 import type { ViewUpkeep } from './upkeep'
 import type { Serving } from './serving'
 import type { Strays } from './strays'
@@ -51,6 +52,7 @@ export interface RetirementDeps {
   readonly storage: Storage
   readonly membership: Membership
   readonly upkeep: ViewUpkeep
+  readonly claims: Claims
   readonly strays: Strays
   readonly serving: Serving
   readonly clock: Clock
@@ -133,13 +135,14 @@ export class Retirement {
   }
 
   #giveAway(): void {
-    const { replica, upkeep, strays, ring, clock } = this.#deps
+    const { replica, upkeep, claims, strays, ring, clock } = this.#deps
     if (clock.now() >= this.#toldAtMs + TELL_MS || ring.head !== this.#toldHead) {
       this.#toldAtMs = clock.now()
       this.#toldHead = ring.head
       this.#tell()
     }
     upkeep.check(false)
+    claims.check()
     if (replica.state.acceptors.length === 0) void strays.sendHome()
   }
 

@@ -3,9 +3,12 @@ import { clockwiseFrom, idSpace, inArc } from '../../../shared/ids'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, keysOf, ownerOf, text, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
+import { idBefore } from '../arcs'
+import type { StoredRecord } from '../messages'
 import type { ChordNode } from '../node'
 import type { Store } from '../ports'
 import { recordWith } from '../testing'
+import { NO_PAST, type View } from './view'
 
 test('strays go home past a range that waits for a silent node', async () => {
   const ring = new MemoryRing({ space: idSpace(8) })
@@ -89,4 +92,40 @@ test('a stray is not dropped while no member but its coordinator holds it', asyn
   await until(ring, () => p.coordinates(keyId))
   await ring.clock.run(30_000)
   expect(text((await ring.finish(client.get(key))).record?.value)).toBe('only copy')
+})
+
+test('what a plain node has brought of its range stays while the other neighbour brings a range too', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  await ring.start(3)
+  const leaver = ownerOf(ring, KEY)
+  const next = after(ring, leaver, 1)
+  const joiner = ring.make('joiner', idBefore(next.self.id))
+  // It has a place and no range, as before a plain successor.
+  ring.network.lose = (method, to) => method === 'branches' && to === joiner.self.address
+  await ring.finish(joiner.join([leaver.self]))
+  const version = { wallMs: Math.floor(ring.clock.wall()), counter: 0, writer: leaver.self.id }
+  const record = recordWith({ keyId: ring.hash(KEY), key: KEY, version })
+  const bring = ({ self }: ChordNode, start: string, end: string, records: StoredRecord[]) =>
+    joiner.handle('bringHome', { from: { id: self.id, life: '' }, records, range: { start, end, whole: false } }, 1000)
+  await bring(leaver, leaver.beliefs().predecessor, leaver.self.id, [record])
+  await bring(next, leaver.self.id, joiner.self.id, [])
+  // It sends strays home as soon as it hears of a range that began anew.
+  const [view] = (await next.handle('viewsOf', { start: leaver.self.id, end: next.self.id }, 1000)).views as [View]
+  await joiner.handle('install', { views: [{ ...view, lossy: true, epoch: 99 }] }, 1000)
+  await ring.clock.run(8000)
+  expect(ring.stores.get(joiner.self.id)?.get(record.keyId, KEY)).toEqual(record)
+})
+
+test('a range that a plain node brings outranks the old views that nobody around knew', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const [contact] = (await ring.start(2)) as [ChordNode]
+  const joiner = ring.make('joiner')
+  ring.network.lose = (method, to) => method === 'branches' && to === joiner.self.address
+  await ring.finish(joiner.join([contact.self]))
+  const arc = { start: joiner.beliefs().predecessor, end: joiner.self.id }
+  const gift = { from: { id: contact.self.id, life: '' }, records: [], range: { ...arc, whole: true } }
+  await ring.finish(Promise.resolve(joiner.handle('bringHome', gift, 1000)))
+  const members = [{ ...contact.self, life: 'of a plain node' }]
+  await joiner.handle('install', { views: [{ ...arc, epoch: 500, members, ...NO_PAST }] }, 1000)
+  expect(joiner.coordinates(joiner.self.id)).toBe(true)
 })

@@ -28,8 +28,8 @@ export interface StraysDeps extends LookupDeps {
   readonly storage: Storage
   readonly replica: Replica
   readonly sync: Sync
-  /** A range that somebody is bringing here. */
-  coming(): Arc | null
+  /** Ranges that somebody is bringing here. */
+  coming(): readonly Arc[]
 }
 
 export class Strays {
@@ -82,8 +82,8 @@ export class Strays {
   async #parts(asksOwner: boolean): Promise<Part[]> {
     const { replica, self, storage, peers } = this.#deps
     const parts: Part[] = []
-    const coming = this.#deps.coming()
-    const arcs = coming === null ? this.#outside() : this.#outside().flatMap((one) => without(one, coming))
+    let arcs = this.#outside()
+    for (const coming of this.#deps.coming()) arcs = arcs.flatMap((one) => without(one, coming))
     for (const outside of arcs) {
       for (let left: Arc | null = outside; left !== null && parts.length < AT_ONCE;) {
         const first = firstOf(storage.store.range(left.start, left.end))
@@ -153,8 +153,7 @@ export class Strays {
       if (!(await this.#bring(to, records))) return false
     if (replica.wasTouched(part)) return false
     // A plain node may have begun to bring the range back meanwhile: what it brought is what lies here.
-    const coming = this.#deps.coming()
-    if (coming !== null && overlaps(coming, part)) return false
+    if (this.#deps.coming().some((coming) => overlaps(coming, part))) return false
     for (const record of held) {
       const isSame = storage.store.get(record.keyId, record.key) === record
       if (isSame && replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')

@@ -53,6 +53,11 @@ export function unknownPast(wallMs: number, knownCeilingMs = 0): Omit<View, keyo
   return { ...NO_PAST, floorMs, lostMs: floorMs, partedMs: floorMs }
 }
 
+/** The epoch of a view after a plain node's, which counts none. The clock lies above those that nobody here has heard of. */
+export function epochAfterPlain(wallMs: number, known: readonly ViewName[]): number {
+  return Math.max(Math.floor(wallMs), ...known.map(({ epoch }) => epoch + 1))
+}
+
 /** The member that orders writes and answers. */
 export function coordinatorOf(view: View): Member {
   return view.members[0] as Member
