@@ -129,7 +129,7 @@ export const VIEWS = [
   ...rowsOf('views/tombstones.ts', [
     [
       'deletions are forgotten though a disk may bring back what was lost',
-      'if (clock.wall() < partedUntilMs(view)) return null',
+      ' || clock.wall() < partedUntilMs(view)',
       '',
       'views/deletions'
     ]
@@ -196,11 +196,11 @@ export const VIEWS = [
   ...rowsOf('views/member-steps.ts', [
     [
       'a member proposes for a view that is attached to another',
-      'if (to === undefined) return undefined',
-      'return undefined',
+      'promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined',
+      'undefined',
       'views/merges'
     ],
-    ['a merged view passes for a merge that failed', 'epoch < to.epoch + MERGE_EPOCHS', 'true', 'views/merges']
+    ['a merged view passes for a merge that failed', 'one.epoch < to.epoch + MERGE_EPOCHS', 'true', 'views/merges']
   ]),
   ...rowsOf('views/merges.ts', [
     [

@@ -395,5 +395,12 @@ export const REGRESSIONS: readonly Regression[] = [
     blackouts: true,
     why: 'only the disk of a node that stayed down knew of a deletion',
     seeds: [625366]
+  },
+  {
+    events: 5000,
+    replicas: 3,
+    clients: 'busy',
+    why: 'a member forgot that a merge had failed when the other arc was merged again',
+    seeds: [641851]
   }
 ]

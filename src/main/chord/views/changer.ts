@@ -1,5 +1,6 @@
 /** Does what the steps of a change of view say (change-steps.ts): it asks the members, brings records, and tells all. */
 import type { Id } from '../../../shared/ids'
+import { covered } from '../arcs'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
@@ -118,7 +119,7 @@ class Run {
   async go(): Promise<boolean> {
     const { replica } = this.#deps
     const acceptor = anyAcceptorOf(replica.state, this.#view)
-    if (acceptor !== undefined && attachedTo(replica.state, acceptor) !== undefined) {
+    if (acceptor !== undefined && attachedTo(acceptor) !== undefined) {
       // The merge may have happened without this node's knowing.
       await this.#learnNewest()
       return false
@@ -276,10 +277,15 @@ class Run {
     return this.#view.members.find((one) => one.id === id) as Member
   }
 
+  /** Who finishes another's merge has collected the second arc only. So it must bury nothing that it lacks. */
+  #asHeld(view: View): View {
+    return this.#state.best === null || covered(view, [this.#view]) ? view : { ...view, forgottenMs: 0 }
+  }
+
   async #push(to: Member): Promise<void> {
     const { peers, lives } = this.#deps
     try {
-      for (const view of this.#state.next) if (isMember(view, to)) await this.#sync.push(to.id, view)
+      for (const view of this.#state.next) if (isMember(view, to)) await this.#sync.push(to.id, this.#asHeld(view))
       const { life } = await peers.call(to.id, 'ping', {})
       lives.heard(to, life)
       // If it restarted during the push, the push does not count.

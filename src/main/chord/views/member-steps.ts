@@ -139,11 +139,21 @@ export function anyAcceptorOf(state: ReplicaState, name: ViewName): Acceptor | u
  * The view that this one is attached to, as long as that one may decide to merge them; until then this member proposes nothing.
  * A later promise ends it too: its proposer had either never attached the view, or knew that the merge failed.
  */
-export function attachedTo({ known }: ReplicaState, { promised, accepted }: Acceptor): View | undefined {
-  const to = promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined
-  if (to === undefined) return undefined
-  const isUnmerged = ({ epoch }: View): boolean => epoch > to.epoch && epoch < to.epoch + MERGE_EPOCHS
-  return known.some((one) => overlaps(one, to) && isUnmerged(one.view)) ? undefined : to
+export function attachedTo({ promised, accepted }: Acceptor): View | undefined {
+  return promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined
+}
+
+/** Detaches the views whose merge has failed, as one of `views` shows. They stay fenced. */
+function detached(state: ReplicaState, views: readonly View[]): ReplicaState {
+  const hasFailed = (acceptor: Acceptor): boolean => {
+    const to = attachedTo(acceptor)
+    return (
+      to !== undefined &&
+      views.some((one) => overlaps(one, to) && one.epoch > to.epoch && one.epoch < to.epoch + MERGE_EPOCHS)
+    )
+  }
+  const failed = [...state.acceptors, ...state.ending].filter(hasFailed)
+  return failed.reduce((next, one) => withAcceptor(next, { ...one, accepted: null }), state)
 }
 
 /** The coordinator asks for support: to take records in, or to confirm that its view holds. */
@@ -177,6 +187,9 @@ export function accept(state: ReplicaState, name: ViewName, ballot: Ballot, next
   if (acceptor === undefined) return refuse(state, name)
   const { promised } = acceptor
   if (promised !== null && compareBallots(promised, ballot) > 0) return answer(state, 'outbid', { promised })
+  // Only who is still in the other view hears what follows on it.
+  if (ballot.round === ATTACH_ROUND && next.some((to) => acceptorOf(state, to) === undefined))
+    return answer(state, 'unknown')
   const accepted = { ballot, next }
   return answer(withAcceptor(state, { ...acceptor, promised: ballot, accepted }), 'granted', { promised: ballot })
 }
@@ -185,7 +198,8 @@ export function accept(state: ReplicaState, name: ViewName, ballot: Ballot, next
  * Views that were decided. One that overlaps with another that outranks it was replaced as a whole: nobody serves by it any
  * more. What no newer view is known of is still known by it, for it says who may know more.
  */
-export function install(state: ReplicaState, views: readonly View[]): ReplicaState {
+export function install(before: ReplicaState, views: readonly View[]): ReplicaState {
+  const state = detached(before, views)
   let { acceptors, known, ending } = state
   for (const view of views) {
     const there = known.filter((one) => overlaps(one, view))

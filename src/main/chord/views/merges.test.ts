@@ -116,6 +116,9 @@ test.each([
   const second = { ...first, start: '40', end: '80' }
   const ballot = { round: ATTACH_ROUND, proposer: self.id }
   const { state } = accept(install(noViews(self), [first, second]), first, ballot, [second])
-  const later = install(state, [{ ...second, epoch: second.epoch + ahead }])
-  expect(attachedTo(later, acceptorOf(later, first) as Acceptor)).toBe(isAttached ? second : undefined)
+  const later = [ahead, 2 * MERGE_EPOCHS].reduce(
+    (now, by) => install(now, [{ ...second, epoch: second.epoch + by }]),
+    state
+  )
+  expect(attachedTo(acceptorOf(later, first) as Acceptor)).toBe(isAttached ? second : undefined)
 })

@@ -30,25 +30,35 @@ export interface MergesDeps {
 
 export class Merges {
   readonly #deps: MergesDeps
-  #attached: View | null = null
+  #changing: View | null = null
   #pausedUntilMs = 0
 
   constructor(deps: MergesDeps) {
     this.#deps = deps
   }
 
-  /** Whether this view is attached for a merge that is under way. */
-  hasAttached(view: View): boolean {
-    return view === this.#attached
+  /** Whether a merge that is under way has fenced this view. */
+  isChanging(view: View): boolean {
+    return view === this.#changing
   }
 
   /** Merges a view with a neighbour, if there are too many. The view's deletions may be forgotten up to `forgettableMs`. */
   consider(view: View, forgettableMs: number): void {
-    const { replica, clock, maxViews, isSettled } = this.#deps
+    const { replica, maxViews, isSettled } = this.#deps
     const own = replica.state.acceptors.filter((one) => replica.coordinates(one))
-    if (own.length <= maxViews || clock.now() < this.#pausedUntilMs) return
+    if (own.length > maxViews) this.begin(view, forgettableMs, isSettled)
+  }
+
+  /** Merges a view with a neighbour if both are ready. Returns whether some merge is under way. */
+  begin(view: View, forgettableMs: number, isReady: (view: View) => boolean): boolean {
+    const { replica, clock } = this.#deps
+    const { acceptors } = replica.state
+    if (this.#changing !== null) return true
     // One at a time: a view must not take part in a second merge while another is still attached to it.
-    if (this.#attached !== null || own.some(({ promised }) => promised !== null)) return
+    if (clock.now() < this.#pausedUntilMs || acceptors.some(({ promised }) => promised?.round === ATTACH_ROUND))
+      return false
+    const own = acceptors.filter((one) => replica.coordinates(one))
+    if (own.some(({ promised }) => promised !== null)) return false
     // A node's own id stays the end of a view.
     const isBefore = (first: View, second: View): boolean =>
       first.end === second.start && first.end !== replica.party.id
@@ -58,19 +68,29 @@ export class Merges {
       one.members.every((member) => isMember(view, member)) &&
       one.forgottenMs >= view.forgottenMs &&
       one.forgottenMs <= Math.max(view.forgottenMs, forgettableMs)
-    const other = own.find((one) => one.view !== view && fits(one.view) && isSettled(one.view))?.view
-    if (other === undefined || !isSettled(view)) return
-    void (isBefore(other, view) ? this.#merge(other, view) : this.#merge(view, other))
+    const other = own.find((one) => one.view !== view && fits(one.view) && isReady(one.view))?.view
+    if (other === undefined || !isReady(view)) return false
+    const [first, second] = isBefore(other, view) ? [other, view] : [view, other]
+    if (other.forgottenMs === view.forgottenMs) void this.#run(first, () => this.#merge(first, second))
+    else {
+      // Only views that have forgotten the same are merged, so this one catches up first.
+      const next = { ...view, epoch: view.epoch + 1, forgottenMs: other.forgottenMs }
+      void this.#run(view, () => this.#deps.changer.change(view, [next]))
+    }
+    return true
   }
 
-  async #merge(first: View, second: View): Promise<void> {
-    const { changer, storage, clock, lookAgain } = this.#deps
-    this.#attached = first
-    const isMerged =
-      (await this.#attach(first, second)) && (await changer.change(second, [merged(first, second, storage.givenMs)]))
-    this.#attached = null
-    if (!isMerged) this.#pausedUntilMs = clock.now() + PAUSE_MS
+  async #run(view: View, change: () => Promise<boolean>): Promise<void> {
+    const { clock, lookAgain } = this.#deps
+    this.#changing = view
+    if (!(await change())) this.#pausedUntilMs = clock.now() + PAUSE_MS
+    this.#changing = null
     lookAgain()
+  }
+
+  async #merge(first: View, second: View): Promise<boolean> {
+    const { changer, storage } = this.#deps
+    return (await this.#attach(first, second)) && changer.change(second, [merged(first, second, storage.givenMs)])
   }
 
   /** Resolves to whether every member has attached the view, and so is fenced in it. */
@@ -91,7 +111,6 @@ function merged(first: View, second: View, givenMs: number): View {
     start: first.start,
     epoch: Math.max(first.epoch, second.epoch) + MERGE_EPOCHS,
     floorMs: Math.max(first.floorMs, givenMs),
-    forgottenMs: Math.max(first.forgottenMs, second.forgottenMs),
     lostMs: Math.max(first.lostMs, second.lostMs),
     partedMs: Math.max(first.partedMs, second.partedMs)
   }

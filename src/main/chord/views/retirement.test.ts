@@ -1,9 +1,11 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { MAX_REPLICAS } from '../../../shared/limits'
 import { MemoryRing } from '../../sim/memory-ring'
 import { after, bytes, fill, missing, ownerOf, until } from '../../sim/ring-keys'
 import { KEY, setting } from '../../sim/three-copies'
 import { ChordError } from '../errors'
+import type { ChordNode } from '../node'
+import { Peers } from '../peers'
 
 test('a node that says goodbye acknowledges no write, for the record would go with it', async () => {
   const ring = new MemoryRing({ latencyMs: 20 })
@@ -108,4 +110,19 @@ test('a leaver hands its records over again when its heir is gone before it coul
   expect(await ring.finish(left)).toMatchObject({ complete: true, stays: false })
   ring.crash(c)
   expect(await all.read(reader)).toBe('old')
+})
+
+test('a leaver gives its range to a plain node in one view', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const [leaver, heir] = ['80', 'f0'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
+  await ring.startAll([leaver, heir])
+  const guest = ring.make('guest', '40'.padEnd(40, '0'))
+  void guest.join([leaver.self])
+  await ring.settle()
+  await ring.leave(guest)
+  expect(leaver.views()).toHaveLength(2)
+  const isPlain = vi.spyOn(Peers.prototype, 'isPlain').mockImplementation((id) => id === heir.self.id)
+  onTestFinished(() => isPlain.mockRestore())
+  await ring.leave(leaver)
+  expect(heir.views()).toHaveLength(2)
 })

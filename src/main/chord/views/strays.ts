@@ -110,7 +110,8 @@ export class Strays {
   async #askOwner(keyId: Id): Promise<Id> {
     const { peers, replica, self } = this.#deps
     const { owner } = await find(this.#deps, keyId, [], null, ROUNDS * peers.timeoutMs)
-    const asked = new Set(owner.id === self.id ? this.#heirs(keyId) : [owner.id])
+    // An owner that has just joined may know no view.
+    const asked = new Set([owner.id, ...this.#heirs(keyId)])
     asked.delete(self.id)
     const arc = { start: idBefore(keyId), end: keyId }
     const answers = await Promise.all([...asked].map((id) => peers.ask(id, 'viewsOf', arc).catch(() => null)))
@@ -119,7 +120,7 @@ export class Strays {
   }
 
   /**
-   * Who may know where a range went that this node gave away and still owns by the pointers, as a leaver does: the next node,
+   * Who may know where a range went that this node gave away: the next node,
    * and the last coordinator that this node heard of, which knows to whom it gave the range.
    */
   #heirs(keyId: Id): Id[] {

@@ -14,7 +14,7 @@ import type { Changer } from './changer'
 import type { Coordinator } from './coordinator'
 import type { Learners } from './learners'
 import type { Lives } from './lives'
-import { type Acceptor, acceptorOf, attachedTo, unknownAfter } from './member-steps'
+import { type Acceptor, acceptorOf, ATTACH_ROUND, attachedTo, unknownAfter } from './member-steps'
 import { Merges } from './merges'
 import { enough, type Facts, planOf } from './plan-steps'
 import type { Replica } from './replica'
@@ -134,8 +134,22 @@ export class ViewUpkeep {
   check(calm: boolean): void {
     const { acceptors } = this.#deps.replica.state
     if (this.#inSyncAtMs.size + this.#doubted.size + this.#failures.size > FORGET_ABOVE) this.#forget(acceptors)
+    if (this.#mergesForPlainHeir()) return
     for (const acceptor of [...acceptors]) this.#look(acceptor, calm)
     for (const { view } of this.#deps.replica.state.ending) this.#recoverNextViews(view)
+  }
+
+  /**
+   * A leaver's range goes to a plain node in one view. That node would give the first part back before the others come, and
+   * takes only what lies beside its range. Returns whether a merge is under way.
+   */
+  #mergesForPlainHeir(): boolean {
+    const { replica, tombstones } = this.#deps
+    if (!this.#deps.leaves() || !this.#facts().isNextPlain) return false
+    const isAlone = ({ members }: View): boolean => members.length === 1
+    return replica.state.acceptors.some(({ view }) =>
+      this.#merges.begin(view, tombstones.forgettableMs(view, Number.POSITIVE_INFINITY), isAlone)
+    )
   }
 
   /** What was noted of views that are over, and of leavers that are gone. */
@@ -169,7 +183,9 @@ export class ViewUpkeep {
     // A silent member may be dead: then nobody has to wait for it.
     lives.probe(view.members.filter((one) => this.#isDown(one)))
     if (changer.isChanging(view) || this.#backsOff(view)) return
-    if (!replica.coordinates(acceptor)) return this.#lookAtCoordinator(view)
+    // The members before this one may not know that a merge has failed.
+    const isDetached = acceptor.promised?.round === ATTACH_ROUND && attachedTo(acceptor) === undefined
+    if (!replica.coordinates(acceptor) && !isDetached) return this.#lookAtCoordinator(view)
     if (acceptor.promised !== null) return this.#renew(view)
     this.#follow(view)
     this.#compare(view, calm)
@@ -197,9 +213,9 @@ export class ViewUpkeep {
     const { replica, changer } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
     if (acceptor === undefined || changer.isChanging(view) || this.#backsOff(view)) return
-    if (this.#merges.hasAttached(view)) return
+    if (this.#merges.isChanging(view)) return
     // After a merge that failed, the other view has to decide first.
-    const to = attachedTo(replica.state, acceptor)
+    const to = attachedTo(acceptor)
     const other = to && acceptorOf(replica.state, to)
     if (other !== undefined) this.#renew(other.view)
     const facts = this.#facts()
@@ -244,12 +260,13 @@ export class ViewUpkeep {
     const { pred, succ } = ring.state
     const isThere = (id: Id): boolean =>
       id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id)
+    const successors = [...new Set(succ)].filter((id) => isThere(id) && !this.retires(id))
     return {
       self: { ...replica.party, address: self.address },
       predecessor: isThere(pred) && !this.retires(pred) ? pred : null,
-      successors: [...new Set(succ)].filter((id) => isThere(id) && !this.retires(id)),
+      successors,
       replicas: this.#deps.replicas(),
-      isNextPlain: peers.isPlain(ring.head),
+      isNextPlain: peers.isPlain(successors[0] ?? ring.head),
       leaves: this.#deps.leaves(),
       machineOf: (id) => this.#machineOf(id),
       isDown: (member) => this.#isDown(member),
