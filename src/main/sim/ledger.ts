@@ -58,8 +58,10 @@ export class Ledger {
    * acknowledged it then, unless by a copy that was destroyed since.
    */
   cutOff(held: Store, left: readonly Store[]): void {
-    for (const record of held.range('', ''))
-      if (this.wasDestroyed(record.keyId, record.version, Number.NEGATIVE_INFINITY)) this.#forgive(record, left)
+    for (const { keyId, key } of held.range('', '')) {
+      const copy = this.#copies.get(keyId)
+      if (copy !== undefined) this.#forgive({ keyId, key, version: copy.version }, left)
+    }
   }
 
   /** A copy is gone. An older write that other `disks` hold is still owed. */

@@ -402,5 +402,12 @@ export const REGRESSIONS: readonly Regression[] = [
     clients: 'busy',
     why: 'a member forgot that a merge had failed when the other arc was merged again',
     seeds: [641851]
+  },
+  {
+    events: 5000,
+    replicas: 2,
+    clients: 'busy',
+    why: 'the ledger owed a write whose copies were destroyed while a newer one was in memory',
+    seeds: [647178]
   }
 ]
