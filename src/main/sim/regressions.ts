@@ -396,18 +396,6 @@ export const REGRESSIONS: readonly Regression[] = [
     why: 'only the disk of a node that stayed down knew of a deletion',
     seeds: [625366]
   },
-  {
-    events: 5000,
-    replicas: 3,
-    clients: 'busy',
-    why: 'a member forgot that a merge had failed when the other arc was merged again',
-    seeds: [641851]
-  },
-  {
-    events: 5000,
-    replicas: 2,
-    clients: 'busy',
-    why: 'the ledger owed a write whose copies were destroyed while a newer one was in memory',
-    seeds: [647178]
-  }
+  { events: 5000, replicas: 3, clients: 'busy', why: 'a member forgot that a merge had failed', seeds: [641851] },
+  { events: 5000, replicas: 2, clients: 'busy', why: 'the ledger owed a write that no disk held', seeds: [647178] }
 ]
