@@ -195,8 +195,8 @@ export const VIEWS = [
   ]),
   ...rowsOf('views/member-steps.ts', [
     [
-      'a member proposes for a view that is attached to another',
-      'promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined',
+      'a member proposes for a view that is tied to another',
+      'promised?.round === TIE_ROUND ? accepted?.next[0] : undefined',
       'undefined',
       'views/merges'
     ],
@@ -204,7 +204,7 @@ export const VIEWS = [
   ]),
   ...rowsOf('views/merges.ts', [
     [
-      'a view is merged that not all members have attached',
+      'a view is merged that not all members have tied',
       ".every((answer) => answer?.verdict === 'granted')",
       ".every((answer) => answer?.verdict !== 'outbid')",
       'views/merges'

@@ -1,7 +1,4 @@
-/**
- * Every seed that ever failed, with the number of events under faults that it took and what was wrong. What a seed stands
- * for changes with the code; so it is a hard case rather than an exact replay.
- */
+/** Seeds that failed and were mended. What a seed stands for changes with the code, so it is a hard case and no exact replay. */
 interface Regression {
   readonly events: number
   readonly why: string

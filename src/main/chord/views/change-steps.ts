@@ -7,7 +7,7 @@
  */
 import { majorityOf } from '../../../shared/consistency'
 import { type Party, sameParty } from '../party'
-import { type Accepted, ATTACH_ROUND, type Ballot, compareBallots } from './member-steps'
+import { type Accepted, TIE_ROUND, type Ballot, compareBallots } from './member-steps'
 import { coordinatorOf, isMember, type Member, type View } from './view'
 
 /** What a proposer knows of its change. Never changed in place. */
@@ -105,8 +105,8 @@ export function step(state: Change, input: ChangeInput): ChangeStep {
 
 function promised(state: Change, { from, accepted, ceilingMs }: ChangeInput & { type: 'promised' }): ChangeStep {
   if (state.phase !== 'preparing' || has(state.promised, from)) return same(state)
-  // To attach a view is no proposal of what follows on it.
-  const isProposal = accepted !== null && accepted.ballot.round !== ATTACH_ROUND
+  // To tie a view is no proposal of what follows on it.
+  const isProposal = accepted !== null && accepted.ballot.round !== TIE_ROUND
   const isBetter = isProposal && (state.best === null || compareBallots(accepted.ballot, state.best.ballot) > 0)
   const next: Change = {
     ...state,

@@ -7,7 +7,7 @@ import type { Clock } from '../ports'
 import { inTime, pause } from '../waiting'
 import { begin, type Change, type ChangeEffect, type ChangeInput, lacksMajority, step } from './change-steps'
 import type { Lives } from './lives'
-import { anyAcceptorOf, attachedTo, type Ballot } from './member-steps'
+import { anyAcceptorOf, tiedTo, type Ballot } from './member-steps'
 import { learnNewest, type NewestDeps } from './newest'
 import type { SilentPeers } from './silent-peers'
 import type { Sync } from './sync'
@@ -119,7 +119,7 @@ class Run {
   async go(): Promise<boolean> {
     const { replica } = this.#deps
     const acceptor = anyAcceptorOf(replica.state, this.#view)
-    if (acceptor !== undefined && attachedTo(acceptor) !== undefined) {
+    if (acceptor !== undefined && tiedTo(acceptor) !== undefined) {
       // The merge may have happened without this node's knowing.
       await this.#learnNewest()
       return false

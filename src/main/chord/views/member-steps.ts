@@ -82,8 +82,8 @@ export interface MemberStep {
 /** Views known at most; the oldest of those that this node is no member of go first. */
 const MAX_KNOWN = 1024
 
-/** The round by which a coordinator attaches a view to another (merges.ts). It lies below all proposals, so it needs no `prepare`. */
-export const ATTACH_ROUND = 0
+/** The round by which a coordinator ties a view to another (merges.ts). It lies below all proposals, so it needs no `prepare`. */
+export const TIE_ROUND = 0
 /** A merged view skips this many epochs. So a view with an epoch in between shows that the merge did not happen. */
 export const MERGE_EPOCHS = 16
 
@@ -136,17 +136,17 @@ export function anyAcceptorOf(state: ReplicaState, name: ViewName): Acceptor | u
 }
 
 /**
- * The view that this one is attached to, as long as that one may decide to merge them; until then this member proposes nothing.
- * A later promise ends it too: its proposer had either never attached the view, or knew that the merge failed.
+ * The view that this one is tied to, as long as that one may decide to merge them; until then this member proposes nothing.
+ * A later promise ends it too: its proposer had either never tied the view, or knew that the merge failed.
  */
-export function attachedTo({ promised, accepted }: Acceptor): View | undefined {
-  return promised?.round === ATTACH_ROUND ? accepted?.next[0] : undefined
+export function tiedTo({ promised, accepted }: Acceptor): View | undefined {
+  return promised?.round === TIE_ROUND ? accepted?.next[0] : undefined
 }
 
-/** Detaches the views whose merge has failed, as one of `views` shows. They stay fenced. */
-function detached(state: ReplicaState, views: readonly View[]): ReplicaState {
+/** Unties the views whose merge has failed, as one of `views` shows. They stay fenced. */
+function untied(state: ReplicaState, views: readonly View[]): ReplicaState {
   const hasFailed = (acceptor: Acceptor): boolean => {
-    const to = attachedTo(acceptor)
+    const to = tiedTo(acceptor)
     return (
       to !== undefined &&
       views.some((one) => overlaps(one, to) && one.epoch > to.epoch && one.epoch < to.epoch + MERGE_EPOCHS)
@@ -188,7 +188,7 @@ export function accept(state: ReplicaState, name: ViewName, ballot: Ballot, next
   const { promised } = acceptor
   if (promised !== null && compareBallots(promised, ballot) > 0) return answer(state, 'outbid', { promised })
   // Only who is still in the other view hears what follows on it.
-  if (ballot.round === ATTACH_ROUND && next.some((to) => acceptorOf(state, to) === undefined))
+  if (ballot.round === TIE_ROUND && next.some((to) => acceptorOf(state, to) === undefined))
     return answer(state, 'unknown')
   const accepted = { ballot, next }
   return answer(withAcceptor(state, { ...acceptor, promised: ballot, accepted }), 'granted', { promised: ballot })
@@ -199,7 +199,7 @@ export function accept(state: ReplicaState, name: ViewName, ballot: Ballot, next
  * more. What no newer view is known of is still known by it, for it says who may know more.
  */
 export function install(before: ReplicaState, views: readonly View[]): ReplicaState {
-  const state = detached(before, views)
+  const state = untied(before, views)
   let { acceptors, known, ending } = state
   for (const view of views) {
     const there = known.filter((one) => overlaps(one, view))

@@ -7,7 +7,7 @@ import type { Method, RequestOf } from '../messages'
 import type { ChordNode } from '../node'
 import type { Store } from '../ports'
 import { pause } from '../waiting'
-import { ATTACH_ROUND } from './member-steps'
+import { TIE_ROUND } from './member-steps'
 import { Ranges } from './ranges'
 
 afterEach(() => vi.restoreAllMocks())
@@ -54,8 +54,8 @@ test('who finishes a merge does not bury records of the first arc that it lacks'
   const guest = await joined(ring, '68')
   await ring.clock.run(1000)
   intercept(next, (method, request, answer) => {
-    const isAttach = method === 'accept' && (request as RequestOf<'accept'>).ballot.round === ATTACH_ROUND
-    return isAttach && !ring.nodes.has(id('90')) ? new Promise(() => {}) : answer()
+    const isTie = method === 'accept' && (request as RequestOf<'accept'>).ballot.round === TIE_ROUND
+    return isTie && !ring.nodes.has(id('90')) ? new Promise(() => {}) : answer()
   })
   await ring.leave(guest)
   await ring.clock.run(12_000)
@@ -95,23 +95,23 @@ test('who finishes a merge does not bury records of the first arc that it lacks'
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('an attached view goes on when its last member has missed the other view', async () => {
+test('a tied view goes on when its last member has missed the other view', async () => {
   const { ring, c, next } = await fourViews(2, ['01'])
   const key = keyIn(ring, '01', '11')
   await ring.finish(c.put(key, bytes(`value of ${key}`), 0))
   const [one, two] = [await joined(ring, '11'), await joined(ring, '12')]
   await ring.leave(one)
   await ring.clock.run(3000)
-  let isAttached = false
+  let isTied = false
   intercept(next, (method, request, answer) => {
     const { ballot, view } = request as RequestOf<'accept'>
-    if (method === 'accept' && ballot.round === ATTACH_ROUND) isAttached = view.end === id('11')
+    if (method === 'accept' && ballot.round === TIE_ROUND) isTied = view.end === id('11')
     const views = method === 'install' ? (request as RequestOf<'install'>).views : []
     const isSecond = views.some(({ end, members }) => end === id('12') && members[0]?.id === c.self.id)
     return isSecond ? new Promise(() => {}) : answer()
   })
   two.leave(5000).catch(() => {})
-  await until(ring, () => isAttached)
+  await until(ring, () => isTied)
   ring.crash(c)
   ring.crash(two)
   await ring.clock.run(120_000)

@@ -5,16 +5,7 @@ import { after, bytes, fill, inOrder, missing, until } from '../../sim/ring-keys
 import { overlaps } from '../arcs'
 import type { RequestOf } from '../messages'
 import type { ChordNode } from '../node'
-import {
-  accept,
-  type Acceptor,
-  acceptorOf,
-  ATTACH_ROUND,
-  attachedTo,
-  install,
-  MERGE_EPOCHS,
-  noViews
-} from './member-steps'
+import { accept, type Acceptor, acceptorOf, TIE_ROUND, tiedTo, install, MERGE_EPOCHS, noViews } from './member-steps'
 import { MAX_VIEWS } from './merges'
 import { NO_PAST, type View, type ViewName } from './view'
 
@@ -51,7 +42,7 @@ const FAULTS: [string, Fault][] = [
   ['a member is cut off', (ring, c) => ring.network.cutOff(after(ring, c, 2).self.address)]
 ]
 
-/** A ring with keys, run until the node at 80 attaches one of its views to another. */
+/** A ring with keys, run until the node at 80 ties one of its views to another. */
 async function merging(before = (_ring: MemoryRing): void => {}) {
   const ring = new MemoryRing({ replicas: 3, latencyMs: 5 })
   const nodes = ['80', 'a0', 'c0', 'e0', '01'].map((id) => ring.make(id, id.padEnd(40, '0')))
@@ -59,11 +50,11 @@ async function merging(before = (_ring: MemoryRing): void => {}) {
   await ring.startAll(nodes)
   const keys = await fill(ring, 30)
   const member = nodes[1] as ChordNode
-  let attached: ViewName | undefined
+  let tied: ViewName | undefined
   const answer = member.handle.bind(member)
   member.handle = (method, request, ...rest) => {
     const { ballot, view, from } = request as RequestOf<'accept'>
-    if (method === 'accept' && ballot.round === ATTACH_ROUND && from.id === c.self.id) attached ??= view
+    if (method === 'accept' && ballot.round === TIE_ROUND && from.id === c.self.id) tied ??= view
     return answer(method, request, ...rest)
   }
   for (let i = 1; i < MAX_VIEWS; i++) await visit(ring, `guest-${i}`, `${i}`.padEnd(40, '8'))
@@ -72,14 +63,14 @@ async function merging(before = (_ring: MemoryRing): void => {}) {
   await ring.settle()
   before(ring)
   void last.leave(5000).then(() => ring.crash(last))
-  await until(ring, () => attached !== undefined)
-  return { ring, c, keys, attached: attached as ViewName }
+  await until(ring, () => tied !== undefined)
+  return { ring, c, keys, tied: tied as ViewName }
 }
 
 test.each(FAULTS)('a merge happens for both views or for neither, when %s at any of its steps', async (_, fault) => {
   const outcomes = new Set<boolean>()
   for (const afterMs of [0, 6, 16, 26, 31, 36, 41, 46, 51, 56, 61]) {
-    const { ring, c, keys, attached } = await merging()
+    const { ring, c, keys, tied } = await merging()
     const writer = after(ring, c, 4)
     ring.events.length = 0
     await ring.clock.run(afterMs)
@@ -88,37 +79,35 @@ test.each(FAULTS)('a merge happens for both views or for neither, when %s at any
     for (const { self } of inOrder(ring)) ring.network.resume(self.address)
     await ring.clock.run(3000)
     expect(await missing(ring, [...keys, ...keys.map((key) => `${key}!`)])).toEqual([])
-    const epochs = ring.events.flatMap((one) =>
-      one.type === 'view-changed' && overlaps(one, attached) ? [one.epoch] : []
-    )
-    const isMerged = (epochs[0] as number) >= attached.epoch + MERGE_EPOCHS
-    expect(epochs.includes(attached.epoch + 1), `after ${afterMs} ms: ${epochs.join()}`).toBe(!isMerged)
+    const epochs = ring.events.flatMap((one) => (one.type === 'view-changed' && overlaps(one, tied) ? [one.epoch] : []))
+    const isMerged = (epochs[0] as number) >= tied.epoch + MERGE_EPOCHS
+    expect(epochs.includes(tied.epoch + 1), `after ${afterMs} ms: ${epochs.join()}`).toBe(!isMerged)
     outcomes.add(isMerged)
   }
   expect(outcomes.has(true)).toBe(true)
 })
 
-test('views are not merged while one member has not attached the first, and both go on', async () => {
-  const { ring, c, keys, attached } = await merging((all) => {
+test('views are not merged while one member has not tied the first, and both go on', async () => {
+  const { ring, c, keys, tied } = await merging((all) => {
     all.network.lose = (method, to) => method === 'accept' && to === 'c0'
   })
-  await until(ring, () => c.epochAt(attached.end) > attached.epoch)
-  expect(c.epochAt(attached.end)).toBe(attached.epoch + 1)
+  await until(ring, () => c.epochAt(tied.end) > tied.epoch)
+  expect(c.epochAt(tied.end)).toBe(tied.epoch + 1)
   expect(await missing(ring, keys)).toEqual([])
 })
 
 test.each([
   ['a skipped epoch', 1, false],
   ['a later epoch, which may follow on the merged view', MERGE_EPOCHS + 1, true]
-])('a member that hears of the other arc at %s knows whether it may propose', (_, ahead, isAttached) => {
+])('a member that hears of the other arc at %s knows whether it may propose', (_, ahead, isTied) => {
   const self = { id: '80', life: 'a', address: '' }
   const first: View = { start: '10', end: '40', epoch: 3, members: [self], ...NO_PAST }
   const second = { ...first, start: '40', end: '80' }
-  const ballot = { round: ATTACH_ROUND, proposer: self.id }
+  const ballot = { round: TIE_ROUND, proposer: self.id }
   const { state } = accept(install(noViews(self), [first, second]), first, ballot, [second])
   const later = [ahead, 2 * MERGE_EPOCHS].reduce(
     (now, by) => install(now, [{ ...second, epoch: second.epoch + by }]),
     state
   )
-  expect(attachedTo(acceptorOf(later, first) as Acceptor)).toBe(isAttached ? second : undefined)
+  expect(tiedTo(acceptorOf(later, first) as Acceptor)).toBe(isTied ? second : undefined)
 })

@@ -1,13 +1,13 @@
 /**
  * Every join splits a view. Without merges a ring would have more and more views, and each death would change all of them.
- * Two views decide apart, so one of them is first *attached* to the other by all of its members, and decides nothing until the
+ * Two views decide apart, so one of them is first *tied* to the other by all of its members, and decides nothing until the
  * other has. That one decides on the merged view as on any next view. docs/replication.md has the argument.
  */
 import type { Storage } from '../records/storage'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Changer } from './changer'
-import { ATTACH_ROUND, MERGE_EPOCHS } from './member-steps'
+import { TIE_ROUND, MERGE_EPOCHS } from './member-steps'
 import type { Replica } from './replica'
 import { isMember, nameOf, type View } from './view'
 
@@ -54,8 +54,8 @@ export class Merges {
     const { replica, clock } = this.#deps
     const { acceptors } = replica.state
     if (this.#changing !== null) return true
-    // One at a time: a view must not take part in a second merge while another is still attached to it.
-    if (clock.now() < this.#pausedUntilMs || acceptors.some(({ promised }) => promised?.round === ATTACH_ROUND))
+    // One at a time: a view must not take part in a second merge while another is still tied to it.
+    if (clock.now() < this.#pausedUntilMs || acceptors.some(({ promised }) => promised?.round === TIE_ROUND))
       return false
     const own = acceptors.filter((one) => replica.coordinates(one))
     if (own.some(({ promised }) => promised !== null)) return false
@@ -90,14 +90,14 @@ export class Merges {
 
   async #merge(first: View, second: View): Promise<boolean> {
     const { changer, storage } = this.#deps
-    return (await this.#attach(first, second)) && changer.change(second, [merged(first, second, storage.givenMs)])
+    return (await this.#tie(first, second)) && changer.change(second, [merged(first, second, storage.givenMs)])
   }
 
-  /** Resolves to whether every member has attached the view, and so is fenced in it. */
-  async #attach(view: View, to: View): Promise<boolean> {
+  /** Resolves to whether every member has tied the view, and so is fenced in it. */
+  async #tie(view: View, to: View): Promise<boolean> {
     const { replica, peers } = this.#deps
     const { party } = replica
-    const request = { view: nameOf(view), from: party, ballot: { round: ATTACH_ROUND, proposer: party.id }, next: [to] }
+    const request = { view: nameOf(view), from: party, ballot: { round: TIE_ROUND, proposer: party.id }, next: [to] }
     if (replica.accept(request).verdict !== 'granted') return false
     const asked = view.members.slice(1).map(({ id }) => peers.ask(id, 'accept', request).catch(() => null))
     return (await Promise.all(asked)).every((answer) => answer?.verdict === 'granted')

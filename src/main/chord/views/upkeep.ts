@@ -14,7 +14,7 @@ import type { Changer } from './changer'
 import type { Coordinator } from './coordinator'
 import type { Learners } from './learners'
 import type { Lives } from './lives'
-import { type Acceptor, acceptorOf, ATTACH_ROUND, attachedTo, unknownAfter } from './member-steps'
+import { type Acceptor, acceptorOf, TIE_ROUND, tiedTo, unknownAfter } from './member-steps'
 import { Merges } from './merges'
 import { enough, type Facts, planOf } from './plan-steps'
 import type { Replica } from './replica'
@@ -184,8 +184,8 @@ export class ViewUpkeep {
     lives.probe(view.members.filter((one) => this.#isDown(one)))
     if (changer.isChanging(view) || this.#backsOff(view)) return
     // The members before this one may not know that a merge has failed.
-    const isDetached = acceptor.promised?.round === ATTACH_ROUND && attachedTo(acceptor) === undefined
-    if (!replica.coordinates(acceptor) && !isDetached) return this.#lookAtCoordinator(view)
+    const isUntied = acceptor.promised?.round === TIE_ROUND && tiedTo(acceptor) === undefined
+    if (!replica.coordinates(acceptor) && !isUntied) return this.#lookAtCoordinator(view)
     if (acceptor.promised !== null) return this.#renew(view)
     this.#follow(view)
     this.#compare(view, calm)
@@ -215,7 +215,7 @@ export class ViewUpkeep {
     if (acceptor === undefined || changer.isChanging(view) || this.#backsOff(view)) return
     if (this.#merges.isChanging(view)) return
     // After a merge that failed, the other view has to decide first.
-    const to = attachedTo(acceptor)
+    const to = tiedTo(acceptor)
     const other = to && acceptorOf(replica.state, to)
     if (other !== undefined) this.#renew(other.view)
     const facts = this.#facts()
