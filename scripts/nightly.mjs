@@ -5,6 +5,7 @@ import { inRoot, run, runScript, say } from './lib/project.mjs'
 
 // Draws of its own; a test that fails by them names the seed.
 process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
+process.env.TORUS_LAB_CHURNS ??= '50'
 
 const app = inRoot('out/main/cli.cjs')
 const SEARCHES = [
@@ -18,6 +19,7 @@ const SEARCHES = [
   [app, 'sim', '--group', '--seeds', '100000', '--minutes', '60'],
   [inRoot('scripts/fuzz.mjs'), '--messages', '1000000'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches'],
+  [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/doors/own-churn.test.ts'],
   [inRoot('scripts/mutants.mjs')],
   [app, 'torture'],
   [app, 'machines'],

@@ -71,7 +71,6 @@ function ringAnswers(parts: NodeParts): Pick<Answers, RingMethod> {
       peers.admit(node)
       checkNeighbour(ring.copies, node, copies)
       peers.heardLife(node.id, theirs)
-      peers.heardCopies(node.id, copies)
       return ring.rectify(node).then(() => ({}))
     }),
     changed: (place) => {

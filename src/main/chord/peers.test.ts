@@ -2,11 +2,13 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../sim/memory-ring'
 import { SimClock } from '../sim/sim-clock'
+import { idSpace } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { ChordError } from './errors'
 import type { Evidence } from './evidence'
 import { Peers, type PeersDeps } from './peers'
 import type { Transport } from './ports'
+import { Ring } from './ring/ring'
 
 const SELF = { id: '10', address: 'self' }
 const PEER = { id: '20', address: 'there' }
@@ -16,6 +18,7 @@ type Fate = 'alive' | 'refused' | 'silent'
 
 interface Setting {
   peers: Peers
+  clock: SimClock
   verdicts: Evidence[]
   asked: string[]
   /** What the peer answers in the end, or null for a verdict of death. */
@@ -52,8 +55,18 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
     await clock.run(2000)
     return answer
   }
-  return { peers, verdicts, asked, ask }
+  return { peers, clock, verdicts, asked, ask }
 }
+
+test('a peer that was just found silent is asked when it enters the list again', async () => {
+  const fates: Record<string, Fate[]> = { there: ['silent'] }
+  const { peers, clock, verdicts, ask } = peersOf(fates)
+  peers.check(PEER.id)
+  await clock.run(2000, () => verdicts.length > 0)
+  fates['there'] = ['alive']
+  new Ring({ self: SELF, life: 'a1', space: idSpace(8), successors: 1 }, peers, clock, () => {}).place(PEER, [PEER])
+  expect(await ask()).not.toBeNull()
+})
 
 test('a refused connection proves death, silence does not', async () => {
   const gone = peersOf({ there: ['refused'] })

@@ -48,7 +48,6 @@ export class Peers {
   readonly #book: AddressBook
   readonly #down = new Map<Id, { sinceMs: number; evidence: Evidence }>()
   readonly #verdicts = new Map<Id, Promise<boolean>>()
-  readonly #plain = new Set<Id>()
   /** Peers from which an answer came too late while their verdict was being worked out. */
   readonly #late = new Set<Id>()
   readonly #lives = new Map<Id, string>()
@@ -134,15 +133,14 @@ export class Peers {
     return { id, life: this.#lives.get(id) ?? '' }
   }
 
-  /** Whether a peer is a plain node, which knows no views (proto/own-node.proto), as it says itself. */
+  /** Whether a peer that was asked something turned out to be a plain node, which knows no views (proto/own-node.proto). */
   isPlain(id: Id): boolean {
-    return this.#plain.has(id)
+    return this.#transport.isPlain?.(this.ref(id)) ?? false
   }
 
-  /** A peer said how many copies it keeps; a plain node says nothing of that. */
-  heardCopies(id: Id, copies: number): void {
-    if (copies === 0) this.#plain.add(id)
-    else this.#plain.delete(id)
+  /** Others have heard from the peer: that it was silent here a moment ago says nothing any more. */
+  mayBeBack(id: Id): void {
+    if (this.#down.get(id)?.evidence === 'timeout') this.#down.delete(id)
   }
 
   /** Why a peer counts as down; null when it does not. */

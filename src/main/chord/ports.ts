@@ -34,6 +34,8 @@ export interface Transport {
   onLateAnswer(listener: (peer: NodeRef, tookMs: number) => void): void
   /** For how long the deadlines of this trace stood still, as somebody had a message of it in hand, ms. Left out where nobody can. */
   heldMs?(trace: number): number
+  /** Whether the peer turned out to be a node of another program. Left out where there are none. */
+  isPlain?(peer: NodeRef): boolean
   /** Whether there is an open connection to the peer, so that asking it costs no dial. */
   isLinked(id: Id): boolean
   /** Ends every connection; calls under way fail with `cancelled`. */

@@ -153,6 +153,10 @@ export class LinkTransport implements Transport, LinkOwner {
     this.lateListeners.push(listener)
   }
 
+  isPlain({ address }: NodeRef): boolean {
+    return this.others.at(address) !== undefined
+  }
+
   isLinked(id: Id): boolean {
     return this.links.get(id)?.open === true || this.candidates.has(id)
   }
@@ -302,7 +306,7 @@ export class LinkTransport implements Transport, LinkOwner {
   private check(to: NodeRef, timeoutMs: number): void {
     if (this.closed) throw this.stopping()
     if (to.address === '') throw new ChordError('unavailable', `node has no address: ${to.id}`)
-    if (!(timeoutMs > 0)) throw new ChordError('timeout', `no time left: ${timeoutMs} ms`)
+    if (!(timeoutMs > 0)) throw new ChordError('timeout', `no time left: ${Math.round(timeoutMs)} ms`)
   }
 
   private dial(to: NodeRef): Link {

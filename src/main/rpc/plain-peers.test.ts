@@ -2,7 +2,7 @@
 import { loadSync } from '@grpc/proto-loader'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { Arc } from '../chord/arcs'
@@ -11,7 +11,6 @@ import { LabClock } from './lab-clock'
 import { LinkTransport } from './link-transport'
 import { type PlainAnswers, PlainServer } from './plain-server'
 import { recordWith } from '../chord/testing'
-import { NO_PAST } from '../chord/views/view'
 
 const PROTO_DIR = join(import.meta.dirname, '../../../proto')
 const [OURS, THEIRS, OWNER] = ['1f'.repeat(20), '2e'.repeat(20), '3d'.repeat(20)]
@@ -24,7 +23,6 @@ afterEach(async () => {
 interface Place {
   servedFrom: string | null
   life: string
-  predecessor?: NodeRef
   /** Keys that were brought to it. */
   keys: string[]
 }
@@ -107,50 +105,7 @@ async function push(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void
   await links.call(peer, 'push', { from: { id: OURS, life: 'c3' }, ...arc, records, replaced: [] }, 5000)
 }
 
-/** Brings an arc to a plain node, and tells it of the view that makes the arc its own. */
-async function give(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
-  await push(links, peer, arc)
-  const view = { ...arc, epoch: 2, members: [{ ...peer, life: 'a1' }], ...NO_PAST }
-  await links.call(peer, 'install', { views: [view] }, 5000)
-}
-
-const [FAR, NEAR] = [
-  { start: OURS, end: THEIRS },
-  { start: THEIRS, end: OWNER }
-]
-
-test.each([
-  ['the far one first', [FAR, NEAR]],
-  ['the near one first', [NEAR, FAR]]
-])('a peer without links gets all parts of a range of two views, %s', async (_, parts) => {
-  const place = serving(null)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
-  const links = transport()
-  await Promise.all(parts.map((arc) => give(links, peer, arc)))
-  await vi.waitFor(() => expect(place.servedFrom).toBe(OURS))
-})
-
-test('a peer without links that has started again does not get the range whose records it lost', async () => {
-  const place = serving(null)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
-  const links = transport()
-  await links.call(peer, 'ping', {}, 5000)
-  place.life = 'b2'
-  await give(links, peer, NEAR)
-  const { neighbours } = links.plain.around({ neighbours: () => ({ servedFrom: OWNER }) } as never)
-  await vi.waitFor(async () => expect((await neighbours({}, 0)).servedFrom).toBe(OWNER))
-  expect(place.servedFrom).toBeNull()
-})
-
-test('a part of a range follows the one before it, which the peer has passed on to a joiner', async () => {
-  const [joined, passed] = [serving(THEIRS), serving('30'.repeat(20))]
-  const joiner = await plainNode('30'.repeat(20), ['ping', 'neighbours', 'bringHome'], joined)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], { ...passed, predecessor: joiner })
-  const links = transport()
-  await links.call(joiner, 'ping', {}, 5000)
-  await give(links, peer, FAR)
-  await vi.waitFor(() => expect(joined).toMatchObject({ servedFrom: OURS, keys: [THEIRS] }))
-})
+const NEAR = { start: THEIRS, end: OWNER }
 
 test('what was brought to a peer without links does not count for its next life', async () => {
   const place = serving(null)
@@ -180,20 +135,14 @@ test('a range goes back to a peer without links only after that one has dropped 
   expect(place.keys).toEqual([OWNER])
 })
 
-test('what a peer without links has passed on counts as brought no more, and is not made its own again', async () => {
-  const place = serving(null)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+test('what a peer without links was given counts as brought no more: it may pass that on', async () => {
+  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], serving(null))
   const links = transport()
   const tree = () => links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
   const empty = await tree()
-  await give(links, peer, NEAR)
-  await vi.waitFor(() => expect(place.servedFrom).toBe(THEIRS))
-  await sleep(100)
-  Object.assign(place, serving(null))
-  const view = { ...NEAR, epoch: 2, members: [{ ...peer, life: 'a1' }], ...NO_PAST }
-  await links.call(peer, 'install', { views: [view] }, 5000)
-  await sleep(100)
-  expect.soft(place.servedFrom).toBeNull()
+  await push(links, peer, NEAR)
+  const range = { ...NEAR, whole: true }
+  await links.call(peer, 'bringHome', { from: { id: OURS, life: 'c3' }, records: [], range }, 5000)
   expect(await tree()).toEqual(empty)
 })
 

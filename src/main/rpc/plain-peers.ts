@@ -3,14 +3,11 @@
  * proto/own-node.proto and knows no more. What it is asked goes out as unary calls; what it need not know is done without.
  */
 import { status } from '@grpc/grpc-js'
-import { between, type Id, type IdSpace, inArc } from '../../shared/ids'
+import { type Id, type IdSpace, inArc } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { Answers } from '../chord/answers'
-import { chunksOf } from '../chord/records/chunks'
 import { ChordError } from '../chord/errors'
-import type { GivenRange, Method, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
-import { type Arc, coveredFrom } from '../chord/arcs'
-import type { Member } from '../chord/views/view'
+import type { Method, RequestOf, ResponseOf, StoredRecord } from '../chord/messages'
 import type { CallTrace } from '../chord/tracing'
 import { sharedClientTo, type SharedClient } from './channel'
 import { decode, encode } from './codec'
@@ -25,9 +22,8 @@ import { traceMetadata } from './trace-metadata'
 const MEET_MS = 2000
 /** Own nodes that one node speaks to at once. */
 const MAX_PLAIN = 256
-/** How long a small node may take for a part of a range, ms, and the pause before it is brought again what it did not answer to. */
+/** How long a small node may take for a part of a range, ms. */
 const BRING_MS = 5000
-const AGAIN_MS = 100
 /** The pause between looks whether a giver has heard the answer to its last call, ms. */
 const HEARD_MS = 10
 
@@ -55,8 +51,6 @@ interface Known {
   life: string
   /** Methods that it does not have. */
   readonly lacks: Set<string>
-  /** Arcs that this node serves no more, while that one has not heard that they are its own. */
-  readonly unsettled: Set<Arc>
   /** The end of the range that it gave last, and until when it may still be about to drop its records, ms. */
   given: { readonly end: Id; readonly untilMs: number } | null
 }
@@ -69,7 +63,6 @@ type Instead = {
 export class PlainPeers {
   readonly #space: IdSpace
   readonly #credentials: Credentials
-  readonly #self: NodeRef
   readonly #copies: PlainCopies
   readonly #known = new Map<string, Known>()
   readonly #meeting = new Map<string, Promise<void>>()
@@ -80,11 +73,12 @@ export class PlainPeers {
   constructor(space: IdSpace, credentials: Credentials, self: NodeRef) {
     this.#space = space
     this.#credentials = credentials
-    this.#self = self
     this.#copies = new PlainCopies({
       placeOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
-      bring: (to, records, arc) => this.#bring(to, records, { ...arc, whole: false }),
-      settle: (to, arc, records) => this.#settle(to, arc, [...records])
+      bring: async (to, records, arc) => {
+        const from = { id: self.id, life: '' }
+        await this.call(to, 'bringHome', { from, records, range: { ...arc, whole: false } }, BRING_MS)
+      }
     })
     const { answers } = this.#copies
     this.#instead = {
@@ -118,69 +112,17 @@ export class PlainPeers {
   }
 
   /** What plain nodes make of the answers of this one. */
-  around(answers: Answers): Pick<Answers, 'neighbours' | 'bringHome'> {
+  around(answers: Answers): Pick<Answers, 'bringHome'> {
     return {
-      neighbours: (request, timeoutMs) => {
-        const answer = answers.neighbours(request, timeoutMs)
-        const unsettled = [...this.#known.values()].flatMap((peer) => [...peer.unsettled])
-        if (unsettled.length === 0) return answer
-        // A plain node begins a range that nobody seems to serve, so ranges on their way count as served here.
-        return Promise.resolve(answer).then((place) => {
-          const { id } = this.#self
-          const served = place.servedFrom === null ? [] : [{ start: place.servedFrom, end: id }]
-          return { ...place, servedFrom: coveredFrom([...served, ...unsettled], id) }
-        })
-      },
-      bringHome: (request, timeoutMs) => {
+      bringHome: async (request, timeoutMs) => {
         const { from, range } = request
-        if (range !== null) {
-          this.#copies.forget(from.id)
-          for (const peer of this.#known.values())
-            if (peer.node.id === from.id) peer.given = { end: range.end, untilMs: performance.now() + BRING_MS }
-        }
-        return answers.bringHome(request, timeoutMs)
+        const answer = await answers.bringHome(request, timeoutMs)
+        if (range?.whole !== true) return answer
+        this.#copies.forget(from.id)
+        for (const peer of this.#known.values())
+          if (peer.node.id === from.id) peer.given = { end: range.end, untilMs: performance.now() + BRING_MS }
+        return answer
       }
-    }
-  }
-
-  async #bring(to: NodeRef, records: readonly StoredRecord[], range: GivenRange): Promise<void> {
-    if (records.length === 0 && !range.whole) return
-    const from = { id: this.#self.id, life: '' }
-    await this.call(to, 'bringHome', { from, records, range }, BRING_MS)
-  }
-
-  /** Says `whole` until somebody has answered or the member is gone: silence is no answer. */
-  async #settle(to: Member, arc: Arc, records: readonly StoredRecord[]): Promise<void> {
-    const peer = this.#known.get(to.address)
-    if (peer === undefined) return
-    peer.unsettled.add(arc)
-    // The records went with an earlier life of the node: the next one must not serve the arc without them.
-    const isThere = (): boolean => this.#known.get(to.address) === peer && peer.life === to.life
-    while (isThere() && !(await this.#sayWhole(to, arc, records, isThere).catch(() => false)))
-      await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
-    peer.unsettled.delete(arc)
-  }
-
-  /**
-   * A range of several views goes in parts, and a plain node takes only the part that lies beside what it serves. So this one
-   * waits for the parts before it, and follows them where they were passed on. Resolves to whether it was taken.
-   */
-  async #sayWhole(
-    member: NodeRef,
-    arc: Arc,
-    records: readonly StoredRecord[],
-    isWanted: () => boolean
-  ): Promise<boolean> {
-    for (let to = member; ;) {
-      const { servedFrom, predecessor } = await this.call(to, 'neighbours', {}, BRING_MS)
-      if (!isWanted()) return false
-      if (arc.end === (servedFrom ?? to.id) || (servedFrom !== null && inArc(servedFrom, arc.end, to.id))) {
-        if (to !== member) for (const part of chunksOf(records)) await this.#bring(to, part, { ...arc, whole: false })
-        await this.#bring(to, [], { ...arc, whole: true })
-        return true
-      }
-      if (!between(arc.end, predecessor.id, to.id) || !this.knows(predecessor.address)) return false
-      to = predecessor
     }
   }
 
@@ -226,13 +168,12 @@ export class PlainPeers {
     if (this.#known.has(to.address)) return
     if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
     const client = sharedClientTo(to.address, this.#credentials)
-    // It is never asked about views: a question that got lost would lose the news of its range.
+    // It is never asked about views.
     const peer: Known = {
       node: to,
       client,
       life: '',
       lacks: new Set(Object.keys(this.#copies.answers)),
-      unsettled: new Set(),
       given: null
     }
     try {
@@ -263,8 +204,9 @@ export class PlainPeers {
     timeoutMs: number,
     trace?: CallTrace
   ): Promise<ResponseOf<M>> {
-    const isStray = method === 'bringHome' && (request as RequestOf<'bringHome'>).range === null
-    return isStray
+    const range = method === 'bringHome' ? (request as RequestOf<'bringHome'>).range : undefined
+    if (range?.whole === true) this.#copies.forget(to.id)
+    return range === null
       ? (this.#bringStrays(to, request as RequestOf<'bringHome'>, timeoutMs) as Promise<ResponseOf<M>>)
       : this.#callOrDoWithout(to, method, request, timeoutMs, trace)
   }

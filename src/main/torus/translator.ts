@@ -51,11 +51,9 @@ export class Translator implements OtherPeers {
         await taking.stopTaking(to)
         await peer.storeAll(to.address, records, TORUS_TIMEOUT_MS)
         for (const record of records) taking.lent(to.address, record)
-      },
-      // It took its place by its own rules before it was given anything.
-      settle: () => Promise.resolve()
+      }
     })
-    this.#answers = { ...this.#ringAnswers(), ...this.#dataAnswers(), ...copies.answers }
+    this.#answers = { ...this.#ringAnswers(), ...this.#dataAnswers(copies), ...copies.answers }
   }
 
   knows(address: string): boolean {
@@ -124,7 +122,7 @@ export class Translator implements OtherPeers {
     }
   }
 
-  #dataAnswers(): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
+  #dataAnswers(copies: PlainCopies): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
     const { peer, taking, client } = this.#deps
     return {
       read: async (to, { keyId }, timeoutMs) => {
@@ -161,7 +159,9 @@ export class Translator implements OtherPeers {
         await client.call(to.address, 'Delete', { key }, timeoutMs)
         return { existed: found, owner: to, path: [to] }
       },
-      bringHome: async (to, { records }, timeoutMs) => {
+      bringHome: async (to, { records, range }, timeoutMs) => {
+        // It need not hear that a range is whole: it took its place by its own rules.
+        if (range !== null) copies.forget(to.id)
         for (const record of records) {
           // Without versions it cannot tell which is the newer one.
           if ((await peer.read(to.address, record.keyId, timeoutMs)) !== null) continue

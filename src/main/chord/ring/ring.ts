@@ -91,8 +91,7 @@ export class Ring {
    * What a neighbour says of copies: the later change holds, and of two at the same time the one to more copies. Who joins
    * keeps as many as the ring; a plain node keeps one.
    */
-  #heardCopies({ node, copies, copiesChanges: changes }: Neighbours, joins = false): void {
-    this.#peers.heardCopies(node.id, copies)
+  #heardCopies({ copies, copiesChanges: changes }: Neighbours, joins = false): void {
     const isLater = changes > this.#copies.changes || (changes === this.#copies.changes && copies > this.copies)
     if (joins || (copies > 0 && isLater)) this.#copies = { count: Math.max(1, copies), changes }
   }
@@ -339,6 +338,7 @@ export class Ring {
     const successorsChanged = !steps.sameList(before.succ, state.succ)
     this.#state = successorsChanged ? state : { ...state, succ: before.succ }
     if (successorsChanged) {
+      for (const one of state.succ) if (!before.succ.includes(one)) this.#peers.mayBeBack(one)
       this.#emit({ type: 'successors-changed', node: id, before: [...before.succ], after: [...state.succ], cause })
       this.#onChange('successors', before)
     }

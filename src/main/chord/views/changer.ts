@@ -6,6 +6,7 @@ import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
 import { inTime, pause } from '../waiting'
 import { begin, type Change, type ChangeEffect, type ChangeInput, lacksMajority, step } from './change-steps'
+import type { Handover } from './handover'
 import type { Lives } from './lives'
 import { anyAcceptorOf, tiedTo, type Ballot } from './member-steps'
 import { learnNewest, type NewestDeps } from './newest'
@@ -27,6 +28,7 @@ export interface ChangerDeps extends NewestDeps {
   readonly sync: Sync
   readonly lives: Lives
   readonly silent: SilentPeers
+  readonly handover: Handover
   readonly clock: Clock
 }
 
@@ -289,11 +291,20 @@ class Run {
       const { life } = await peers.call(to.id, 'ping', {})
       lives.heard(to, life)
       // If it restarted during the push, the push does not count.
-      return this.#apply({ type: life === to.life ? 'pushed' : 'unreached', to })
+      const hasAll = life === to.life && (!peers.isPlain(to.id) || (await this.#handOver(to)))
+      return this.#apply({ type: hasAll ? 'pushed' : 'unreached', to })
     } catch (cause) {
       await peers.suspect(to.id, ChordError.from(cause))
       this.#apply({ type: 'unreached', to })
     }
+  }
+
+  /** The answer of a plain node is the decision, so nobody else may have a say, and the change waits for it without end. */
+  async #handOver(to: Member): Promise<boolean> {
+    const view = this.#state.next.find((one) => isMember(one, to))
+    if (view === undefined || this.#others.length > 0) return false
+    this.#cancelPatience()
+    return this.#deps.handover.give(to, view, () => !this.#isOver)
   }
 
   #accept(next: readonly View[]): void {

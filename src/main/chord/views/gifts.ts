@@ -4,6 +4,7 @@
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
+import { keepNewest } from '../../../shared/newest'
 import { type Arc, overlaps } from '../arcs'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
@@ -11,6 +12,7 @@ import type { GivenRange, RequestOf, ResponseOf } from '../messages'
 import type { Party } from '../party'
 import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
+import { inTime } from '../waiting'
 import { learnNewest, type NewestDeps } from './newest'
 import type { Serving } from './serving'
 import { epochAfterPlain, type Member, NO_PAST } from './view'
@@ -21,6 +23,7 @@ export interface GiftsDeps extends NewestDeps {
   readonly storage: Storage
   readonly serving: Serving
   readonly clock: Clock
+  leaves(): boolean
   /** The plain node gave all that it had, for it leaves: it must not get it back. */
   gaveAll(party: Party): void
 }
@@ -29,11 +32,17 @@ type Gift = RequestOf<'bringHome'> & { readonly range: GivenRange }
 
 /** A range of which nothing came for so long is brought no more, ms. */
 const COMING_MS = 10_000
+/** How long the last call waits for the neighbours' views, ms: a giver that gets no answer in time brings everything again. */
+const AROUND_MS = 300
+/** Leavers that are remembered. */
+const MAX_LEFT = 64
 
 export class Gifts {
   readonly #deps: GiftsDeps
   /** What is being brought, by its end, and when the last of it came. Both neighbours may bring a range at once. */
   readonly #coming = new Map<Id, Arc & { readonly atMs: number }>()
+  /** The lives of leavers whose range was taken. */
+  readonly #left = new Map<string, true>()
 
   constructor(deps: GiftsDeps) {
     this.#deps = deps
@@ -50,12 +59,17 @@ export class Gifts {
   async take({ from, records, range }: Gift, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
     const { replica, serving, storage, self } = this.#deps
     this.#checkStays()
+    // The answer to the last call was lost, and the range may have gone on from here.
+    if (range.end === from.id && this.#left.has(from.life)) return { refused: [] }
     const acceptor = replica.acceptorAt(range.end)
     // The answer to the last call was lost, or somebody else had this range before: what is older does not replace anything.
     if (acceptor !== undefined && replica.coordinates(acceptor)) {
-      const kept = await serving.bringHome({ from, records, range: null }, timeoutMs)
+      const { refused } = await serving.bringHome({ from, records, range: null }, timeoutMs)
+      // The giver drops what it has an answer for, and the range may be on its way to it.
+      if (refused.length > 0 || acceptor.promised !== null)
+        throw new ChordError('unavailable', `range is changing hands: ${range.end}`)
       if (range.end === from.id && range.whole) this.#deps.gaveAll(from)
-      return kept
+      return { refused }
     }
     // Only a refusal makes the giver look for its new successor: after any other error it asks here again.
     if (!this.#isForUs(range.end, from)) throw new ChordError('refused', `range does not lie beside mine: ${range.end}`)
@@ -70,6 +84,7 @@ export class Gifts {
       if (range.end !== self.id) this.#deps.gaveAll(from)
       await this.#begin(range)
       this.#coming.delete(range.end)
+      if (range.end === from.id) keepNewest(this.#left.set(from.life, true), MAX_LEFT)
     }
     return { refused: [] }
   }
@@ -80,16 +95,18 @@ export class Gifts {
     if (!ring.isOnRing) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
   }
 
-  /** This node's own range, or that of its predecessor, which leaves. */
+  /** This node's own range, unless it leaves: its heir would give back what it got. Or that of its predecessor, which leaves. */
   #isForUs(end: Id, from: Party): boolean {
     const { ring, self } = this.#deps
-    return end === self.id || (end === from.id && (ring.state.pred === from.id || ring.owns(end)))
+    if (this.coming.some((arc) => arc.end === end)) return true
+    if (end === self.id) return !this.#deps.leaves()
+    return end === from.id && (ring.state.pred === from.id || ring.owns(end))
   }
 
   async #begin(arc: Arc): Promise<void> {
     const { replica, self, storage, peers, audience } = this.#deps
     // Others may know of views from before the plain node had the range: this one has to come after them.
-    await learnNewest(this.#deps, arc)
+    await inTime(this.#deps.clock, learnNewest(this.#deps, arc), AROUND_MS)
     this.#checkStays()
     // The giver has asked again meanwhile, and that call came first.
     if (replica.acceptorAt(arc.end) !== undefined) return

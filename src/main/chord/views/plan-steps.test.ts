@@ -16,7 +16,7 @@ const facts = (self: string, more: Partial<Facts> = {}): Facts => ({
   predecessor: null,
   successors: [],
   replicas: 3,
-  isNextPlain: false,
+  isPlain: () => false,
   leaves: false,
   machineOf: () => null,
   isDown: () => false,
@@ -54,6 +54,16 @@ describe('the coordinator', () => {
   test('gives everything to its successors when it leaves', () => {
     const plan = planOf(whole, facts('5', { predecessor: '1', successors: ['7', '9', 'b'], leaves: true }))
     expect(plan.do === 'change' && shown(plan.next)).toEqual(['(1,5]@4 79b'])
+  })
+
+  test.each([
+    ['decides alone before a plain node gets a range', view('1', '5', '53'), '(1,5]@4 5'],
+    ['gives its range to a plain heir alone', view('1', '5', '5'), '(1,5]@4 7'],
+    ['gives a plain heir nothing that lies before its predecessor', view('0', '1', '5'), '(0,1]@4 1']
+  ])('%s', (_, own, next) => {
+    const leaver = { predecessor: '1', successors: ['7', '9'], replicas: 1, leaves: true }
+    const plan = planOf(own, facts('5', { ...leaver, isPlain: (id) => id === '7' }))
+    expect(plan.do === 'change' && shown(plan.next)).toEqual([next])
   })
 
   test('stays a member for one more view when it leaves and nobody else would know of that view', () => {

@@ -20,10 +20,10 @@ export interface Facts {
   readonly successors: readonly Id[]
   /** n, the copies of each record. */
   readonly replicas: number
-  /** Whether the next node is a plain one, which knows no views. */
-  readonly isNextPlain: boolean
   /** This node leaves: everything goes to its successors. */
   readonly leaves: boolean
+  /** Whether a node is a plain one, which knows no views. */
+  isPlain(id: Id): boolean
   /** The machine of a node; null while that is not known. */
   machineOf(id: Id): string | null
   /** Whether the member is dead or silent. */
@@ -81,7 +81,10 @@ function nextOf(view: View, { start, end }: Arc, members: readonly Member[]): Vi
 }
 
 function keep(view: View, facts: Facts): Plan {
-  const parts = partsOf(view, facts)
+  const planned = partsOf(view, facts)
+  // A plain node gets a range only from a node that decides on it alone.
+  const isShared = view.members.length > 1 && planned.some(({ wanted }) => wanted.some(facts.isPlain))
+  const parts = isShared ? [{ arc: view, wanted: [facts.self.id] }] : planned
   const memberOf = (id: Id, arc: Arc): Member | null =>
     view.members.find((one) => one.id === id && !facts.isDown(one)) ?? facts.learned(id, arc)
   for (const { arc, wanted } of parts) {
@@ -129,12 +132,15 @@ function partsOf(view: View, facts: Facts): Part[] {
     const stays = facts.replicas > 1 && !wanted.includes(self.id) && decidesAlone(view, facts)
     return { arc: { start: arc.start, end: arc.end }, wanted: stays ? withLast(wanted, self.id) : wanted }
   }
-  if (leaves) return [{ arc: view, wanted: heirs(view, facts) }]
+  const isBefore = p !== null && p !== self.id && (p === end || (end !== self.id && between(end, p, self.id)))
+  // A plain heir would refuse what does not lie beside its range.
+  if (leaves && !(isBefore && successors.slice(0, 1).some(facts.isPlain)))
+    return [{ arc: view, wanted: heirs(view, facts) }]
   const own = others(self.id)
   if (p === null || p === self.id) return [part(view, own)]
   const theirs = others(p, self.id)
   // Not all nodes between may be known here: whoever gets the arc gives what is not its own to the one before it.
-  if (p === end || (end !== self.id && between(end, p, self.id))) return [part(view, theirs)]
+  if (isBefore) return [part(view, theirs)]
   if (!inArc(start, p, end)) return [part(view, own)]
   return [part({ start, end: p }, theirs), part({ start: p, end }, own)]
 }
@@ -144,8 +150,8 @@ function partsOf(view: View, facts: Facts): Part[] {
  * last member of that view until the new coordinator, which knows of it by then, lets it go. A plain node shares no view.
  */
 function heirs(view: View, facts: Facts): readonly Id[] {
-  const { self, successors, isNextPlain } = facts
-  if (isNextPlain) return successors.slice(0, 1)
+  const { self, successors, isPlain } = facts
+  if (successors.slice(0, 1).some(isPlain)) return successors.slice(0, 1)
   const next = apart(successors, facts.replicas, facts.machineOf)
   return decidesAlone(view, facts) || next.length === 0 ? withLast(next, self.id) : next
 }

@@ -21,6 +21,7 @@ import { Claims } from './claims'
 import { Coordinator } from './coordinator'
 import { ViewUpkeep } from './upkeep'
 import { Gifts } from './gifts'
+import { Handover } from './handover'
 import { Learners } from './learners'
 import { Lives } from './lives'
 import { type Acceptor, acceptorOf, type ReplicaState } from './member-steps'
@@ -101,6 +102,8 @@ export class Ranges {
     this.#tombstones = new Tombstones(deps)
     const shared = {
       ...{ ...deps, self, replica, sync, lives, tombstones: this.#tombstones },
+      handover: new Handover({ ...deps, replica }),
+      leaves: () => this.#retirement.leaves,
       coordinatorOf: (view: View) => this.#coordinatorOf(view)
     }
     this.#changer = new Changer({ ...shared, silent, audience: () => this.#audience })
@@ -111,7 +114,6 @@ export class Ranges {
       changer: this.#changer,
       learners: this.#learners,
       replicas: () => deps.ring.copies,
-      leaves: () => this.#retirement.leaves,
       leavesWith: (id) => this.#retirement.isWithIt(id),
       lookAgain: () => this.recheck()
     })

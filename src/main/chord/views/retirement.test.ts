@@ -54,6 +54,21 @@ test.each([
   expect(await ring.finish(early ?? bring())).toBe('unavailable')
 })
 
+test('a leaver refuses the range that its plain heir gives back', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const [before, node] = ['20', '80'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
+  await ring.startAll([before, node])
+  void node.leave(5000)
+  // The heir's view is decided, and the leaver is not let go.
+  ring.network.lose = (method, to) => method === 'prepare' && to === node.self.address
+  await until(ring, () => node.views()?.length === 0)
+  const range = { start: before.self.id, end: node.self.id, whole: true }
+  const request = { from: { id: before.self.id, life: 'a1' }, records: [], range }
+  await expect(ring.finish(Promise.resolve(node.handle('bringHome', request, 1000)))).rejects.toMatchObject({
+    code: 'refused'
+  })
+})
+
 test('members that leave at the same time do not count on each other', async () => {
   const all = await setting()
   const { ring, c, p, m } = all

@@ -11,7 +11,7 @@ import type { StoredRecord } from '../messages'
 import { find, type LookupDeps } from '../routing/lookup'
 import type { Replica } from './replica'
 import type { Sync } from './sync'
-import { coordinatorOf } from './view'
+import { coordinatorOf, type View } from './view'
 
 /** Arcs that are sent home at once. */
 const AT_ONCE = 8
@@ -89,9 +89,8 @@ export class Strays {
         const first = firstOf(storage.store.range(left.start, left.end))
         if (first === undefined) break
         const { keyId } = first
-        let view = asksOwner ? undefined : replica.knownAt(keyId)
-        const owner = view === undefined ? await this.#askOwner(keyId) : self.id
-        view ??= replica.knownAt(keyId)
+        const known = asksOwner ? undefined : replica.knownAt(keyId)
+        const { owner, view } = known === undefined ? await this.#askOwner(keyId) : { owner: self.id, view: known }
         // What nobody serves has to wait, and what lies behind it does not.
         const around = view ?? { start: idBefore(keyId), end: owner }
         const arc: Arc | undefined = common(left, around).find((one) => inArc(one.start, keyId, one.end))
@@ -106,8 +105,8 @@ export class Strays {
     return parts
   }
 
-  /** Learns the newest view of an id from its owner, and says who that is. */
-  async #askOwner(keyId: Id): Promise<Id> {
+  /** Asks the owner of an id for its newest view. */
+  async #askOwner(keyId: Id): Promise<{ owner: Id; view: View | undefined }> {
     const { peers, replica, self } = this.#deps
     const { owner } = await find(this.#deps, keyId, [], null, ROUNDS * peers.timeoutMs)
     // An owner that has just joined may know no view.
@@ -116,7 +115,9 @@ export class Strays {
     const arc = { start: idBefore(keyId), end: keyId }
     const answers = await Promise.all([...asked].map((id) => peers.ask(id, 'viewsOf', arc).catch(() => null)))
     for (const answer of answers) if (answer !== null) replica.install(answer.views)
-    return owner.id
+    // Plain nodes pass ranges on among themselves, and no decided view tells of that.
+    const plain = answers.flatMap((answer, i) => (peers.isPlain([...asked][i] as Id) ? (answer?.views ?? []) : []))
+    return { owner: owner.id, view: plain.find(({ start, end }) => inArc(start, keyId, end)) ?? replica.knownAt(keyId) }
   }
 
   /**

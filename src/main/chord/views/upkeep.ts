@@ -12,6 +12,7 @@ import type { Clock, Random } from '../ports'
 import type { Ring } from '../ring/ring'
 import type { Changer } from './changer'
 import type { Coordinator } from './coordinator'
+import type { Handover } from './handover'
 import type { Learners } from './learners'
 import type { Lives } from './lives'
 import { type Acceptor, acceptorOf, TIE_ROUND, tiedTo, unknownAfter } from './member-steps'
@@ -47,6 +48,7 @@ export interface ViewUpkeepDeps {
   readonly sync: Sync
   readonly changer: Changer
   readonly learners: Learners
+  readonly handover: Handover
   readonly lives: Lives
   readonly storage: Storage
   readonly tombstones: Tombstones
@@ -140,12 +142,13 @@ export class ViewUpkeep {
   }
 
   /**
-   * A leaver's range goes to a plain node in one view. That node would give the first part back before the others come, and
-   * takes only what lies beside its range. Returns whether a merge is under way.
+   * A range goes to a plain node in one view: if this node died between two parts, that one would never serve the second.
+   * Returns whether a merge is under way.
    */
   #mergesForPlainHeir(): boolean {
-    const { replica, tombstones } = this.#deps
-    if (!this.#deps.leaves() || !this.#facts().isNextPlain) return false
+    const { replica, tombstones, peers, ring } = this.#deps
+    const heir = this.#deps.leaves() ? (this.#successors()[0] ?? ring.head) : ring.state.pred
+    if (replica.state.acceptors.length < 2 || !peers.isPlain(heir)) return false
     const isAlone = ({ members }: View): boolean => members.length === 1
     return replica.state.acceptors.some(({ view }) =>
       this.#merges.begin(view, tombstones.forgettableMs(view, Number.POSITIVE_INFINITY), isAlone)
@@ -168,7 +171,7 @@ export class ViewUpkeep {
     if (changer.isChanging(view) || this.#backsOff(view)) return
     if (!view.members.slice(0, at).every((one) => this.#isDown(one))) return
     const living = view.members.filter((one) => !this.#isDown(one))
-    const members = enough(view, living, this.#facts())
+    const members = enough(view, living, this.#facts(view))
     // What no newer view covers.
     const left = unknownAfter(view, replica.state.known)
     void this.#change(
@@ -194,7 +197,7 @@ export class ViewUpkeep {
   /** `down`: members that were found down one after the other, so that the first verdicts may have run out. */
   #follow(view: View, down: readonly Member[] = []): void {
     const { learners, self } = this.#deps
-    const plan = planOf(view, { ...this.#facts(), isDown: (one) => down.includes(one) || this.#isDown(one) })
+    const plan = planOf(view, { ...this.#facts(view), isDown: (one) => down.includes(one) || this.#isDown(one) })
     if (plan.do === 'nothing') return
     const next = plan.do === 'change' ? plan.next : plan.change
     if (plan.do === 'learn') {
@@ -218,7 +221,7 @@ export class ViewUpkeep {
     const to = tiedTo(acceptor)
     const other = to && acceptorOf(replica.state, to)
     if (other !== undefined) this.#renew(other.view)
-    const facts = this.#facts()
+    const facts = this.#facts(view)
     const plan = planOf(view, facts)
     const living = view.members.filter((one) => !this.#isDown(one))
     const same = { ...view, epoch: view.epoch + 1, members: enough(view, living, facts) }
@@ -240,7 +243,7 @@ export class ViewUpkeep {
 
   #isSettled(view: View): boolean {
     const isThere = (one: Member): boolean => !this.#isDown(one)
-    return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#facts()).do === 'nothing'
+    return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#facts(view)).do === 'nothing'
   }
 
   #backsOff(view: View): boolean {
@@ -255,18 +258,25 @@ export class ViewUpkeep {
     return lives.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
   }
 
-  #facts(): Facts {
-    const { self, ring, peers, learners, lives, replica } = this.#deps
-    const { pred, succ } = ring.state
-    const isThere = (id: Id): boolean =>
-      id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id)
-    const successors = [...new Set(succ)].filter((id) => isThere(id) && !this.retires(id))
+  /** Whether another node can take copies. */
+  #isThere(id: Id): boolean {
+    const { self, peers, learners } = this.#deps
+    return id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id) && !this.retires(id)
+  }
+
+  #successors(): Id[] {
+    return [...new Set(this.#deps.ring.state.succ)].filter((id) => this.#isThere(id))
+  }
+
+  #facts({ end }: View): Facts {
+    const { self, ring, peers, learners, lives, replica, handover } = this.#deps
+    const { pred } = ring.state
     return {
       self: { ...replica.party, address: self.address },
-      predecessor: isThere(pred) && !this.retires(pred) ? pred : null,
-      successors,
+      predecessor: this.#isThere(pred) ? handover.heirOf(end, pred, (id) => this.#isThere(id)) : null,
+      successors: this.#successors(),
       replicas: this.#deps.replicas(),
-      isNextPlain: peers.isPlain(successors[0] ?? ring.head),
+      isPlain: (id) => peers.isPlain(id),
       leaves: this.#deps.leaves(),
       machineOf: (id) => this.#machineOf(id),
       isDown: (member) => this.#isDown(member),

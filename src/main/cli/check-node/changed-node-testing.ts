@@ -16,6 +16,8 @@ export type Change = readonly [find: string, put: string]
 
 export interface OwnNode {
   readonly address: string
+  /** Resolves when it has handed its range over and stopped. */
+  leave(): Promise<void>
   stop(): void
 }
 
@@ -30,13 +32,18 @@ for (; isMember || !isLeaving; `,
     `let isStopped = false
 export const guest = {
   address,
+  async leave() {
+    isLeaving = true
+    await rounds
+    guest.stop()
+  },
   stop() {
     isStopped = true
     server.forceShutdown()
     for (const client of clients.values()) client.close()
   }
 }
-void (async () => { for (; !isStopped; `
+const rounds = (async () => { for (; !isStopped && (isMember || !isLeaving); `
   ],
   ['console.error(`to be tried again: ${(error as Error).message}`)', ''],
   [`console.log('left')\nprocess.exit()`, '})()']

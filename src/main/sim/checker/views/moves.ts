@@ -159,7 +159,7 @@ export class Moves {
       predecessor: IDS[others[others.length - 1] ?? at] as Id,
       successors: others.map((one) => IDS[one] as Id),
       replicas: world.copies,
-      isNextPlain: false,
+      isPlain: () => false,
       leaves: false,
       machineOf: () => null,
       isDown: (member) => has(down, member),
