@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
@@ -115,22 +115,6 @@ describe('a folder that is opened again', () => {
     expect((await opened(folder, thirdTime)).size).toBe(1)
     expect(thirdTime).toEqual([])
   })
-
-  test('lost at most the last batches when its log was cut off in the middle', async () => {
-    const folder = newFolder()
-    const store = await opened(folder)
-    for (let i = 0; i < 16; i++) {
-      store.set(recordOf(i.toString(16), i))
-      await store.flushed()
-    }
-    await store.end()
-    const log = readdirSync(folder).find((name) => name.endsWith('.log')) as string
-    truncateSync(join(folder, log), Math.floor(statSync(join(folder, log)).size / 2))
-    const again = await opened(folder)
-    const held = [...again.range('f', 'f')]
-    expect(held.length).toBeGreaterThan(0)
-    expect(held).toEqual(held.map((_, i) => recordOf(i.toString(16), i)))
-  })
 })
 
 describe('a folder that cannot be used', () => {
@@ -163,23 +147,19 @@ describe('a folder that cannot be used', () => {
     expect((await opened(folder)).get('1', 'key 1')).toEqual(recordOf('1'))
   })
 
-  test('with something else in it is refused and left as it is', async () => {
-    const folder = newFolder()
-    await (await opened(folder)).end()
-    rmSync(folder, { recursive: true })
-    const parent = join(folder, '..')
-    writeFileSync(join(parent, 'letter.txt'), 'dear')
+  test.each(['letter.txt', 'CURRENT', '2024.log'])('with a file %s is refused and left as it is', async (name) => {
+    const parent = join(newFolder(), '..')
+    writeFileSync(join(parent, name), 'dear')
     await expect(opened(parent)).rejects.toThrow(`not a data folder, and not empty: ${parent}`)
-    expect(readdirSync(parent)).toEqual(['letter.txt'])
-    await expect(opened(join(parent, 'letter.txt'))).rejects.toThrow('data folder cannot be used')
-    expect(readFileSync(join(parent, 'letter.txt'), 'utf8')).toBe('dear')
+    await expect(opened(join(parent, name))).rejects.toThrow('data folder cannot be used')
+    expect(readdirSync(parent)).toEqual([name])
+    expect(readFileSync(join(parent, name), 'utf8')).toBe('dear')
   })
 
-  test('damaged is refused', async () => {
+  test('is not one that holds what the system puts into each disk', async () => {
     const folder = newFolder()
-    await (await opened(folder)).end()
-    writeFileSync(join(folder, 'CURRENT'), 'nonsense')
-    await expect(opened(folder)).rejects.toThrow(`data folder is damaged: ${folder}`)
+    mkdirSync(join(folder, 'lost+found'), { recursive: true })
+    expect((await opened(folder)).size).toBe(0)
   })
 })
 

@@ -12,7 +12,10 @@ import { CRC_START, crcOf, crcStep, maskedCrc, mendByte } from './crc32c'
 const FIRST_FILE = 'CURRENT'
 const LOG = /^(\d+\.log|MANIFEST-\d+)$/
 const TABLE = /^\d+\.(ldb|sst)$/
-const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp)$/
+/** The last two are put there by the system. */
+const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp|lost\+found|\.DS_Store)$/
+/** One of these is in every LevelDB. People call their own files `CURRENT` or `2024.log` too. */
+const MARK = /^(LOCK|MANIFEST-\d+)$/
 /** Blocks of a log, and what stands before each record in it: checksum, length, kind. */
 const LOG_BLOCK = 32_768
 const LOG_HEADER = 7
@@ -24,14 +27,15 @@ const TABLE_END = 0xdb4775248b80fb57n
 /** The beginning of the next block is looked for so far behind a damaged one, and that block may be as long. */
 const MOST_BLOCK = 16_384
 
-/** What lies in a folder: `begun` when a LevelDB was to be made there and nothing came of it, `headless` when it lost its first file. */
-export function contentOf(folder: string, own: string): 'empty' | 'begun' | 'level' | 'headless' | 'other' {
+/** What lies in a folder: `begun` for nothing, or a LevelDB of which nothing came; `headless` for one that lost its first file. */
+export function contentOf(folder: string, own: string): 'begun' | 'level' | 'headless' | 'other' {
   const names = readdirSync(folder)
-  if (names.length === 0) return 'empty'
-  if (names.includes(FIRST_FILE)) return 'level'
+  const isLevel = names.some((name) => MARK.test(name))
+  if (isLevel && names.includes(FIRST_FILE)) return 'level'
   if (!names.every((name) => name === own || [LOG, TABLE, OTHERS].some((known) => known.test(name)))) return 'other'
   const holds = (name: string): boolean => !name.startsWith('MANIFEST') && statSync(join(folder, name)).size > 0
-  return names.some((name) => (LOG.test(name) || TABLE.test(name)) && holds(name)) ? 'headless' : 'begun'
+  if (!names.some((name) => (LOG.test(name) || TABLE.test(name)) && holds(name))) return 'begun'
+  return isLevel ? 'headless' : 'other'
 }
 
 /** Mends `bytes`, and returns the stretches that have changed. */
