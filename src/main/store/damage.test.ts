@@ -1,5 +1,15 @@
 /** What a disk does to a folder: a damaged byte costs nothing, whatever else is missing is told, and trouble is no damage. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync
+} from 'node:fs'
 import * as files from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,6 +17,7 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { StoredRecord } from '../chord/messages'
 import { openDiskStore } from './disk-store'
+import { openOrMend } from './folder-content'
 import { recordOf } from './store-contract'
 
 vi.mock('node:fs/promises', { spy: true })
@@ -155,6 +166,15 @@ test('an end in the middle of a write raises no alarm', async () => {
   const early = copyOf('log', '.log')
   rmSync(join(early.folder, 'SUM'))
   expect(await found(early.folder)).toEqual(ALL)
+})
+
+test.each(['/', '/.', '-link'])('a folder that is named with %s is mended, and kept as it was', async (end) => {
+  const { folder } = copyOf('log', '.log')
+  symlinkSync(folder, `${folder}-link`, 'junction')
+  writeFileSync(join(folder, 'CURRENT'), 'nonsense')
+  await (await openOrMend(folder + end, 'a1', { onTrouble: () => undefined })).store.end()
+  expect(await found(folder + end)).toEqual(ALL)
+  expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
 })
 
 describe('trouble is no damage: the folder stays, the sentence names what would help, and the next start has all', () => {

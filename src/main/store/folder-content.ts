@@ -1,8 +1,8 @@
 /** What lies in folders of nodes: of those that are not up, which stay as they are, and of damaged ones, which are mended in a copy. */
-import { existsSync, renameSync } from 'node:fs'
+import { existsSync, realpathSync, renameSync } from 'node:fs'
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import type { Id } from '../../shared/ids'
 import { isVisible } from '../chord/records/records'
 import { openDisk } from './disk'
@@ -25,23 +25,25 @@ export async function openOrMend(
   node: Id | undefined,
   options: FolderOptions
 ): Promise<{ store: DiskStore; node: Id | null }> {
-  const copy = `${folder}.mended`
+  // Beside the folder itself, also where it is named `ring/`, `.` or by a link.
+  const real = existsSync(folder) ? realpathSync(folder) : resolve(folder)
+  const copy = `${real}.mended`
   try {
     // The program ended in the middle of this, when the copy was whole and its place free.
-    if (!existsSync(folder) && existsSync(copy)) renameSync(copy, folder)
+    if (!existsSync(real) && existsSync(copy)) renameSync(copy, real)
     return await openDiskStore(folder, node, options)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
-    const isMended = await mend(folder, copy, node).catch((why: unknown) => {
+    const isMended = await mend(real, copy, node).catch((why: unknown) => {
       throw new DiskError('trouble', `${cause.message}; not mended, and left as it is: ${reasonOf(why)}`, {
         cause: why
       })
     })
-    const place = aside(folder, 'damaged')
-    if (isMended) renameSync(copy, folder)
+    const place = aside(real, 'damaged')
+    if (isMended) renameSync(copy, real)
     const fate = isMended ? 'what can be read of it goes on' : 'nothing of it can be read'
     options.onTrouble(`${cause.message}; set aside as ${place}; ${fate}`, isMended ? undefined : basename(place))
-    return openDiskStore(folder, node, options)
+    return openDiskStore(real, node, options)
   }
 }
 
@@ -52,7 +54,7 @@ export async function openOrMend(
 async function mend(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
   const discard = (): Promise<void> => rm(copy, { recursive: true, force: true })
   await discard()
-  await cp(folder, copy, { recursive: true }).catch(async (cause: unknown) => {
+  await cp(folder, copy, { recursive: true, dereference: true }).catch(async (cause: unknown) => {
     await discard()
     throw cause
   })
@@ -61,14 +63,7 @@ async function mend(folder: string, copy: string, node: Id | undefined): Promise
     await ClassicLevel.repair(copy)
     // What it did not need lies in the folder that is set aside as well.
     await rm(join(copy, 'lost'), { recursive: true, force: true })
-    const { disk } = await openDisk(copy, KIND, node)
-    let count = 0
-    try {
-      for (const prefix of [RECORDS, DAMAGED]) for await (const _ of disk.entries(prefix)) count++
-    } finally {
-      await disk.close()
-    }
-    if (count > 0) return true
+    if (await holdsRecords(copy, node)) return true
   } catch {
     // What LevelDB made of it is no better.
   }
@@ -91,12 +86,12 @@ export function free(place: string): string {
 }
 
 /** Whether records lie there, damaged ones included. Throws DiskError when nobody can say. */
-export async function holdsRecords(folder: string, node: Id): Promise<boolean> {
+export async function holdsRecords(folder: string, node: Id | undefined): Promise<boolean> {
   return (await firstPlaceIn(folder, node)) !== null
 }
 
 /** The id and the name of a key that lies there, in one text; null when there is none. Throws DiskError when nobody can say. */
-export async function firstPlaceIn(folder: string, node: Id): Promise<string | null> {
+export async function firstPlaceIn(folder: string, node: Id | undefined): Promise<string | null> {
   const { disk } = await openDisk(folder, KIND, node)
   try {
     for (const prefix of [RECORDS, DAMAGED]) for await (const [place] of disk.entries(prefix)) return place
