@@ -116,6 +116,21 @@ test('what is brought back is what went, and nothing is replaced by a folder tha
   expect(await found(folder)).toEqual(OLD_RING)
 })
 
+test('a passphrase that is not that of the ring opens no folder, and makes or seals none', async () => {
+  const folder = join(parent, 'plain')
+  const first = await DataFolder.open(folder, SETTINGS)
+  await keysIn(first, 'a1')
+  await first.note(nodeOf('a1'))
+  await fill(first, ['b2'], 'old')
+  await first.close()
+  const data = await DataFolder.open(folder, SETTINGS)
+  for (const node of ['a1', 'c3'])
+    await expect(data.storeOf(node, { ...OPTIONS, passphrase: 'other' })).rejects.toThrow('without a passphrase')
+  await data.keysIn(['a1'], 'other')
+  await data.close()
+  expect(await found(folder)).toMatchObject({ keys: [[], ['old']], names: OLD })
+})
+
 test('no other part of the program deletes a folder with all that is in it', () => {
   const main = join(import.meta.dirname, '..')
   const files = readdirSync(main, { recursive: true, encoding: 'utf8' }).filter((file) =>

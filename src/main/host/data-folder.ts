@@ -8,7 +8,15 @@ import { join } from 'node:path'
 import type { Id } from '../../shared/ids'
 import type { LabSettings } from '../../shared/model'
 import { DiskError, reasonOf } from '../store/disk-error'
-import { aside, type FolderOptions, free, holdsRecords, keysIn, openOrMend } from '../store/folder-content'
+import {
+  aside,
+  checkPassphrase,
+  type FolderOptions,
+  free,
+  holdsRecords,
+  keysIn,
+  openOrMend
+} from '../store/folder-content'
 import type { HeldStore } from '../store/held-store'
 import { LabFailure } from './failure'
 import { foundNodes, strangersIn } from './found-nodes'
@@ -36,6 +44,8 @@ export class DataFolder {
   readonly #ending = new Map<Id, Promise<void>>()
   /** Stores that are being read: a lab may close meanwhile. */
   readonly #opening = new Set<Promise<HeldStore>>()
+  /** Whether the passphrase is that of the ring, asked before the first store opens. */
+  #fits: Promise<void> | null = null
   #isClosed = false
   /** What was wrong with the list, in a sentence. */
   problem: string | null = null
@@ -99,12 +109,22 @@ export class DataFolder {
   }
 
   async #open(node: Id, options: FolderOptions): Promise<HeldStore> {
+    await (this.#fits ??= this.#checkPassphrase(options))
     await this.#ending.get(node)
     try {
       return (await openOrMend(this.#folderOf(node), node, options)).store
     } catch (cause) {
       throw new FolderFailure(node, asFailure(cause))
     }
+  }
+
+  /** An empty or new folder takes any passphrase: after a wrong one, no start would open all nodes of the ring. */
+  async #checkPassphrase(options: FolderOptions): Promise<void> {
+    const folders = (this.session?.nodes ?? []).map(({ id }) => this.#folderOf(id)).filter(existsSync)
+    await checkPassphrase(folders, options).catch((cause: unknown) => {
+      this.#fits = null
+      throw asFailure(cause)
+    })
   }
 
   /** The node's store lets go of its folder; whoever opens it next waits for that. */

@@ -44,9 +44,8 @@ export async function openDiskStore(
   node: Id | undefined,
   options: DiskStoreOptions
 ): Promise<{ store: DiskStore; node: Id | null }> {
-  const { disk, identity, mended } = await openDisk(folder, KIND, node)
+  const { disk, identity } = await openDisk(folder, KIND, node, options.onTrouble)
   try {
-    if (mended > 0) options.onTrouble(`damaged places on disk and put right: ${mended}: ${folder}`)
     const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, CELLS], folder)
     return { store: await loadStore(open, options), node: identity?.of ?? node ?? null }
   } catch (cause) {

@@ -46,12 +46,14 @@ type Level = ClassicLevel<string, Uint8Array>
 export async function openDisk(
   folder: string,
   kind: string,
-  of: string | undefined
-): Promise<{ disk: Disk; identity: DiskIdentity | null; mended: number }> {
+  of: string | undefined,
+  onTrouble?: (text: string) => void
+): Promise<{ disk: Disk; identity: DiskIdentity | null }> {
   const content = checkFolder(folder)
   const mended = await mendFiles(folder, 'all').catch((cause: unknown) => {
     throw diskError(folder, cause)
   })
+  if (mended > 0) onTrouble?.(`damaged places on disk and put right: ${mended}: ${folder}`)
   // Loaded with the first folder: most rings keep nothing, and it takes 7 MB.
   const { ClassicLevel: LevelDB } = await import('classic-level')
   // It opens by itself from here on.
@@ -63,7 +65,7 @@ export async function openDisk(
       throw new DiskError('foreign', `data folder belongs to ${identity.of}, not to ${of}: ${folder}`)
     const disk = new LevelDisk(level, folder, newest(await level.get(SUM), folder))
     if (identity === null && of !== undefined) await disk.write([claimFor(kind, of)])
-    return { disk, identity, mended }
+    return { disk, identity }
   } catch (cause) {
     await level.close()
     throw diskError(folder, cause)

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Id } from '../../shared/ids'
 import { isVisible } from '../chord/records/records'
-import { openDisk } from './disk'
+import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
 import { DAMAGED, type DiskStore, type DiskStoreOptions, KIND, openDiskStore, RECORDS } from './disk-store'
 import { decodeRecord } from './record-codec'
-import { unsealed } from './sealed-disk'
+import { isBlank, unsealed } from './sealed-disk'
 
 export interface FolderOptions extends DiskStoreOptions {
   /** `folder`: where that lies which the node begins without. */
@@ -101,6 +101,26 @@ export async function firstPlaceIn(folder: string, node: Id | undefined): Promis
   }
 }
 
+/** Throws DiskError where folders refuse the passphrase, or the lack of one, and none takes it. Seals none of them. */
+export async function checkPassphrase(folders: readonly string[], options: DiskStoreOptions): Promise<void> {
+  const { passphrase, onTrouble } = options
+  let refusal: DiskError | undefined
+  for (const folder of folders) {
+    let disk: Disk | undefined
+    try {
+      disk = (await openDisk(folder, KIND, undefined, onTrouble)).disk
+      if (passphrase !== undefined && (await isBlank(disk, [RECORDS, DAMAGED]))) continue
+      return void (await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder))
+    } catch (cause) {
+      // What else is wrong with a folder is told when its node starts.
+      if (cause instanceof DiskError && cause.why === 'sealed') refusal ??= cause
+    } finally {
+      await disk?.close()
+    }
+  }
+  if (refusal !== undefined) throw refusal
+}
+
 /** The live keys that lie there; null when nobody can say. What does not open is mended in a copy, and read there. */
 export async function keysIn(folder: string, passphrase: string | undefined): Promise<string[] | null> {
   const inPlace = await liveKeys(folder, passphrase).catch(() => null)
@@ -119,6 +139,7 @@ export async function keysIn(folder: string, passphrase: string | undefined): Pr
 async function liveKeys(folder: string, passphrase: string | undefined): Promise<string[]> {
   const { disk } = await openDisk(folder, KIND, undefined)
   try {
+    if (await isBlank(disk, [RECORDS, DAMAGED])) return []
     const open = await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder)
     const now = Date.now()
     const live: string[] = []

@@ -27,11 +27,8 @@ export async function unsealed(
     if (seal === null) return disk
     throw new DiskError('sealed', `data folder wants its passphrase: ${folder}`)
   }
-  if (seal === null) {
-    for (const prefix of prefixes)
-      if ((await first(disk, prefix)) !== null)
-        throw new DiskError('sealed', `data folder holds records without a passphrase: ${folder}`)
-  }
+  if (seal === null && !(await isBlank(disk, prefixes)))
+    throw new DiskError('sealed', `data folder holds records without a passphrase: ${folder}`)
   const salt = seal?.subarray(0, SALT_BYTES) ?? randomBytes(SALT_BYTES)
   const key = await keyOf(passphrase, salt)
   if (seal === null) {
@@ -40,6 +37,12 @@ export async function unsealed(
     throw new DiskError('sealed', `passphrase is wrong: ${folder}`)
   }
   return new SealedDisk(disk, key, prefixes)
+}
+
+/** Whether the disk has neither a seal nor entries to seal: `unsealed` gives it the first passphrase that comes. */
+export async function isBlank(disk: Disk, prefixes: readonly string[]): Promise<boolean> {
+  for (const prefix of [SEAL, ...prefixes]) if ((await first(disk, prefix)) !== null) return false
+  return true
 }
 
 class SealedDisk implements Disk {
