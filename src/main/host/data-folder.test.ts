@@ -1,4 +1,4 @@
-/** One ring takes the place of another on disk: whenever the program ends, the next one finds one of them whole. */
+/** The folder of a lab: whenever the program ends, and whatever it is started with, the next one finds a ring whole. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { NodeList } from './node-list'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-folder-'))
 const made = join(parent, 'made')
-const SETTINGS = { bits: 160, successors: 8, stabilizeIntervalMs: 2000 }
+const SETTINGS = { bits: 8, successors: 8, stabilizeIntervalMs: 2000 }
 const OPTIONS = { onTrouble: () => undefined }
 const [OLD, NEW] = [
   ['a1', 'b2'],
@@ -114,6 +114,21 @@ test('what is brought back is what went, and nothing is replaced by a folder tha
   await data.close()
   rmSync(join(folder, 'nodes.before'), { recursive: true })
   expect(await found(folder)).toEqual(OLD_RING)
+})
+
+test('records that the list has lost, and folders that are gone, are told', async () => {
+  const folder = copyOf(made)
+  const first = await DataFolder.open(folder, SETTINGS)
+  await keysIn(first, 'c3')
+  await first.close()
+  rmSync(join(folder, 'nodes', 'a1'), { recursive: true })
+  const list = await NodeList.open(folder, SETTINGS)
+  await list.unlist(['b2'])
+  await list.close()
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.close()
+  expect(data.session?.nodes).toMatchObject([nodeOf('a1'), { id: 'b2', state: 'crashed' }])
+  expect(data.problem).toMatch(/are missing in .*, with their keys: a1; list of nodes lacked the folder of a node in /)
 })
 
 test('a passphrase that is not that of the ring opens no folder, and makes or seals none', async () => {

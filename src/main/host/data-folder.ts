@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Id } from '../../shared/ids'
+import { type Id, shortId } from '../../shared/ids'
 import type { LabSettings } from '../../shared/model'
 import { DiskError, reasonOf } from '../store/disk-error'
 import {
@@ -64,10 +64,10 @@ export class DataFolder {
     })
     try {
       const data = new DataFolder(folder, list)
-      if (list.isNew) await data.#begin(list)
       // The program may have ended while one ring took the place of another.
       await data.undoReplacing()
       await data.#clearReplaced(list)
+      await data.#compare(list)
       return data
     } catch (cause) {
       await list.close()
@@ -75,13 +75,24 @@ export class DataFolder {
     }
   }
 
-  /** A lab that has nodes and no list of them makes one of their folders. */
-  async #begin(list: NodeList): Promise<void> {
-    const found = await foundNodes(this.#folder)
-    if (found === null) return
-    await list.begin(found.nodes, found.bits)
-    const kept = found.nodes.length === 1 ? 'folder of a node' : `folders of ${found.nodes.length} nodes`
-    this.problem = `list of nodes is missing, with the settings of their ring: made anew by the ${kept} in ${this.#nodes}`
+  /** Holds the list against the folders: either may have lost what the other one knows. */
+  async #compare(list: NodeList): Promise<void> {
+    const { nodes } = list.session
+    const gone = nodes.filter(({ id, state }) => state === 'up' && !this.has(id)).map(({ id }) => shortId(id))
+    const problems =
+      gone.length === 0 ? [] : [`folders of nodes are missing in ${this.#nodes}, with their keys: ${gone.join(', ')}`]
+    const found = await foundNodes(this.#folder, list.isNew ? null : list.session)
+    if (found !== null) {
+      await list.add(found.nodes, found.bits)
+      const count = found.nodes.length
+      const kept = `${count === 1 ? 'folder of a node' : `folders of ${count} nodes`} in ${this.#nodes}`
+      problems.push(
+        list.isNew
+          ? `list of nodes is missing, with the settings of their ring: made anew by the ${kept}`
+          : `list of nodes lacked the ${kept}: listed as crashed, and a restart brings the keys back`
+      )
+    }
+    this.problem = problems.join('; ') || null
   }
 
   /** The folders of nodes alone, while another thread of this lab has the list. */

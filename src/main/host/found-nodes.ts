@@ -1,11 +1,11 @@
-/** What lies in the folder of a lab whose list of nodes is gone, or that never was one. */
+/** What lies in the folder of a lab beside what its list of nodes says, or in one that never was a lab's. */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Id, idSpace } from '../../shared/ids'
+import { type Id, idSpace, isId } from '../../shared/ids'
 import { MAX_BITS, MAX_NODES } from '../../shared/limits'
-import { firstPlaceIn } from '../store/folder-content'
+import { firstPlaceIn, holdsRecords } from '../store/folder-content'
 import { hashId } from './identity'
-import type { SessionNode } from './node-list'
+import type { Session, SessionNode } from './node-list'
 
 /** What a lab makes there, and what the system does. */
 const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)$/
@@ -18,16 +18,29 @@ export function strangersIn(folder: string): string[] {
   return readdirSync(folder).filter((name) => !OURS.test(name))
 }
 
-/** The nodes whose folders are there, and the width of their circle. */
-export async function foundNodes(folder: string): Promise<{ nodes: SessionNode[]; bits: number } | null> {
-  const ids = idsIn(folder).slice(0, MAX_NODES)
-  const [first] = ids
-  if (first === undefined) return null
-  const nodes = ids.map((id, i): SessionNode => {
-    const port = FIRST_PORT + i
-    return { id, address: `127.0.0.1:${port}`, port, state: 'up' }
+/**
+ * The nodes whose folders are there and that the list lacks, and the width of their circle. Beside a list they are down: they may
+ * be left over from another ring, whose keys only a person may let in.
+ */
+export async function foundNodes(
+  folder: string,
+  list: Session | null
+): Promise<{ nodes: SessionNode[]; bits: number } | null> {
+  const listed = list?.nodes ?? []
+  const bits = listed.length === 0 ? undefined : list?.settings.bits
+  const ids: Id[] = []
+  for (const id of idsIn(folder)) {
+    if (listed.some((node) => node.id === id) || (bits !== undefined && !isId(idSpace(bits), id))) continue
+    // A start that was cut short leaves empty folders.
+    if (list === null || (await holdsRecords(join(folder, 'nodes', id), id).catch(() => true))) ids.push(id)
+  }
+  let port = FIRST_PORT - 1
+  const nodes = ids.slice(0, MAX_NODES - listed.length).map((id): SessionNode => {
+    do port++
+    while (listed.some((node) => node.port === port))
+    return { id, address: `127.0.0.1:${port}`, port, state: list === null ? 'up' : 'crashed' }
   })
-  return { nodes, bits: await bitsOf(folder, ids) }
+  return nodes.length === 0 ? null : { nodes, bits: bits ?? (await bitsOf(folder, ids)) }
 }
 
 /** Ids of several widths have as many digits: which one it is shows in the id of a key. */

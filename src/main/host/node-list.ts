@@ -104,9 +104,9 @@ export class NodeList {
     this.#next = ringSettings(settings)
   }
 
-  /** The list is gone, and the nodes are not. */
-  async begin(nodes: readonly SessionNode[], bits: number): Promise<void> {
-    const session = { settings: { ...this.#settings, bits }, nodes: [...nodes] }
+  /** The list has lost these nodes, and their folders are there. */
+  async add(nodes: readonly SessionNode[], bits: number): Promise<void> {
+    const session = { settings: { ...this.#settings, bits }, nodes: [...this.#nodes.values(), ...nodes] }
     await this.#write({ type: 'put', key: SESSION, value: bytesOf(session) })
     this.#take(session)
   }
