@@ -81,6 +81,15 @@ test('the old ring comes back unless the new one is stored', async () => {
   expect(await found(folder)).toEqual(NEW_RING)
 })
 
+test('half a ring that was to be the first of a folder is gone at the next start', async () => {
+  const folder = join(parent, 'first')
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, ['a1'], 'new')
+  await data.close()
+  expect(await found(folder)).toMatchObject({ ids: [], names: [] })
+})
+
 test('a program that ended between two steps of it leaves one ring whole', async () => {
   const [early, late] = [copyOf(made), copyOf(made)]
   // The list knows of it, and no folder has moved.

@@ -120,7 +120,7 @@ export class DataFolder {
   }
 
   async #open(node: Id, options: FolderOptions): Promise<HeldStore> {
-    await (this.#fits ??= this.#checkPassphrase(options))
+    await (this.#fits ??= this.#checkPassphrase(node, options))
     await this.#ending.get(node)
     try {
       return (await openOrMend(this.#folderOf(node), node, options)).store
@@ -130,8 +130,11 @@ export class DataFolder {
   }
 
   /** An empty or new folder takes any passphrase: after a wrong one, no start would open all nodes of the ring. */
-  async #checkPassphrase(options: FolderOptions): Promise<void> {
-    const folders = (this.session?.nodes ?? []).map(({ id }) => this.#folderOf(id)).filter(existsSync)
+  async #checkPassphrase(node: Id, options: FolderOptions): Promise<void> {
+    const listed = (this.session?.nodes ?? []).map(({ id }) => id)
+    // Its own folder first: other threads may have theirs open.
+    const ids = listed.includes(node) ? [...new Set([node, ...listed])] : listed
+    const folders = ids.map((id) => this.#folderOf(id)).filter(existsSync)
     await checkPassphrase(folders, options).catch((cause: unknown) => {
       this.#fits = null
       throw asFailure(cause)
@@ -198,7 +201,9 @@ export class DataFolder {
     // Of an older ring: whoever comes back must be the one that went.
     if (existsSync(this.#before)) throw new LabFailure('conflict', `folder is in the way: ${this.#before}`)
     await this.#list?.beginReplacing()
-    if (existsSync(this.#nodes)) renameSync(this.#nodes, this.#before)
+    // Also where there are none: by this folder it is known what began afterwards.
+    mkdirSync(this.#nodes, { recursive: true })
+    renameSync(this.#nodes, this.#before)
   }
 
   /** The ring of before is there again, and what began in its place is gone. Does nothing when none began. */
