@@ -125,6 +125,12 @@ test('what is brought back is what went, and nothing is replaced by a folder tha
   expect(await found(folder)).toEqual(OLD_RING)
 })
 
+test('a ring keeps its circle and its successors, and has the period of the settings', async () => {
+  const data = await DataFolder.open(copyOf(made), { bits: 160, successors: 2, stabilizeIntervalMs: 500 })
+  await data.close()
+  expect(data.session?.settings).toEqual({ ...SETTINGS, stabilizeIntervalMs: 500 })
+})
+
 test('records that the list has lost, and folders that are gone, are told', async () => {
   const folder = copyOf(made)
   const first = await DataFolder.open(folder, SETTINGS)

@@ -87,7 +87,9 @@ export class NodeList {
   }
 
   get session(): Session {
-    return { settings: this.#settings, nodes: [...this.#nodes.values()] }
+    // The period is a setting of the lab, which a person may have changed since the ring began.
+    const { stabilizeIntervalMs } = this.#next
+    return { settings: { ...this.#settings, stabilizeIntervalMs }, nodes: [...this.#nodes.values()] }
   }
 
   /** The ring that another one is about to replace, or was when the program ended. */
