@@ -197,14 +197,14 @@ describe('a disk that is full', () => {
         /^disk takes no writes: no space left on device \(make room there: /
       ) as string
       await expect(store.flushed()).rejects.toMatchObject({ code: 'full', message: reason })
-      expect(store.refusal).toEqual(reason)
+      expect(() => store.check(1)).toThrow('disk takes no writes')
       expect(trouble).toEqual([reason])
       expect(store.get('1', 'key 1')).toEqual(recordOf('1'))
 
       disk.isFull = false
       await vi.advanceTimersByTimeAsync(1000)
       await store.flushed()
-      expect(store.refusal).toBeNull()
+      expect(() => store.check(1)).not.toThrow()
       expect(disk.batches.map((batch) => batch.map(({ key }) => key))).toEqual([['r1key 1'], ['r2key 2']])
     } finally {
       vi.useRealTimers()

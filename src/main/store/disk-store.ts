@@ -122,6 +122,7 @@ export class DiskStore extends MemoryStore {
   /** The batch that is being written, and the one that will take what waits. */
   #writing: Promise<void> | null = null
   #next: Promise<void> | null = null
+  /** Why the disk takes no writes, or null. */
   #refusal: string | null = null
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
@@ -168,11 +169,6 @@ export class DiskStore extends MemoryStore {
     ] as const)
       this.#wait({ type: 'put', key: CELLS + cell, value: encodeJson(CELLS + cell, value) })
     return this.flushed()
-  }
-
-  /** Why the disk takes no writes now, or null. */
-  get refusal(): string | null {
-    return this.#refusal
   }
 
   override check(bytes: number): void {
