@@ -275,6 +275,13 @@ test('a ring that was restored takes the place of the old one, and what lay besi
   await vi.waitFor(() => expect(next.model.keys).toBe(20))
 })
 
+test('a restore deletes no ring that the lab has not shown', async () => {
+  const folder = rings.folder(1)
+  const unseen = idsIn(folder).map((id) => `${id}.forgotten-1`)
+  await ok(rings.lab(folder, 1), 'snapshot.restore', { text: otherRing, confirm: true })
+  expect(readdirSync(join(folder, 'nodes'))).toEqual(expect.arrayContaining(unseen))
+})
+
 test('what is left of a scenario is not done to the ring that took its place', async () => {
   const lab = rings.lab(rings.folder(1), 1)
   await rings.open(lab)

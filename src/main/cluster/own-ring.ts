@@ -85,6 +85,13 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, aside = false
     if (aside) await setAside(lab, settings)
     else {
       await lab.ask('reset', { settings })
+      // A ring on disk that did not start was not shown, so nobody has agreed to lose its keys.
+      const listed = (await lab.ask('session', {})).session?.nodes.map(({ id }) => id) ?? []
+      await unlist(
+        lab,
+        listed.filter((id) => !own.state.nodes.some((node) => node.id === id)),
+        false
+      )
       await lab.ask('replace', { step: 'begin' })
       lab.restart(settings)
     }
