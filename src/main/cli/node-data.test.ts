@@ -14,7 +14,7 @@ import { ran } from './testing'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-node-'))
 const folder = join(parent, 'data')
-const ID = 'a1'.repeat(20)
+const ID = '21'.repeat(20)
 afterAll(() => rmSync(parent, { recursive: true, force: true }))
 const disks = new SmallDisks()
 afterAll(() => disks.end())
@@ -52,7 +52,9 @@ test('a folder of another node, and one that holds something else, are refused a
   expect(other.err).toContain(`data folder belongs to ${ID}, not to ${'b2'.padStart(40, '0')}: ${folder}`)
   const narrow = await ran('node', '--data', folder, '--bits', '16')
   expect(narrow.err).toContain(`data folder belongs to a node of another ring: ${ID}: ${folder}`)
+  expect((await ran('node', '--data', folder, '--bits', '159')).err).toContain(`other --bits than 159: ${folder}`)
   writeFileSync(join(parent, 'letter.txt'), 'dear')
+  expect((await ran('serve', '--no-open', '--data', join(parent, 'letter.txt'))).err).toContain('--data is no folder: ')
   expect((await ran('node', '--data', parent)).err).toContain(`not a data folder, and not empty: ${parent}`)
   const lab = await ran('serve', '--no-open', '--data', parent)
   expect(lab).toMatchObject({

@@ -196,6 +196,12 @@ async function openData(
       await kept.store.end()
       throw new OptionError(`data folder belongs to a node of another ring: ${own}: ${folder}`)
     }
+    // Ids of several widths have as many digits; those of the keys tell them apart.
+    const [first] = kept.store.range('', '')
+    if (first !== undefined && first.keyId !== hashId(space, first.key)) {
+      await kept.store.end()
+      throw new OptionError(`data folder holds keys of a ring with other --bits than ${space.bits}: ${folder}`)
+    }
     await kept.store.claim(own)
     return { store: kept.store, id: own }
   } catch (cause) {

@@ -1,3 +1,4 @@
+import { existsSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { version } from '../../../package.json'
@@ -138,6 +139,7 @@ async function listenToo(rest: Rest, gateway: Gateway): Promise<void> {
 
 /** Whoever names the wrong folder hears of it before anything starts. */
 function checkPlace(folder: string): void {
+  if (existsSync(folder) && !statSync(folder).isDirectory()) throw new OptionError(`--data is no folder: ${folder}`)
   const strangers = strangersIn(folder)
   if (strangers.length > 0) throw new OptionError(`--data: ${foreign(folder, strangers)}`)
 }
