@@ -13,11 +13,16 @@ const PURE = [
 ]
 /** Histories, seeds and states by the thousand. */
 const SEARCHES = ['src/main/sim/**/*.test.ts']
+const testsWith = (text: RegExp): string[] =>
+  readdirSync('src', { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.test\.tsx?$/.test(name))
+    .map((name) => `src/${name.replaceAll('\\', '/')}`)
+    .filter((path) => text.test(readFileSync(path, 'utf8')))
 /** Files that put something in the place of a module: those that share their process would get it as well. */
-const MOCKS = readdirSync('src', { recursive: true, encoding: 'utf8' })
-  .filter((name) => /\.test\.tsx?$/.test(name))
-  .map((name) => `src/${name.replaceAll('\\', '/')}`)
-  .filter((path) => /\bvi\.(mock|doMock)\(/.test(readFileSync(path, 'utf8')))
+const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
+/** Tests of real rings share processes too, except those that change their process or count what it holds. */
+const RINGS = ['src/main/{cluster,gateway,host,rpc,torus}/**/*.test.ts']
+const ALONE = testsWith(/\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|getActive|memoryUsage)|\/proc\/self/)
 /** What a first look at a real ring needs. */
 const ONE_RING = ['src/main/cluster/lab.test.ts']
 
@@ -61,9 +66,13 @@ export default defineConfig({
       { extends: true, test: { name: 'ring', include: [...ONE_RING, ...MOCKS], ...apart } },
       {
         extends: true,
+        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS, ...ALONE], ...apart, isolate: false }
+      },
+      {
+        extends: true,
         test: {
-          name: 'rings',
-          include: ['{src,scripts,e2e}/**/*.test.ts'],
+          name: 'programs',
+          include: ['{scripts,e2e,src/preload,src/main/cli}/**/*.test.ts', ...ALONE],
           exclude: ['**/node_modules/**', ...PURE, ...SEARCHES, ...ONE_RING, ...MOCKS],
           ...apart
         }

@@ -22,7 +22,7 @@ const GROUPS = {
 /** What each part takes of the unit tests (projects of vitest.config.ts) and of the end-to-end tests (a tag). */
 const PARTS = {
   first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
-  rest: { suites: ALL, projects: ['searches', 'rings'], tag: ['--grep-invert=@first|@night'] },
+  rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first|@night'] },
   whole: { suites: ALL, projects: [], tag: [] }
 }
 /** In CI nothing may be left out for want of its tools. */
