@@ -38,9 +38,9 @@ export class Copies {
   }
 
   /** A write was acknowledged to whoever asked for it. */
-  wrote(entry: KeyEntry | undefined, { version }: Pick<RequestOutcome, 'version'>): void {
+  wrote(entry: KeyEntry | undefined, { version }: { version: Version }): void {
     this.acknowledged++
-    if (entry === undefined || version === null) return
+    if (entry === undefined) return
     if (entry.acknowledged === undefined || compareVersions(version, entry.acknowledged) > 0)
       entry.acknowledged = version
   }

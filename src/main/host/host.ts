@@ -15,6 +15,7 @@ import { Meter } from './meter'
 import { NodeFactory, type OwnParts } from './node-factory'
 import type { HostBatch, HostOp, HostOptions, HostRequest, HostResponse } from './protocol'
 import { HostFaults } from './host-faults'
+import { followWrite } from './open-writes'
 import { Reporter } from './reporter'
 import { Roster } from './roster'
 import { BulkTasks } from './bulk'
@@ -72,10 +73,8 @@ export class Host {
       atMs,
       hash: (key) => this.factory.hash(key),
       origin: () => roster.origin(null).self.id,
-      put: async (from, key, value, ttlMs) => {
-        const outcome = await this.requestOf(from).put(key, value, ttlMs)
-        this.index.acknowledged(key, outcome)
-      },
+      put: (from, key, value, ttlMs) =>
+        followWrite(this.index, { key, deleted: false, ttlMs }, () => this.requestOf(from).put(key, value, ttlMs)),
       lastNumber: (prefix) => this.index.lists.lastNumber(prefix),
       changed: () => this.reporter.outbox.changed()
     })

@@ -7,9 +7,9 @@ import { type Id } from '../../shared/ids'
 import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../shared/limits'
 import type { KeyChange } from '../../shared/record'
 import { eachPaced } from '../files/pace'
-import { compareVersions, formatVersion, isVisible } from '../chord/records/records'
+import { formatVersion, isVisible } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
-import { type KeyEntry, KeyLists } from './key-lists'
+import { type KeyEntry, KeyLists, newestOf } from './key-lists'
 
 /** A key with its copies. */
 export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'copies'>
@@ -145,7 +145,7 @@ const sizeOf = (record: StoredRecord | null): number => record?.value.length ?? 
 
 function entryOf(held: readonly [Id, StoredRecord][], wallMs: number): KeyEntry {
   const copies = held.map(([, record]) => record)
-  const record = copies.reduce((newest, one) => (compareVersions(one.version, newest.version) > 0 ? one : newest))
+  const record = newestOf(copies)
   const { key, keyId } = record
   const holders = held.map(([node]) => node)
   const live = isVisible(record, wallMs)

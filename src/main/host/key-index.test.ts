@@ -94,6 +94,20 @@ test('an acknowledged update is lost though an older copy is left, until it is w
   expect(index.losses.size).toBe(0)
 })
 
+test('a write that the lab asked for is lost only when it was acknowledged, before its node went or after', () => {
+  store('4000').store.set(record(4))
+  for (const n of [1, 2, 3, 4]) {
+    index.asked(`key:${n}`)
+    store('4000').store.set(record(n, { version: version(2) }))
+  }
+  index.answered('key:1', record(1, { version: version(2) }))
+  // The fourth has taken the place of a write that was acknowledged.
+  expect(store('4000').destroy('crashed')).toBe(2)
+  index.answered('key:2', record(2, { version: version(2) }))
+  for (const key of ['key:3', 'key:4']) index.answered(key, null)
+  expect(index.losses.page(0, 9).rows.map(({ key }) => key)).toEqual(['key:2', 'key:4', 'key:1'])
+})
+
 test('a delete is lost when an older value shows in its place', () => {
   store('4000').store.set(record(1))
   store('c000').store.set(record(1, { version: version(2), deleted: true }))

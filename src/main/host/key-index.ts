@@ -2,8 +2,8 @@
  * The observer's index of all keys: which nodes hold which key, kept up to date by the nodes' stores themselves, so that
  * counting, listing and saying what was lost need no look into any node. Nodes never read it.
  *
- * A write counts from when its owner stored it, a moment before the owner acknowledges it: the ledger may name a write
- * whose answer was still on its way, and misses none that was acknowledged.
+ * A write that the lab asked for can be lost from when it is acknowledged. Of the writes of other programs nobody here hears the
+ * answer, so they count from when a node stored them.
  */
 import { type Id, type IdSpace, inArc, turnOf } from '../../shared/ids'
 import { DENSITY_BINS, type LossCause } from '../../shared/model'
@@ -13,8 +13,9 @@ import type { Store } from '../chord/ports'
 import { compareVersions, isVisible } from '../chord/records/records'
 import { Copies } from './copies'
 import { type HeldKey, KeyHistory } from './key-history'
-import { type KeyEntry, KeyLists } from './key-lists'
+import { holds, type KeyEntry, KeyLists, newestOf } from './key-lists'
 import { Losses } from './losses'
+import { noWrite, OpenWrites } from './open-writes'
 import type { RequestOutcome } from '../chord/routing/requests'
 import type { CopyFeed } from './pool/copy-feed'
 
@@ -42,6 +43,7 @@ export class KeyIndex {
   private readonly deps: KeyIndexDeps
   private space: IdSpace
   private readonly entries = new Map<string, KeyEntry>()
+  private readonly open = new OpenWrites()
   private readonly counts = new Map<Id, number>()
   /** Of nodes that hold keys for others: which are their own, and how many of those live. */
   private readonly owners = new Map<Id, { arcs: readonly Arc[]; keys: number }>()
@@ -114,7 +116,8 @@ export class KeyIndex {
   /** A node's store took this record. */
   written(node: Id, record: StoredRecord): void {
     this.feed?.written(node, record)
-    const entry = this.entries.get(record.key) ?? this.enter(record)
+    const open = this.open.of(record.key)
+    const entry = this.entries.get(record.key) ?? this.enter(record, open === undefined ? record : noWrite(record))
     const at = entry.holders.indexOf(node)
     const before = entry.copies[at]
     this.history.note(this.deps.atMs(), node, before ?? null, record)
@@ -124,32 +127,32 @@ export class KeyIndex {
       entry.copies = [...entry.copies, record]
       if (entry.live) this.count(node, entry.keyId, 1)
     }
-    if (compareVersions(record.version, entry.newest.version) >= 0) entry.newest = record
+    if (open !== undefined) open.entry = entry
+    else if (holds(record, entry.newest)) entry.newest = record
     if (record.deleted && (entry.deleted === undefined || compareVersions(record.version, entry.deleted) > 0))
       entry.deleted = record.version
     entry.record = entry.copies.length === 1 ? record : newestOf(entry.copies)
     if (record.expiresAtMs !== 0) this.watchExpiry(entry)
     this.judge(entry)
     if (before === undefined) this.copies.look(entry)
-    if (entry.newest === record && !this.hidden.has(node)) this.settle(entry)
+    if (holds(record, entry.newest) && !this.hidden.has(node)) this.settle(entry, record)
     else this.assess(entry, before === undefined ? null : { node, cause: 'dropped' })
   }
 
   /** A node's store dropped its record of this key. */
   dropped(node: Id, key: string): void {
-    this.feed?.dropped(node, key, '')
+    this.wentAbroad(node, key, '')
+  }
+
+  /** The same, where the node at `address` has the key, which is none that this index hears of: it is not lost. */
+  wentAbroad(node: Id, key: string, address: string): void {
+    this.feed?.dropped(node, key, address)
     const { holders = [], copies = [], record } = this.entries.get(key) ?? {}
     const tombstones = holders.filter((_, i) => copies[i]?.deleted === true)
     // The last tombstone is dropped when the deletion is final. What a hung node holds of the key never counts again.
     if (record?.deleted === true && tombstones.length === 1 && tombstones[0] === node)
       for (const holder of holders) if (holder !== node && this.hidden.has(holder)) this.release(holder, key, null)
-    this.release(node, key, 'dropped')
-  }
-
-  /** A node's store dropped its record of this key, which a node at `address` has now, none of this thread: it is not lost. */
-  wentAbroad(node: Id, key: string, address: string): void {
-    this.feed?.dropped(node, key, address)
-    this.release(node, key, null)
+    this.release(node, key, address === '' ? 'dropped' : null)
   }
 
   /**
@@ -185,10 +188,23 @@ export class KeyIndex {
     if (this.hidden.delete(node)) this.assessAll(records)
   }
 
-  /** A write was acknowledged to whoever asked for it. */
-  acknowledged(key: string, outcome: Pick<RequestOutcome, 'version'>): void {
-    this.feed?.acknowledged(key, outcome.version)
-    this.copies.wrote(this.find(key), outcome)
+  /** The lab asks for a write of this key. */
+  asked(key: string): void {
+    this.feed?.asked(key)
+    this.open.begin(key)
+  }
+
+  /** That write has ended; `write` is what was acknowledged, without its value, and null where nothing was. */
+  answered(key: string, write: StoredRecord | null): void {
+    this.feed?.answered(key, write)
+    const open = this.open.end(key)
+    if (write === null) return
+    // The answer may outlive the last node that held the write.
+    const entry = this.find(key) ?? open?.entry
+    this.copies.wrote(entry, write)
+    if (entry === undefined || holds(entry.newest, write)) return
+    entry.newest = write
+    this.assess(entry, open?.last ?? null)
   }
 
   /** A read that began at `sinceMs` was answered; `before` is the newest write that had been acknowledged then. */
@@ -248,6 +264,7 @@ export class KeyIndex {
     }
     this.entries.clear()
     this.lists.clear()
+    this.open.clear()
     this.counts.clear()
     this.owners.clear()
     this.losses.clear()
@@ -260,11 +277,11 @@ export class KeyIndex {
     this.dirtyKeys = true
   }
 
-  private enter(record: StoredRecord): KeyEntry {
+  private enter(record: StoredRecord, first: StoredRecord): KeyEntry {
     const { keyId, key } = record
     const loss = this.losses.of(key)
     const missing = loss === undefined ? null : { node: loss.node, cause: loss.cause }
-    const newest = loss?.write ?? record
+    const newest = loss?.write ?? first
     const entry: KeyEntry = { keyId, key, record, holders: [], copies: [], newest, missing, live: false, gone: false }
     this.entries.set(key, entry)
     this.lists.added(entry)
@@ -287,7 +304,10 @@ export class KeyIndex {
       this.judge(entry)
     }
     this.copies.look(entry, true)
-    return this.assess(entry, cause !== null && isSameVersion(copy, entry.newest) ? { node, cause } : null)
+    const last = cause !== null && holds(copy, entry.newest) ? { node, cause } : null
+    const open = this.open.of(key)
+    if (open !== undefined) open.last = last
+    return this.assess(entry, last)
   }
 
   private assessAll(records: Iterable<StoredRecord>): void {
@@ -304,11 +324,12 @@ export class KeyIndex {
   private assess(entry: KeyEntry, last: KeyEntry['missing']): boolean {
     const { newest, key, keyId } = entry
     const within = entry.copies.filter((_, i) => !this.hidden.has(entry.holders[i] as Id))
-    if (within.some((copy) => isSameVersion(copy, newest))) {
-      this.settle(entry)
+    const found = within.find((copy) => holds(copy, newest))
+    if (found !== undefined) {
+      this.settle(entry, found)
       return false
     }
-    const hung = entry.holders.find((_, i) => isSameVersion(entry.copies[i] as StoredRecord, newest))
+    const hung = entry.holders.find((_, i) => holds(entry.copies[i] as StoredRecord, newest))
     entry.missing = hung === undefined ? (last ?? entry.missing) : { node: hung, cause: 'hung' }
     if (hung === undefined) entry.newest = { ...newest, value: NO_BYTES }
     const wall = this.deps.wall()
@@ -324,9 +345,9 @@ export class KeyIndex {
   }
 
   /** The newest write of the key is within reach. */
-  private settle(entry: KeyEntry): void {
+  private settle(entry: KeyEntry, copy: StoredRecord): void {
     entry.missing = null
-    if (this.losses.size > 0) this.losses.settle(entry.key, entry.newest.version)
+    if (this.losses.size > 0) this.losses.settle(entry.key, copy.version)
   }
 
   /** Nobody holds the key any more. */
@@ -339,9 +360,7 @@ export class KeyIndex {
   }
 
   private judge(entry: KeyEntry): void {
-    const { record } = entry
-    const live = !record.deleted && (record.expiresAtMs === 0 || record.expiresAtMs > this.deps.wall())
-    if (live !== entry.live) this.setLive(entry, live)
+    this.setLive(entry, isVisible(entry.record, this.deps.wall()))
   }
 
   private setLive(entry: KeyEntry, live: boolean): void {
@@ -367,13 +386,4 @@ export class KeyIndex {
     this.expiring.add(entry)
     this.nextExpiryMs = Math.min(this.nextExpiryMs, entry.record.expiresAtMs)
   }
-}
-
-function isSameVersion(a: StoredRecord, b: StoredRecord): boolean {
-  return compareVersions(a.version, b.version) === 0
-}
-
-/** Of at least one copy of a key, the newest. */
-function newestOf(copies: readonly StoredRecord[]): StoredRecord {
-  return copies.reduce((newest, copy) => (compareVersions(copy.version, newest.version) > 0 ? copy : newest))
 }

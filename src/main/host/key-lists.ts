@@ -3,6 +3,7 @@ import type { KeyRow } from '../../shared/answers'
 import { firstAbove, type Id, inArc } from '../../shared/ids'
 import type { LossCause } from '../../shared/model'
 import type { StoredRecord, Version } from '../chord/messages'
+import { compareVersions } from '../chord/records/records'
 import type { KeyQuery } from './protocol'
 
 /** One key as the observer knows it. */
@@ -14,7 +15,7 @@ export interface KeyEntry {
   /** Who holds a copy, and at the same place in `copies` which one. */
   holders: Id[]
   copies: StoredRecord[]
-  /** The newest write of the key that any node stored; without its value when no node holds it any more. */
+  /** The newest write of the key that can be lost (key-index.ts); its value may be left out. */
   newest: StoredRecord
   /** With whom the last copy of it within reach went, and why; null while somebody within reach holds one. */
   missing: { node: Id; cause: LossCause } | null
@@ -26,6 +27,16 @@ export interface KeyEntry {
   live: boolean
   /** No node holds it any more; the entry is dead. */
   gone: boolean
+}
+
+/** Whether a copy is this write, or a newer one. */
+export function holds(copy: StoredRecord, write: StoredRecord): boolean {
+  return compareVersions(copy.version, write.version) >= 0
+}
+
+/** Of at least one copy of a key, the newest. */
+export function newestOf(copies: readonly StoredRecord[]): StoredRecord {
+  return copies.reduce((newest, copy) => (holds(newest, copy) ? newest : copy))
 }
 
 type Order = (a: KeyEntry, b: KeyEntry) => number

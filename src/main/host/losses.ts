@@ -12,7 +12,7 @@ import type { StoredRecord, Version } from '../chord/messages'
 export interface Loss {
   readonly key: string
   readonly keyId: Id
-  /** The write, as a record without its value unless a hung node still holds it. */
+  /** The write, as a record whose value may be left out. */
   readonly write: StoredRecord
   /** From when on nobody would miss it, milliseconds since 1970; 0 for never. */
   readonly expiresAtMs: number

@@ -3,12 +3,12 @@ import type { ValueView } from '../../shared/answers'
 import type { Failure } from '../../shared/contract'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
-import type { Version } from '../chord/messages'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import type { RequestOutcome } from '../chord/routing/requests'
 import { failureOf, LabFailure } from './failure'
 import type { KeyIndex } from './key-index'
+import { followWrite } from './open-writes'
 import { outcomeView } from './outcome'
 import type { HostRequest } from './protocol'
 import { bytesOf, checkKey, valueView } from './values'
@@ -57,9 +57,7 @@ export class UserRequests {
     const by = tracing.begin('request', null, request.trace)
     const traced = { ...base, trace: by.trace }
     try {
-      const before = deps.index?.find(base.key ?? '')?.acknowledged
-      const outcome = await tracing.within(by, () => run(node))
-      if (key !== null) this.count(op, key, outcome, before, base.atMs)
+      const outcome = await this.counted(request, base.atMs, () => tracing.within(by, () => run(node)))
       return { lookup: outcomeView(traced, outcome), value: op === 'get' ? valueOf(outcome) : null, failure: null }
     } catch (cause) {
       const failure = failureOf(cause)
@@ -69,16 +67,19 @@ export class UserRequests {
     }
   }
 
-  private count(
-    op: LookupView['op'],
-    key: string,
-    outcome: RequestOutcome,
-    before: Version | undefined,
-    sinceMs: number
-  ): void {
+  /** Runs the request, and tells the index what was written or read. */
+  private async counted(
+    { op, key, ttlMs }: HostRequest<'request'>,
+    sinceMs: number,
+    run: () => Promise<RequestOutcome>
+  ): Promise<RequestOutcome> {
     const { index } = this.deps
-    if (op === 'get') index?.read(key, outcome, before, sinceMs)
-    else if (op !== 'lookup') index?.acknowledged(key, outcome)
+    if (index === undefined || key === null || op === 'lookup') return run()
+    if (op !== 'get') return followWrite(index, { key, deleted: op === 'delete', ttlMs }, run)
+    const before = index.find(key)?.acknowledged
+    const outcome = await run()
+    index.read(key, outcome, before, sinceMs)
+    return outcome
   }
 
   private prepare({ op, key, id, value, ttlMs, consistency }: HostRequest<'request'>) {

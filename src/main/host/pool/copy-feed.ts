@@ -11,7 +11,7 @@ import { choice, idOrEmpty, key, many, message, oneOrNull, text, uint } from '..
 import { record, version } from '../../rpc/messages'
 import type { Loss } from '../losses'
 
-const WHATS = ['written', 'dropped', 'gone', 'hidden', 'shown', 'acknowledged', 'read', 'lost'] as const
+const WHATS = ['written', 'dropped', 'gone', 'hidden', 'shown', 'asked', 'answered', 'read', 'lost'] as const
 const CAUSES: readonly LossCause[] = ['crashed', 'hung', 'left', 'dropped', 'host']
 
 /** One change, or what somebody was told about a key. */
@@ -22,7 +22,7 @@ export interface CopyNews {
   node: Id
   key: string
   record: StoredRecord | null
-  /** Of `acknowledged` and `read`. */
+  /** Of `read`. */
   version: Version | null
   cause: LossCause
   /** Of `dropped`: address of the node that has the key now, where it is none of the thread. */
@@ -78,8 +78,12 @@ export class CopyFeed {
     this.add(isHidden ? 'hidden' : 'shown', { node })
   }
 
-  acknowledged(name: string, written: Version | null): void {
-    this.add('acknowledged', { key: name, version: written })
+  asked(name: string): void {
+    this.add('asked', { key: name })
+  }
+
+  answered(name: string, write: StoredRecord | null): void {
+    this.add('answered', { key: name, record: write })
   }
 
   read(name: string, found: Version | null, sinceMs: number): void {

@@ -90,7 +90,8 @@ export class RingIndex {
     else if (what === 'gone') this.lostWith.set(node, keys.nodeGone(node, this.heldBy(node), cause))
     else if (what === 'hidden') keys.hide(node, this.heldBy(node))
     else if (what === 'shown') keys.show(node, this.heldBy(node))
-    else if (what === 'acknowledged') this.acknowledged(key, version, news.atUs)
+    else if (what === 'asked') keys.asked(key)
+    else if (what === 'answered') this.answered(news)
     else if (what === 'read') this.read(key, version, news.sinceUs)
     else if (what === 'lost' && record !== null) this.lost(news, record)
   }
@@ -100,12 +101,12 @@ export class RingIndex {
     this.keys.losses.enter({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
   }
 
-  private acknowledged(key: string, version: Version | null, atUs: number): void {
-    this.keys.acknowledged(key, { version })
+  private answered({ key, record, atUs }: CopyNews): void {
+    this.keys.answered(key, record)
     const entry = this.keys.find(key)
-    if (entry === undefined || version === null) return
+    if (entry === undefined || record === null) return
     const writes = this.writes.get(entry) ?? []
-    writes.push({ version, atUs })
+    writes.push({ version: record.version, atUs })
     if (writes.length > REMEMBERED) writes.shift()
     this.writes.set(entry, writes)
   }
