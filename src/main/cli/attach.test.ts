@@ -32,8 +32,8 @@ async function ringOf(count: number, observed: number): Promise<CliRing> {
   return ring
 }
 
-function emptyLab(): Lab {
-  const program = { command: process.execPath, args: [] }
+function emptyLab(args: string[] = []): Lab {
+  const program = { command: process.execPath, args }
   const lab = createLab({ connect: (options) => new InlineHost(options), program, protoDir: PROTO_DIR })
   closing.push(() => lab.close())
   return lab
@@ -84,7 +84,7 @@ test('nodes that refuse the token are seen from outside, and nothing about them 
   )
 })
 
-test('a node whose process stands still is shown as frozen, can be declared gone, and is shown again when it answers', async () => {
+test('a process that stands still, of the lab or not, is shown as frozen, can be declared gone, and comes back', async () => {
   const outDir = await buildCli()
   closing.push(async () => rmSync(outDir, { recursive: true }))
   const address = (await ringOf(1, 1)).addresses[0]!
@@ -96,14 +96,43 @@ test('a node whose process stands still is shown as frozen, can be declared gone
   closing.push(() => (child.kill(), child.ended))
   await child.running
   const { id: node } = await child.listening
-  const lab = emptyLab()
+  const lab = emptyLab([join(outDir, 'cli.cjs')])
   await ok(lab, 'ring.attach', { address, token: TOKEN })
-  await settled(lab, 2)
+  const { node: own } = await ok(lab, 'node.add', { process: true })
+  await settled(lab, 3)
+  const states = () => [node, own.id].map((id) => nodeOf(lab, id).state)
   child.suspend()
-  await expect.poll(() => nodeOf(lab, node).state).toBe('hung')
-  await ok(lab, 'node.declareGone', { node, confirm: true })
+  process.kill(own.process?.pid ?? NaN, 'SIGSTOP')
+  // Asked before anybody knows of it.
+  const listed = ok(lab, 'key.list', {})
+  await expect.poll(states).toEqual(['hung', 'hung'])
+  for (const id of [node, own.id]) await ok(lab, 'node.declareGone', { node: id, confirm: true })
+  await listed
   child.resume()
-  await expect.poll(() => nodeOf(lab, node).state).toBe('running')
+  await ok(lab, 'node.resume', { node: own.id })
+  await expect.poll(states).toEqual(['running', 'running'])
+})
+
+test('a key with copies in several processes counts once, and stays deleted while a hung one holds its value', async () => {
+  const ring = await ringOf(3, 3)
+  const lab = emptyLab()
+  await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
+  await ok(lab, 'settings.set', { replicas: 2 })
+  await ok(lab, 'settings.set', { replicas: 3 })
+  for (const count of [10, 20]) {
+    await ok(lab, 'key.generate', { count: 10 })
+    await keysSettled(lab, count)
+  }
+  const copies = async () => (await ok(lab, 'key.list', {})).rows.flatMap(({ holders }) => holders).length
+  await expect.poll(copies).toBe(60)
+  const { total, rows } = await ok(lab, 'key.list', { limit: 1 })
+  const { key = '', owner = '' } = rows[0] ?? {}
+  expect([total, (await ok(lab, 'node.stake', { act: 'crash', nodes: [owner] })).keys]).toEqual([20, 0])
+  const node = ring.ids.find((id) => id !== owner) ?? ''
+  await ok(lab, 'node.hang', { node })
+  await ok(lab, 'key.delete', { key, from: owner })
+  expect((await ok(lab, 'key.list', { search: key })).total).toBe(0)
+  await ok(lab, 'node.resume', { node })
 })
 
 test('nobody is declared gone where all nodes are seen from outside', async () => {

@@ -34,9 +34,9 @@ afterEach(async () => {
 })
 afterAll(() => rm(outDir, { recursive: true, force: true }))
 
-function processLab(args = [join(outDir, 'cli.cjs')], threads = 1): Lab {
+function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3): Lab {
   const program = { command: process.execPath, args }
-  return createLab({ connect: (options) => new InlineHost(options), program, protoDir: PROTO_DIR, threads })
+  return createLab({ connect: (options) => new InlineHost(options), program, protoDir: PROTO_DIR, threads, replicas })
 }
 
 const isAlive = (pid: number): boolean => {
@@ -66,6 +66,8 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
     const { keys, copies = 0 } = nodeOf(lab, id)
     expect(listed.rows.filter(({ holders }) => holders.includes(id))).toHaveLength(keys + copies)
   })
+  expect((await ok(lab, 'key.list', { limit: 5 })).total).toBe(60)
+  expect((await ok(lab, 'node.stake', { act: 'crash', nodes: [id] })).keys).toBe(0)
   const detail = await ok(lab, 'node.detail', { node: id })
   expect(detail.process).toMatchObject({ pid })
   expect(detail.process?.rssBytes).toBeGreaterThan(1e6)
@@ -94,7 +96,14 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
   // Others have copies.
   await keysSettled(lab, 60)
   expect(lab.model.health.lostKeys).toBe(0)
-  const back = await ok(lab, 'node.restart', { node: id })
+  // What changes while its process starts holds for it too, and it starts once.
+  const [back, again] = await Promise.all([
+    ok(lab, 'node.restart', { node: id }),
+    refusal(lab, 'node.restart', { node: id }),
+    ok(lab, 'settings.set', { replicas: 2 })
+  ])
+  expect(again.code).toBe('conflict')
+  await expect.poll(() => new Set(nodeOf(lab, id).views?.map(({ members }) => members.length))).toEqual(new Set([2]))
   expect([back.node.id, back.node.port, back.node.process?.pid === pid]).toEqual([id, node.port, false])
   await settled(lab, 4)
   await ok(lab, 'node.leave', { node: id })
@@ -105,25 +114,29 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
   expect(listener.gaps()).toEqual([])
 })
 
-test('a process beside several threads is one more place of the same ring', async () => {
-  lab = processLab(undefined, 2)
+test('with one copy, the keys of a process beside several threads are out of reach or lost like any others', async () => {
+  lab = processLab(undefined, 2, 1)
   const listener = new Listener(lab)
-  await ok(lab, 'lab.start', { count: 4, sampleKeys: 60 })
-  const { node } = await ok(lab, 'node.add', { process: true })
+  await ok(lab, 'lab.start', { count: 4, ids: ['1', '2', '3', '4'].map((id) => id.repeat(40)), sampleKeys: 60 })
+  const { id: node } = (await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })).node
   await settled(lab, 5)
-  await keysSettled(lab, 60)
-  await vi.waitFor(async () => {
-    const { total, rows } = await ok(lab, 'key.list', { limit: 1000 })
-    expect([total, ...new Set(rows.map(({ holders }) => holders.length))]).toEqual([60, 3])
-  }, 20_000)
-  const { task } = await ok(lab, 'key.generate', { count: 20, prefix: 'more', from: node.id })
-  await vi.waitFor(() => expect(lab.model.tasks.find((one) => one.task === task.task)?.state).toBe('done'), 20_000)
-  await keysSettled(lab, 80)
-  expect((await ok(lab, 'node.crash', { node: node.id })).keysLost).toBe(0)
-  await ok(lab, 'node.forget', { node: node.id })
-  await settled(lab, 4)
-  await keysSettled(lab, 80)
-  expect([lab.model.nodes.size, lab.model.health.lostKeys, listener.gaps()]).toEqual([4, 0, []])
+  // Generated keys are new ones, wherever they begin.
+  for (const count of [61, 62, 63, 64]) {
+    await ok(lab, 'key.generate', { count: 1, ...(count % 2 === 0 ? { from: node } : {}) })
+    await keysSettled(lab, count)
+  }
+  // Longer than one message of the line that the lab hears the process by.
+  const value = { encoding: 'utf8', data: 'v'.repeat(1_000_000) } as const
+  await Promise.all(Array.from({ length: 8 }, (_, i) => ok(lab, 'key.put', { key: `big${i}`, value })))
+  const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
+  await ok(lab, 'node.hang', { node })
+  await expect.poll(() => lab.model.health.lostBy).toEqual({ hung: held.length })
+  expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(72)
+  expect((await ok(lab, 'node.crash', { node })).keysLost).toBe(held.length)
+  await ok(lab, 'node.forget', { node })
+  expect((await ok(lab, 'losses.list', {})).rows.map(({ key }) => key).sort()).toEqual(held)
+  await keysSettled(lab, 72 - held.length)
+  expect([lab.model.nodes.size, listener.gaps()]).toEqual([4, []])
 })
 
 test('a ring of processes alone answers, and ends with its lab, one that stands still included', async () => {

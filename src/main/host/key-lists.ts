@@ -4,7 +4,7 @@ import { firstAbove, type Id, inArc } from '../../shared/ids'
 import type { LossCause } from '../../shared/model'
 import type { StoredRecord, Version } from '../chord/messages'
 import { compareVersions } from '../chord/records/records'
-import type { KeyQuery } from './protocol'
+import type { KeyPage, KeyQuery } from './protocol'
 
 /** One key as the observer knows it. */
 export interface KeyEntry {
@@ -73,7 +73,7 @@ export class KeyLists {
   }
 
   /** One page of the live keys. `liveNodes` are the ids of the live nodes in order. */
-  page(query: KeyQuery, liveNodes: readonly Id[]): { total: number; rows: KeyRow[] } {
+  page(query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
     this.build()
     const sorted = this.sorted(query.sort, liveNodes)
     const near = query.within === undefined ? sorted : within(sorted, query.sort === 'id', query.within)
@@ -81,18 +81,22 @@ export class KeyLists {
     if (query.sort === 'size') matches.sort(bySize)
     if (query.descending) matches.reverse()
     const rows = matches.slice(query.offset, query.offset + query.limit)
-    return { total: matches.length, rows: rows.map((entry) => rowOf(entry, liveNodes)) }
+    const counts = query.owned
+      ? matches.filter(({ keyId, holders }) => holders.includes(ownerOf(liveNodes, keyId) ?? ''))
+      : null
+    return {
+      total: matches.length,
+      rows: rows.map((entry) => rowOf(entry, liveNodes)),
+      ...(counts && { owned: counts.length })
+    }
   }
 
   /** The largest number behind `prefix` among the live keys, 0 if there is none. */
   lastNumber(prefix: string): number {
-    let last = 0
-    for (const { key, live } of this.all()) {
-      if (!live || !key.startsWith(prefix)) continue
-      const rest = key.slice(prefix.length)
-      if (/^\d{1,12}$/.test(rest)) last = Math.max(last, Number(rest))
-    }
-    return last
+    return lastNumberOf(
+      [...this.all()].filter(({ live }) => live),
+      prefix
+    )
   }
 
   private build(): void {
@@ -110,6 +114,12 @@ export class KeyLists {
     const wrap = entries.findIndex((entry) => entry.keyId > last)
     return wrap <= 0 ? entries : [...entries.slice(wrap), ...entries.slice(0, wrap)]
   }
+}
+
+/** The largest number behind `prefix` among the keys, 0 if there is none. */
+export function lastNumberOf(keys: readonly { key: string }[], prefix: string): number {
+  const numbers = keys.flatMap(({ key }) => (key.startsWith(prefix) ? key.slice(prefix.length) : []))
+  return numbers.reduce((last, rest) => (/^\d{1,12}$/.test(rest) ? Math.max(last, Number(rest)) : last), 0)
 }
 
 /** The entries of the arc (after, upTo]. In the order of ids they stand together, or at both ends of the list. */

@@ -86,6 +86,15 @@ export interface KeyQuery {
   within?: { after: Id; upTo: Id } | undefined
   /** The keys as they were; those of now without it. */
   past?: PastTime | undefined
+  /** The answer is to say how many of them their owner holds here, so that hosts with copies of a key count it once. */
+  owned?: boolean
+}
+
+/** `owned`: where it was asked for, and the host knows the question. */
+export interface KeyPage {
+  total: number
+  rows: KeyRow[]
+  owned?: number
 }
 
 /** A moment that the keys of are asked for: lab time and time of day, ms, and the nodes that lived, in order of ids. */
@@ -210,7 +219,7 @@ export interface HostOps {
   workload: { request: WorkloadRequest; response: WorkloadResult }
   /** Measures round trips over the links between random pairs of the running nodes, one at a time; the median, µs. */
   ringLink: { request: { count: number }; response: { oneUs: number } }
-  keys: { request: KeyQuery; response: { total: number; rows: KeyRow[] } }
+  keys: { request: KeyQuery; response: KeyPage }
   losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
   records: { request: { past?: PastTime }; response: { records: SnapshotRecord[] } }
   /** Who held which copy in a stretch of time. */
@@ -347,6 +356,8 @@ export interface HostBatch {
   touched?: Touched[] | undefined
   /** What the stores did, for the index of the whole ring (pool/copy-feed.ts). */
   copyNews?: Uint8Array | undefined
+  /** What is to be added to their times, where they are those of another process, ms. */
+  copyShiftMs?: number
 }
 
 /** A host as the lab holds it. After `call` answers, every batch with its effects has been delivered. */

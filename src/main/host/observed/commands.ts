@@ -26,7 +26,7 @@ const LOOKS = ['views', 'rpcs', 'keys', 'keyHistory', 'keyStretch', 'losses', 'r
 const REQUESTS = ['request', 'bulk', 'cancel', 'ping'] as const
 const CONTROLS = ['hang', 'resume', 'clock', 'step', 'faults', 'decide', 'settings', 'declareGone', 'order'] as const
 /** Commands that the host of the node answers by itself. */
-const PASSED = [...LOOKS, ...REQUESTS, ...CONTROLS] as const satisfies readonly HostOp[]
+const PASSED = [...LOOKS, ...REQUESTS, ...CONTROLS, 'feed'] as const satisfies readonly HostOp[]
 type Passed = (typeof PASSED)[number]
 
 /** Whether the host of the node answers a command by itself. */

@@ -41,6 +41,14 @@ test('whoever comes is told how everything is, and then each batch once', () => 
   expect([one.taken(), other.taken()]).toEqual(['', ''])
 })
 
+test('changes of copies are kept for a slow observer, however many they are', () => {
+  const { journal, watch } = journalOf(100)
+  const one = watch()
+  one.taken()
+  journal.add({ ...NOTHING, atMs: 0, rpcs: 0, copyNews: new Uint8Array(1_500_000) })
+  expect(one.taken()).toBe('1 2 3')
+})
+
 test('after a cut the stream goes on where it was, for half a minute', () => {
   const { journal, add, watch, wait } = journalOf()
   const first = watch()

@@ -12,6 +12,13 @@ import type { HostBatch } from '../protocol'
 /** Batches are kept up to so many bytes of text and columns, and so long after the last observer went, ms. */
 const KEPT_BYTES = 8 * 1024 * 1024
 const KEPT_MS = 30_000
+/** Changes of copies hold values, and travel in pieces that stay below the bound of a message. */
+const PIECE_BYTES = 1024 * 1024
+
+/** Stands before the batch whose `copyNews` it is a part of, in base64. */
+export interface CopyPiece {
+  copyPiece: string
+}
 
 export interface JournalOptions {
   /** Time of day at the zero of lab time, ms since 1970. */
@@ -35,6 +42,8 @@ export class Journal {
   private kept: Kept[] = []
   private keptBytes = 0
   private lastNumber = 0
+  /** The last batch that an observer took; infinite while none has asked for the changes of copies. */
+  private takenNumber = Infinity
   /** When the last observer went; nobody came yet at first. */
   private leftMs = -Infinity
 
@@ -48,7 +57,16 @@ export class Journal {
   }
 
   /** Takes a batch in. While nobody observes it is only counted. */
-  add(batch: HostBatch): void {
+  add({ copyNews, ...batch }: HostBatch): void {
+    if (copyNews !== undefined) {
+      this.takenNumber = Math.min(this.takenNumber, this.kept[0]?.number ?? this.lastNumber)
+      for (let at = 0; at < copyNews.length; at += PIECE_BYTES)
+        this.keep({ copyPiece: Buffer.from(copyNews.subarray(at, at + PIECE_BYTES)).toString('base64') })
+    }
+    this.keep(batch)
+  }
+
+  private keep(batch: HostBatch | CopyPiece): void {
     this.lastNumber++
     if (this.observers.size === 0 && this.options.now() - this.leftMs > KEPT_MS) {
       this.kept = []
@@ -59,7 +77,10 @@ export class Journal {
     const bytes = (told.changes as string).length + (told.calls as Uint8Array).length
     this.kept.push({ number: this.lastNumber, told, bytes })
     this.keptBytes += bytes
-    while (this.keptBytes > (this.options.keptBytes ?? KEPT_BYTES)) this.keptBytes -= this.kept.shift()?.bytes ?? 0
+    // An index that missed a change would be wrong for good.
+    const mayGo = (): boolean => (this.kept[0]?.number ?? Infinity) <= this.takenNumber
+    while (this.keptBytes > (this.options.keptBytes ?? KEPT_BYTES) && mayGo())
+      this.keptBytes -= this.kept.shift()?.bytes ?? 0
     for (const wake of this.observers) wake()
   }
 
@@ -79,6 +100,7 @@ export class Journal {
         const told = at === null || this.isGone(at) ? this.whole(at) : this.after(at)
         isLooking = false
         if (told !== null) at = told.number as number
+        if (this.takenNumber !== Infinity) this.takenNumber = Math.max(this.takenNumber, at ?? 0)
         return told
       },
       end: () => {
@@ -105,7 +127,7 @@ export class Journal {
     return { ...this.tell(batch), whole: true, missed }
   }
 
-  private tell({ calls, ...changes }: HostBatch): Told {
+  private tell({ calls, ...changes }: Partial<HostBatch & CopyPiece>): Told {
     return {
       number: this.lastNumber,
       run: this.run,

@@ -1,7 +1,8 @@
 /** What a pool of hosts does with each command, once there are several of them. */
 import type { Id } from '../../../shared/ids'
-import type { LabSettings } from '../../../shared/model'
+import type { LabSettings, NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
+import { lastNumberOf } from '../key-lists'
 import {
   DEAD_STATES,
   type Handlers,
@@ -35,7 +36,7 @@ function nodeTable(pool: HostPool): Handlers {
   /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
   const lostWith = async (home: Member, nodes: readonly Id[], told: number): Promise<number> => {
     const { spread } = pool
-    if (spread === null || !isThread(home)) return told
+    if (spread === null || processes.attached.some((host) => host === home)) return told
     await pool.caughtUp()
     return nodes.reduce((sum, node) => sum + spread.index.takeLost(node), 0)
   }
@@ -87,12 +88,14 @@ function nodeTable(pool: HostPool): Handlers {
 
 function ringTable(pool: HostPool): Handlers {
   const { threads, processes } = pool
-  const askAll = <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
-    Promise.all(pool.members.map(({ host }) => host.call(op, request)))
+  const askAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
+    (
+      await Promise.all([Promise.all(threads.up.map(({ host }) => host.call(op, request))), processes.ask(op, request)])
+    ).flat()
   /** Tells all: processes first, which may refuse. One that stands still hears of it when it goes on. */
   const tellAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
     for (const host of processes.byId.values()) if (!host.answers) void host.call(op, request).catch(() => undefined)
-    const others = await Promise.all(processes.answering.map((host) => host.call(op, request)))
+    const others = await processes.ask(op, request)
     return [...(await Promise.all(threads.up.map(({ host }) => host.call(op, request)))), ...others]
   }
   const told =
@@ -139,8 +142,14 @@ function ringTable(pool: HostPool): Handlers {
     },
     stake: async ({ nodes }) => {
       await pool.caughtUp()
-      const own = pool.spread?.index.keys.heldOnlyBy(new Set(nodes)) ?? (await pool.first.call('stake', { nodes })).keys
-      return { keys: own + sumOf(nodes.map((node) => processes.byId.get(node)?.view?.keys ?? 0)) }
+      const meant = new Set(nodes)
+      // Of copies that the lab does not see, the views say who has them.
+      const isAtStake = ({ id, views = [] }: NodeView): boolean =>
+        meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
+      const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtStake).map(({ keys }) => keys))
+      if (processes.holdUnseenCopies) return { keys: keysOf(pool.live) }
+      const own = pool.spread?.index.keys.heldOnlyBy(meant) ?? (await pool.first.call('stake', { nodes })).keys
+      return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
     },
     attach: (request) => processes.attach(request),
     reset: async (request) => {
@@ -161,18 +170,19 @@ function workTable(pool: HostPool): Handlers {
     const process = isServed ? undefined : processes.answering.find(({ view }) => view?.state === 'running')
     return process === undefined ? threads.serving() : [process]
   }
+  /** Generated keys are new ones, whoever holds the others. */
+  const lastInUse = async (prefix: string): Promise<number> => {
+    const all = { node: null, offset: 0, limit: Number.MAX_SAFE_INTEGER, sort: 'key', descending: false } as const
+    await pool.caughtUp()
+    if (pool.spread !== null && processes.attached.length === 0) return pool.spread.index.keys.lists.lastNumber(prefix)
+    return lastNumberOf((await pool.call('keys', { ...all, search: prefix })).rows, prefix)
+  }
   return {
     request: async (request) => {
       const all = originsOf(request.from)
       return (all[turn++ % all.length] as Member).host.call('request', request)
     },
-    bulk: async (request) => {
-      const { spread } = pool
-      const all = originsOf(request.from)
-      const last = (prefix: string): number => spread?.index.keys.lists.lastNumber(prefix) ?? 0
-      const isKnown = spread !== null && all.every(isThread)
-      return { task: await tasks.run(request, all, () => pool.caughtUp(), isKnown ? last : undefined) }
-    },
+    bulk: async (request) => ({ task: await tasks.run(request, originsOf(request.from), lastInUse) }),
     // It may have begun while there was one thread alone.
     cancel: async (request) => ((await tasks.cancel(request.task)) ? {} : pool.first.call('cancel', request)),
     workload: async (request) => {

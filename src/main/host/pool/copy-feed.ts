@@ -1,5 +1,5 @@
 /**
- * What the stores of one thread do, told to the index of the whole ring: every change of every copy with its time, in
+ * What the stores of one thread or process do, told to the index of the whole ring: every change of every copy with its time, in
  * protobuf, since a message between threads that is one array of bytes costs a fraction of one with an object for each change.
  */
 import { type Id, type IdSpace } from '../../../shared/ids'
@@ -112,8 +112,13 @@ export class CopyFeed {
   }
 
   private add(what: CopyNews['what'], about: Partial<CopyNews>): void {
-    this.waiting.push({ ...BLANK, ...about, what, atUs: inUs(this.atMs()) })
+    this.waiting.push(newsOf(what, this.atMs(), about))
   }
+}
+
+/** One change at a lab time. */
+export function newsOf(what: CopyNews['what'], atMs: number, about: Partial<CopyNews>): CopyNews {
+  return { ...BLANK, ...about, what, atUs: inUs(atMs) }
 }
 
 /** What a feed told. */

@@ -29,7 +29,7 @@ import { ReceivedCalls } from './received'
 import { RingIndex } from './ring-index'
 import { SessionNotes } from './session-notes'
 import { SplitTasks } from './split-tasks'
-import { type Member, type Thread, Threads } from './threads'
+import { type Member, named, ofProcess, type Thread, Threads } from './threads'
 import { Totals } from './totals'
 
 const SECOND_MS = 1000
@@ -52,7 +52,7 @@ export interface HostPoolOptions extends Pick<HostOptions, 'settings' | 'started
   atMs(): number
 }
 
-/** What is there once a ring has several threads: the index of all its keys, and the calls between them. */
+/** What is there once a ring has several threads, or a process of the lab: the index of all its keys, and the calls between them. */
 interface Spread {
   readonly index: RingIndex
   readonly received: ReceivedCalls
@@ -206,13 +206,17 @@ export class HostPool implements HostConnection {
     await first.host.call('feed', { threads: 1 })
   }
 
-  /** Takes in what the process of a node told. */
+  /** Takes in what a process of others told. */
   heard(host: RemoteHost, told: HostBatch): void {
-    // How late it runs, and how many copies a key has, is said of the lab's own threads.
-    const { load, copies: _, ...batch } = told
+    const batch = ofProcess(told)
     this.totals.take(host, batch)
     this.stream ??= this.newStream()
-    this.pass(host, { ...batch, load: load && { bytes: load.bytes, requests: load.requests } })
+    this.pass(host, batch)
+  }
+
+  /** Takes in what a process of the lab told, whose keys the index follows. */
+  heardOwn(host: RemoteHost, told: HostBatch): void {
+    this.passFed(host, ofProcess(told), this.spread?.index.newsOfProcess(told, this.options.atMs()))
   }
 
   /** These processes are gone, with what they counted; `removed` are nodes that are off the list by that. */
@@ -238,7 +242,10 @@ export class HostPool implements HostConnection {
   /** From now on there is an index of all keys. */
   async beginSpread(): Promise<void> {
     const { threads, options } = this
-    const index = new RingIndex(this.settings, options.atMs(), (address) => threads.addresses.has(address))
+    const index = new RingIndex(this.settings, options.atMs(), {
+      isOurs: (address) => threads.addresses.has(address),
+      hasUnseenCopies: () => this.processes.holdUnseenCopies
+    })
     const received = new ReceivedCalls((from, to) => {
       const [a, b] = [threads.homeOf(from), threads.homeOf(to)]
       return a !== undefined && b !== undefined && a !== b
@@ -292,9 +299,13 @@ export class HostPool implements HostConnection {
       return this.pass(thread, batch)
     }
     if (batch.starting !== null) this.coming.set(thread, batch.starting.up)
-    // The index of the ring tells of losses.
+    this.passFed(thread, batch, spread.index.newsIn(copyNews))
+  }
+
+  /** The index of the ring tells of losses. */
+  private passFed(member: Member, batch: HostBatch, news?: readonly CopyNews[]): void {
     const events = batch.events.filter(({ type }) => type !== 'keys-lost' && type !== 'keys-found')
-    this.pass(thread, { ...batch, events }, spread.index.newsIn(copyNews))
+    this.pass(member, { ...batch, events }, news)
   }
 
   private pass(member: Member, told: HostBatch, news: readonly CopyNews[] = []): void {
@@ -322,7 +333,7 @@ export class HostPool implements HostConnection {
   private joined(batch: HostBatch, { index, received }: Spread): HostBatch {
     const { threads, settings, starting } = this
     if (batch.calls !== undefined) received.take(batch.calls)
-    const { events, ...counts } = index.counts(settings, threads.live().length, this.options.atMs())
+    const { events, ...counts } = index.counts(settings, this.live.length, this.options.atMs())
     this.totals.take(threads, counts)
     const up = [...this.coming.values()].reduce((sum, one) => sum + one, 0)
     if (starting !== null) this.starting = { ...starting, up: Math.max(starting.up, up) }
@@ -381,12 +392,4 @@ export class HostPool implements HostConnection {
 function comingBy(op: HostOp, request: object): number {
   if (op === 'start') return (request as HostRequest<'start'>).count
   return op === 'add' ? 1 : op === 'recall' ? (request as HostRequest<'recall'>).nodes.length : 0
-}
-
-/** Names that each host gives by itself, as names of the pool. */
-function named(prefix: string, batch: HostBatch): HostBatch {
-  const { held } = batch
-  if (prefix === '' || held === undefined) return batch
-  const added = held.added.map((one) => ({ ...one, held: `${prefix}${one.held}` }))
-  return { ...batch, held: { added, gone: held.gone.map((name) => `${prefix}${name}`) } }
 }

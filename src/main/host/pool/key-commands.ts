@@ -1,4 +1,5 @@
-/** What a pool of hosts knows of keys: threads by the index that they share, processes by the pages that each of them gives. */
+/** What a pool of hosts knows of keys: of the lab's nodes by the index that they share, of attached ones by the pages that each gives. */
+import { type Id, inArc } from '../../../shared/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../key-answers'
 import { mergeStretches } from '../key-stretch'
 import type { Handlers, HostRequest, HostResponse, PastTime } from '../protocol'
@@ -10,8 +11,18 @@ type Ask = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResp
 export function keyTable(pool: HostPool): Handlers {
   const { processes } = pool
   const askThreads = threadsOf(pool)
-  const askAll = <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
-    Promise.all([askThreads(op, request), ...processes.answering.map((host) => host.call(op, request))])
+  const askAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
+    const [own, others] = await Promise.all([askThreads(op, request), processes.ask(op, request, processes.attached)])
+    return [own, ...others]
+  }
+  /** Whether a key counts. What hung nodes alone hold of a range that another node serves may have been deleted since. */
+  const counts = (): ((key: { id: Id; holders: string[] }) => boolean) => {
+    const { live } = pool
+    const ids = new Set(live.map(({ id }) => id))
+    const isServed = (key: Id): boolean =>
+      live.some(({ id, servedFrom }) => servedFrom !== null && inArc(servedFrom, key, id))
+    return ({ id, holders }) => holders.some((holder) => ids.has(holder)) || !isServed(id)
+  }
   /** One answer of all, who are asked for `wide`; threads alone give what was asked for. */
   const ofAll = async <O extends KeyOp>(
     op: O,
@@ -19,17 +30,22 @@ export function keyTable(pool: HostPool): Handlers {
     merge: (answers: HostResponse<O>[]) => HostResponse<O> | Promise<HostResponse<O>>,
     wide = request
   ): Promise<HostResponse<O>> =>
-    processes.answering.length === 0 ? askThreads(op, request) : merge(await askAll(op, wide))
+    processes.attached.length === 0 ? askThreads(op, request) : merge(await askAll(op, wide))
   return {
     keys: (asked) => {
       const query = { ...asked, live: pool.live.map(({ id }) => id) }
-      return ofAll('keys', query, (pages) => mergeKeys(query, pages), fromStart(query))
+      return ofAll('keys', query, (pages) => mergeKeys(query, pages, asked.past ? () => true : counts()), {
+        ...fromStart(query),
+        owned: true
+      })
     },
     losses: (query) => ofAll('losses', query, (pages) => mergeLosses(query, pages), fromStart(query)),
     records: (request) =>
-      ofAll('records', request, async (parts) => ({
-        records: await mergeRecords(parts.map(({ records }) => records))
-      })),
+      ofAll('records', request, async (parts) => {
+        const records = await mergeRecords(parts.map((part) => part.records))
+        // The present is asked for without its live nodes.
+        return { records: request.past?.live.length ? records : records.filter(counts()) }
+      }),
     keyHistory: (request) => ofAll('keyHistory', request, (parts) => mergeHistories(request.limit, parts)),
     keyStretch: (request) =>
       ofAll('keyStretch', request, async (parts) => {

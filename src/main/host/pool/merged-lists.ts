@@ -2,7 +2,7 @@
 import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/answers'
 import type { SnapshotRecord } from '../../../shared/snapshot'
 import { eachPaced } from '../../files/pace'
-import type { KeyQuery } from '../protocol'
+import type { KeyPage, KeyQuery } from '../protocol'
 
 type Page<Row> = { total: number; rows: Row[] }
 
@@ -11,16 +11,18 @@ export function fromStart<Query extends { offset: number; limit: number }>(query
   return { ...query, offset: 0, limit: query.offset + query.limit }
 }
 
-/** One page over the answers to `fromStart`. A key that is on its way lies in two hosts and is one row. */
-export function mergeKeys(query: KeyQuery, pages: readonly Page<KeyRow>[]): Page<KeyRow> {
+/** One page over the answers to `fromStart`, of the keys that count. A key that lies in several hosts is one row. */
+export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (row: KeyRow) => boolean): KeyPage {
   const rows = new Map<string, KeyRow>()
-  let total = pages.reduce((sum, page) => sum + page.total, 0)
   for (const row of pages.flatMap((page) => page.rows)) {
     const other = rows.get(row.key)
-    if (other !== undefined) total--
     rows.set(row.key, other === undefined ? row : { ...row, holders: [...new Set([...other.holders, ...row.holders])] })
   }
-  const sorted = [...rows.values()].sort(orderOf(query))
+  const sorted = [...rows.values()].filter(counts).sort(orderOf(query))
+  // Beyond the pages nobody sees which keys are the same: with copies each counts at its owner.
+  const hasCopies = query.node === null && [...rows.values()].some(({ holders }) => holders.length > 1)
+  const sum = pages.reduce((all, { total, owned = total }) => all + (hasCopies ? owned : total), 0)
+  const total = pages.every((page) => page.rows.length === page.total) ? sorted.length : Math.max(sorted.length, sum)
   if (query.descending) sorted.reverse()
   return { total, rows: sorted.slice(query.offset, query.offset + query.limit) }
 }

@@ -70,7 +70,7 @@ export class OneStream {
   take(member: Member, part: Part): void {
     const { events } = part.batch
     if (member.errorMs > 0) for (const event of events) this.clocks.set(event, member)
-    if (events.some(isNews)) this.hasNews = true
+    if (events.some(isNews) || part.news.length > 0) this.hasNews = true
     this.parts.push(part)
     if (this.round !== null) return
     if (this.options.atMs() - this.passedMs >= this.gapMs) void this.begin()
@@ -153,14 +153,14 @@ export class OneStream {
     const { parts } = this
     this.parts = []
     this.events.push(...parts.flatMap(({ batch }) => batch.events))
-    for (const { news } of parts) this.news.push(...news)
+    this.news = this.news.concat(...parts.map(({ news }) => news))
     if (parts.length + this.events.length + this.news.length === 0) return
     const { ripe, rest } = this.order.take(this.events, upToMs)
     this.events = rest
-    this.hasNews = rest.length > 0
     const isRipe = ({ atUs }: CopyNews): boolean => atUs <= upToMs * 1000
     const news = this.news.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
     this.news = this.news.filter((one) => !isRipe(one))
+    this.hasNews = rest.length + this.news.length > 0
     this.options.tell({ ...this.merged(parts.map(({ batch }) => batch)), events: ripe }, news)
   }
 

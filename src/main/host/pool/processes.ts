@@ -5,8 +5,8 @@ import type { NodeView } from '../../../shared/model'
 import { Credentials } from '../../rpc/credentials'
 import { RingTls } from '../../rpc/ring-tls'
 import type { Shown } from '../enrollment'
-import { LabFailure } from '../failure'
-import type { HostRequest, HostResponse } from '../protocol'
+import { failureOf, LabFailure } from '../failure'
+import type { HostOp, HostRequest, HostResponse } from '../protocol'
 import type { NodeProgram } from '../remote/node-child'
 import { type NodeOrder, ProcessHost, TakenId } from '../remote/process-host'
 import type { RemoteHost } from '../remote/remote-host'
@@ -43,6 +43,30 @@ export class Processes {
     return [...this.byId.values()].filter((host) => host.answers)
   }
 
+  /** Those of a ring of others: the index of the ring hears nothing of their keys. */
+  get attached(): RemoteHost[] {
+    return [...(this.attachment?.nodes.values() ?? [])].filter(({ ref }) => this.byId.has(ref.id))
+  }
+
+  /** Whether processes that the index does not hear of may have copies of any key. */
+  get holdUnseenCopies(): boolean {
+    return this.attachment !== null && (this.pool.settings.replicas ?? 1) > 1
+  }
+
+  /** The answers of those who answer. One that ends or falls silent meanwhile does not fail the others. */
+  async ask<O extends HostOp>(
+    op: O,
+    request: HostRequest<O>,
+    hosts: readonly RemoteHost[] = this.answering
+  ): Promise<HostResponse<O>[]> {
+    const asked = hosts.filter((host) => host.answers).map((host) => host.call(op, request))
+    return (await Promise.allSettled(asked)).flatMap((one) => {
+      if (one.status === 'fulfilled') return [one.value]
+      if (['unavailable', 'cancelled'].includes(failureOf(one.reason).code)) return []
+      throw one.reason
+    })
+  }
+
   /** Starts a process with a node that joins the ring. */
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
     const { pool, byId, coming } = this
@@ -54,14 +78,16 @@ export class Processes {
       program: program as NodeProgram,
       zeroMs,
       atMs,
+      known: () => ({ ...pool.known, settings: pool.settings }),
       isTaken: (found) => pool.has(found),
       send: (batch) => {
         if (host.view !== null) byId.set(host.view.id, host)
-        pool.heard(host, batch)
+        pool.heardOwn(host, batch)
       }
     })
     coming.add(host)
     try {
+      if (pool.spread === null) await pool.beginSpread()
       for (let tried = 1; ; tried++) {
         try {
           return await host.start(this.order(id, port))
@@ -136,11 +162,10 @@ export class Processes {
   }
 
   private order(id: Id | null, port: number): NodeOrder {
-    const { settings, known, live } = this.pool
+    const { live } = this.pool
     const contacts = live.filter((node) => node.state !== 'leaving' && node.id !== id).map(({ address }) => address)
     const vouching = [...(this.attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)
     const ring = this.shown === undefined ? undefined : { ...this.shown, nodes: vouching }
-    const { clock = { rate: 1, paused: false }, faults = null } = known
-    return { id, port, contacts: contacts.slice(0, CONTACTS), ring, settings, clock, faults }
+    return { id, port, contacts: contacts.slice(0, CONTACTS), ring }
   }
 }

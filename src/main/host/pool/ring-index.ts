@@ -1,12 +1,12 @@
-/** The index of all keys of a ring that lives in several threads, made from what their stores tell. */
+/** The index of all keys of a ring that lives in several threads and processes of the lab, made from what their stores tell. */
 import { type Id, type IdSpace, idSpace } from '../../../shared/ids'
-import type { LabSettings } from '../../../shared/model'
+import type { LabSettings, LossCause } from '../../../shared/model'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { KeyIndex } from '../key-index'
-import type { KeyEntry } from '../key-lists'
-import type { HostBatch, Timed } from '../protocol'
-import { type CopyNews, copyNewsFrom } from './copy-feed'
+import { holds, type KeyEntry } from '../key-lists'
+import { DEAD_STATES, type HostBatch, type Timed } from '../protocol'
+import { type CopyNews, copyNewsFrom, newsOf } from './copy-feed'
 
 /** A write that was acknowledged, and when, µs. */
 interface Acknowledged {
@@ -16,6 +16,14 @@ interface Acknowledged {
 
 /** Acknowledged writes of one key that are remembered: reads are judged by the one before they began. */
 const REMEMBERED = 4
+
+/** What the index knows of the nodes that it does not hear of. */
+interface Others {
+  /** Whether the node at the address is one of a thread. */
+  isOurs(address: string): boolean
+  /** Whether processes of others may have copies of any key. */
+  hasUnseenCopies(): boolean
+}
 
 export class RingIndex {
   readonly keys: KeyIndex
@@ -28,11 +36,13 @@ export class RingIndex {
   private atMs: number
   private readonly writes = new WeakMap<KeyEntry, Acknowledged[]>()
   private readonly lostWith = new Map<Id, number>()
-  private readonly isOurs: (address: string) => boolean
+  /** By process of the lab: writes that it acknowledged and has not told of. If it is killed it never will. */
+  private readonly untold = new Map<Id, Map<string, StoredRecord>>()
+  private readonly others: Others
 
-  constructor(settings: LabSettings, atMs: number, isOurs: (address: string) => boolean) {
+  constructor(settings: LabSettings, atMs: number, others: Others) {
     this.atMs = atMs
-    this.isOurs = isOurs
+    this.others = others
     this.space = idSpace(settings.bits)
     this.keys = new KeyIndex({ space: this.space, wall: () => Date.now(), atMs: () => this.atMs })
   }
@@ -48,6 +58,26 @@ export class RingIndex {
     return news === undefined ? [] : copyNewsFrom(this.space, news)
   }
 
+  /** What the store of a process told, and what became of the process, which it cannot tell. It was heard at `nowMs`. */
+  newsOfProcess({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): CopyNews[] {
+    for (const { id } of nodes) if (!this.untold.has(id)) this.untold.set(id, new Map())
+    const news = this.newsIn(copyNews).filter(({ what }) => what !== 'gone')
+    for (const one of news) {
+      // However its clock errs, nothing of it comes after its end.
+      one.atUs = Math.min(one.atUs + copyShiftMs * 1000, Math.floor(nowMs * 1000))
+      one.sinceUs += copyShiftMs * 1000
+    }
+    for (const event of events) {
+      if (event.type !== 'node-state') continue
+      const { node, before, after } = event
+      const cause = after === 'left' ? 'left' : 'crashed'
+      if (DEAD_STATES.includes(after)) news.push(newsOf('gone', nowMs, { node, cause }))
+      else if (after === 'hung' || before === 'hung')
+        news.push(newsOf(after === 'hung' ? 'hidden' : 'shown', nowMs, { node }))
+    }
+    return news
+  }
+
   /** Takes changes in, in the order in which they happened. */
   take(news: readonly CopyNews[]): void {
     for (const one of news) {
@@ -59,7 +89,7 @@ export class RingIndex {
   /** A node is gone without a word, with all that it held. Returns how many keys lost their newest write by that. */
   ended(node: Id, atMs: number): number {
     this.atMs = atMs
-    return this.keys.nodeGone(node, this.heldBy(node), 'host')
+    return this.gone(node, 'host')
   }
 
   /** How many keys lost their newest write when the node went last. */
@@ -84,16 +114,32 @@ export class RingIndex {
   private enter(news: CopyNews): void {
     const { what, node, key, cause, record, version } = news
     const { keys } = this
-    if (what === 'written' && record !== null) keys.written(node, record)
-    else if (what === 'dropped' && (news.to === '' || this.isOurs(news.to))) keys.dropped(node, key)
+    if (what === 'written' && record !== null) this.written(node, record)
+    else if (what === 'dropped' && (news.to === '' || this.others.isOurs(news.to))) keys.dropped(node, key)
     else if (what === 'dropped') keys.wentAbroad(node, key, news.to)
-    else if (what === 'gone') this.lostWith.set(node, keys.nodeGone(node, this.heldBy(node), cause))
-    else if (what === 'hidden') keys.hide(node, this.heldBy(node))
+    else if (what === 'gone') this.lostWith.set(node, this.gone(node, cause))
+    else if (what === 'hidden') keys.hide(node, this.others.hasUnseenCopies() ? [] : this.heldBy(node))
     else if (what === 'shown') keys.show(node, this.heldBy(node))
     else if (what === 'asked') keys.asked(key)
     else if (what === 'answered') this.answered(news)
     else if (what === 'read') this.read(key, version, news.sinceUs)
     else if (what === 'lost' && record !== null) this.lost(news, record)
+  }
+
+  private written(node: Id, record: StoredRecord): void {
+    this.keys.written(node, record)
+    const untold = this.untold.get(node)
+    const write = untold?.get(record.key)
+    if (write !== undefined && holds(record, write)) untold?.delete(record.key)
+  }
+
+  private gone(node: Id, cause: LossCause): number {
+    for (const write of this.untold.get(node)?.values() ?? []) {
+      const entry = this.keys.find(write.key)
+      if (entry === undefined || !holds(entry.record, write)) this.keys.written(node, write)
+    }
+    this.untold.delete(node)
+    return this.keys.nodeGone(node, this.heldBy(node), cause, this.others.hasUnseenCopies)
   }
 
   private lost({ node, cause, sinceUs }: CopyNews, write: StoredRecord): void {
@@ -104,7 +150,9 @@ export class RingIndex {
   private answered({ key, record, atUs }: CopyNews): void {
     this.keys.answered(key, record)
     const entry = this.keys.find(key)
-    if (entry === undefined || record === null) return
+    if (record === null) return
+    if (entry === undefined || !holds(entry.record, record)) this.untold.get(record.version.writer)?.set(key, record)
+    if (entry === undefined) return
     const writes = this.writes.get(entry) ?? []
     writes.push({ version: record.version, atUs })
     if (writes.length > REMEMBERED) writes.shift()

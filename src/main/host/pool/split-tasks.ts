@@ -6,19 +6,14 @@ import type { Member } from './threads'
 
 type Part = BulkRequest['source']
 
-/** What knows the numbers that are in use behind a prefix; without it each host looks at its own keys. */
-type LastNumber = ((prefix: string) => number) | undefined
-
-/** Takes a source apart, one part for each host. All entries of one key stay together, in their order. */
-function partsOf(source: Part, count: number, lastNumber: LastNumber): Part[] {
-  if (lastNumber === undefined) return [source]
+/** Takes a source apart, one part for each host. All entries of one key stay together, in their order. `after`: the last number in use. */
+function partsOf(source: Part, count: number, after: number): Part[] {
   if (source.kind === 'entries') {
     const parts = Array.from({ length: count }, (): BulkEntry[] => [])
     for (const entry of source.entries) parts[placeOf(entry.key, count)]?.push(entry)
     return parts.map((entries) => ({ kind: 'entries', entries }))
   }
   const { count: total, prefix } = source
-  let after = lastNumber(prefix)
   const width = widthOf(after + total)
   return Array.from({ length: count }, (_, i) => {
     const share = Math.floor(((i + 1) * total) / count) - Math.floor((i * total) / count)
@@ -64,24 +59,20 @@ interface Split {
 export class SplitTasks {
   private readonly running = new Map<string, Split>()
 
-  /**
-   * Runs a task in these hosts, of which there is one where nobody knows the `last` numbers of all; resolves to how it ended.
-   * `ready` resolves when those numbers are known.
-   */
+  /** Runs a task in these hosts; resolves to how it ended. `last`: the largest number in use behind a prefix. */
   async run(
     request: BulkRequest,
     members: readonly Member[],
-    ready: () => Promise<void>,
-    last: LastNumber
+    last: (prefix: string) => Promise<number>
   ): Promise<TaskView> {
     const { task, title, source } = request
     const total = source.kind === 'entries' ? source.entries.length : source.count
     const split: Split = { total, members, parts: new Map(), isBegun: false, isCancelled: false }
     this.running.set(task, split)
     try {
-      await ready()
+      const after = source.kind === 'generate' ? await last(source.prefix) : 0
       if (split.isCancelled) return { task, title, done: 0, total, state: 'cancelled', startedAtMs: 0 }
-      const parts = partsOf(source, members.length, last)
+      const parts = partsOf(source, members.length, after)
       split.isBegun = true
       const ended = await Promise.all(
         members.map(({ host }, i) =>

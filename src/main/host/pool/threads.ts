@@ -24,6 +24,20 @@ export interface Thread extends Member {
 
 export const isThread = (member: Member): member is Thread => 'place' in member
 
+/** Names that each host gives by itself, as names of the pool. */
+export function named(prefix: string, batch: HostBatch): HostBatch {
+  const { held } = batch
+  if (prefix === '' || held === undefined) return batch
+  const added = held.added.map((one) => ({ ...one, held: `${prefix}${one.held}` }))
+  return { ...batch, held: { added, gone: held.gone.map((name) => `${prefix}${name}`) } }
+}
+
+/** The batch of a process for the stream. How late it runs, and how many copies a key has, is said of the lab's threads. */
+export function ofProcess(told: HostBatch): HostBatch {
+  const { load, copies: _, copyNews: _news, copyShiftMs: _shiftMs, ...batch } = told
+  return { ...batch, load: load && { bytes: load.bytes, requests: load.requests } }
+}
+
 export class Threads {
   readonly all: Thread[] = []
   /** The newest view of each node. */

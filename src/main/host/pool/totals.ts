@@ -8,7 +8,7 @@ type Counts = Required<Omit<Told, 'copies'>>
 const NOTHING: Counts = { keys: 0, density: [], losses: {} }
 
 export class Totals {
-  /** By whoever counts: all threads are one part of the ring, and each process is another. */
+  /** By whoever counts: all nodes of the lab are one part of the ring, and each process of others is another. */
   private readonly parts = new Map<object, Counts>()
   private copies: CopiesView | undefined
   /** Where keys have copies: how many keys the nodes own, each of its own. Hosts count those that they hold for others too. */
@@ -74,6 +74,8 @@ export class Totals {
 /** Keys of which the nodes are the owners; null where each key has one copy, so that who holds it owns it. */
 function ownedBy(nodes: readonly NodeView[]): number | null {
   let owned: number | null = null
-  for (const { keys, views } of nodes) if (views !== undefined) owned = (owned ?? 0) + keys
+  // A hung node still believes in the views that others have taken over.
+  for (const { keys, views, state } of nodes)
+    if (views !== undefined) owned = (owned ?? 0) + (state === 'hung' ? 0 : keys)
   return owned
 }

@@ -3,58 +3,36 @@
  * else it is seen from outside: its neighbours are known, and nothing else is guessed.
  */
 import type { ClockOffset } from '../../../shared/answers'
-import type { NodeRef, NodeState, NodeView } from '../../../shared/model'
+import type { NodeRef, NodeView } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
 import type { Credentials } from '../../rpc/credentials'
 import { failureOf, LabFailure } from '../failure'
 import type { ProcessOps } from '../observed/commands'
-import { DEAD_STATES, type HostBatch, type HostResponse, type Timed } from '../protocol'
-import { RemoteHost } from './remote-host'
+import { DEAD_STATES, type HostResponse } from '../protocol'
+import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { RemoteNode } from './remote-node'
 
-export interface AttachedNodeOptions {
+export interface AttachedNodeOptions extends RemoteHostOptions {
   readonly credentials: Credentials
-  readonly zeroMs: number
-  atMs(): number
-  send(batch: HostBatch): void
 }
 
-export class AttachedNode extends RemoteHost {
+export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   readonly ref: NodeRef
-  private readonly options: AttachedNodeOptions
-  private line: RemoteNode | null = null
-  private row: NodeView
-  private isClosed = false
-  private isSilent = false
-  /** The state that the node itself told last. */
-  private toldState: NodeState = 'running'
+  view: NodeView
 
   /** `first`: what it answered to whoever asked from outside. */
   constructor(ref: NodeRef, first: Neighbours, options: AttachedNodeOptions) {
-    super()
+    super(options)
     this.ref = ref
-    this.options = options
     const atMs = options.atMs()
     const port = Number(ref.address.slice(ref.address.lastIndexOf(':') + 1))
     const times = { sinceMs: atMs, startedAtMs: atMs }
     const unknown = { fingers: [], keys: 0, rpcPerSecond: 0, outside: true as const }
-    this.row = { ...ref, port, state: 'running', ...times, ...beliefsOf(first), ...unknown }
-  }
-
-  get view(): NodeView {
-    return this.row
-  }
-
-  get answers(): boolean {
-    return this.line !== null && !this.isSilent
+    this.view = { ...ref, port, state: 'running', ...times, ...beliefsOf(first), ...unknown }
   }
 
   get clock(): ClockOffset | null {
     return this.line?.clock ?? null
-  }
-
-  get errorMs(): number {
-    return this.line?.errorMs ?? 0
   }
 
   /** Begins to observe it; resolves when its first view has come, or when it refuses and stays seen from outside. */
@@ -64,9 +42,13 @@ export class AttachedNode extends RemoteHost {
       address: this.ref.address,
       credentials,
       zeroMs,
-      batch: (batch, missed) => this.heard(batch, missed),
+      batch: (batch, missed) => {
+        this.isSilent = false
+        // Where we found it is where it can be reached from here.
+        this.heard(batch, missed, { address: this.ref.address, port: this.view.port })
+      },
       cut: (why) => this.silent(why.message),
-      silence: (isSilent) => (isSilent ? this.silent('its process is silent') : this.answersAgain())
+      silence: (isSilent) => this.silence(isSilent)
     })
     this.line = line
     try {
@@ -74,7 +56,7 @@ export class AttachedNode extends RemoteHost {
     } catch {
       line.close()
       this.line = null
-      this.tell([this.changeOf(null, 'running')])
+      this.enter('running', undefined, true)
     }
   }
 
@@ -82,55 +64,48 @@ export class AttachedNode extends RemoteHost {
   see(answer: Neighbours): void {
     if (this.line !== null || this.isClosed) return
     const seen = beliefsOf(answer)
-    const { state, predecessor, successors, servedFrom } = this.row
+    const { state, predecessor, successors, servedFrom } = this.view
     const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })
     if (isSame && state === 'running') return
-    const { reason: _, ...row } = this.row
-    this.row = { ...row, ...seen, state: 'running' }
-    this.tell(state === 'running' ? [] : [this.changeOf(state, 'running')])
+    this.view = { ...this.view, ...seen }
+    if (state === 'running') this.tell([])
+    else this.enter('running')
   }
 
   /** It does not answer, and why. A refused connection is proof that nobody is there; of anything else nobody knows. */
   silent(why: string): void {
-    const { state } = this.row
+    const { state } = this.view
     if (this.isClosed || DEAD_STATES.includes(state)) return
     this.isSilent = true
     const isGone = /ECONNREFUSED|stream ended/.test(why)
-    const now = isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung'
-    if (now !== state) this.enter(now, `no answer: ${why}`)
-  }
-
-  /** The node goes on as it was: it tells nothing by itself, because nothing has changed for it. */
-  private answersAgain(): void {
-    this.isSilent = false
-    if (this.row.state === 'hung') this.enter(this.toldState)
+    this.enter(isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung', `no answer: ${why}`)
   }
 
   async crash(): Promise<HostResponse<'crash'>> {
-    const { keys } = this.row
-    const answer = await this.ask('crash', { node: this.ref.id }).catch((cause: unknown) => {
+    // With copies elsewhere, nobody here can say which of its records were the last.
+    const keysLost = this.view.views === undefined ? this.view.keys : 0
+    await this.ask('crash', { node: this.ref.id }).catch((cause: unknown) => {
       // The line may break before the answer has left: that is what was asked for.
-      if (['cancelled', 'unavailable'].includes(failureOf(cause).code)) return { keysLost: keys }
-      throw cause
+      if (this.isSilent || !['cancelled', 'unavailable'].includes(failureOf(cause).code)) throw cause
     })
     this.enter('crashed')
-    return { node: this.row, keysLost: answer.keysLost }
+    return { node: this.view, keysLost }
   }
 
   async suspend(): Promise<NodeView> {
     await this.ask('hang', { node: this.ref.id })
-    return this.row
+    return this.view
   }
 
   async resume(): Promise<NodeView> {
     await this.ask('resume', { node: this.ref.id })
-    return this.row
+    return this.view
   }
 
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
     const answer = await this.ask('leave', { node: this.ref.id, abandonKeys })
     if (answer.unfinished === undefined) this.enter('left')
-    return { ...answer, node: this.row }
+    return { ...answer, node: this.view }
   }
 
   start(): Promise<NodeView> {
@@ -144,44 +119,6 @@ export class AttachedNode extends RemoteHost {
     return Promise.reject(
       new LabFailure('conflict', `node is seen from outside, and takes no commands: ${this.ref.id}`)
     )
-  }
-
-  async close(): Promise<void> {
-    this.isClosed = true
-    this.line?.close()
-  }
-
-  private heard(batch: HostBatch, missed: number): void {
-    this.isSilent = false
-    const [node] = batch.nodes.slice(-1)
-    this.toldState = node?.state ?? this.toldState
-    // Where we found it is where it can be reached from here.
-    if (node !== undefined) this.row = { ...node, address: this.ref.address, port: this.row.port }
-    const { id } = this.ref
-    const atMs = this.options.atMs()
-    const gap: Timed[] =
-      missed === 0 ? [] : [{ type: 'error', text: `batches of ${id} missed: ${missed}`, nodes: [id], atMs }]
-    this.options.send({ ...batch, nodes: node === undefined ? [] : [this.row], events: [...batch.events, ...gap] })
-  }
-
-  private enter(state: NodeState, reason?: string): void {
-    const before = this.row.state
-    if (before === state) return
-    const { reason: _, ...row } = this.row
-    const why = reason === undefined ? {} : { reason }
-    this.row = { ...row, state, sinceMs: this.options.atMs(), ...why }
-    this.tell([{ ...this.changeOf(before, state), ...why }])
-  }
-
-  private changeOf(before: NodeState | null, after: NodeState): Extract<Timed, { type: 'node-state' }> {
-    const { id: node, address } = this.ref
-    return { type: 'node-state', node, address, before, after, atMs: this.options.atMs() }
-  }
-
-  private tell(events: Timed[]): void {
-    const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses: {} }
-    const counts = DEAD_STATES.includes(this.row.state) ? { keys: 0, density: [] } : {}
-    this.options.send({ ...none, atMs: this.options.atMs(), nodes: [this.row], events, ...counts })
   }
 }
 

@@ -1,23 +1,41 @@
 /** A process with one node, on this machine or another one: a host that is asked over the network. */
 import type { ClockOffset } from '../../../shared/answers'
-import type { NodeView } from '../../../shared/model'
+import type { NodeState, NodeView } from '../../../shared/model'
 import type { ProcessOps } from '../observed/commands'
-import type { Handlers, HostOp, HostRequest, HostResponse } from '../protocol'
+import {
+  DEAD_STATES,
+  type Handlers,
+  type HostBatch,
+  type HostOp,
+  type HostRequest,
+  type HostResponse,
+  type Timed
+} from '../protocol'
 import type { NodeOrder } from './process-host'
+import type { RemoteNode } from './remote-node'
 
-export abstract class RemoteHost {
+export interface RemoteHostOptions {
+  /** Time of day at the zero of lab time, ms since 1970. */
+  readonly zeroMs: number
+  atMs(): number
+  send(batch: HostBatch): void
+}
+
+export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostOptions> {
   /** A pool holds it beside threads, which are hosts as well. */
   readonly host = this
   /** Until when it has told everything, lab time, ms. */
   toldMs = -Infinity
   /** The node as it was last seen; null before it is known who it is. */
-  abstract readonly view: NodeView | null
-  /** Whether it answers commands at this moment. */
-  abstract readonly answers: boolean
+  abstract view: NodeView | null
   /** Its clock, where another machine may have it. */
   abstract readonly clock: ClockOffset | null
-  /** How far the times that it tells may be off from ours, ms. */
-  abstract readonly errorMs: number
+  protected readonly options: Options
+  protected line: RemoteNode | null = null
+  protected isSilent = false
+  protected isClosed = false
+  /** The state that the node itself told last. */
+  protected toldState: NodeState = 'running'
   /** What happens to the process itself; all else is asked of its node. */
   private readonly own: Handlers = {
     crash: () => this.crash(),
@@ -32,6 +50,20 @@ export abstract class RemoteHost {
     }
   }
 
+  constructor(options: Options) {
+    this.options = options
+  }
+
+  /** Whether it answers commands at this moment. */
+  get answers(): boolean {
+    return this.line !== null && !this.isSilent
+  }
+
+  /** How far the times that it tells may be off from ours, ms. */
+  get errorMs(): number {
+    return this.line?.errorMs ?? 0
+  }
+
   /** Stands before the names that the node gives to messages in hand. */
   get prefix(): string {
     return `${this.view?.id.slice(0, 8) ?? ''}.`
@@ -43,9 +75,54 @@ export abstract class RemoteHost {
     return own?.(request) ?? (this.ask(op as keyof ProcessOps, request as never) as Promise<never>)
   }
 
-  abstract start(order: NodeOrder): Promise<NodeView>
   /** Nothing is told of it any more. */
-  abstract close(): Promise<void>
+  async close(): Promise<void> {
+    this.isClosed = true
+    this.line?.close()
+  }
+
+  /** The process stands still, or goes on as it was: then it tells nothing by itself, because nothing has changed for it. */
+  protected silence(isSilent: boolean): void {
+    if (this.view === null || DEAD_STATES.includes(this.view.state)) return
+    this.isSilent = isSilent
+    if (isSilent) this.enter('hung', 'no answer: its process is silent')
+    else if (this.view.state === 'hung') this.enter(this.toldState)
+  }
+
+  /** Passes a batch of the node on, with its view as `seen` from here. */
+  protected heard(batch: HostBatch, missed: number, seen: Partial<NodeView>): void {
+    if (this.isClosed || this.view === null) return
+    const { id } = this.view
+    const node = batch.nodes.at(-1)
+    this.toldState = node?.state ?? this.toldState
+    if (node !== undefined) this.view = { ...node, ...seen }
+    const atMs = this.options.atMs()
+    const gap: Timed[] =
+      missed === 0 ? [] : [{ type: 'error', text: `batches of ${id} missed: ${missed}`, nodes: [id], atMs }]
+    this.options.send({ ...batch, nodes: node === undefined ? [] : [this.view], events: [...batch.events, ...gap] })
+  }
+
+  /** Tells of a state that is seen from here, and that the node cannot tell. `isFirst`: it is new on the list. */
+  protected enter(state: NodeState, reason?: string, isFirst = false): void {
+    if (this.view === null || this.isClosed || (this.view.state === state && !isFirst)) return
+    const { reason: _, ...view } = this.view
+    const atMs = this.options.atMs()
+    const why = reason === undefined ? {} : { reason }
+    const copies = view.views === undefined ? {} : { views: [], copies: 0 }
+    const none = DEAD_STATES.includes(state) ? { keys: 0, rpcPerSecond: 0, servedFrom: null, ...copies } : {}
+    this.view = { ...view, state, sinceMs: atMs, ...why, ...none }
+    const before = isFirst ? null : view.state
+    this.tell([{ type: 'node-state', node: view.id, address: view.address, before, after: state, atMs, ...why }])
+  }
+
+  protected tell(events: Timed[]): void {
+    if (this.view === null) return
+    const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses: {} }
+    const counts = DEAD_STATES.includes(this.view.state) ? { keys: 0, density: [] } : {}
+    this.options.send({ ...none, atMs: this.options.atMs(), nodes: [this.view], events, ...counts })
+  }
+
+  abstract start(order: NodeOrder): Promise<NodeView>
   protected abstract crash(): Promise<HostResponse<'crash'>>
   protected abstract suspend(): Promise<NodeView>
   protected abstract resume(): Promise<NodeView>

@@ -7,7 +7,9 @@ import type { Answer__Output } from '../../rpc/generated/toruslab/Answer'
 import type { Told__Output } from '../../rpc/generated/toruslab/Told'
 import { ObserverClient } from '../../rpc/observer-client'
 import { failureOf, LabFailure } from '../failure'
+import { inTime } from '../in-time'
 import type { ProcessOps } from '../observed/commands'
+import type { CopyPiece } from '../observed/journal'
 import type { HostBatch } from '../protocol'
 import { correctionOf, offsetOf, type Sample } from './clock-offset'
 import { readShifted, shiftCalls, writeShifted } from './lab-times'
@@ -51,6 +53,7 @@ export class RemoteNode {
   private heard = 0
   private pauseMs = FIRST_PAUSE_MS
   private shiftMs = 0
+  private pieces: Buffer[] = []
   /** How far the clock there is ahead; null before it has been asked. */
   clock: ClockOffset | null = null
   private correctionMs = 0
@@ -86,25 +89,36 @@ export class RemoteNode {
     return this.firstHeard
   }
 
-  /** Asks the process. When it answers, the batches with the effects have been given. Rejects with LabFailure. */
+  /**
+   * Asks the process. When it answers, the batches with the effects have been given. Rejects with LabFailure, also when it has
+   * fallen silent: it does what was asked when it goes on.
+   */
   async ask<O extends keyof ProcessOps>(
     command: O,
-    request: ProcessOps[O]['request'],
-    timeoutMs = Infinity
+    request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {
-    const answer = await this.answerOf(command, writeShifted(request, this.shiftMs), timeoutMs)
+    const asked = this.wholeAnswerOf(command, writeShifted(request, this.shiftMs))
+    do {
+      const text = await inTime(asked, SILENT_MS)
+      if (text !== undefined) return readShifted(text, this.shiftMs) as ProcessOps[O]['response']
+    } while (!this.isSilent)
+    throw new LabFailure('unavailable', `process is silent: ${this.options.address}`)
+  }
+
+  private async wholeAnswerOf(command: string, request: string): Promise<string> {
+    const answer = await this.answerOf(command, request)
     const values = [answer.value]
     for (let { rest } = answer; rest !== '';) {
-      const more = await this.answerOf('rest', JSON.stringify({ rest }), timeoutMs)
+      const more = await this.answerOf('rest', JSON.stringify({ rest }))
       values.push(more.value)
       rest = more.rest
     }
     await this.heardUpTo(answer.number)
-    return readShifted(values.join(''), this.shiftMs) as ProcessOps[O]['response']
+    return values.join('')
   }
 
-  private async answerOf(command: string, request: string, timeoutMs: number): Promise<Answer__Output> {
-    const answer = await this.client.ask(command, request, timeoutMs).catch((cause: unknown) => {
+  private async answerOf(command: string, request: string): Promise<Answer__Output> {
+    const answer = await this.client.ask(command, request, Infinity).catch((cause: unknown) => {
       const { code, message } = failureOf(cause)
       throw new LabFailure(code, message)
     })
@@ -166,7 +180,10 @@ export class RemoteNode {
     this.run = run
     this.heard = number
     this.shiftMs = zeroMs - this.correctionMs - this.options.zeroMs
-    const batch = readShifted(changes, this.shiftMs) as HostBatch
+    const batch = readShifted(changes, this.shiftMs) as HostBatch | CopyPiece
+    if ('copyPiece' in batch) return void this.pieces.push(Buffer.from(batch.copyPiece, 'base64'))
+    if (this.pieces.length > 0) batch.copyNews = Buffer.concat(this.pieces.splice(0))
+    batch.copyShiftMs = this.shiftMs
     if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.shiftMs)
     this.options.batch(batch, missed)
     this.tellFirst.heard()
