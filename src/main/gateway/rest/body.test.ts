@@ -1,7 +1,7 @@
-import type { IncomingMessage } from 'node:http'
-import { Readable } from 'node:stream'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { Readable, Writable } from 'node:stream'
 import { expect, test } from 'vitest'
-import { readJson } from './body'
+import { readJson, sendJson } from './body'
 
 /** A request whose body comes in chunks of `size` bytes. */
 function request(body: Buffer, size: number): IncomingMessage {
@@ -10,6 +10,13 @@ function request(body: Buffer, size: number): IncomingMessage {
   )
   return Object.assign(Readable.from(chunks), { headers: {}, complete: true }) as unknown as IncomingMessage
 }
+
+test('a long answer waits for its reader, and leaves no listeners behind', async () => {
+  const reader = new Writable({ write: (_chunk, _encoding, done) => setImmediate(done) })
+  const response = Object.assign(reader, { headersSent: true }) as unknown as ServerResponse
+  await sendJson({ method: 'GET' } as IncomingMessage, response, {}, { text: 'x'.repeat(3_000_000) })
+  expect(reader.eventNames()).toEqual([])
+})
 
 test.each([1, 2, 3, 5, 1000])('a body is the same in chunks of %i bytes, and refused where it is cut', async (size) => {
   const value = { text: 'é😀\n€ and so on' }

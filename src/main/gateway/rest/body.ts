@@ -1,6 +1,5 @@
 /** Bodies in and out: JSON within a bound. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { once } from 'node:events'
 import { jsonParts } from '../../../shared/json-parts'
 import { Pace, paced } from '../../files/pace'
 import { refuse } from './errors'
@@ -71,6 +70,17 @@ export function send(
 /** From this size on an answer is sent as it is written, in characters. */
 const WHOLE_CHARS = 1024 * 1024
 
+/** Resolves when the reader has read on, or is gone. */
+function hasRoom(response: ServerResponse): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      response.off('drain', done).off('close', done)
+      resolve()
+    }
+    response.on('drain', done).on('close', done)
+  })
+}
+
 /** Sends an answer as JSON. One that is long leaves turns to others while it is written, and waits for its reader. */
 export async function sendJson(
   request: IncomingMessage,
@@ -86,7 +96,7 @@ export async function sendJson(
     if (text.length < WHOLE_CHARS || request.method === 'HEAD') continue
     if (response.destroyed) return
     if (!response.headersSent) response.writeHead(200, headers)
-    if (!response.write(text)) await Promise.race([once(response, 'drain'), once(response, 'close')])
+    if (!response.write(text)) await hasRoom(response)
     text = ''
   }
   if (response.headersSent) response.end(text)
