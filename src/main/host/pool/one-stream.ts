@@ -79,7 +79,6 @@ export class OneStream {
 
   /** Resolves when everything that happened until now has been passed on. */
   async caughtUp(): Promise<void> {
-    this.hasNews = true
     const mine = ++this.asked
     while (this.answered < mine && !this.isClosed) {
       await (this.round ?? this.begin())
@@ -132,7 +131,9 @@ export class OneStream {
 
   /** Asks everybody who has not told everything since then to do so; resolves to the time until which all have, ms. */
   private async sync(startMs: number, sinceMs: number): Promise<number> {
-    const asked = this.options.asked(this.hasNews).filter((member) => !this.late.has(member))
+    const asked = this.options
+      .asked(this.hasNews || this.asked > this.answered)
+      .filter((member) => !this.late.has(member))
     const times = asked.map(async (member) => {
       if (member.toldMs >= sinceMs) return member.toldMs
       if (!isThread(member)) this.late.add(member)
