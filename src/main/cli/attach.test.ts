@@ -60,8 +60,10 @@ test('from one address the whole ring is found, asked, commanded, and joined by 
   await keysSettled(lab, 20)
   expect([nodeOf(lab, node.id).outside, lab.model.health.lostKeys]).toEqual([undefined, 0])
   await ok(lab, 'node.leave', { node: node.id })
-  await ok(lab, 'node.crash', { node: id })
-  expect(nodeOf(lab, id).state).toBe('crashed')
+  await expect.poll(() => ring.ids.reduce((sum, one) => sum + nodeOf(lab, one).keys, 0)).toBe(20)
+  const { keysLost } = await ok(lab, 'node.crash', { node: id })
+  expect([nodeOf(lab, id).state, lab.model.health.lostKeys]).toEqual(['crashed', keysLost])
+  expect((await ok(lab, 'key.list', {})).total).toBe(20 - keysLost)
   expect(await refusal(lab, 'node.restart', { node: id })).toMatchObject({ message: expect.stringContaining(id) })
   expect(listener.gaps()).toEqual([])
   // Letting go of the ring leaves it as it is.

@@ -34,9 +34,16 @@ afterEach(async () => {
 })
 afterAll(() => rm(outDir, { recursive: true, force: true }))
 
-function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3): Lab {
+function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3, dataDir?: string): Lab {
   const program = { command: process.execPath, args }
-  return createLab({ connect: (options) => new InlineHost(options), program, protoDir: PROTO_DIR, threads, replicas })
+  return createLab({
+    connect: (options) => new InlineHost(options),
+    program,
+    protoDir: PROTO_DIR,
+    threads,
+    replicas,
+    dataDir
+  })
 }
 
 const isAlive = (pid: number): boolean => {
@@ -128,8 +135,8 @@ test('with one copy, the keys of a process beside several threads are out of rea
   // Longer than one message of the line that the lab hears the process by.
   const value = { encoding: 'utf8', data: 'v'.repeat(1_000_000) } as const
   await Promise.all(Array.from({ length: 8 }, (_, i) => ok(lab, 'key.put', { key: `big${i}`, value })))
-  const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
   await ok(lab, 'node.hang', { node })
+  const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
   await expect.poll(() => lab.model.health.lostBy).toEqual({ hung: held.length })
   expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(72)
   expect((await ok(lab, 'node.crash', { node })).keysLost).toBe(held.length)
@@ -137,6 +144,17 @@ test('with one copy, the keys of a process beside several threads are out of rea
   expect((await ok(lab, 'losses.list', {})).rows.map(({ key }) => key).sort()).toEqual(held)
   await keysSettled(lab, 72 - held.length)
   expect([lab.model.nodes.size, listener.gaps()]).toEqual([4, []])
+})
+
+test('a process has no disk, so it hands its keys over when a lab with a data folder ends', async () => {
+  const open = () => processLab(undefined, 1, 1, join(outDir, 'data'))
+  lab = open()
+  await ok(lab, 'lab.start', { count: 1, ids: ['1'.repeat(40)], sampleKeys: 20 })
+  await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })
+  await lab.close()
+  lab = open()
+  await ok(lab, 'lab.reopen', {})
+  expect((await ok(lab, 'key.list', {})).total).toBe(20)
 })
 
 test('a ring of processes alone answers, and ends with its lab, one that stands still included', async () => {

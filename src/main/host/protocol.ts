@@ -367,7 +367,7 @@ export interface HostConnection {
   onBatch(listener: (batch: HostBatch) => void): void
   /** Told once when the host ended without being closed. */
   onExit(listener: (reason: string) => void): void
-  /** Stops every node and the host, within two seconds. */
+  /** Stops every node and the host, within two seconds after processes have handed over what is to be kept. */
   close(): Promise<void>
 }
 

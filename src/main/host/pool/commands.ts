@@ -33,6 +33,8 @@ function nodeTable(pool: HostPool): Handlers {
       const home = pool.homeOf(request.node)
       return (isThread(home) ? await threads.open(home.place) : home).host.call(op, request)
     }
+  /** A process that is stopped or killed cannot tell of its last writes, so it is heard first. */
+  const hasProcess = (nodes: readonly Id[]): boolean => nodes.some((node) => processes.byId.has(node))
   /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
   const lostWith = async (home: Member, nodes: readonly Id[], told: number): Promise<number> => {
     const { spread } = pool
@@ -41,7 +43,10 @@ function nodeTable(pool: HostPool): Handlers {
     return nodes.reduce((sum, node) => sum + spread.index.takeLost(node), 0)
   }
   return {
-    hang: atHome('hang'),
+    hang: async (request) => {
+      if (hasProcess([request.node])) await pool.caughtUp()
+      return atHome('hang')(request)
+    },
     resume: atHome('resume'),
     leave: atHome('leave'),
     ping: atHome('ping'),
@@ -52,11 +57,13 @@ function nodeTable(pool: HostPool): Handlers {
       return {}
     },
     crash: async ({ node }) => {
+      if (hasProcess([node])) await pool.caughtUp()
       const home = pool.homeOf(node)
       const answer = await home.host.call('crash', { node })
       return { ...answer, keysLost: await lostWith(home, [node], answer.keysLost) }
     },
     crashMany: async ({ nodes }) => {
+      if (hasProcess(nodes)) await pool.caughtUp()
       const byHome = new Map<Member, Id[]>()
       for (const node of nodes) {
         const home = pool.homeOf(node)

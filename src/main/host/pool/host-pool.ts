@@ -155,6 +155,7 @@ export class HostPool implements HostConnection {
   }
 
   async close(): Promise<void> {
+    if (this.keeps) await this.processes.handOver()
     this.isClosed = true
     this.notes.isPaused = true
     await this.threads.settled()
@@ -279,7 +280,7 @@ export class HostPool implements HostConnection {
       // Changes of copies always stand in order.
       asked: (hasNews) => [
         ...(hasNews || this.spread !== null ? threads.up : []),
-        ...(hasNews ? processes.answering.filter(({ view }) => !DEAD_STATES.includes(view?.state ?? 'running')) : [])
+        ...(hasNews ? processes.answering : [])
       ],
       tell: (batch, news) => {
         this.spread?.index.take(news)

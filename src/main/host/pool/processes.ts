@@ -6,6 +6,7 @@ import { Credentials } from '../../rpc/credentials'
 import { RingTls } from '../../rpc/ring-tls'
 import type { Shown } from '../enrollment'
 import { failureOf, LabFailure } from '../failure'
+import { inTime } from '../in-time'
 import type { HostOp, HostRequest, HostResponse } from '../protocol'
 import type { NodeProgram } from '../remote/node-child'
 import { type NodeOrder, ProcessHost, TakenId } from '../remote/process-host'
@@ -17,6 +18,8 @@ import type { HostPool } from './host-pool'
 const CONTACTS = 3
 /** Ids that the system's ports hash to are tried until one is free: on a small circle they meet. */
 const IDS_TRIED = 16
+/** How long the end of the lab waits for keys of processes, ms. */
+const HAND_OVER_MS = 5000
 
 export class Processes {
   readonly byId = new Map<Id, RemoteHost>()
@@ -148,6 +151,13 @@ export class Processes {
     if (settings.successors !== own.successors || settings.replicas !== (own.replicas ?? 1))
       await pool.empty({ settings, inMemory: pool.inMemory })
     return { nodes, settings }
+  }
+
+  /** The processes of this lab have no disk. They leave, so that the nodes of threads keep their keys for the next run. */
+  async handOver(): Promise<void> {
+    if (!this.pool.threads.live().some(({ state }) => state === 'running')) return
+    const own = this.answering.filter((host) => host instanceof ProcessHost)
+    await inTime(Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
   /** Ends the processes of this lab, and lets go of those of others. */

@@ -136,6 +136,12 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     return { ...answer, node: this.seen() }
   }
 
+  /** Leaves, or goes on leaving: Ctrl+C in a terminal reaches the process too. */
+  async handOver(): Promise<void> {
+    const { ended } = this.up()
+    await this.leave(false).catch(() => ended)
+  }
+
   /** Rejects with LabFailure where the process does not answer. */
   ask<O extends keyof ProcessOps>(op: O, request: ProcessOps[O]['request']): Promise<ProcessOps[O]['response']> {
     if (this.line === null) return Promise.reject(this.notUp())

@@ -1,6 +1,6 @@
 /** A process with one node, on this machine or another one: a host that is asked over the network. */
 import type { ClockOffset } from '../../../shared/answers'
-import type { NodeState, NodeView } from '../../../shared/model'
+import type { LossCounts, NodeState, NodeView } from '../../../shared/model'
 import type { ProcessOps } from '../observed/commands'
 import {
   DEAD_STATES,
@@ -56,7 +56,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
 
   /** Whether it answers commands at this moment. */
   get answers(): boolean {
-    return this.line !== null && !this.isSilent
+    return this.line !== null && !this.isSilent && !DEAD_STATES.includes(this.view?.state ?? 'starting')
   }
 
   /** How far the times that it tells may be off from ours, ms. */
@@ -112,12 +112,16 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     const none = DEAD_STATES.includes(state) ? { keys: 0, rpcPerSecond: 0, servedFrom: null, ...copies } : {}
     this.view = { ...view, state, sinceMs: atMs, ...why, ...none }
     const before = isFirst ? null : view.state
-    this.tell([{ type: 'node-state', node: view.id, address: view.address, before, after: state, atMs, ...why }])
+    const { id: node, address, keys } = view
+    const events: Timed[] = [{ type: 'node-state', node, address, before, after: state, atMs, ...why }]
+    // With one copy, the number that it told last is all that is known of what went with it.
+    if ((state !== 'crashed' && state !== 'hung') || view.views !== undefined || keys === 0) return this.tell(events)
+    this.tell([...events, { type: 'keys-lost', node, cause: state, keys, sample: [], atMs }], { [state]: keys })
   }
 
-  protected tell(events: Timed[]): void {
+  protected tell(events: Timed[], losses: LossCounts = {}): void {
     if (this.view === null) return
-    const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses: {} }
+    const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses }
     const counts = DEAD_STATES.includes(this.view.state) ? { keys: 0, density: [] } : {}
     this.options.send({ ...none, atMs: this.options.atMs(), nodes: [this.view], events, ...counts })
   }
