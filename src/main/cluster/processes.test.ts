@@ -132,17 +132,19 @@ test('with one copy, the keys of a process beside several threads are out of rea
     await ok(lab, 'key.generate', { count: 1, ...(count % 2 === 0 ? { from: node } : {}) })
     await keysSettled(lab, count)
   }
-  // Longer than one message of the line that the lab hears the process by.
-  const value = { encoding: 'utf8', data: 'v'.repeat(1_000_000) } as const
-  await Promise.all(Array.from({ length: 8 }, (_, i) => ok(lab, 'key.put', { key: `big${i}`, value })))
+  // Longer than one piece of the line that the lab hears the process by.
+  const value = { encoding: 'utf8', data: 'v'.repeat(1_048_576) } as const
+  await ok(lab, 'key.put', { key: 'big', value })
+  await keysSettled(lab, 65)
   await ok(lab, 'node.hang', { node })
   const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
+  expect(held).toContain('big')
   await expect.poll(() => lab.model.health.lostBy).toEqual({ hung: held.length })
-  expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(72)
+  expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(65)
   expect((await ok(lab, 'node.crash', { node })).keysLost).toBe(held.length)
   await ok(lab, 'node.forget', { node })
   expect((await ok(lab, 'losses.list', {})).rows.map(({ key }) => key).sort()).toEqual(held)
-  await keysSettled(lab, 72 - held.length)
+  await keysSettled(lab, 65 - held.length)
   expect([lab.model.nodes.size, listener.gaps()]).toEqual([4, []])
 })
 
@@ -159,8 +161,8 @@ test('a process has no disk, so it hands its keys over when a lab with a data fo
 
 test('a ring of processes alone answers, and ends with its lab, one that stands still included', async () => {
   lab = processLab()
-  const nodes = []
-  for (let i = 0; i < 3; i++) nodes.push((await ok(lab, 'node.add', { process: true })).node)
+  // All at once: one of them begins the ring.
+  const nodes = await Promise.all([1, 2, 3].map(async () => (await ok(lab, 'node.add', { process: true })).node))
   await settled(lab, 3)
   const put = await ok(lab, 'key.put', { key: 'k', value: { encoding: 'utf8', data: 'v' } })
   expect(put.ok).toBe(true)

@@ -19,16 +19,17 @@ export function comingTable(pool: HostPool): Handlers {
     founding = Promise.allSettled([first]).then(() => (founding = null))
     return first
   }
-  const bringUp = async <T>(thread: Thread, work: () => Promise<T>): Promise<T> => {
+  /** `thread`: null for a process, which is told whom to join by when it starts. */
+  const bringUp = async <T>(thread: Thread | null, work: () => Promise<T>): Promise<T> => {
     while (founding !== null) await founding
-    const comes = pool.introduce(thread).then(work)
+    const comes = thread === null ? work() : pool.introduce(thread).then(work)
     return pool.live.length > 0 ? comes : begin(comes)
   }
   /** Ids that are on their way, so that two of the same meet in one thread. */
   const coming = new Map<Id, Thread>()
   return {
     add: async (request) => {
-      if (request.process === true) return { node: await processes.add(request) }
+      if (request.process === true) return { node: await bringUp(null, () => processes.add(request)) }
       const { id } = request
       const known = id === null ? undefined : (threads.homeOf(id) ?? coming.get(id))
       const thread = known ?? (await threads.open((ordersOf(threads, 1)[0] as Order).place))
@@ -41,7 +42,7 @@ export function comingTable(pool: HostPool): Handlers {
     },
     restart: async (request) => {
       const home = pool.homeOf(request.node)
-      if (!isThread(home)) return { node: await processes.restart(request.node) }
+      if (!isThread(home)) return { node: await bringUp(null, () => processes.restart(request.node)) }
       const thread = await threads.open(home.place)
       return bringUp(thread, () => thread.host.call('restart', request))
     },

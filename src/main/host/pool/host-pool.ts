@@ -82,7 +82,7 @@ export class HostPool implements HostConnection {
   private starting: HostBatch['starting'] = null
   /** Calls that were told of until now. */
   private calls = 0
-  private isClosed = false
+  isClosed = false
 
   constructor(options: HostPoolOptions) {
     this.options = options

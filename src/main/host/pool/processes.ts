@@ -73,6 +73,7 @@ export class Processes {
   /** Starts a process with a node that joins the ring. */
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
     const { pool, byId, coming } = this
+    if (pool.isClosed) throw new LabFailure('cancelled', 'host is closed')
     const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + coming.size
     if (count >= MAX_PROCESSES)
       throw new LabFailure('conflict', `too many processes: ${count + 1} (limit ${MAX_PROCESSES})`)
@@ -105,7 +106,7 @@ export class Processes {
 
   /** Starts the process of a node again. */
   async restart(node: Id): Promise<NodeView> {
-    const host = this.byId.get(node) as RemoteHost
+    const host = this.pool.homeOf(node) as RemoteHost
     return host.start(this.order(node, host.view?.port ?? 0))
   }
 
