@@ -56,6 +56,13 @@ test('entries are put as they are, from the node asked for', async () => {
   expect(puts).toEqual([{ from: 'n1', key: 'a', value: 'hi', ttlMs: 5 }])
 })
 
+test('of large values a few are under way at once', async () => {
+  const { tasks, inFlight } = setUp()
+  const large = { encoding: 'utf8' as const, data: 'v'.repeat(1024 * 1024), ttlMs: 0 }
+  await tasks.run({ ...base, source: { kind: 'entries', entries: [...'abcdef'].map((key) => ({ key, ...large })) } })
+  expect(inFlight()).toBe(4)
+})
+
 test('keys are put in the order of their ids, runs of neighbours from one node each', async () => {
   const { tasks, puts } = setUp()
   await tasks.run({ ...base, source: { kind: 'generate', count: 600, prefix: 'k' } })

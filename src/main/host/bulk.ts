@@ -11,6 +11,8 @@ import { bytesOf } from './values'
 
 /** Puts under way at once. */
 export const BULK_IN_FLIGHT = 64
+/** Fewer where values are large, so that none waits behind others until its deadline: about so many characters. */
+const CHARS_IN_FLIGHT = 4 * 1024 * 1024
 /** Keys that are put in one way around the ring. */
 const LAP = 20_000
 /** Neighbouring keys that start at the same node when any will do. */
@@ -74,7 +76,9 @@ export class BulkTasks {
     }
     // The queue itself fails when no node is left to start at.
     const ended = (): Promise<void> => worker().catch((cause) => this.end(view, 'failed', failureOf(cause).message))
-    await Promise.all(Array.from({ length: Math.min(BULK_IN_FLIGHT, total) }, ended))
+    const chars = source.kind === 'entries' ? source.entries.reduce((sum, { data }) => sum + data.length, 0) : 0
+    const fitting = Math.ceil((CHARS_IN_FLIGHT * total) / (chars + 1))
+    await Promise.all(Array.from({ length: Math.min(BULK_IN_FLIGHT, total, fitting) }, ended))
     this.end(view, 'done')
     return { ...view }
   }
