@@ -134,11 +134,11 @@ test('with one copy, the keys of a process beside several threads are out of rea
   }
   // Longer than one piece of the line that the lab hears the process by.
   const value = { encoding: 'utf8', data: 'v'.repeat(1_048_576) } as const
-  await ok(lab, 'key.put', { key: 'big', value })
+  await ok(lab, 'key.put', { key: 'large', value })
   await keysSettled(lab, 65)
   await ok(lab, 'node.hang', { node })
   const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
-  expect(held).toContain('big')
+  expect(held).toContain('large')
   await expect.poll(() => lab.model.health.lostBy).toEqual({ hung: held.length })
   expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(65)
   expect((await ok(lab, 'node.crash', { node })).keysLost).toBe(held.length)
