@@ -71,7 +71,7 @@ export class Losses {
 
   /** Enters a loss, or what happened to the same write since. */
   enter(loss: Loss): void {
-    const before = this.remove(loss.key)
+    const before = this.forget(loss.key)
     const isNews = before === undefined || before.node !== loss.node || before.cause !== loss.cause
     this.byKey.set(loss.key, isNews ? loss : { ...loss, atMs: before.atMs })
     this.count(loss.cause, 1)
@@ -84,19 +84,14 @@ export class Losses {
     if (loss === undefined) return
     const order = compareVersions(version, loss.write.version)
     if (order < 0) return
-    this.remove(key)
+    this.forget(key)
     if (order === 0) this.tell('keys-found', loss)
-  }
-
-  /** Nobody misses it any more. */
-  forget(key: string): void {
-    this.remove(key)
   }
 
   /** Forgets what would have expired by now. */
   expire(nowMs: number): void {
     for (const { key, expiresAtMs } of this.byKey.values())
-      if (expiresAtMs !== 0 && expiresAtMs <= nowMs) this.remove(key)
+      if (expiresAtMs !== 0 && expiresAtMs <= nowMs) this.forget(key)
   }
 
   takeNews(): LossNews[] {
@@ -111,7 +106,8 @@ export class Losses {
     this.news.clear()
   }
 
-  private remove(key: string): Loss | undefined {
+  /** Nobody misses it any more. Returns what stood there. */
+  forget(key: string): Loss | undefined {
     const loss = this.byKey.get(key)
     if (loss === undefined) return undefined
     this.byKey.delete(key)

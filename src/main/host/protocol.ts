@@ -104,8 +104,6 @@ export interface PastTime {
   live: Id[]
 }
 
-export type RequestOp = LookupView['op']
-
 /** A node that is known and not up: restored from a snapshot, or kept when its host ended. */
 export type DeadNode = Pick<
   NodeView,
@@ -200,7 +198,7 @@ export interface HostOps {
   request: {
     request: {
       from: Id | null
-      op: RequestOp
+      op: LookupView['op']
       key: string | null
       id: Id | null
       value: Bytes | null

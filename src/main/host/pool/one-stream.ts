@@ -6,6 +6,7 @@
 import { isRoutine } from '../../../shared/events'
 import type { NodeView } from '../../../shared/model'
 import { joinColumns, sortedColumns } from '../../../shared/rpc-columns'
+import { inTime } from '../in-time'
 import type { HostBatch, Timed } from '../protocol'
 import { CausalOrder, type EventClock } from './causal-order'
 import type { CopyNews } from './copy-feed'
@@ -142,11 +143,8 @@ export class OneStream {
       this.late.delete(member)
       return Math.max(startMs, (answer?.atMs ?? 0) - member.errorMs)
     })
-    let timer: NodeJS.Timeout | undefined
     const boundMs = asked.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
-    const bound = new Promise<number>((resolve) => (timer = setTimeout(() => resolve(startMs), boundMs)))
-    const all = Promise.all(times).then((found) => Math.min(...found))
-    return Promise.race([all, bound]).finally(() => clearTimeout(timer))
+    return Math.min(...((await inTime(Promise.all(times), boundMs)) ?? [startMs]))
   }
 
   /** Tells what there is and happened until then. */

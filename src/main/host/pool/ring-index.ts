@@ -115,8 +115,7 @@ export class RingIndex {
     const { what, node, key, cause, record, version } = news
     const { keys } = this
     if (what === 'written' && record !== null) this.written(node, record)
-    else if (what === 'dropped' && (news.to === '' || this.others.isOurs(news.to))) keys.dropped(node, key)
-    else if (what === 'dropped') keys.wentAbroad(node, key, news.to)
+    else if (what === 'dropped') keys.wentAbroad(node, key, this.others.isOurs(news.to) ? '' : news.to)
     else if (what === 'gone') this.lostWith.set(node, this.gone(node, cause))
     else if (what === 'hidden') keys.hide(node, this.others.hasUnseenCopies() ? [] : this.heldBy(node))
     else if (what === 'shown') keys.show(node, this.heldBy(node))

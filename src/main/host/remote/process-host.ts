@@ -94,7 +94,8 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
       if (request !== undefined) await line.ask(op, request)
     }
     await inTime(child.running, READY_TIMEOUT_MS)
-    await this.catchUp()
+    // This answer comes after all that the node did until then.
+    await this.ask('sync', {})
   }
 
   /** SIGKILL. Resolves when the process is gone; the index of the ring knows what was lost. */
@@ -116,14 +117,9 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   /** SIGCONT. Resolves when it answers again. */
   async resume(): Promise<NodeView> {
     this.up().resume()
-    await this.catchUp()
+    await this.ask('sync', {})
     this.silence(false)
     return this.seen()
-  }
-
-  /** Resolves when all that the node did until now has been told: this answer comes after it. */
-  private async catchUp(): Promise<void> {
-    await this.ask('sync', {})
   }
 
   /** The process ends when its keys are in other hands; it stays when nobody takes them. */
@@ -131,8 +127,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     const child = this.up()
     const { id } = this.seen()
     const answer = await this.ask('leave', { node: id, abandonKeys })
-    if (answer.unfinished !== undefined) return { ...answer, node: this.seen() }
-    await child.ended
+    if (answer.unfinished === undefined) await child.ended
     return { ...answer, node: this.seen() }
   }
 
