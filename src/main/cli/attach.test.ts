@@ -134,6 +134,7 @@ test('a key with copies in several processes counts once, and stays deleted whil
   await ok(lab, 'node.hang', { node })
   await ok(lab, 'key.delete', { key, from: owner })
   expect((await ok(lab, 'key.list', { search: key })).total).toBe(0)
+  expect(lab.model.state().health.lostBy?.hung ?? 0).toBe(0)
   await ok(lab, 'node.resume', { node })
 })
 

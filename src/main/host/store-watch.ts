@@ -50,9 +50,12 @@ export class StoreWatch {
     this.index.owned(this.node, views, this.store)
   }
 
-  /** This node hangs: nobody reaches what it holds. */
+  /** This node hangs: nobody reaches what it holds, unless a node that the index does not hear of has a copy. */
   hide(): void {
-    this.index.hide(this.node, this.all())
+    this.index.hide(
+      this.node,
+      [...this.all()].filter(({ keyId }) => this.wentAbroad(keyId) === null)
+    )
   }
 
   /** The node answers again, with what it holds. */
