@@ -21,8 +21,10 @@ const testsWith = (text: RegExp): string[] =>
 /** Files that put something in the place of a module: those that share their process would get it as well. */
 const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
 /** Tests of real rings share processes too, except those that change their process or count what it holds. */
-const RINGS = ['src/main/{cluster,gateway,host,rpc,torus}/**/*.test.ts']
-const ALONE = testsWith(/\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|getActive|memoryUsage)|\/proc\/self/)
+const RINGS = ['src/main/{cli,cluster,gateway,host,rpc,torus}/**/*.test.ts']
+const ALONE = testsWith(
+  /\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|listeners|getActive|memoryUsage)|\/proc\/self/
+)
 /** What a first look at a real ring needs. */
 const ONE_RING = ['src/main/cluster/lab.test.ts']
 
@@ -72,7 +74,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'programs',
-          include: ['{scripts,e2e,src/preload,src/main/cli}/**/*.test.ts', ...ALONE],
+          include: ['{scripts,e2e,src/preload}/**/*.test.ts', ...ALONE],
           exclude: ['**/node_modules/**', ...PURE, ...SEARCHES, ...ONE_RING, ...MOCKS],
           ...apart
         }
