@@ -70,6 +70,9 @@ test('a leaver hands its range over when a node joins between it and an own node
   joined.resolve()
   expect((await left).unfinished).toBeUndefined()
   expect(await wrong()).toEqual([])
+  await ok(lab, 'node.leave', { node: joiner })
+  expect(await wrong()).toEqual([])
+  expect(lab.model.state().health.lostKeys).toBe(0)
 })
 
 test.each(Array.from({ length: CHURNS }, (_, run) => run))('waves of joins and leaves lose no write: %i', async () => {

@@ -101,6 +101,8 @@ class Run {
   readonly #end: Promise<boolean>
   #cancelPatience: () => void = () => {}
   #isOver = false
+  /** The view to come that a plain node has taken. */
+  #given: View | null = null
   /** Whether the neighbours were asked for newer views. */
   #around: 'unasked' | 'asked' | 'answered' = 'unasked'
   outbidBy = 0
@@ -304,7 +306,8 @@ class Run {
     const view = this.#state.next.find((one) => isMember(one, to))
     if (view === undefined || this.#others.length > 0) return false
     this.#cancelPatience()
-    return this.#deps.handover.give(to, view, () => !this.#isOver)
+    if (await this.#deps.handover.give(to, view, () => !this.#isOver)) this.#given = view
+    return this.#given !== null
   }
 
   #accept(next: readonly View[]): void {
@@ -323,6 +326,7 @@ class Run {
   #install(next: readonly View[]): void {
     const { replica, peers, audience } = this.#deps
     replica.install(next)
+    if (this.#given !== null) this.#deps.handover.drop(this.#given)
     // Who coordinates has to hear of it; the others do when they are asked for their support.
     const coordinators = new Set(next.map((view) => coordinatorOf(view).id))
     const members = [...this.#view.members, ...next.flatMap((view) => view.members)]

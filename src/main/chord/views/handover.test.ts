@@ -13,7 +13,7 @@ type Answer = 'taken' | 'refused' | 'timeout'
 type Turn = readonly [Id | 'silent' | 'dead' | 'restarted', Answer?]
 
 async function give(...turns: Turn[]) {
-  const [clock, said, dropped] = [new SimClock(), [] as string[], [] as string[]]
+  const [clock, said] = [new SimClock(), [] as string[]]
   let turn: Turn = ['silent']
   const peers = {
     ask: () => {
@@ -28,12 +28,10 @@ async function give(...turns: Turn[]) {
     isDead: () => turn[0] === 'dead',
     learn: () => {}
   }
-  const storage = { store: { range: () => ['record'] }, drop: (record: string) => dropped.push(record) }
-  const handover = new Handover({ peers, storage, clock, replica: { party: { id: '80' } } } as never)
+  const handover = new Handover({ peers, clock, replica: { party: { id: '80' } } } as never)
   let outcome = 'waits'
   void handover.give(HEIR, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
   await clock.run(60_000)
-  expect(dropped).toHaveLength(outcome === 'given' ? 1 : 0)
   return { handover, outcome, said: said.join(' ') }
 }
 

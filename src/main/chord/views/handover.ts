@@ -43,16 +43,12 @@ export class Handover {
     return before === end || between(end, before, predecessor) ? this.heirOf(end, before, isThere) : predecessor
   }
 
-  /** Tells a plain node that holds the records of an arc to serve it. Resolves to false if the range stays here. */
+  /**
+   * Tells a plain node that holds the records of an arc to serve it. Resolves to false if the range stays here. Silence is neither
+   * a yes nor a no: the node may serve the range already.
+   */
   async give(to: Member, { start, end }: Arc, isWanted: () => boolean): Promise<boolean> {
-    const { storage } = this.#deps
-    if (!(await this.#sayWhole(to, { start, end }, isWanted))) return false
-    for (const record of [...storage.store.range(start, end)]) storage.drop(record, 'handed-off')
-    return true
-  }
-
-  /** Silence is neither a yes nor a no: the node may serve the range already. */
-  async #sayWhole(to: Member, arc: Arc, isWanted: () => boolean): Promise<boolean> {
+    const arc = { start, end }
     const { peers, replica, clock } = this.#deps
     for (let range: GivenRange | null = null; isWanted(); await pause(clock, AGAIN_MS)) {
       const place = await peers.ask(to.id, 'neighbours', {}).catch(() => null)
@@ -73,5 +69,11 @@ export class Handover {
       break
     }
     return false
+  }
+
+  /** The node has all records of the arc. As strays they might not follow it when it passes them on. */
+  drop({ start, end }: Arc): void {
+    const { storage } = this.#deps
+    for (const record of [...storage.store.range(start, end)]) storage.drop(record, 'handed-off')
   }
 }
