@@ -34,6 +34,8 @@ type Gift = RequestOf<'bringHome'> & { readonly range: GivenRange }
 const COMING_MS = 10_000
 /** How long the last call waits for the neighbours' views, ms: a giver that gets no answer in time brings everything again. */
 const AROUND_MS = 300
+/** How long a leaver counts as gone, ms. Not for ever: a node of Torus comes back in the same life. */
+export const GONE_MS = 10_000
 /** Leavers that are remembered. */
 const MAX_LEFT = 64
 
@@ -41,8 +43,8 @@ export class Gifts {
   readonly #deps: GiftsDeps
   /** What is being brought, by its end, and when the last of it came. Both neighbours may bring a range at once. */
   readonly #coming = new Map<Id, Arc & { readonly atMs: number }>()
-  /** The lives of leavers whose range was taken. */
-  readonly #left = new Map<string, true>()
+  /** When the range of a leaver was taken, by its life, ms. */
+  readonly #left = new Map<string, number>()
 
   constructor(deps: GiftsDeps) {
     this.#deps = deps
@@ -57,10 +59,11 @@ export class Gifts {
 
   /** Keeps what is brought; with the last of it the range is served here. Throws ChordError `unavailable` to be asked again. */
   async take({ from, records, range }: Gift, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
-    const { replica, serving, storage, self } = this.#deps
+    const { replica, serving, storage, self, clock } = this.#deps
     this.#checkStays()
     // The answer to the last call was lost, and the range may have gone on from here.
-    if (range.end === from.id && this.#left.has(from.life)) return { refused: [] }
+    if (range.end === from.id && clock.now() < (this.#left.get(from.life) ?? -Infinity) + GONE_MS)
+      return { refused: [] }
     const acceptor = replica.acceptorAt(range.end)
     // The answer to the last call was lost, or somebody else had this range before: what is older does not replace anything.
     if (acceptor !== undefined && replica.coordinates(acceptor)) {
@@ -73,7 +76,7 @@ export class Gifts {
     }
     // Only a refusal makes the giver look for its new successor: after any other error it asks here again.
     if (!this.#isForUs(range.end, from)) throw new ChordError('refused', `range does not lie beside mine: ${range.end}`)
-    this.#coming.set(range.end, { start: range.start, end: range.end, atMs: this.#deps.clock.now() })
+    this.#coming.set(range.end, { start: range.start, end: range.end, atMs: clock.now() })
     for (const record of records) {
       if (!inArc(range.start, record.keyId, range.end))
         throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
@@ -84,7 +87,7 @@ export class Gifts {
       if (range.end !== self.id) this.#deps.gaveAll(from)
       await this.#begin(range)
       this.#coming.delete(range.end)
-      if (range.end === from.id) keepNewest(this.#left.set(from.life, true), MAX_LEFT)
+      if (range.end === from.id) keepNewest(this.#left.set(from.life, clock.now()), MAX_LEFT)
     }
     return { refused: [] }
   }

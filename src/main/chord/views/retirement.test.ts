@@ -69,6 +69,18 @@ test('a leaver refuses the range that its plain heir gives back', async () => {
   })
 })
 
+test('a node that gave all gets its range again when it stays in the same life, as a node of Torus comes back', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const [node, back] = ['80', '20'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
+  node.bootstrap()
+  const from = { id: back.self.id, life: (await back.handle('ping', {}, 1000)).life }
+  const range = { start: node.self.id, end: from.id, whole: true }
+  await ring.finish(Promise.resolve(node.handle('bringHome', { from, records: [], range }, 1000)))
+  void back.join([node.self])
+  await ring.settle()
+  expect(back.views()).toHaveLength(1)
+})
+
 test('members that leave at the same time do not count on each other', async () => {
   const all = await setting()
   const { ring, c, p, m } = all

@@ -12,6 +12,7 @@ import type { Clock, Random } from '../ports'
 import type { Ring } from '../ring/ring'
 import type { Changer } from './changer'
 import type { Coordinator } from './coordinator'
+import { GONE_MS } from './gifts'
 import type { Handover } from './handover'
 import type { Learners } from './learners'
 import type { Lives } from './lives'
@@ -109,7 +110,7 @@ export class ViewUpkeep {
 
   /** A plain node gave all of its range away: it leaves, and must not get it back. It does not say so again. */
   gave(party: Party): void {
-    this.#retiring.set(party.life, Number.POSITIVE_INFINITY)
+    this.#retiring.set(party.life, this.#deps.clock.now() + GONE_MS)
   }
 
   /** This member confirmed a view to its coordinator: so that one is there, and in that view. */
