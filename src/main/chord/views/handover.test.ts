@@ -51,6 +51,7 @@ test.each<[string, Turn[], string, string]>([
 test('what a plain node refused goes to its predecessor, and its own range does not', async () => {
   const { handover } = await give(['50', 'refused'])
   const heirs = ['40', '50', '58', '70', '80'].map((end) => handover.heirOf(end, HEIR.id, () => true))
+  expect(['40', '50'].map((end) => handover.refuserOf(end))).toEqual([HEIR.id, undefined])
   expect(heirs).toEqual(['50', '50', '60', '60', '60'])
   expect(handover.heirOf('40', HEIR.id, () => false)).toBe('60')
 })

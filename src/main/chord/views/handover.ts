@@ -16,8 +16,8 @@ import type { Member } from './view'
 
 /** Pause before a last call that got no answer is made again, ms. */
 const AGAIN_MS = 50
-/** Plain nodes whose refusal is remembered. */
-const MAX_REFUSERS = 64
+/** Refusals that are remembered. */
+const MAX_REFUSALS = 64
 
 export interface HandoverDeps {
   readonly replica: Replica
@@ -30,9 +30,15 @@ export class Handover {
   readonly #deps: HandoverDeps
   /** The predecessors of plain nodes that refused a range. */
   readonly #before = new Map<Id, Id>()
+  /** Who refused an arc last, by its end. */
+  readonly #refusers = new Map<Id, Id>()
 
   constructor(deps: HandoverDeps) {
     this.#deps = deps
+  }
+
+  refuserOf(end: Id): Id | undefined {
+    return this.#refusers.get(end)
   }
 
   /** Who should get the arc up to `end`: the predecessor, or one before it, since a plain node takes only what lies beside its range. */
@@ -65,7 +71,8 @@ export class Handover {
       if (!(said instanceof ChordError)) return true
       if (said.code !== 'refused' && said.code !== 'invalid') continue
       peers.learn(place.predecessor)
-      keepNewest(this.#before.set(to.id, place.predecessor.id), MAX_REFUSERS)
+      keepNewest(this.#before.set(to.id, place.predecessor.id), MAX_REFUSALS)
+      keepNewest(this.#refusers.set(end, to.id), MAX_REFUSALS)
       break
     }
     return false

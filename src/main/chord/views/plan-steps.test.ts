@@ -59,7 +59,7 @@ describe('the coordinator', () => {
   test.each([
     ['decides alone before a plain node gets a range', view('1', '5', '53'), '(1,5]@4 5'],
     ['gives its range to a plain heir alone', view('1', '5', '5'), '(1,5]@4 7'],
-    ['gives a plain heir nothing that lies before its predecessor', view('0', '1', '5'), '(0,1]@4 1']
+    ['gives its predecessor what lies before it, where the heir is plain', view('0', '1', '5'), '(0,1]@4 1']
   ])('%s', (_, own, next) => {
     const leaver = { predecessor: '1', successors: ['7', '9'], replicas: 1, leaves: true }
     const plan = planOf(own, facts('5', { ...leaver, isPlain: (id) => id === '7' }))

@@ -133,7 +133,7 @@ function partsOf(view: View, facts: Facts): Part[] {
     return { arc: { start: arc.start, end: arc.end }, wanted: stays ? withLast(wanted, self.id) : wanted }
   }
   const isBefore = p !== null && p !== self.id && (p === end || (end !== self.id && between(end, p, self.id)))
-  // A plain heir would refuse what does not lie beside its range.
+  // A plain heir refuses what does not lie beside its range.
   if (leaves && !(isBefore && successors.slice(0, 1).some(facts.isPlain)))
     return [{ arc: view, wanted: heirs(view, facts) }]
   const own = others(self.id)

@@ -272,10 +272,13 @@ export class ViewUpkeep {
   #facts({ end }: View): Facts {
     const { self, ring, peers, learners, lives, replica, handover } = this.#deps
     const { pred } = ring.state
+    const successors = this.#successors()
+    // Either side may be the one whose range lies beside the view, so a leaver offers it to both in turns.
+    const mayGoBack = this.#isThere(pred) && (!this.#deps.leaves() || handover.refuserOf(end) === successors[0])
     return {
       self: { ...replica.party, address: self.address },
-      predecessor: this.#isThere(pred) ? handover.heirOf(end, pred, (id) => this.#isThere(id)) : null,
-      successors: this.#successors(),
+      predecessor: mayGoBack ? handover.heirOf(end, pred, (id) => this.#isThere(id)) : null,
+      successors,
       replicas: this.#deps.replicas(),
       isPlain: (id) => peers.isPlain(id),
       leaves: this.#deps.leaves(),
