@@ -81,6 +81,18 @@ test('a node that gave all gets its range again when it stays in the same life, 
   expect(back.views()).toHaveLength(1)
 })
 
+test('a leaver finds out that a view went on without it', async () => {
+  const ring = new MemoryRing({ latencyMs: 5, replicas: 3 })
+  const [leaver] = (await ring.start(6)) as [ChordNode]
+  const keys = await fill(ring, 30)
+  await ring.clock.run(1000)
+  ring.network.lose = (method, to) => ['install', 'prepare', 'accept'].includes(method) && to === leaver.self.address
+  const startedMs = ring.clock.now()
+  expect(await ring.leave(leaver)).toMatchObject({ complete: true, stays: false })
+  expect(ring.clock.now() - startedMs).toBeLessThan(2000)
+  expect(await missing(ring, keys)).toEqual([])
+})
+
 test('members that leave at the same time do not count on each other', async () => {
   const all = await setting()
   const { ring, c, p, m } = all

@@ -36,7 +36,7 @@ const COMPARE_MS = 20_000
  * takes to compare copies anew. Its death shows sooner: its neighbours ask it all along.
  */
 const DOUBT_MS = 30_000
-/** How often they ask a coordinator that seems down: a member before them is, or the arc is theirs by the pointers, ms. */
+/** How often they ask a coordinator that seems down: a member before them is, or the arc is theirs by the pointers; and when they leave, ms. */
 const SUSPECT_MS = 100
 /** Notes of so many views may be kept before those of views that are over go. */
 const FORGET_ABOVE = 256
@@ -309,7 +309,8 @@ export class ViewUpkeep {
     const at = view.members.findIndex((one) => one.id === replica.party.id)
     const before = view.members.slice(0, at)
     if (before.every((one) => this.#isDown(one))) return this.#follow(view)
-    const hasSigns = ring.owns(view.end) || before.some((one) => this.#isDown(one))
+    // A leaver may have missed that the view went on without it, and would wait to be let go.
+    const hasSigns = this.#deps.leaves() || ring.owns(view.end) || before.some((one) => this.#isDown(one))
     const name = textOf(view)
     const askedMs = this.#doubted.get(name)
     const isDue = askedMs === undefined ? hasSigns : clock.now() - askedMs >= (hasSigns ? SUSPECT_MS : DOUBT_MS)
