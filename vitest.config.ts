@@ -21,9 +21,11 @@ const testsWith = (text: RegExp): string[] =>
 /** Files that put something in the place of a module: those that share their process would get it as well. */
 const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
 /** Tests of real rings share processes too, except those that change their process or count what it holds. */
-const RINGS = ['src/main/{cli,cluster,gateway,host,rpc,torus}/**/*.test.ts']
 const ALONE = testsWith(
   /\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|listeners|getActive|memoryUsage)|\/proc\/self/
+)
+const RINGS = testsWith(/^/).filter(
+  (path) => /^src\/main\/(cli|cluster|gateway|host|rpc|torus)\//.test(path) && !ALONE.includes(path)
 )
 /** What a first look at a real ring needs. */
 const ONE_RING = ['src/main/cluster/lab.test.ts']
@@ -68,14 +70,14 @@ export default defineConfig({
       { extends: true, test: { name: 'ring', include: [...ONE_RING, ...MOCKS], ...apart } },
       {
         extends: true,
-        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS, ...ALONE], ...apart, isolate: false }
+        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS], ...apart, isolate: false }
       },
       {
         extends: true,
         test: {
           name: 'programs',
-          include: ['{scripts,e2e,src/preload}/**/*.test.ts', ...ALONE],
-          exclude: ['**/node_modules/**', ...PURE, ...SEARCHES, ...ONE_RING, ...MOCKS],
+          include: ['{src,scripts,e2e}/**/*.test.ts'],
+          exclude: ['**/node_modules/**', ...PURE, ...SEARCHES, ...RINGS, ...ONE_RING, ...MOCKS],
           ...apart
         }
       }
