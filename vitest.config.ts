@@ -22,7 +22,7 @@ const testsWith = (text: RegExp): string[] =>
 const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
 /** Tests of real rings share processes too, except those that change their process or count what it holds. */
 const ALONE = testsWith(
-  /\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|listeners|getActive|memoryUsage)|\/proc\/self/
+  /\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|emit|listeners|getActive|memoryUsage)|\/proc\/self/
 )
 const RINGS = testsWith(/^/).filter(
   (path) => /^src\/main\/(cli|cluster|gateway|host|rpc|torus)\//.test(path) && !ALONE.includes(path)
@@ -49,7 +49,12 @@ class LongFirst extends BaseSequencer {
   }
 }
 
-const together = { isolate: false, maxWorkers: cores, sequence: { groupOrder: 0 } }
+/** `npm run nightly` draws the order of the files, so that it finds a test that depends on the one before it. */
+const seed = process.env['FUZZ_SEED']
+const sequence = seed === undefined ? { sequencer: LongFirst } : { shuffle: { files: true }, seed: Number(seed) }
+
+const sharing = { isolate: false, setupFiles: ['scripts/lib/shared-process.ts'] }
+const together = { ...sharing, maxWorkers: cores, sequence: { groupOrder: 0 } }
 // Tests of real rings wait for half of their time: with more files than processors none of these stands idle.
 const apart = { maxWorkers: 2 * cores, sequence: { groupOrder: 1 } }
 
@@ -62,7 +67,7 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     expect: { poll: { timeout: 60_000 } },
-    sequence: { sequencer: LongFirst },
+    sequence,
     // `npm test` runs the first and the third, `npm test -- --rest` the others.
     projects: [
       { extends: true, test: { name: 'pure', include: PURE, exclude: MOCKS, ...together } },
@@ -70,7 +75,7 @@ export default defineConfig({
       { extends: true, test: { name: 'ring', include: [...ONE_RING, ...MOCKS], ...apart } },
       {
         extends: true,
-        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS], ...apart, isolate: false }
+        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS], ...apart, ...sharing }
       },
       {
         extends: true,

@@ -1,5 +1,9 @@
+import { once } from 'node:events'
 import { readFileSync, readdirSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { ElectronApplication } from '@playwright/test'
 import {
   type DesktopApp,
@@ -66,16 +70,16 @@ together('an inline script is blocked by the policy', async ({ page }) => {
 })
 
 together('navigation, new windows and permissions are denied', async ({ page, desktop }) => {
-  const opened = await page.evaluate(() => window.open('https://example.com/') === null)
-  expect(opened).toBe(true)
-  await page.evaluate(() => {
-    location.href = 'https://example.com/'
-  })
-  await page.evaluate(() => {
-    const link = document.createElement('a')
-    link.href = 'file:///etc/passwd'
-    link.click()
-  })
+  const asked: unknown[] = []
+  const other = createServer((request, answer) => answer.end(void asked.push(request.url))).unref()
+  await once(other.listen(0, '127.0.0.1'), 'listening')
+  const site = `http://127.0.0.1:${(other.address() as AddressInfo).port}/`
+  expect(await page.evaluate((url) => window.open(url) === null, site)).toBe(true)
+  await page.evaluate((url) => void (location.href = url), site)
+  await page.evaluate(
+    (href) => Object.assign(document.createElement('a'), { href }).click(),
+    pathToFileURL(test.info().file).href
+  )
   const denied = await page.evaluate(async () => ({
     notifications: await Notification.requestPermission(),
     camera: await navigator.mediaDevices.getUserMedia({ video: true }).then(
@@ -87,6 +91,8 @@ together('navigation, new windows and permissions are denied', async ({ page, de
   expect(denied.camera).toMatch(/NotAllowedError|NotFoundError/)
   expect(page.url()).toBe('app://lab/')
   expect(desktop.app.windows()).toHaveLength(1)
+  other.close()
+  expect(asked).toEqual([])
 })
 
 together('the page cannot leave for about:blank', async ({ page }) => {

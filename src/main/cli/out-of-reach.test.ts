@@ -20,7 +20,9 @@ test('a ring that would not dial the node is named, with the address that it ref
   const ring = await cliRing(1)
   closing.push(() => ring.close())
   const [contact = ''] = ring.addresses
-  const self = { id: hashId(SPACE_160, '10.77.1.2:8441'), address: '10.77.1.2:8441' }
+  // A name that nobody allowed, for the ring's own node: should the guard fail, it dials itself.
+  const address = contact.replace('127.0.0.1', 'localhost')
+  const self = { id: hashId(SPACE_160, address), address }
   await expect(findContacts([contact], self, SPACE_160)).rejects.toThrow(
     `join address takes no node at ${self.address}: ${contact}: address is of no network of this ring: ${self.address}`
   )

@@ -168,11 +168,19 @@ describe('the service of one node', () => {
     ['Notify', {}, 'node is missing'],
     ['Notify', { node: { host: 'unix:/x', port: 1 } }, 'node has no host name: "unix:/x"'],
     ['Notify', { node: { host: '127.0.0.1', port: 0 } }, 'node has no port: 0'],
-    ['Notify', { node: { host: '8.8.8.8', port: 53 } }, 'address is of no network of this ring'],
     ['NotifyNodeLeaving', {}, 'leaving_node is missing']
   ] as const)('%s refuses %j', async (method, request, says) => {
     const [{ ref }] = await ours(1)
     await expect(client.call(ref.address, method, request as never, TIMEOUT_MS)).rejects.toThrow(says)
+  })
+
+  test('dials no name that nobody allowed', async () => {
+    const [{ ref }] = await ours(1)
+    const peer = await torus()
+    const node = { ...nodeToWire(peer.self), host: 'localhost' }
+    await expect(client.call(ref.address, 'Notify', { node }, TIMEOUT_MS)).rejects.toThrow(
+      'address is of no network of this ring: localhost:'
+    )
   })
 
   test('believes nobody who does not answer as the node that it says it is', async () => {

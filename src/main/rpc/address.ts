@@ -7,14 +7,19 @@ const MAX_ADDRESS_CHARS = 280
 /** Addresses that were found good, so that the usual one costs a look into a set. */
 const MAX_KNOWN = 4096
 
-const networks = new BlockList()
-networks.addSubnet('127.0.0.0', 8, 'ipv4')
-networks.addAddress('::1', 'ipv6')
+let networks = loopback()
 const names = new Set<string>()
 /** Ends of names that are allowed with whatever stands before them, each with its leading dot. */
 const domains: string[] = []
 const known = new Set<string>()
 let isClient = false
+
+function loopback(): BlockList {
+  const list = new BlockList()
+  list.addSubnet('127.0.0.0', 8, 'ipv4')
+  list.addAddress('::1', 'ipv6')
+  return list
+}
 
 /** Host and port of an address. */
 export interface HostPort {
@@ -76,6 +81,14 @@ export function allowNetwork(text: string): boolean {
   if (prefix < LEAST_PREFIX[family] || prefix > (version === 4 ? 32 : 128)) return false
   networks.addSubnet(address, prefix, family)
   return true
+}
+
+/** Allows loopback alone again, as at the start of the process. For tests that share a process. */
+export function forgetNetworks(): void {
+  networks = loopback()
+  names.clear()
+  domains.length = 0
+  known.clear()
 }
 
 /**

@@ -10,7 +10,6 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import { MAX_LISTED, MAX_VALUES_PER_CONNECTION } from '../../shared/limits'
 import type { Handler } from '../chord/ports'
-import { allowNetwork, allowNetworkOf, checkAddress, parseAddress } from './address'
 import { RingClient } from './client'
 import { encode } from './codec'
 import { METHODS } from './messages'
@@ -179,71 +178,34 @@ describe('a hung server', () => {
   })
 })
 
-describe('an address', () => {
-  test.each([
-    'unix:/tmp/socket',
-    'unix:///tmp/socket:1',
-    'dns:///example.com:80',
-    'ipv4:127.0.0.1:80',
-    'xds:///service:1',
-    'http://127.0.0.1:80',
-    '127.0.0.1',
-    '127.0.0.1:0',
-    '127.0.0.1:70000',
-    '127.0.0.1:80/path',
-    '[fe80::1%eth0]:80',
-    'user@127.0.0.1:80',
-    ' 127.0.0.1:80',
-    `${'a'.repeat(300)}:1`,
-    '10.0.0.1:80',
-    '169.254.169.254:80',
-    'dns:53',
-    'example.com:80'
-  ])('%j is refused where a message brings it', async (address) => {
-    const asked: string[] = []
-    const node = await started({
-      handle: (method) => {
-        asked.push(method)
-        return {} as never
-      }
-    })
-    const ref = { id: ID, address }
-    const client = clientOf(node)
-    const requests = [
-      client.call('notify', { node: ref, life: 'a1', copies: 1 }),
-      client.call('leaving', { node: node.ref, predecessor: ref, successors: [ref] })
-    ]
-    for (const request of requests) await expect(request).rejects.toMatchObject({ code: 'invalid' })
-    expect(asked).toEqual([])
-    const { links } = node
-    await expect(links.call({ id: '9'.repeat(40), address }, 'ping', {}, 20_000)).rejects.toMatchObject({
-      code: 'invalid'
-    })
+// Each names the node of the test: should the guard fail, the call reaches nobody else. address.test.ts has foreign ones.
+test.each([
+  'localhost:PORT',
+  'dns:///localhost:PORT',
+  'ipv4:127.0.0.1:PORT',
+  'http://127.0.0.1:PORT',
+  ' 127.0.0.1:PORT'
+])('the address %j is refused where a message brings it, and is not dialled', async (form) => {
+  const asked: string[] = []
+  const node = await started({
+    handle: (method) => {
+      asked.push(method)
+      return {} as never
+    }
   })
-
-  test('of this machine is taken, and of the network of a node once it listens there', () => {
-    for (const address of ['', '127.0.0.1:1', '127.9.8.7:65535', '[::1]:50051'])
-      expect(checkAddress(address)).toBe(address)
-    expect(() => checkAddress('192.0.2.77:50051')).toThrow('address is of no network of this ring: 192.0.2.77:50051')
-    allowNetworkOf('192.0.2.5')
-    expect(checkAddress('192.0.2.77:50051')).toBe('192.0.2.77:50051')
-    expect(() => checkAddress('192.0.3.77:50051')).toThrow('address is of no network of this ring')
-    expect(parseAddress('[::1]:50051')).toEqual({ host: '::1', port: 50_051 })
-  })
-
-  test('of a network or domain that a person allowed is taken, and of none beside it', () => {
-    const addresses = ['198.51.100.9:1', '[2001:db8:7::9]:1', 'node-1.ring.example:1']
-    for (const address of addresses) expect(() => checkAddress(address)).toThrow('address is of no network')
-    for (const network of ['198.51.100.0/25', '2001:db8:7::/48', '*.Ring.example'])
-      expect(allowNetwork(network)).toBe(true)
-    for (const address of addresses) expect(checkAddress(address)).toBe(address)
-    for (const address of ['198.51.100.200:1', '[2001:db8:8::9]:1', 'ring.example:1', 'evilring.example:1'])
-      expect(() => checkAddress(address)).toThrow('address is of no network of this ring')
-  })
+  const address = form.replace('PORT', node.ref.address.split(':')[1]!)
+  const ref = { id: ID, address }
+  const client = clientOf(node)
+  const refused = { code: 'invalid', message: expect.stringContaining('address is') }
+  await expect(client.call('notify', { node: ref, life: 'a1', copies: 1 })).rejects.toMatchObject(refused)
+  const leaving = { node: node.ref, predecessor: ref, successors: [ref] }
+  await expect(client.call('leaving', leaving)).rejects.toMatchObject(refused)
+  await expect(node.links.call({ id: '9'.repeat(40), address }, 'ping', {}, 20_000)).rejects.toMatchObject(refused)
+  expect(asked).toEqual([])
 })
 
 test('a client outside the ring, which dials nobody, reads addresses of any network', async () => {
-  const far = { id: ID, address: 'node-7.example:50051' }
+  const far = { id: ID, address: 'localhost:1' }
   const node = await started(pingHandler(() => far))
   expect(await clientOf(node).ping()).toMatchObject({ node: far })
   await expect(node.links.call(node.ref, 'ping', {}, 20_000)).rejects.toMatchObject({ code: 'invalid' })

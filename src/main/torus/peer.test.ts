@@ -9,11 +9,17 @@ import { speaksAnother } from './strangers'
 import { TestPeer, torusHash } from './test-peer'
 
 test('an address that no node may dial fails the question alone', async () => {
+  const there = await TestPeer.start()
   const client = new TorusClient('')
+  onTestFinished(() => {
+    client.close()
+    there.crash()
+  })
+  // A name that nobody allowed. Should the guard fail, the call reaches the peer of this test and nobody else.
+  const address = there.self.address.replace('127.0.0.1', 'localhost')
   // Two calls begin at once: one that threw instead of rejecting would leave the other to end the process.
-  const place = new TorusPeer(client, Date.now).place('192.0.2.1:8440', 1000)
-  await expect(place).rejects.toThrow('address is of no network of this ring: 192.0.2.1:8440')
-  client.close()
+  const place = new TorusPeer(client, Date.now).place(address, 1000)
+  await expect(place).rejects.toThrow(`address is of no network of this ring: ${address}`)
 })
 
 test('a range that is too large for one message comes in parts', async () => {

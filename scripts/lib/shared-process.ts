@@ -1,0 +1,22 @@
+/** For test files that share a process. A file that leaves something behind fails itself, not the one that happens to come next. */
+import { afterAll, expect, vi } from 'vitest'
+import { forgetNetworks } from '../../src/main/rpc/address'
+
+const ofProcess = (): Record<string, unknown> => ({
+  ...process.env,
+  'working folder': process.cwd(),
+  'exit code': process.exitCode,
+  'listeners of signals': ['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => process.listenerCount(signal)).join(),
+  'fake timers': vi.isFakeTimers()
+})
+const before = ofProcess()
+
+afterAll(() => {
+  // A node that listens or joins allows a network for its whole process.
+  forgetNetworks()
+  vi.restoreAllMocks()
+  const after = ofProcess()
+  // Names alone: the environment may hold secrets.
+  const changed = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name])
+  expect(changed, 'what the file leaves behind').toEqual([])
+})
