@@ -103,6 +103,15 @@ test('a crash heals: who is still named, since when, and how many are behind', (
   expect(broken.sentence).toBe('Healing 0.0 s: 3 successor lists still name b07c · 1 fault on')
 })
 
+test('keys that a frozen node alone holds are named at once, while the ring still heals', () => {
+  const losses = { keys: 36, by: { hung: 34, crashed: 2 }, areNews: true }
+  expect(new HealthMonitor().look(input({ nodes: nodes(RING, RING, { b07c: 'hung' }), losses }))).toMatchObject({
+    level: 'healing',
+    sentence: 'Healing 0.0 s: 3 successor lists still name b07c · 34 keys out of reach',
+    short: 'Healing 0.0 s · 34 keys out of reach'
+  })
+})
+
 test('a ring that cuts keep apart is split, whatever its pointers say', () => {
   const what = (from: string[], to: string[]) => ({ kind: 'cut', from, to }) as const
   const few = ['0dd7', '5457']

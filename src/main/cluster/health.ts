@@ -210,7 +210,12 @@ function condition(
     return { level: 'starting', ...movingSentence(moving(joining, 'joining', input)) }
   if (view.sinceMs !== null) {
     const dead = new Set([...input.nodes].map((node) => node.id).filter((id) => !truth.isLive(id)))
-    const healing = { forMs: input.atMs - view.sinceMs, behind: ringBehind, dead }
+    const healing = {
+      forMs: input.atMs - view.sinceMs,
+      behind: ringBehind,
+      dead,
+      outOfReach: input.losses.by.hung ?? 0
+    }
     return { level: 'healing', ...healingSentence(healing) }
   }
   const leaving = live.filter((node) => node.state === 'leaving')

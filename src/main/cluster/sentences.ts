@@ -1,4 +1,5 @@
 /** The ring's condition in words, exactly as the window says it. */
+import { splitWords } from '../../shared/caption'
 import { type Id, shortId } from '../../shared/ids'
 import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../shared/model'
 import { plural, seconds } from '../../shared/words'
@@ -23,6 +24,8 @@ export interface Healing {
   behind: BehindView[]
   /** Nodes on the list that are not live. */
   dead: ReadonlySet<Id>
+  /** Keys that frozen nodes alone hold: no healing brings them within reach. */
+  outOfReach: number
 }
 
 export const NO_NODES: Sentence = { sentence: 'No nodes running', short: 'No nodes' }
@@ -110,10 +113,13 @@ export function movingSentence({ ids, verb, forMs, moved, total }: Moving): Sent
   return { sentence: total === 0 ? short : `${short} · ${moved} of ${total} ${keys} moved`, short }
 }
 
-export function healingSentence({ forMs, behind, dead }: Healing): Sentence {
+export function healingSentence({ forMs, behind, dead, outOfReach }: Healing): Sentence {
   const lead = `Healing ${seconds(forMs)}`
-  const short = `${lead} · ${plural(behind.filter(isRingBehind).length, 'node')} behind`
-  return { sentence: `${lead}: ${cause(behind, dead)}`, short }
+  const sentence = `${lead}: ${cause(behind, dead)}`
+  if (outOfReach === 0)
+    return { sentence, short: `${lead} · ${plural(behind.filter(isRingBehind).length, 'node')} behind` }
+  const keys = `${plural(outOfReach, 'key')} out of reach`
+  return { sentence: `${sentence} · ${keys}`, short: `${lead} · ${keys}` }
 }
 
 /**
@@ -147,12 +153,4 @@ function mostNamed(lists: readonly Id[][]): { id: string; lists: number } | null
   let best: { id: string; lists: number } | null = null
   for (const [id, count] of counts) if (best === null || count > best.lists) best = { id: shortId(id), lists: count }
   return best
-}
-
-/** "7 nodes cannot reach 9", "3 sides cannot reach each other". */
-function splitWords(sides: readonly (readonly Id[])[]): string {
-  const [first, second, ...more] = [...sides].sort((a, b) => a.length - b.length)
-  if (first === undefined || second === undefined) return ''
-  if (more.length > 0) return `${sides.length} groups of nodes cannot reach each other`
-  return `${plural(first.length, 'node')} cannot reach ${second.length}`
 }
