@@ -98,7 +98,7 @@ test('nodes that join at once share a caption, and a frozen node is told of unti
   const frozen = storiesAfter(NO_STORIES, [state('aaaa', 'running', 'hung', 1)])
   expect(said([], frozen)).toBe('aaaa froze. It takes calls and never answers; nobody has noticed yet.')
   const loss = { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 34, sample: [], seq: 2, atMs: 1000 } as Recorded
-  expect(said([loss], frozen)).toContain('nobody has noticed yet. 34 keys are out of reach until it is back.')
+  expect(said([loss], frozen)).toContain('aaaa froze. 34 keys are out of reach until it is back. It takes calls')
   expect(said([state('aaaa', 'hung', 'running', 9)], frozen)).toBe('aaaa answers again. It was frozen for 8.0 s.')
 })
 

@@ -134,11 +134,15 @@ function freeze({ node, atMs, sinceMs, noticedAtMs, heir, lost, end }: Gone): Sa
     const follows = heir === null ? '' : `${shortId(heir)} gives its keys back.`
     return { what: `${name} answers again.`, why: `It was frozen for ${seconds(atMs - sinceMs)}.`, follows }
   }
-  const follows = lost === 0 ? '' : `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} out of reach until it is back.`
-  if (noticedAtMs === null) return { what, why: 'It takes calls and never answers; nobody has noticed yet.', follows }
-  const noticed = `The others gave it up after ${seconds(noticedAtMs - atMs)} of silence`
-  const why = heir === null ? `${noticed}.` : `${noticed}, and ${shortId(heir)} answers in its place.`
-  return { what, why, follows }
+  const heirs = heir === null ? '' : `, and ${shortId(heir)} answers in its place`
+  const silence =
+    noticedAtMs === null
+      ? 'It takes calls and never answers; nobody has noticed yet.'
+      : `The others gave it up after ${seconds(noticedAtMs - atMs)} of silence${heirs}.`
+  if (lost === 0) return { what, why: silence, follows: '' }
+  // As after a crash, the keys stay where there is room for little.
+  const out = `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} out of reach until it is back.`
+  return { what, why: out, follows: silence }
 }
 
 function leave({ node, keys, heir, lost, end }: Gone): Said {

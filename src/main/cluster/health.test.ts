@@ -107,7 +107,7 @@ test('keys that a frozen node alone holds are named at once, while the ring stil
   const losses = { keys: 36, by: { hung: 34, crashed: 2 }, areNews: true }
   expect(new HealthMonitor().look(input({ nodes: nodes(RING, RING, { b07c: 'hung' }), losses }))).toMatchObject({
     level: 'healing',
-    sentence: 'Healing 0.0 s: 3 successor lists still name b07c · 34 keys out of reach',
+    sentence: 'Healing 0.0 s: 34 keys out of reach · 3 successor lists still name b07c',
     short: 'Healing 0.0 s · 34 keys out of reach'
   })
 })

@@ -115,11 +115,11 @@ export function movingSentence({ ids, verb, forMs, moved, total }: Moving): Sent
 
 export function healingSentence({ forMs, behind, dead, outOfReach }: Healing): Sentence {
   const lead = `Healing ${seconds(forMs)}`
-  const sentence = `${lead}: ${cause(behind, dead)}`
-  if (outOfReach === 0)
-    return { sentence, short: `${lead} · ${plural(behind.filter(isRingBehind).length, 'node')} behind` }
+  const nodes = `${plural(behind.filter(isRingBehind).length, 'node')} behind`
+  if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead)}`, short: `${lead} · ${nodes}` }
+  // The keys come first: the top bar cuts off the end of a long sentence.
   const keys = `${plural(outOfReach, 'key')} out of reach`
-  return { sentence: `${sentence} · ${keys}`, short: `${lead} · ${keys}` }
+  return { sentence: `${lead}: ${keys} · ${cause(behind, dead)}`, short: `${lead} · ${keys}` }
 }
 
 /**
