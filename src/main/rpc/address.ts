@@ -83,7 +83,10 @@ export function allowNetwork(text: string): boolean {
   return true
 }
 
-/** Allows loopback alone again, as at the start of the process. For tests that share a process. */
+/**
+ * Allows loopback alone again, as at the start of the process. For tests that share a process.
+ * @internal
+ */
 export function forgetNetworks(): void {
   networks = loopback()
   names.clear()
