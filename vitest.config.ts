@@ -20,7 +20,7 @@ const testsWith = (text: RegExp): string[] =>
     .filter((path) => text.test(readFileSync(path, 'utf8')))
 /** Files that put something in the place of a module: those that share their process would get it as well. */
 const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
-/** Tests of real rings share processes too, except those that change their process, as a command does that `ran` runs, or count what it holds. */
+/** Tests of real rings share processes too, except those that run a command in theirs, change it, or count what it holds. */
 const ALONE = testsWith(
   /\bran\(|\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|emit|listeners|getActive|memoryUsage)|\/proc\/self/
 )

@@ -36,7 +36,7 @@ const COMPARE_MS = 20_000
  * takes to compare copies anew. Its death shows sooner: its neighbours ask it all along.
  */
 const DOUBT_MS = 30_000
-/** How often they ask a coordinator that seems down: a member before them is, or the arc is theirs by the pointers; and when they leave, ms. */
+/** How often they ask the coordinator while they leave, a member before them is down, or the arc is theirs by the pointers, ms. */
 const SUSPECT_MS = 100
 /** Notes of so many views may be kept before those of views that are over go. */
 const FORGET_ABOVE = 256
