@@ -7,7 +7,7 @@ import { startRing } from '../door/start-ring'
 import { InlineHost } from '../host/inline-host'
 import { createLab, type CreateLabOptions } from './create-lab'
 import type { Lab } from './lab'
-import { ok, PROTO_DIR } from './testing'
+import { ok, PROTO_DIR, settled } from './testing'
 
 const RELEASED = join(import.meta.dirname, 'released')
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-released-'))
@@ -61,4 +61,23 @@ test('a data folder', async () => {
   for (let i = 0; i < 59; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
   expect(await valueOf('key-59')).toBeUndefined()
   expect(lab.model.keys).toBe(59)
+})
+
+test('a data folder with Raft state and virtual nodes', async () => {
+  labOf({ dataDir: copyOf('data-d537b15') })
+  await startRing(lab, { nodes: 0, sampleKeys: 0 })
+  const { nodes } = await settled(lab, 6)
+  const machines = Object.fromEntries(nodes.map(({ id, machine }) => [id.slice(0, 4), machine]))
+  expect(machines).toEqual({ '1fcb': 'm1', e6d3: 'm1', e87c: 'm2', f229: 'm2', '0efa': 'm3', '1d1f': 'm3' })
+
+  const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
+  for (let i = 0; i < 19; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
+  expect(await valueOf('key-19')).toBeUndefined()
+
+  const setting = async (name: string) =>
+    (await ok(lab, 'node.order', { node: '1fcb', order: { raft: { do: 'get', name } } })).answer.found
+  await vi.waitFor(async () => expect(await setting('config/colour')).toMatchObject([{ value: 'red' }]))
+  expect(await setting('config/size')).toMatchObject([{ value: '7' }])
+  const members = lab.model.state().nodes.filter(({ services }) => services?.raft !== undefined)
+  expect(members.map(({ id }) => id.slice(0, 4)).sort()).toEqual(['0efa', '1fcb', 'e87c'])
 })

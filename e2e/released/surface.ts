@@ -1,0 +1,148 @@
+/**
+ * Lists the public surface of the current build as one fact per line: a route, a field, a flag, a metric. Descriptions are
+ * left out, because wording may change between releases.
+ */
+import { execFile } from 'node:child_process'
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { Enum, Namespace, type ReflectionObject, Root, Service, Type } from 'protobufjs'
+import { ROOT } from '../harness/process'
+
+export interface JsonSchema {
+  $ref?: string
+  $defs?: Record<string, JsonSchema>
+  type?: string | string[]
+  const?: unknown
+  enum?: unknown[]
+  properties?: Record<string, JsonSchema>
+  additionalProperties?: JsonSchema | boolean
+  propertyNames?: JsonSchema
+  items?: JsonSchema | boolean
+  prefixItems?: JsonSchema[]
+  anyOf?: JsonSchema[]
+  oneOf?: JsonSchema[]
+  allOf?: JsonSchema[]
+}
+
+interface Body {
+  content?: Record<string, { schema: JsonSchema }>
+}
+
+interface Operation {
+  operationId: string
+  parameters?: { name: string; in: string }[]
+  requestBody?: Body
+  responses: Record<string, Body>
+}
+
+export interface OpenApi {
+  paths: Record<string, Record<string, Operation>>
+  components: { schemas: Record<string, JsonSchema> }
+}
+
+/** Returns the schema to inline for a reference, or undefined to list the reference by name. */
+type Resolve = (name: string) => JsonSchema | undefined
+
+const nameOf = (ref: string): string => ref.slice(ref.lastIndexOf('/') + 1)
+
+function schemaFacts(path: string, schema: JsonSchema | boolean | undefined, resolve: Resolve): string[] {
+  if (typeof schema !== 'object') return []
+  if (schema.$ref !== undefined) {
+    const name = nameOf(schema.$ref)
+    const target = resolve(name)
+    if (target === undefined) return [`${path} -> ${name}`]
+    return schemaFacts(path, target, (inner) => (inner === name ? undefined : resolve(inner)))
+  }
+  const values = schema.enum ?? ('const' in schema ? [schema.const] : [])
+  const own =
+    values.length > 0
+      ? values.map((value) => `${path} = ${JSON.stringify(value)}`)
+      : [schema.type ?? []].flat().map((type) => `${path}: ${type}`)
+  const variants = [schema.anyOf, schema.oneOf, schema.allOf].flatMap((list) => list ?? [])
+  return [
+    ...own,
+    ...variants.flatMap((variant) => schemaFacts(path, variant, resolve)),
+    ...Object.entries(schema.properties ?? {}).flatMap(([name, field]) => [
+      ...schemaFacts(`${path}.${name}`, field, resolve),
+      ...(Object.keys(field).every((key) => key === 'description') ? [`${path}.${name}: any`] : [])
+    ]),
+    ...[schema.items, ...(schema.prefixItems ?? [])].flatMap((item) => schemaFacts(`${path}[]`, item, resolve)),
+    ...schemaFacts(`${path}{key}`, schema.propertyNames, resolve),
+    ...schemaFacts(`${path}{}`, schema.additionalProperties, resolve)
+  ]
+}
+
+/** The fields and values of a file format. Definitions have generated names, so they are inlined. */
+export function formatFacts(name: string, schema: JsonSchema): string[] {
+  const facts = schemaFacts(name, schema, (ref) => schema.$defs?.[ref])
+  return facts.map((fact) => fact.replace(/ -> .*$/, ' -> (recursive)'))
+}
+
+/** Routes, parameters, statuses and named schemas. A schema that `isPinned` does not know is inlined where it is used. */
+export function openApiFacts({ paths, components }: OpenApi, isPinned: (name: string) => boolean): string[] {
+  const resolve: Resolve = (name) => (isPinned(name) ? undefined : components.schemas[name])
+  const bodyFacts = (path: string, body: Body | undefined): string[] =>
+    Object.values(body?.content ?? {}).flatMap(({ schema }) => schemaFacts(path, schema, resolve))
+  const routes = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).flatMap(([method, { operationId, parameters = [], requestBody, responses }]) => [
+      `${method.toUpperCase()} ${path} is ${operationId}`,
+      ...parameters.map((parameter) => `${operationId} ${parameter.in} ${parameter.name}`),
+      ...bodyFacts(`${operationId} request`, requestBody),
+      ...Object.entries(responses).flatMap(([status, body]) => bodyFacts(`${operationId} ${status}`, body))
+    ])
+  )
+  const schemas = Object.entries(components.schemas).flatMap(([name, schema]) => [
+    `schema ${name}`,
+    ...schemaFacts(name, schema, resolve)
+  ])
+  return [...routes, ...schemas]
+}
+
+/** The name and type of every metric in a Prometheus scrape. */
+export function metricFacts(scrape: string): string[] {
+  return [...scrape.matchAll(/^# TYPE (torus_\S+ \w+)$/gm)].map(([, metric]) => metric as string)
+}
+
+/** Every method, field and enum value in `proto/`, with its number and type. */
+export function protoFacts(): string[] {
+  const folder = join(ROOT, 'proto')
+  // own-node.proto repeats messages of the other files, so each file gets a root of its own.
+  return readdirSync(folder).flatMap((file) => {
+    const root = new Root().loadSync(join(folder, file), { keepCase: true })
+    const prefix = file === 'own-node.proto' ? `${file} ` : ''
+    return declarationFacts(root).map((fact) => prefix + fact)
+  })
+}
+
+function declarationFacts(declared: ReflectionObject): string[] {
+  const name = declared.fullName.slice(1)
+  const nested = declared instanceof Namespace ? declared.nestedArray.flatMap(declarationFacts) : []
+  if (declared instanceof Enum) return Object.entries(declared.values).map(([key, id]) => `${name}.${key} = ${id}`)
+  if (declared instanceof Type)
+    return declared.fieldsArray
+      .map((field) => `${name}.${field.name} = ${field.id}: ${field.repeated ? 'repeated ' : ''}${field.type}`)
+      .concat(nested)
+  if (!(declared instanceof Service)) return nested
+  const side = (isStream: boolean | undefined, type: string): string => (isStream ? `stream ${type}` : type)
+  return declared.methodsArray.map(
+    (method) =>
+      `${name}/${method.name}(${side(method.requestStream, method.requestType)}): ${side(method.responseStream, method.responseType)}`
+  )
+}
+
+/** Every command below `command`, and every flag that its help mentions. */
+export async function flagFacts(command: string[] = []): Promise<string[]> {
+  const args = [join(ROOT, 'out/main/cli.cjs'), ...command, '--help']
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  const name = ['torus-lab', ...command].join(' ')
+  const options = stdout.replace(/^exit codes?:[^]*/im, '')
+  const flags = [...options.matchAll(/(?:^ {2}(?:-\w, )?|also )(--[a-z][a-z-]*)/gm)].map(
+    ([, flag]) => `${name} ${flag}`
+  )
+  const [, listed = ''] = /^commands:\n([^]*?)(\n\n|$(?![^]))/m.exec(stdout) ?? []
+  const facts = [name, ...flags]
+  for (const [, child] of listed.matchAll(/^ {2}(?!help\b)([a-z][a-z-]*)/gm))
+    facts.push(...(await flagFacts([...command, child as string])))
+  return facts
+}
