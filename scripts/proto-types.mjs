@@ -1,4 +1,4 @@
-// npm run proto:types: TypeScript types of the messages in proto/, by proto-loader's own generator. The options must be
+// npm run proto:types: TypeScript types for observer.proto and torus.proto, by proto-loader's own generator. The options must be
 // the ones that src/main/rpc/protos.ts loads with. `-- --check` writes nothing and fails when the types are stale.
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,8 +7,8 @@ import { ensureInstalled } from './lib/install.mjs'
 import { inRoot, runScript, runTool, say } from './lib/project.mjs'
 
 const OUT = inRoot('src/main/rpc/generated')
-/** A part of ring.proto and storage.proto, for programs of others: its types are theirs. */
-const PART = 'own-node.proto'
+/** The other files need no types: src/main/rpc writes their messages directly from the protocol's own objects. */
+const PROTOS = ['observer.proto', 'torus.proto']
 const OPTIONS = [
   '--grpcLib=@grpc/grpc-js',
   '--longs=Number',
@@ -19,8 +19,7 @@ const OPTIONS = [
 ]
 
 async function generate(folder) {
-  const protos = readdirSync(inRoot('proto')).filter((name) => name.endsWith('.proto') && name !== PART)
-  const args = [...OPTIONS, '--includeDirs=proto', `--outDir=${folder}`, ...protos]
+  const args = [...OPTIONS, '--includeDirs=proto', `--outDir=${folder}`, ...PROTOS]
   const tool = '@grpc/proto-loader/build/bin/proto-loader-gen-types.js'
   const { code, output } = await runTool(tool, args, { quiet: true })
   if (code !== 0) throw new Error(`the types cannot be generated:\n${output}`)

@@ -8,7 +8,6 @@ import { arbitraryMessages } from './arbitrary-messages'
 import { decode } from './codec'
 import { FrameReader, FrameWriter, KIND } from './frames'
 import type { FrameHead } from './frames'
-import type { Frames__Output } from './generated/toruslab/Frames'
 import { METHOD_BY_NUMBER, METHODS } from './messages'
 import type { MethodSpec } from './messages'
 import { protos } from './protos'
@@ -109,6 +108,18 @@ function received(reader: FrameReader, head: FrameHead, expected: Sent): Sent {
   return { kind: 'hello', to: head.hello!.to }
 }
 
+/** A frame as proto-loader decodes it. */
+interface DecodedFrame {
+  kind: string
+  id: number
+  method: string | number
+  timeLeftMs: number
+  body: Buffer
+  hello: { to: Buffer; node: { address: string } | null } | null
+  served: object | null
+  trace: object | null
+}
+
 describe('frames', () => {
   test('come back as they went, in order, many to a message', () => {
     const writer = new FrameWriter(WIDTH)
@@ -126,12 +137,12 @@ describe('frames', () => {
   })
 
   test('are what the proto file says', () => {
-    const link = (protos().definition['toruslab.Ring'] as ServiceDefinition).Link!
+    const link = (protos()['toruslab.Ring'] as ServiceDefinition).Link!
     const writer = new FrameWriter(WIDTH)
     fc.assert(
       fc.property(fc.array(frame, { maxLength: 5 }), (sent) => {
         for (const each of sent) write(writer, each)
-        const { frames } = link.requestDeserialize(writer.take()) as unknown as Frames__Output
+        const { frames } = link.requestDeserialize(writer.take()) as unknown as { frames: DecodedFrame[] }
         expect(frames.map((each) => each.kind.toLowerCase())).toEqual(sent.map((each) => each.kind))
         frames.forEach((theirs, i) => {
           const ours = sent[i]!

@@ -19,7 +19,7 @@ const ID = 'ab'.repeat(20)
 /** The method as the .proto file describes it. */
 function described(path: string): MethodDefinition<object, object> {
   const [, service, method] = path.split('/') as [string, string, string]
-  const definition = (protos().definition[service] as ServiceDefinition)[method]
+  const definition = (protos()[service] as ServiceDefinition)[method]
   if (definition === undefined) throw new Error(`method not in the proto files: ${path}`)
   return definition as MethodDefinition<object, object>
 }
@@ -88,7 +88,7 @@ describe.each(NAMES)('%s', (name) => {
 })
 
 test('every unary method of the proto files is in the table, under the number of its name', () => {
-  const { definition } = protos()
+  const definition = protos()
   const paths = ['toruslab.Ring', 'toruslab.Storage', 'toruslab.Replicas', 'toruslab.Services'].flatMap((service) =>
     Object.values(definition[service] as ServiceDefinition)
       .filter((method) => !method.requestStream && !method.responseStream)

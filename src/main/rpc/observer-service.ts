@@ -31,7 +31,7 @@ export interface Watching {
 
 /** The service as proto-loader reads it. */
 export function observerDefinition(): ObserverDefinition {
-  return protos().definition['toruslab.Observer'] as unknown as ObserverDefinition & ServiceDefinition
+  return protos()['toruslab.Observer'] as unknown as ObserverDefinition & ServiceDefinition
 }
 
 /**

@@ -2,35 +2,19 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { loadPackageDefinition } from '@grpc/grpc-js'
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import type { PackageDefinition } from '@grpc/proto-loader'
 import { protoPath as healthProtoPath } from 'grpc-health-check'
-import type { ProtoGrpcType as RingTypes } from './generated/ring'
-import type { ProtoGrpcType as ReplicasTypes } from './generated/replicas'
-import type { ProtoGrpcType as ObserverTypes } from './generated/observer'
-import type { ProtoGrpcType as StorageTypes } from './generated/storage'
-
-interface Protos {
-  /** Everything that a node serves, as proto-loader gives it. */
-  readonly definition: PackageDefinition
-  /** The messages and client constructors of the package, typed by proto-loader's generator. */
-  readonly types: RingTypes['toruslab'] &
-    StorageTypes['toruslab'] &
-    ReplicasTypes['toruslab'] &
-    ObserverTypes['toruslab']
-}
 
 export const LINK_PATH = '/toruslab.Ring/Link'
 export const OBSERVER_PATHS = '/toruslab.Observer/'
 
-let loaded: Protos | undefined
+let loaded: PackageDefinition | undefined
 
 /** Loads the messages of nodes, and those of Torus's nodes, with the options that the generated types were made with. */
-export function protos(): Protos {
-  if (loaded !== undefined) return loaded
-  const definition = loadSync(
+export function protos(): PackageDefinition {
+  loaded ??= loadSync(
     [
       'ring.proto',
       'storage.proto',
@@ -48,8 +32,6 @@ export function protos(): Protos {
       includeDirs: [protoDir()]
     }
   )
-  const types = loadPackageDefinition(definition).toruslab as unknown as Protos['types']
-  loaded = { definition, types }
   return loaded
 }
 
@@ -58,7 +40,7 @@ export type OwnService = 'Ring' | 'Storage' | 'Replicas' | 'Services'
 
 /** A service of ours whose messages stay bytes: the messages are read where their errors can be answered. */
 export function rawService(name: OwnService): ServiceDefinition {
-  const service = protos().definition[`toruslab.${name}`] as ServiceDefinition
+  const service = protos()[`toruslab.${name}`] as ServiceDefinition
   const raw: Record<string, MethodDefinition<Buffer, Buffer>> = {}
   for (const [method, definition] of Object.entries(service)) {
     raw[method] = {

@@ -26,7 +26,7 @@ function load(): void {
     for (const [name, method] of Object.entries(service))
       answers.set(method.path, { method: method as Method, answer: implementation[name] as (talk: Talk) => void })
   }
-  new ReflectionService(mended(protos().definition)).addToServer({ addService } as unknown as Server)
+  new ReflectionService(mended(protos())).addToServer({ addService } as unknown as Server)
 }
 
 /** Answers a tool that calls the method at `path`. */

@@ -45,6 +45,14 @@ function foreign<T extends Client>(
   return client
 }
 
+type Unary = (request: object, done: (error: ServiceError | null, answer?: unknown) => void) => void
+
+/** The client that grpc-js builds from the .proto files alone. */
+function stub<Method extends string>(service: string) {
+  const services = loadPackageDefinition(protos()).toruslab as Record<string, unknown>
+  return services[service] as new (...args: ConstructorParameters<typeof Client>) => Client & Record<Method, Unary>
+}
+
 describe('unary methods', () => {
   test('answer programs that know nothing but the proto files', async () => {
     const handler: Handler = {
@@ -55,7 +63,7 @@ describe('unary methods', () => {
       }
     }
     const node = await started(handler)
-    const ring = foreign(protos().types.Ring, node.ref.address)
+    const ring = foreign(stub<'route'>('Ring'), node.ref.address)
     const reply = await new Promise((resolve, reject) =>
       ring.route({ id: Buffer.from(ID, 'hex') }, (error, answer) => (error ? reject(error) : resolve(answer)))
     )
@@ -107,7 +115,7 @@ describe('unary methods', () => {
         return {} as never
       }
     })
-    const storage = foreign(protos().types.Storage, node.ref.address)
+    const storage = foreign(stub<'put' | 'lookup'>('Storage'), node.ref.address)
     const refusal = (call: (done: (error: ServiceError | null) => void) => void): Promise<ServiceError> =>
       new Promise((resolve, reject) => call((error) => (error ? resolve(error) : reject(new Error('not refused')))))
 

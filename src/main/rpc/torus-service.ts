@@ -26,7 +26,7 @@ const TOKEN_KEY = 'x-auth-token'
 
 /** The service as proto-loader reads it. */
 export function torusDefinition(): { [M in TorusMethod]: ChordServiceDefinition[M] } {
-  return protos().definition['protogen.ChordService'] as unknown as ChordServiceDefinition
+  return protos()['protogen.ChordService'] as unknown as ChordServiceDefinition
 }
 
 /** The service with messages as bytes, for a server: they are read where their errors can be answered. */

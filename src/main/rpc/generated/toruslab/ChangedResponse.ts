@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface ChangedResponse {
-}
-
-export interface ChangedResponse__Output {
-}

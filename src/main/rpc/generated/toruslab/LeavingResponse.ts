@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface LeavingResponse {
-}
-
-export interface LeavingResponse__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface NeighboursRequest {
-}
-
-export interface NeighboursRequest__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface NotifyResponse {
-}
-
-export interface NotifyResponse__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface NudgeRequest {
-}
-
-export interface NudgeRequest__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface NudgeResponse {
-}
-
-export interface NudgeResponse__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/ring.proto
-
-
-export interface PingRequest {
-}
-
-export interface PingRequest__Output {
-}

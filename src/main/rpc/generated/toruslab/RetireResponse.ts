@@ -1,8 +1,0 @@
-// Original file: proto/replicas.proto
-
-
-export interface RetireResponse {
-}
-
-export interface RetireResponse__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: proto/services.proto
-
-
-export interface TimeRequest {
-}
-
-export interface TimeRequest__Output {
-}
