@@ -56,7 +56,7 @@ module.exports = {
     '!node_modules/napi-macros/**',
     '!**/*.d.{ts,cts,mts}'
   ],
-  // Windows learns of it from the program itself (src/main/shell/desktop.ts) and the installer.
+  // Windows learns of it from the program itself (src/main/desktop/desktop.ts) and the installer.
   protocols: [{ name: 'Torus Lab link', schemes: ['torus-lab'] }],
   extraFiles: [
     { from: 'LICENSE', to: 'LICENSE.txt' },

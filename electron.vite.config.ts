@@ -23,8 +23,8 @@ export default defineConfig({
       rollupOptions: {
         input: {
           index: 'src/main/index.ts',
-          host: 'src/main/host/worker.ts',
-          reader: 'src/main/cluster/reading/worker.ts',
+          host: 'src/main/host/thread/worker.ts',
+          reader: 'src/main/lab/import/worker.ts',
           cli: 'src/main/cli/index.ts'
         },
         output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' }

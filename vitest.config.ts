@@ -1,44 +1,36 @@
-import { readFileSync, readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 const cores = availableParallelism()
 
-/** Rooms whose tests compute and hardly wait: one process runs many files, which saves reading the same modules again. */
-const PURE = [
-  'src/{renderer,shared}/**/*.test.{ts,tsx}',
-  'src/main/{chord,door,faults,files,recorder,scenario,shell,store}/**/*.test.ts',
-  'bench/**/*.test.ts'
+/**
+ * Most test files share a process, which saves loading the same modules again. A file that mocks a module, patches a global or
+ * runs a command in its own process is named `*.isolated.test.ts` and gets a process to itself.
+ */
+const ISOLATED = ['src/**/*.isolated.test.ts']
+const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util}'
+/** Tests that compute and hardly wait. */
+const PURE = ['src/{renderer,shared}/**/*.test.{ts,tsx}', `src/main/${PURE_MODULES}/**/*.test.ts`, 'bench/**/*.test.ts']
+/** Tests that search thousands of histories, seeds or states. */
+const SEARCHES = [
+  'src/main/{invariants,model-check,sim}/**/*.test.ts',
+  'src/main/verify/{paper,simulation,test}/**/*.test.ts'
 ]
-/** Histories, seeds and states by the thousand. */
-const SEARCHES = ['src/main/sim/**/*.test.ts']
-const testsWith = (text: RegExp): string[] =>
-  readdirSync('src', { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.test\.tsx?$/.test(name))
-    .map((name) => `src/${name.replaceAll('\\', '/')}`)
-    .filter((path) => text.test(readFileSync(path, 'utf8')))
-/** Files that put something in the place of a module: those that share their process would get it as well. */
-const MOCKS = testsWith(/\bvi\.(mock|doMock)\(/)
-/** Tests of real rings share processes too, except those that run a command in theirs, change it, or count what it holds. */
-const ALONE = testsWith(
-  /\bran\(|\bvi\.(stub|useFakeTimers)|\.prototype\b|\bprocess\.(on|emit|listeners|getActive|memoryUsage)|\/proc\/self/
-)
-const RINGS = testsWith(/^/).filter(
-  (path) => /^src\/main\/(cli|cluster|gateway|host|rpc|torus)\//.test(path) && !ALONE.includes(path)
-)
-/** What a first look at a real ring needs. */
-const ONE_RING = ['src/main/cluster/lab.test.ts']
+/** Tests of rings on real sockets. */
+const RINGS = ['src/main/{cli,gateway,host,interop,lab,rpc}/**/*.test.ts', 'src/main/verify/torture/*.test.ts']
+/** The part of `npm test` that needs separate processes: one real ring, and the isolated tests of pure modules. */
+const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**/*.isolated.test.ts`]
 
 /** What takes longest. Begun last, as small files are, it would keep one processor busy and leave the others idle. */
 const LONG = [
   'e2e/install/install.test.ts',
-  'src/main/cluster/scenarios.test.ts',
-  'src/main/cluster/small-disks.test.ts',
-  'src/main/cli/check-node/mutants.test.ts',
-  'src/main/sim/simulation.test.ts',
-  'src/main/sim/mutants/view-mutants.test.ts',
-  'src/main/sim/checker/views/check.test.ts'
+  'src/main/lab/test/scenarios.test.ts',
+  'src/main/lab/test/small-disks.test.ts',
+  'src/main/interop/conformance/test/mutants.test.ts',
+  'src/main/verify/simulation/simulation.test.ts',
+  'src/main/model-check/test/mutants/view-mutants.test.ts',
+  'src/main/model-check/views/check.test.ts'
 ]
 
 class LongFirst extends BaseSequencer {
@@ -70,19 +62,19 @@ export default defineConfig({
     sequence,
     // `npm test` runs the first and the third, `npm test -- --rest` the others.
     projects: [
-      { extends: true, test: { name: 'pure', include: PURE, exclude: MOCKS, ...together } },
-      { extends: true, test: { name: 'searches', include: SEARCHES, exclude: MOCKS, ...together } },
-      { extends: true, test: { name: 'ring', include: [...ONE_RING, ...MOCKS], ...apart } },
+      { extends: true, test: { name: 'pure', include: PURE, exclude: ISOLATED, ...together } },
+      { extends: true, test: { name: 'searches', include: SEARCHES, exclude: ISOLATED, ...together } },
+      { extends: true, test: { name: 'ring', include: QUICK_ISOLATED, ...apart } },
       {
         extends: true,
-        test: { name: 'rings', include: RINGS, exclude: [...ONE_RING, ...MOCKS], ...apart, ...sharing }
+        test: { name: 'rings', include: RINGS, exclude: [...ISOLATED, ...QUICK_ISOLATED], ...apart, ...sharing }
       },
       {
         extends: true,
         test: {
           name: 'programs',
-          include: ['{src,scripts,e2e}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', ...PURE, ...SEARCHES, ...RINGS, ...ONE_RING, ...MOCKS],
+          include: [...ISOLATED, '{src/preload,scripts,e2e}/**/*.test.ts'],
+          exclude: ['**/node_modules/**', ...QUICK_ISOLATED],
           ...apart
         }
       }

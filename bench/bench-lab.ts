@@ -5,10 +5,10 @@ import { clockwiseFrom, type Id, SPACE_160 } from '../src/shared/ids'
 import { type FingerSpan, LIVE_STATES, type NodeView } from '../src/shared/model'
 import { foldFingers, sameFingers } from '../src/main/chord/routing/fingers'
 import { sameList } from '../src/main/chord/ring/steps'
-import { Lab } from '../src/main/cluster/lab'
-import { DEFAULT_SETTINGS } from '../src/main/cluster/create-lab'
+import { Lab } from '../src/main/lab/lab'
+import { DEFAULT_SETTINGS } from '../src/main/lab/create-lab'
 import type { HostConnection } from '../src/main/host/protocol'
-import { WorkerHost } from '../src/main/host/worker-host'
+import { WorkerHost } from '../src/main/host/thread/worker-host'
 
 export const PROTO_DIR = join(__dirname, '..', '..', 'proto')
 

@@ -2,9 +2,9 @@
  * What each export costs that a thread of its own writes, up to the most calls that it may have; and how long the main thread
  * is held up at most, which sends its parts. In processor time: other work on the machine does not count.
  */
-import { jsonParts, LongText } from '../src/shared/json-parts'
+import { jsonParts, LongText } from '../src/shared/formats/json-parts'
 import { MAX_EXPORT_CALLS, writeSpan } from '../src/main/recorder/exports/formats'
-import { packedParts } from '../src/main/recorder/record-lines'
+import { packedParts } from '../src/main/recorder/recording-lines'
 import type { Report } from './figures'
 import { longRecord, takeOf } from './record'
 

@@ -2,9 +2,9 @@
 import { performance } from 'node:perf_hooks'
 import type { NodeRef } from '../src/shared/model'
 import type { Transport } from '../src/main/chord/ports'
-import { faulty } from '../src/main/faults/faulty'
+import { faulty } from '../src/main/faults/faulty-transport'
 import { FaultTable } from '../src/main/faults/table'
-import { LabClock } from '../src/main/rpc/lab-clock'
+import { LabClock } from '../src/main/host/system-clock'
 import { median, type Report } from './figures'
 import { startedRing } from './ring'
 

@@ -1,5 +1,5 @@
 /** Medians, and the table that a run prints. */
-import { quantile as quantileOf } from '../src/shared/quantile'
+import { quantile as quantileOf } from '../src/shared/util/quantile'
 
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5)

@@ -1,7 +1,7 @@
 /** npm run bench: measures the lab on this machine and prints its figures (see HELP). Recording is on throughout. */
 import { writeFileSync } from 'node:fs'
 import { cpus, release, totalmem, type } from 'node:os'
-import { OptionError, parseOptions } from '../src/main/door/options'
+import { OptionError, parseOptions } from '../src/main/startup/options'
 import { copiesRestored, joinWithKeys } from './copies'
 import { elections } from './elections'
 import { exportFigures } from './exports'

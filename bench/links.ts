@@ -4,10 +4,10 @@ import type { NodeRef } from '../src/shared/model'
 import type { Method, ResponseOf } from '../src/main/chord/messages'
 import type { Handler } from '../src/main/chord/ports'
 import { formatVersion } from '../src/main/chord/records/records'
-import { RingClient } from '../src/main/rpc/client'
-import { LabClock } from '../src/main/rpc/lab-clock'
-import { LinkTransport } from '../src/main/rpc/link-transport'
-import { RingServer } from '../src/main/rpc/server'
+import { RingClient } from '../src/main/rpc/client/client'
+import { LabClock } from '../src/main/host/system-clock'
+import { LinkTransport } from '../src/main/rpc/link/link-transport'
+import { RingServer } from '../src/main/rpc/server/server'
 
 /** Medians over all calls of one way to ask. */
 export interface RoundTrips {

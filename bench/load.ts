@@ -2,7 +2,7 @@
 import { fork } from 'node:child_process'
 import { performance } from 'node:perf_hooks'
 import type { WorkloadResult } from '../src/main/host/protocol'
-import { RingClient } from '../src/main/rpc/client'
+import { RingClient } from '../src/main/rpc/client/client'
 import { median, quantile, type Report } from './figures'
 import { echoNode } from './links'
 import { startedRing } from './ring'

@@ -3,11 +3,11 @@
  * window shows a moment of it. Some seconds of a real run are repeated until the time is full: a record knows no difference.
  */
 import { join } from 'node:path'
-import type { Batch } from '../src/shared/contract'
+import type { Batch } from '../src/shared/api/contract'
 import type { LabState } from '../src/shared/model'
-import type { RpcColumns } from '../src/shared/rpc-columns'
-import { KeptRun, runName } from '../src/main/recorder/kept-run'
-import { Record } from '../src/main/recorder/record'
+import type { RpcColumns } from '../src/shared/recording/rpc-columns'
+import { KeptRun, runName } from '../src/main/recorder/run-writer'
+import { Record } from '../src/main/recorder/recording'
 import { median, quantile, type Report } from './figures'
 import { startedRing } from './ring'
 

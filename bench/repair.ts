@@ -4,7 +4,7 @@ import type { StoredRecord } from '../src/main/chord/messages'
 import { differingIds } from '../src/main/chord/records/tree-compare'
 import { MemoryStore } from '../src/main/store/memory-store'
 import type { Report } from './figures'
-import { recordWith } from '../src/main/chord/testing'
+import { recordWith } from '../src/main/chord/test/testing'
 
 /** A tag and a length stand before each prefix and each branch in a message. */
 const FRAME_BYTES = 2

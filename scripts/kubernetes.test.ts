@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { contactsOf, waitForContacts } from '../resources/kubernetes/start.mjs'
 import { buildProgram } from '../src/main/cli/program'
-import { ran } from '../src/main/cli/testing'
+import { ran } from '../src/main/cli/test/testing'
 import { inRoot } from './lib/project.mjs'
 
 const FOLDER = inRoot('resources/kubernetes')

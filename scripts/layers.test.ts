@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { ROOMS } from './lint/rooms.mjs'
+import { MODULES } from './lint/layers.mjs'
 
 // Lints violating texts in a tree of their own with the project's rules: a rule that stops biting fails here.
 const root = resolve(import.meta.dirname, '..')
@@ -23,7 +23,7 @@ function lint(files: Record<string, string>): Map<string, string> {
       mkdirSync(dirname(join(tree, path)), { recursive: true })
       writeFileSync(join(tree, path), text)
     }
-    for (const own of ['.oxlintrc.json', 'scripts/lint/rooms.mjs']) write(own, readFileSync(join(root, own), 'utf8'))
+    for (const own of ['.oxlintrc.json', 'scripts/lint/layers.mjs']) write(own, readFileSync(join(root, own), 'utf8'))
     for (const [path, text] of Object.entries(files)) write(path, text)
     const oxlint = join(root, 'node_modules/oxlint/bin/oxlint')
     const { stdout, stderr } = spawnSync(process.execPath, [oxlint, '--format=json'], { cwd: tree, encoding: 'utf8' })
@@ -55,43 +55,46 @@ const violations: [path: string, text: string, says: string][] = [
   ['src/main/faults/x.ts', 'setTimeout(() => {}, 1)', 'Use the Clock port'],
   ['src/main/chord/x.ts', "import '../faults/table'", 'imports point down only'],
   ['src/main/rpc/x.ts', "import '../faults/table'", 'imports point down only'],
-  ['src/main/scenario/x.ts', "import '../cluster/lab'", 'imports point down only'],
+  ['src/main/scenario/x.ts', "import '../lab/lab'", 'imports point down only'],
   ['src/main/sim/x.ts', "import '../scenario/engine'", 'imports point down only'],
   ['src/main/host/x.ts', "import '../scenario/engine'", 'imports point down only'],
   ['src/main/rpc/x.ts', "import '../host/slot'", 'imports point down only'],
   ['src/main/rpc/x.ts', "import '../store/memory'", 'imports point down only'],
-  ['src/main/rpc/x.ts', "import 'electron'", 'Electron belongs to src/main/shell'],
-  ['src/main/rpc/x.ts', "import '../torus/facade'", 'imports point down only'],
-  ['src/main/torus/x.ts', "import '../host/slot'", 'imports point down only'],
-  ['src/main/sim/x.ts', "import '../torus/facade'", 'imports point down only'],
+  ['src/main/rpc/x.ts', "import 'electron'", 'Electron belongs to src/main/desktop'],
+  ['src/main/rpc/x.ts', "import '../interop/torus/facade'", 'imports point down only'],
+  ['src/main/interop/x.ts', "import '../host/slot'", 'imports point down only'],
+  ['src/main/sim/x.ts', "import '../interop/torus/facade'", 'imports point down only'],
   ['src/main/store/x.ts', "import '../rpc/link'", 'imports point down only'],
-  ['src/main/chord/x.ts', "import '../files/json'", 'imports point down only'],
-  ['src/main/files/x.ts', "import '../recorder/snapshot'", 'imports point down only'],
-  ['src/main/files/x.ts', "import '../host/failure'", 'imports point down only'],
-  ['src/main/host/x.ts', "import '../cluster/lab'", 'imports point down only'],
+  ['src/main/chord/x.ts', "import '../util/json'", 'imports point down only'],
+  ['src/main/util/x.ts', "import '../recorder/snapshot'", 'imports point down only'],
+  ['src/main/util/x.ts', "import '../host/failure'", 'imports point down only'],
+  ['src/main/host/x.ts', "import '../lab/lab'", 'imports point down only'],
   ['src/main/sim/x.ts', "import '../host/slot'", 'imports point down only'],
-  ['src/main/recorder/x.ts', "import '../cluster/lab'", 'imports point down only'],
-  ['src/main/cluster/x.ts', "import '../gateway/server'", 'imports point down only'],
-  ['src/main/cluster/x.ts', "import 'electron'", 'Electron belongs to src/main/shell'],
-  ['src/main/door/x.ts', "import '../gateway/server'", 'imports point down only'],
-  ['src/main/gateway/x.ts', "import '../cluster/lab'", 'imports point down only'],
-  ['src/main/gateway/x.ts', "await import('../shell/window')", 'imports point down only'],
-  ['src/main/gateway/x.ts', "import { app } from 'electron'\napp.quit()", 'Electron belongs to src/main/shell'],
-  ['src/main/shell/x.ts', "import '../gateway/server'", 'imports point down only'],
+  ['src/main/recorder/x.ts', "import '../lab/lab'", 'imports point down only'],
+  ['src/main/lab/x.ts', "import '../gateway/server'", 'imports point down only'],
+  ['src/main/lab/x.ts', "import 'electron'", 'Electron belongs to src/main/desktop'],
+  ['src/main/api/x.ts', "import '../gateway/server'", 'imports point down only'],
+  ['src/main/gateway/x.ts', "import '../lab/lab'", 'imports point down only'],
+  ['src/main/gateway/x.ts', "await import('../desktop/window')", 'imports point down only'],
+  ['src/main/gateway/x.ts', "import { app } from 'electron'\napp.quit()", 'Electron belongs to src/main/desktop'],
+  ['src/main/desktop/x.ts', "import '../gateway/server'", 'imports point down only'],
   [
-    'src/main/shell/x.ts',
+    'src/main/desktop/x.ts',
     "import { ipcMain } from 'electron'\nipcMain.on('x', () => {})",
-    'Raw IPC stays in shell/ipc.ts'
+    'Raw IPC stays in desktop/ipc.ts'
   ],
-  ['src/main/cli/x.ts', "import '../shell/desktop'", 'imports point down only'],
+  ['src/main/cli/x.ts', "import '../desktop/desktop'", 'imports point down only'],
+  ['src/main/host/x.ts', "import '../chord/test/memory-ring'", 'does not import test support'],
+  ['src/main/scenario/x.ts', "import '../verify/simulation/world'", 'imports point down only'],
+  ['src/main/misc/x.ts', "import '../lab/lab'", 'unknown module: misc'],
   ['src/main/host/x.ts', "import 'node:sqlite'", 'Node 18.15'],
   ['src/shared/x.ts', "import '../main/chord/steps'", 'shared may import nothing else of ours'],
   ['src/shared/x.ts', "import 'node:fs'", 'runs anywhere'],
-  ['src/preload/x.ts', "import '../main/shell/ipc'", 'preload may import shared'],
-  ['src/preload/x.ts', "import 'node:fs'", 'ask main through the door'],
+  ['src/preload/x.ts', "import '../main/desktop/ipc'", 'preload may import shared'],
+  ['src/preload/x.ts', "import 'node:fs'", 'over IPC'],
   ['src/renderer/x.ts', "import '../main/chord/steps'", 'renderer may import shared'],
   ['src/renderer/ring/x.ts', "export * from '../../main/chord/steps'", 'renderer may import shared'],
-  ['src/renderer/x.ts', "import 'electron'", 'LabDoor'],
+  ['src/renderer/x.ts', "import 'electron'", 'LabConnection'],
   ['src/renderer/x.ts', "import { z } from 'zod'\nz.string()", 'main validates'],
   ['src/renderer/x.ts', "import 'd3'", 'd3 submodule']
 ]
@@ -121,21 +124,24 @@ it('lets the allowed arrows pass', () => {
     'src/main/chord/x.ts': "import '../../shared/ids'\nimport './steps'\n",
     'src/main/rpc/x.ts': "import '../chord/ports'\nimport 'node:net'\nimport '@grpc/grpc-js'\n",
     'src/main/host/x.ts': "import '../rpc/link'\nimport '../store/memory'\nimport '../recorder/log'\n",
-    'src/main/cluster/x.ts': "import '../host/slot'\nimport '../files/json'\n",
-    'src/main/files/x.ts': "import '../../shared/text'\nimport 'node:fs'\n",
-    'src/main/gateway/x.ts': "import '../door/feed'\nimport 'ws'\n",
-    'src/main/shell/ipc.ts': "import { ipcMain } from 'electron'\nipcMain.on('x', () => {})\n",
-    'src/main/index.ts': "import './shell/desktop'\nimport './cluster/lab'\n",
-    'src/preload/x.ts': "import 'electron'\nimport '../shared/door'\n",
-    'src/renderer/ring/x.ts': "import '../door'\nimport '../../shared/model'\nimport 'd3-scale'\n"
+    'src/main/lab/x.ts': "import '../host/slot'\nimport '../util/json'\n",
+    'src/main/util/x.ts': "import '../../shared/text'\nimport 'node:fs'\n",
+    'src/main/gateway/x.ts': "import '../api/subscription'\nimport 'ws'\n",
+    'src/main/desktop/ipc.ts': "import { ipcMain } from 'electron'\nipcMain.on('x', () => {})\n",
+    'src/main/index.ts': "import './desktop/desktop'\nimport './lab/lab'\n",
+    'src/preload/x.ts': "import 'electron'\nimport '../shared/api/connection'\n",
+    'src/renderer/ring/x.ts': "import '../connection'\nimport '../../shared/model'\nimport 'd3-scale'\n"
   }
   expect(lint(allowed)).toEqual(new Map())
 })
 
 it('keeps the arrows that ARCHITECTURE.md draws', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
-  const drawn = [...text.matchAll(/^(\w+) +─▶ ([\w, ]+)$/gm)].map(([, room, others]) => [room, `shared, ${others}`])
-  const more = Object.entries(ROOMS).filter(([, { imports }]) => imports.length > 1)
-  expect(drawn).toEqual(more.map(([room, { imports }]) => [room, imports.join(', ')]))
-  for (const room of Object.keys(ROOMS)) expect(text).toMatch(new RegExp(`^(  |src/)${room}/ +\\w`, 'm'))
+  const drawn = [...text.matchAll(/^([\w-]+) +─▶ ([\w, -]+)$/gm)].map(([, module, others]) => [
+    module,
+    `shared, ${others}`
+  ])
+  const more = Object.entries(MODULES).filter(([, { imports }]) => imports.length > 1)
+  expect(drawn).toEqual(more.map(([module, { imports }]) => [module, imports.join(', ')]))
+  for (const module of Object.keys(MODULES)) expect(text).toMatch(new RegExp(`^(  |src/)${module}/ +\\w`, 'm'))
 })

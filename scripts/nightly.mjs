@@ -19,7 +19,7 @@ const SEARCHES = [
   [app, 'sim', '--group', '--seeds', '100000', '--minutes', '60'],
   [inRoot('scripts/fuzz.mjs'), '--messages', '1000000'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches', '--project=rings'],
-  [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/doors/own-churn.test.ts'],
+  [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
   [inRoot('scripts/mutants.mjs')],
   [app, 'torture'],
   [app, 'machines'],

@@ -1,5 +1,5 @@
 // npm run proto:types: TypeScript types for observer.proto and torus.proto, by proto-loader's own generator. The options must be
-// the ones that src/main/rpc/protos.ts loads with. `-- --check` writes nothing and fails when the types are stale.
+// the ones that src/main/rpc/wire/protos.ts loads with. `-- --check` writes nothing and fails when the types are stale.
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 // npm run shots: the pictures and the film of README.md and docs/tour.md, taken of a real lab by e2e/shots/*.spec.ts.
-// npm run shots -- --pictures: those that e2e/pictures.spec.ts compares the window with. Other arguments go to Playwright.
+// npm run shots -- --pictures: those that e2e/appearance/pictures.spec.ts compares the window with. Other arguments go to Playwright.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
@@ -8,7 +8,10 @@ import { setUpChromium } from './lib/setup.mjs'
 
 const SETS = {
   shots: { folder: 'docs/images', args: ['--project=shots'] },
-  pictures: { folder: 'e2e/pictures', args: ['--project=browser', 'e2e/pictures.spec.ts', '--update-snapshots=all'] }
+  pictures: {
+    folder: 'e2e/pictures',
+    args: ['--project=browser', 'e2e/appearance/pictures.spec.ts', '--update-snapshots=all']
+  }
 }
 
 await runScript(async () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ElectronApplication, type Page, _electron, test as base, expect } from '@playwright/test'
 // Brings the type of `window.torusLab`.
-import type {} from '../../src/renderer/door'
+import type {} from '../../src/renderer/connection'
 import type { LabState } from '../../src/shared/model'
 import type { HarnessOptions } from './options'
 import { ROOT } from './process'

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
-import { type Snapshot, snapshotSchema } from '../../src/shared/snapshot'
+import { type Snapshot, snapshotSchema } from '../../src/shared/formats/snapshot'
 import { LabWindow } from '../window/lab-window'
 import { hashId, ownerOf } from '../window/ring'
 import { expect, labState, test } from './electron'

@@ -4,8 +4,8 @@
  */
 import { expectTypeOf, test } from 'vitest'
 import type { Kept } from '../../src/main/chord/services/raft/state'
-import type { Session } from '../../src/main/host/node-list'
-import type { ProcessOps } from '../../src/main/host/observed/commands'
+import type { Session } from '../../src/main/host/data/manifest'
+import type { ProcessOps } from '../../src/main/host/observer/commands'
 import type { HostBatch } from '../../src/main/host/protocol'
 import type * as Released from './d537b15/json-fields'
 

@@ -1,5 +1,5 @@
 /** Twenty seconds of a real lab for README.md and docs/tour.md: a join, a lookup, a crash and its repair. */
-import { steadyDelay } from '../../src/shared/fault'
+import { steadyDelay } from '../../src/shared/api/fault'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CDPSession, Page } from '@playwright/test'
 import sharp from 'sharp'

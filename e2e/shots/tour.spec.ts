@@ -1,5 +1,5 @@
 /** The pictures of README.md and docs/tour.md, taken of a real lab on a ring with chosen ids: `npm run shots`. */
-import { steadyDelay } from '../../src/shared/fault'
+import { steadyDelay } from '../../src/shared/api/fault'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LabClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'

@@ -1,6 +1,6 @@
 /** A ring that somebody breaks on purpose, as a lab would tell of it at one moment, for pictures. */
-import { type Fault, faultWords, type CellView, type FaultView } from '../../src/shared/fault'
-import type { HeldView } from '../../src/shared/held'
+import { type Fault, faultWords, type CellView, type FaultView } from '../../src/shared/api/fault'
+import type { HeldView } from '../../src/shared/api/held-messages'
 import type { LabState } from '../../src/shared/model'
 import { RING_8 } from './ring'
 

@@ -1,7 +1,7 @@
 /** A second way into a lab, beside the window under test: to seed it, and to ask what is true. */
 import { WebSocket } from 'ws'
-import type { CommandName, Reply, Request, Responses } from '../../src/shared/contract'
-import { type SocketToWindow, doorProtocols, secretIn } from '../../src/shared/door'
+import type { CommandName, Reply, Request, Responses } from '../../src/shared/api/contract'
+import { type SocketToWindow, doorProtocols, secretIn } from '../../src/shared/api/connection'
 
 /** What lets a window in: the cookie as a browser context takes it, and the secret that the page keeps. */
 export interface LabSession {

@@ -1,6 +1,6 @@
 /** Rings with chosen ids, so that every run sees the same one, and the truth about them worked out apart from the lab. */
 import { createHash } from 'node:crypto'
-import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from '../../src/shared/snapshot'
+import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from '../../src/shared/formats/snapshot'
 
 /** A ring to start a test with. */
 export interface RingSeed {

@@ -1,6 +1,6 @@
 /** Going back from event to event, as one does with the key `[`. */
 import { expect } from '@playwright/test'
-import type { Responses } from '../../src/shared/contract'
+import type { Responses } from '../../src/shared/api/contract'
 import type { LabWindow } from './lab-window'
 import type { Call } from './test'
 

@@ -3,9 +3,9 @@
  * rates) is told as fixed figures, everything else as the lab tells it. The stream can be held at a chosen moment.
  */
 import type { Page } from '@playwright/test'
-import type { NodeDetail } from '../../src/shared/answers'
-import type { Batch, CommandName, Responses, Update } from '../../src/shared/contract'
-import type { CallFrame, SocketToWindow } from '../../src/shared/door'
+import type { NodeDetail } from '../../src/shared/api/responses'
+import type { Batch, CommandName, Responses, Update } from '../../src/shared/api/contract'
+import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import type { Recorded } from '../../src/shared/events'
 import type { HealthView, LabState, LookupView, NodeView, TransferView } from '../../src/shared/model'
 

@@ -1,6 +1,6 @@
 /** For test files that share a process. A file that leaves something behind fails itself, not the one that happens to come next. */
 import { afterAll, expect, vi } from 'vitest'
-import { forgetNetworks } from '../../src/main/rpc/address'
+import { forgetNetworks } from '../../src/main/rpc/security/address'
 
 const ofProcess = (): Record<string, unknown> => ({
   ...process.env,

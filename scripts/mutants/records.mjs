@@ -7,7 +7,7 @@ export const RECORDS = [
       'a write is acknowledged before the disk has it',
       'const flushed = this.store.flushed()',
       'const flushed = null',
-      'records/disks'
+      'test/records/disks'
     ],
     [
       'a retry is acknowledged before the disk has its first attempt',
@@ -19,13 +19,13 @@ export const RECORDS = [
       'a record from a disk makes its node forget the write that it outranks',
       'if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)',
       '',
-      'views/retries'
+      'test/replication/retries'
     ],
     [
       'a stray makes the coordinator forget the write that it outranks',
       'if (held !== undefined) this.#noteReplaced(held, record)',
       '',
-      'views/retries'
+      'test/replication/retries'
     ],
     [
       'an older record replaces a newer one',
@@ -47,12 +47,12 @@ export const RECORDS = [
       'records/storage'
     ]
   ]),
-  ...rowsOf('records/replaced-writes.ts', [
+  ...rowsOf('records/dedup-log.ts', [
     [
       'a write passes for done that was left behind',
       'for (const write of this.past(keyId, held)) if (write.operation === operation) return write',
       'return this.#pasts.get(keyId)?.writes.find((one) => one.operation === operation)',
-      'records/replaced-writes views/pasts'
+      'records/dedup-log test/replication/pasts'
     ]
   ]),
   ...rowsOf('records/records.ts', [
@@ -61,7 +61,7 @@ export const RECORDS = [
       'what a minority wrote passes for deleted',
       'Math.max(record.version.wallMs, partedUntilMs(record))',
       'record.version.wallMs',
-      'views/deletions'
+      'test/replication/deletions'
     ],
     [
       'a record replaces itself',

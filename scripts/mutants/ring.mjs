@@ -21,34 +21,34 @@ export const RING = [
       'a node goes on after it was stopped',
       "if (this.#state === 'stopped') throw this.#stopped()\n    return value",
       'return value',
-      'records/takeover',
+      'test/records/takeover',
       'the table of states: nothing leads out of stopped'
     ],
-    ['a leaver says goodbye to nobody', 'Promise.all(told.map(tell))', 'Promise.resolve([])', 'records/departure'],
+    ['a leaver says goodbye to nobody', 'Promise.all(told.map(tell))', 'Promise.resolve([])', 'test/records/departure'],
     [
       'a leaver offers itself as predecessor again',
       'this.#saysGoodbye = true',
       '',
-      'records/departure',
+      'test/records/departure',
       'the answer of a node that has left: it is not on the ring'
     ],
-    ['a farewell is not heard', 'peers.heardGoodbye(node.id)', '', 'records/departure']
+    ['a farewell is not heard', 'peers.heardGoodbye(node.id)', '', 'test/records/departure']
   ]),
-  ...rowsOf('ring/reunion.ts', [
+  ...rowsOf('ring/ring-merge.ts', [
     [
       'a node whose successors are silent is the ring',
       'if (alive.length === 0 && silent.length === 0) {',
       'if (alive.length === 0) {',
-      'ring/reunion'
+      'ring/ring-merge'
     ],
     [
       'a node that nobody answers does not look for others first',
       'this.#isolated = alive.length === 0 && silent.length > 0',
       'this.#isolated = false',
-      '../sim/partition',
+      '../verify/test/partition',
       'the silent nodes, which are its list again, and are asked one after the other'
     ],
-    ['nobody who was given up is asked again', 'due.slice(0, BATCH)', '[]', '../sim/partition']
+    ['nobody who was given up is asked again', 'due.slice(0, BATCH)', '[]', '../verify/test/partition']
   ]),
   ...rowsOf('peers.ts', [
     ['silence is proof of death', "found ?? 'timeout'", "'refused'", 'peers'],
@@ -63,18 +63,18 @@ export const RING = [
     ['another life of a peer is not noticed', 'if (before !== undefined) this.#onNewLife(id)', '', 'peers'],
     ['a second address is never tried', 'if (this.#book.turnToOther(id)) return false', '', 'peers']
   ]),
-  ...rowsOf('ring/founding.ts', [
+  ...rowsOf('ring/static-bootstrap.ts', [
     [
       'a founder takes the node behind it for its predecessor',
       'const predecessor = this.#at(place - 1)',
       'const predecessor = this.#at(place + 1)',
-      'ring/founding'
+      'ring/static-bootstrap'
     ],
     [
       'the copies of a founder lie before it in place of behind it',
       '(_, i) => this.#at(place + i))',
       '(_, i) => this.#at(place - i))',
-      'ring/founding'
+      'ring/static-bootstrap'
     ]
   ]),
   ...rowsOf('node.ts', [
@@ -82,7 +82,7 @@ export const RING = [
       'a founder serves without having asked its successor',
       'await this.#rounds.startAmongFounders()',
       '',
-      'ring/founding'
+      'ring/static-bootstrap'
     ]
   ])
 ]

@@ -1,14 +1,14 @@
 /** Composition root of the desktop app. */
 import { version } from '../../package.json'
 import { COMMANDS } from './cli/command-names'
-import { createLab } from './cluster/create-lab'
-import type { Lab } from './cluster/lab'
-import { threadedReader } from './cluster/reading/text-reader'
-import { nodeProgram } from './door/node-program'
-import { BUNDLE } from './door/paths'
-import { threadedHost } from './host/worker-host'
+import { createLab } from './lab/create-lab'
+import type { Lab } from './lab/lab'
+import { threadedReader } from './lab/import/reader'
+import { nodeProgram } from './startup/node-program'
+import { BUNDLE } from './startup/paths'
+import { threadedHost } from './host/thread/worker-host'
 import { MAX_FORK_TOOK_MS } from '../shared/limits'
-import { runProgram } from './shell/program'
+import { runProgram } from './desktop/program'
 
 let made: Lab | null = null
 

@@ -1,9 +1,9 @@
 /** The window's only way out of its sandbox: one object, `window.torusLab`. */
 import { contextBridge, ipcRenderer } from 'electron'
-import type { OpenedFile, OpenedLink, Reply } from '../shared/contract'
-import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/channels'
-import { type NumberedUpdate, createDoor, refused } from '../shared/door'
-import { type LongReply, wholeReply } from '../shared/long-reply'
+import type { OpenedFile, OpenedLink, Reply } from '../shared/api/contract'
+import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/api/channels'
+import { type NumberedUpdate, createDoor, refused } from '../shared/api/connection'
+import { type LongReply, wholeReply } from '../shared/api/long-reply'
 import { type PageGlobals, keepPage } from './keep-page'
 
 const door = createDoor((events) => {

@@ -1,8 +1,8 @@
-import { openDoor } from './door'
-import { pacedDoor } from './door/paced-door'
+import { openDoor } from './connection'
+import { pacedDoor } from './connection/throttled'
 import { mount } from './mount'
-import { connect } from './state/door-session'
-import { openSystemFile } from './state/file-actions'
+import { connect } from './state/session'
+import { openSystemFile } from './actions/file'
 import { openSystemLink } from './state/links'
 
 const door = openDoor()

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { captionOf } from './caption'
 import type { Recorded } from './events'
-import { NO_STORIES, type Stories, storiesAfter } from './stories'
+import { NO_STORIES, type Stories, storiesAfter } from './narrative'
 
 /** What rings of eight real nodes with 50 keys told, in one copy and in three; ids are cut to 8 digits. */
-const RECORDED = readFileSync(new URL('stories.recorded.jsonl', import.meta.url), 'utf8')
+const RECORDED = readFileSync(new URL('test/narrative.recorded.jsonl', import.meta.url), 'utf8')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Recorded & { story: string })

@@ -7,8 +7,8 @@
 import { type Id, shortId } from './ids'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
-import type { Newcomer, Story } from './stories'
-import { plural, seconds, shortTime } from './words'
+import type { Newcomer, Story } from './narrative'
+import { plural, seconds, shortTime } from './util/words'
 
 export interface Caption {
   seq: number

@@ -3,10 +3,10 @@
  * all read (ARCHITECTURE.md, decision 3). The protocol narrates; nothing here is derived by looking at a node from outside,
  * except what the observer says of itself (`health-changed`, `invariant-broken`, `invariant-restored`).
  */
-import type { FaultKind } from './fault'
+import type { FaultKind } from './api/fault'
 import type { Id } from './ids'
 import type { Facts, ServiceName } from './services'
-import type { Cause, TraceKind } from './trace'
+import type { Cause, TraceKind } from './recording/trace'
 import type {
   FingerSpan,
   HealthView,

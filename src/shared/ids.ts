@@ -131,3 +131,15 @@ export function firstAbove<T>(items: readonly T[], id: Id, idOf: (item: T) => Id
 export function shortId(id: Id): string {
   return id.slice(0, 4)
 }
+
+/** The first of the sorted `liveNodes` at or after `id`; undefined when there are none. */
+export function ownerOf(liveNodes: readonly Id[], id: Id): Id | undefined {
+  let low = 0
+  let high = liveNodes.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((liveNodes[middle] as Id) < id) low = middle + 1
+    else high = middle
+  }
+  return liveNodes[low] ?? liveNodes[0]
+}

@@ -2,12 +2,12 @@
  * What the lab looks like from outside: the plain data that the main process sends and the window draws.
  * Times are milliseconds since the lab started (`atMs`) unless a name says otherwise.
  */
-import type { AskedView, StopView } from './asked'
-import type { FaultView, LatencyRule } from './fault'
-import type { BreakView, HeldView } from './held'
+import type { AskedView, StopView } from './request-path'
+import type { FaultView, LatencyRule } from './api/fault'
+import type { BreakView, HeldView } from './api/held-messages'
 import type { Id } from './ids'
-import type { WorkloadView } from './load'
-import type { ScenarioView } from './scenario'
+import type { WorkloadView } from './api/load'
+import type { ScenarioView } from './formats/scenario'
 import type { ServiceFlaw, ServicesView } from './services'
 
 /** A node as others refer to it. `address` is `host:port`. */

@@ -3,7 +3,7 @@
  * its words. A new service is a line in each of these tables (ARCHITECTURE.md, "How to add a service").
  */
 import { z } from 'zod'
-import { nodeName } from './condition'
+import { nodeName } from './formats/condition'
 import type { Id } from './ids'
 import type { NodeRef } from './model'
 import { kademliaOrder, kademliaView, kademliaWords } from './services/kademlia'

@@ -1,6 +1,6 @@
 /** Which keys and values a ring takes, at whatever door they come in. */
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './limits'
-import { isWellFormed, quoted } from './text'
+import { isWellFormed, quoted } from './util/text'
 
 const KEY_CHARS_QUOTED = 60
 

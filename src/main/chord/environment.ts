@@ -2,7 +2,7 @@
 import type { NodeEvent } from '../../shared/events'
 import type { Id, IdSpace } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { Answers } from './answers'
+import type { Answers } from './handlers'
 import type { Arc } from './arcs'
 import type { PeersDeps } from './peers'
 import type { Numbers, Tracing } from './tracing'

@@ -5,10 +5,10 @@
 import type { Id } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
-import type { Party } from './party'
-import type { Accepted, Ballot, Verdict } from './views/member-steps'
+import type { Party } from './incarnation'
+import type { Accepted, Ballot, Verdict } from './replication/acceptor-steps'
 import type { ServiceMethods } from './services/methods'
-import type { View, ViewName } from './views/view'
+import type { View, ViewName } from './replication/view'
 
 /**
  * A stored value. `version` orders the writes of one key: wall milliseconds, a counter for writes within one

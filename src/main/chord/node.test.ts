@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { clockwiseFrom, idSpace } from '../../shared/ids'
-import { MemoryRing } from '../sim/memory-ring'
+import { MemoryRing } from './test/memory-ring'
 import type { ChordNode } from './node'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -6,16 +6,16 @@
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
-import { keepNewest } from '../../shared/newest'
+import { keepNewest } from '../../shared/util/bounded-map'
 import { ADDRESS_BOOK_SIZE, AddressBook } from './address-book'
 import { ChordError } from './errors'
-import { type Evidence, isProof, isSignOfDeath, signOfLife } from './evidence'
+import { type Evidence, isProof, isSignOfDeath, signOfLife } from './failure-evidence'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from './messages'
-import type { Party } from './party'
-import { Patience } from './patience'
+import type { Party } from './incarnation'
+import { Patience } from './adaptive-timeout'
 import { type Activity, type CallEvent, callEvent, type CallTrace, Tracing } from './tracing'
 import type { Clock, Transport } from './ports'
-import { insist } from './waiting'
+import { insist } from './timers'
 
 /** How long a peer counts as down without being asked again, ms of real time. */
 const DOWN_MS = 1000

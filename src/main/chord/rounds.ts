@@ -7,7 +7,7 @@ import { ChordError } from './errors'
 import type { NodeParts } from './parts'
 import type { Cancel } from './ports'
 import type { Pace } from './ring/maintenance'
-import { FingerUpkeep } from './routing/finger-upkeep'
+import { FingerUpkeep } from './routing/fix-fingers'
 import type { Activity } from './tracing'
 
 /** How often expired records and old tombstones are looked for, ms of protocol time. */

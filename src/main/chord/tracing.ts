@@ -4,7 +4,7 @@
  * promises by hooks would know it everywhere, and was measured to cost a put more than a tenth.)
  */
 import type { EventStamps, NodeEvent } from '../../shared/events'
-import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from '../../shared/trace'
+import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from '../../shared/recording/trace'
 import type { ChordError } from './errors'
 
 /** One thing that a node is about. */

@@ -1,6 +1,6 @@
 /** Addresses and other values as people type them; each error names the value. */
-import { OptionError } from '../door/options'
-import { type HostPort, parseAddress as partsOf } from '../rpc/address'
+import { OptionError } from '../startup/options'
+import { type HostPort, parseAddress as partsOf } from '../rpc/security/address'
 
 /** Reads `host:port`; `what` names the option in the error. Throws OptionError. */
 export function parseAddress(what: string, text: string): HostPort {

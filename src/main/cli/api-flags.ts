@@ -1,6 +1,6 @@
 /** The options of an HTTP door, for a command that may open one. */
 import type { Command } from 'commander'
-import { API_OPTIONS, type ApiSettings, apiSettings } from '../door/api-options'
+import { API_OPTIONS, type ApiSettings, apiSettings } from '../startup/api-options'
 import { parseListen } from './address'
 
 export interface ApiFlags {

@@ -1,6 +1,6 @@
 /** The parser of the command line: commander, with what it leaves open. */
 import { Command, type CommanderError } from 'commander'
-import { OptionError } from '../door/options'
+import { OptionError } from '../startup/options'
 
 /** Sentences of commander begin like ours: lower case, without "error:". */
 function sentenceOf(text: string): string {

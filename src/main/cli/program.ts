@@ -1,21 +1,21 @@
 /** All commands of `torus-lab`, as one tree that help and completion are made of. */
 import type { Command } from 'commander'
-import { EXIT } from '../door/exit-codes'
-import { WINDOW_OPTIONS } from '../door/lab-options'
-import { usageOf as explain } from '../door/options'
-import { tell } from '../door/pipes'
-import { addCertCommand } from './cert'
-import { addCheckNodeCommand } from './check-node'
-import { addCompletionCommand } from './completion'
+import { EXIT } from '../startup/exit-codes'
+import { WINDOW_OPTIONS } from '../startup/lab-options'
+import { usageOf as explain } from '../startup/options'
+import { tell } from '../startup/pipes'
+import { addCertCommand } from './commands/cert'
+import { addCheckNodeCommand } from './verify/check-node'
+import { addCompletionCommand } from './commands/completion'
 import { parser, refuseTwice } from './command'
-import { addImportCommand } from './import'
-import { addKeyCommands } from './keys'
-import { addNodeCommand } from './node'
-import { addNodeRingCommand } from './node-ring'
-import { addRingCommands } from './ring'
-import { addGroupCommands } from './group'
-import { addOrderCommand } from './order'
-import { addTokenCommand } from './token'
+import { addImportCommand } from './commands/import'
+import { addKeyCommands } from './commands/keys'
+import { addNodeCommand } from './node/node'
+import { addNodeRingCommand } from './node/ring'
+import { addRingCommands } from './commands/ring'
+import { addGroupCommands } from './commands/group'
+import { addOrderCommand } from './commands/order'
+import { addTokenCommand } from './commands/token'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -27,35 +27,39 @@ interface OwnReader {
 }
 
 const OWN_READERS: readonly OwnReader[] = [
-  { name: 'serve', description: 'start the lab and open it in the browser', load: () => import('./serve') },
+  { name: 'serve', description: 'start the lab and open it in the browser', load: () => import('./commands/serve') },
   {
     name: 'attach',
     description: 'show the ring of other processes, found from one of its nodes, in the browser',
-    load: () => import('./attach')
+    load: () => import('./commands/attach')
   },
-  { name: 'sim', description: 'run rings under faults over simulated time and network', load: () => import('./sim') },
-  { name: 'verify', description: 'check the ring protocol exhaustively', load: () => import('./verify') },
+  {
+    name: 'sim',
+    description: 'run rings under faults over simulated time and network',
+    load: () => import('./verify/sim')
+  },
+  { name: 'verify', description: 'check the ring protocol exhaustively', load: () => import('./verify/verify') },
   {
     name: 'torture',
     description: 'kill, hang and cut off real nodes while clients read and write',
-    load: () => import('./torture')
+    load: () => import('./verify/torture')
   },
   {
     name: 'machines',
     description: 'kill, cut off and restart hosts of a ring in network namespaces while clients write',
-    load: () => import('./machines')
+    load: () => import('./verify/machines')
   },
   {
     name: 'scenario',
     description: 'play scenario files on real nodes or in the simulator',
-    load: () => import('./scenario')
+    load: () => import('./commands/scenario')
   },
   {
     name: 'check',
     description: 'play one scenario file and say whether its expectations were met',
-    load: () => import('./scenario/check')
+    load: () => import('./commands/check')
   },
-  { name: 'paper', description: 'reproduce the figures of the Chord papers', load: () => import('./paper') }
+  { name: 'paper', description: 'reproduce the figures of the Chord papers', load: () => import('./verify/paper') }
 ]
 
 const REST = `

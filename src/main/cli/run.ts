@@ -1,10 +1,10 @@
 /** Runs a command line, of the repository or of the installed program, and says what is wrong with it. */
 import { existsSync } from 'node:fs'
 import { type Command, CommanderError } from 'commander'
-import { isLink } from '../door/command-line'
-import { isBadInput } from '../door/options'
-import { ClosedPipe, onClosedPipe } from '../door/pipes'
-import { EXIT } from '../door/exit-codes'
+import { isLink } from '../startup/command-line'
+import { isBadInput } from '../startup/options'
+import { ClosedPipe, onClosedPipe } from '../startup/pipes'
+import { EXIT } from '../startup/exit-codes'
 import { buildProgram } from './program'
 import { guardTerminal } from './terminal'
 
@@ -18,7 +18,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     code = await running
   })
   try {
-    if (asksForLab(args, program)) return await (await import('./window')).openLab(args)
+    if (asksForLab(args, program)) return await (await import('./commands/window')).openLab(args)
     // `help` as people type it; the name of a command after it asks about that one.
     const asked = args[0] === 'help' ? [...args.slice(1, 2), '--help'] : [...args]
     await program.parseAsync(asked, { from: 'user' })

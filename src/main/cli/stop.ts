@@ -1,7 +1,7 @@
 import { constants, closeSync, fstatSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
-import { onClosedPipe } from '../door/pipes'
-import { EXIT } from '../door/exit-codes'
+import { onClosedPipe } from '../startup/pipes'
+import { EXIT } from '../startup/exit-codes'
 import { remark } from './terminal'
 
 /** Ctrl+C reaches us from the terminal, and once more from npm or whoever else started us: so close together it is one press. */

@@ -1,5 +1,5 @@
 /** Faults as rules: whom each concerns, whether it is on at a moment, and which of several holds. */
-import { type Fault, type FaultEnd, isLinkFault, type LinkFault, namesOf, type NodeFault } from '../../shared/fault'
+import { type Fault, type FaultEnd, isLinkFault, type LinkFault, namesOf, type NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { SeededRandom } from './seeded-random'
 

@@ -2,10 +2,10 @@
  * When faults begin and end: at once, after a while, when a condition comes true; for a while, or until somebody takes them
  * back. It keeps the list of all that are on or waiting, and tells it whenever it changed.
  */
-import { type Condition, isMessage } from '../../shared/condition'
-import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, placeOf } from '../../shared/fault'
+import { type Condition, isMessage } from '../../shared/formats/condition'
+import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, placeOf } from '../../shared/api/fault'
 import type { Cancel, Clock } from '../chord/ports'
-import { type Facts, holds } from './facts'
+import { type Facts, holds } from './conditions'
 
 /** Faults to be set together, with nodes by their ids. */
 export interface FaultOrder {

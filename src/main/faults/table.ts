@@ -1,12 +1,12 @@
 /** The table of faults that are on, shared by every node of a host or of a simulation. It knows ids only. */
-import type { MessageCondition } from '../../shared/condition'
-import type { NodeFault } from '../../shared/fault'
+import type { MessageCondition } from '../../shared/formats/condition'
+import type { NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import type { Clock } from '../chord/ports'
 import type { Message } from './message'
 import { type ActiveFault, LinkRule, NodeRule, ruleOf } from './rules'
-import { Tray } from './tray'
-import { type Caught, type Fate, LOST, Way } from './way'
+import { Tray } from './held-messages'
+import { type Caught, type Fate, LOST, Way } from './link-faults'
 
 /** Somebody waits for a message that is about to be sent. */
 export interface Watch {

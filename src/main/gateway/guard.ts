@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { DOOR_SECRET_HEADER, secretOf } from '../../shared/door'
+import { DOOR_SECRET_HEADER, secretOf } from '../../shared/api/connection'
 import type { Sessions } from './sessions'
 
 /** Why a request is turned away. */

@@ -1,6 +1,6 @@
 import { type IncomingMessage, STATUS_CODES, type ServerResponse } from 'node:http'
-import { secretFragment } from '../../shared/door'
-import { readAsset, securityHeaders } from '../door/assets'
+import { secretFragment } from '../../shared/api/connection'
+import { readAsset, securityHeaders } from '../api/assets'
 import {
   type Refusal,
   NO_SESSION,

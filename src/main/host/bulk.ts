@@ -4,10 +4,10 @@
  */
 import type { Id } from '../../shared/ids'
 import type { TaskView } from '../../shared/model'
-import { eachPaced } from '../files/pace'
+import { eachPaced } from '../util/pace'
 import { LabFailure, failureOf } from './failure'
 import type { BulkEntry, BulkRequest } from './protocol'
-import { bytesOf } from './values'
+import { bytesOf } from './keys/values'
 
 /** Puts under way at once. */
 export const BULK_IN_FLIGHT = 64

@@ -1,6 +1,6 @@
 /** What the record keeps of a call beside its event, from what travelled with the call. */
 import type { LabEvent } from '../../shared/events'
-import type { RpcTiming } from '../../shared/rpc-columns'
+import type { RpcTiming } from '../../shared/recording/rpc-columns'
 import type { CallTrace } from '../chord/tracing'
 
 /**

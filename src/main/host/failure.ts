@@ -1,5 +1,5 @@
 /** The one error of the lab: a code for programs and a sentence that names the value for people. */
-import type { Failure, FailureCode } from '../../shared/contract'
+import type { Failure, FailureCode } from '../../shared/api/contract'
 import { ChordError, type ChordErrorCode } from '../chord/errors'
 
 export class LabFailure extends Error {

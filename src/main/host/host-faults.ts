@@ -1,5 +1,5 @@
 /** The faults of a host's nodes: what the lab says of them goes into the table, and what the table sees goes to the lab. */
-import type { Decision } from '../../shared/held'
+import type { Decision } from '../../shared/api/held-messages'
 import type { Message } from '../faults/message'
 import type { FaultTable } from '../faults/table'
 import type { NodeFactory } from './node-factory'

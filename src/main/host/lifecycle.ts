@@ -1,25 +1,25 @@
 /**
  * How nodes come and go: added, started together, crashed, left, restarted, hung, forgotten. What takes a while has its turn
- * in the node's queue (turns.ts) and looks at the row when its turn comes; what a crash or a reset cut short ends with it.
+ * in the node's queue (command-queue.ts) and looks at the row when its turn comes; what a crash or a reset cut short ends with it.
  */
 import type { Id } from '../../shared/ids'
 import type { LabSettings, NodeRef, NodeView } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
-import type { LeaveOptions } from '../chord/views/retirement'
-import type { RingServer } from '../rpc/server'
+import type { LeaveOptions } from '../chord/replication/decommission'
+import type { RingServer } from '../rpc/server/server'
 import { failureOf, LabFailure } from './failure'
-import { inTime } from './in-time'
-import type { KeyIndex } from './key-index'
+import { inTime } from '../util/timeout'
+import type { KeyIndex } from './keys/key-index'
 import type { NodeFactory, OwnParts } from './node-factory'
-import type { SessionNode } from './node-list'
-import { NodeRow } from './node-row'
+import type { SessionNode } from './data/manifest'
+import { NodeRow } from './node-entry'
 import { type DeadNode, DEAD_STATES, type HostResponse } from './protocol'
 import type { Reporter } from './reporter'
-import { notIn, type Roster } from './roster'
+import { notIn, type Roster } from './node-table'
 import type { RunningNode } from './running-node'
-import { type Coming, Starts } from './starts'
-import { Turns } from './turns'
+import { type Coming, Starts } from './startup'
+import { Turns } from './command-queue'
 
 /** A leave gives up after this, and a joiner is no longer waited for, ms. */
 const LEAVE_TIMEOUT_MS = 10_000

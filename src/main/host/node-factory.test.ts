@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
-import { LabClock } from '../rpc/lab-clock'
-import type { RingServer } from '../rpc/server'
-import { KeyIndex } from './key-index'
+import { LabClock } from './system-clock'
+import type { RingServer } from '../rpc/server/server'
+import { KeyIndex } from './keys/key-index'
 import { NodeFactory } from './node-factory'
 
 const settings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }

@@ -1,12 +1,12 @@
 /** One running node as whoever serves it alone needs it: what it believes, requests that start at it, and its story. */
-import type { Accepted, Reply } from '../../shared/contract'
+import type { Accepted, Reply } from '../../shared/api/contract'
 import type { LabEvent, NodeEvent, Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { NodeState, NodeView } from '../../shared/model'
 import { failureOf } from './failure'
 import type { HostRequest } from './protocol'
 import type { RunningNode } from './running-node'
-import { UserRequests } from './user-request'
+import { UserRequests } from './requests'
 
 type KeyCommand = 'key.put' | 'key.get' | 'key.delete' | 'key.lookup'
 type Listener = (events: readonly Recorded[], changed: boolean, untold: number) => void

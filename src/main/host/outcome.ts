@@ -1,5 +1,5 @@
 /** A request of the user as the window sees it, whether it ended well or not. */
-import type { Failure } from '../../shared/contract'
+import type { Failure } from '../../shared/api/contract'
 import type { Hop, LookupView } from '../../shared/model'
 import type { RequestOutcome } from '../chord/routing/requests'
 

@@ -3,18 +3,18 @@
  * or a thread of its own. Commands in, batches out.
  */
 import type { Consistency } from '../../shared/consistency'
-import type { FailureCode } from '../../shared/contract'
-import type { KeyHistoryView, KeyRow, LossRow, ProcessUse, RpcRow, UnfinishedLeave } from '../../shared/answers'
+import type { FailureCode } from '../../shared/api/contract'
+import type { KeyHistoryView, KeyRow, LossRow, ProcessUse, RpcRow, UnfinishedLeave } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
-import type { CellView, PingView } from '../../shared/fault'
-import type { Decision, HeldChange } from '../../shared/held'
-import type { MessageCondition } from '../../shared/condition'
-import type { KeyStretch } from '../../shared/key-stretch'
-import type { Member } from '../chord/views/view'
+import type { CellView, PingView } from '../../shared/api/fault'
+import type { Decision, HeldChange } from '../../shared/api/held-messages'
+import type { MessageCondition } from '../../shared/formats/condition'
+import type { KeyStretch } from '../../shared/recording/key-span'
+import type { Member } from '../chord/replication/view'
 import type { ActiveFault } from '../faults/rules'
-import type { TlsMaterial } from '../rpc/ring-tls'
-import type { RpcColumns } from '../../shared/rpc-columns'
+import type { TlsMaterial } from '../rpc/security/ring-tls'
+import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { OrderAnswer, ServiceOrder } from '../../shared/services'
 import type {
   ClockView,
@@ -27,12 +27,12 @@ import type {
   NodeView,
   TaskView
 } from '../../shared/model'
-import type { Session, SessionNode } from './node-list'
-import type { StretchQuery } from './key-stretch'
-import type { Shown } from './enrollment'
-import type { HostLoad } from './meter'
-import type { Asked } from './user-request'
-import type { SnapshotRecord } from '../../shared/snapshot'
+import type { Session, SessionNode } from './data/manifest'
+import type { StretchQuery } from './keys/key-span'
+import type { Shown } from './remote/enrollment'
+import type { HostLoad } from './load-meter'
+import type { Asked } from './requests'
+import type { SnapshotRecord } from '../../shared/formats/snapshot'
 
 /** What a host is made from. */
 export interface HostOptions {
@@ -352,7 +352,7 @@ export interface HostBatch {
   held?: HeldChange | undefined
   hits?: WatchHit[] | undefined
   touched?: Touched[] | undefined
-  /** What the stores did, for the index of the whole ring (pool/copy-feed.ts). */
+  /** What the stores did, for the index of the whole ring (keys/change-feed.ts). */
   copyNews?: Uint8Array | undefined
   /** What is to be added to their times, where they are those of another process, ms. */
   copyShiftMs?: number

@@ -5,16 +5,16 @@
 import type { Id } from '../../shared/ids'
 import type { EventStamps, LabEvent, NodeEvent } from '../../shared/events'
 import type { NodeState, NodeView } from '../../shared/model'
-import { RpcLog } from '../../shared/rpc-columns'
+import { RpcLog } from '../../shared/recording/rpc-columns'
 import type { CallTrace } from '../chord/tracing'
 import { timingOf } from './call-timing'
-import type { KeyIndex } from './key-index'
-import type { Measured } from './measured'
-import type { Meter } from './meter'
-import type { NodeRow } from './node-row'
-import { Outbox } from './outbox'
+import type { KeyIndex } from './keys/key-index'
+import type { Measured } from './link-stats'
+import type { Meter } from './load-meter'
+import type { NodeRow } from './node-entry'
+import { Outbox } from './batcher'
 import type { HostBatch } from './protocol'
-import type { Roster } from './roster'
+import type { Roster } from './node-table'
 
 const SECOND_MS = 1000
 /** A loop held up for longer is worth a batch of its own, ms. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { Batch } from '../../shared/contract'
+import type { Batch } from '../../shared/api/contract'
 import type { LabState, LookupView } from '../../shared/model'
 import { lookupIn } from './find-lookup'
-import { Record } from './record'
+import { Record } from './recording'
 
 const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
 

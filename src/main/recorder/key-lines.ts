@@ -1,10 +1,10 @@
-/** The keys of a record as lines of text, each with a checksum of its own, beside those of its blocks (record-lines.ts). */
+/** The keys of a record as lines of text, each with a checksum of its own, beside those of its blocks (recording-lines.ts). */
 import { createHash, type Hash } from 'node:crypto'
-import { jsonParts } from '../../shared/json-parts'
-import { type KeyStretch, keyStretchSchema } from '../../shared/key-stretch'
-import { Pace } from '../files/pace'
-import { addPiece, inPieces, type Piece } from '../files/pieces'
-import { packNow, packParts, unpack, unpackLater } from './packed'
+import { jsonParts } from '../../shared/formats/json-parts'
+import { type KeyStretch, keyStretchSchema } from '../../shared/recording/key-span'
+import { Pace } from '../util/pace'
+import { addPiece, inPieces, type Piece } from '../util/pieces'
+import { packNow, packParts, unpack, unpackLater } from './compression'
 
 const VERSION = 1
 

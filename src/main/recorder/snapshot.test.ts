@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { idSpace, SPACE_160 } from '../../shared/ids'
-import type { Snapshot } from '../../shared/snapshot'
-import { hashId } from '../host/identity'
+import type { Snapshot } from '../../shared/formats/snapshot'
+import { hashId } from '../rpc/wire/hash'
 import { readSnapshot, SnapshotError } from './snapshot'
 
 const A = 'a'.repeat(40)

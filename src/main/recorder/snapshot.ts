@@ -11,8 +11,8 @@ import {
   type SnapshotNode,
   type SnapshotRecord,
   snapshotSchema
-} from '../../shared/snapshot'
-import { quoted, shortened } from '../../shared/text'
+} from '../../shared/formats/snapshot'
+import { quoted, shortened } from '../../shared/util/text'
 
 /** Why a text is not a snapshot that this lab can open; the message names the field and the value. */
 export class SnapshotError extends Error {

@@ -5,10 +5,10 @@
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
-import { quantile } from '../../shared/quantile'
-import type { CallStatistics, History, TraceView } from '../../shared/record'
-import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/rpc-columns'
-import type { TraceKind } from '../../shared/trace'
+import { quantile } from '../../shared/util/quantile'
+import type { CallStatistics, History, TraceView } from '../../shared/recording/types'
+import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/recording/rpc-columns'
+import type { TraceKind } from '../../shared/recording/trace'
 
 /** A stretch of the record as it is searched. */
 export interface SearchedBlock {

@@ -1,10 +1,10 @@
 /** Runs that could go on for ever: they end by themselves, or when somebody stops them. */
 import { expect, test } from 'vitest'
-import type { Scenario } from '../../shared/scenario'
+import type { Scenario } from '../../shared/formats/scenario'
 import { Engine } from './engine'
 import { readScenario } from './read'
 import { SimStage } from './sim-stage'
-import type { Stage } from './stage'
+import type { Stage } from './driver'
 
 const scenario = (fields: object): Scenario =>
   readScenario(JSON.stringify({ name: 'x', nodes: 3, steps: [{ crash: 'n0' }], ...fields }))

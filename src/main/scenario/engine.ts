@@ -1,12 +1,12 @@
 /** Plays a scenario on a stage: one step after the other, with what is expected of each. */
-import { renamed, wordsOf } from '../../shared/condition'
-import { FLAPPING, presetFaults, renamedFault } from '../../shared/fault'
+import { renamed, wordsOf } from '../../shared/formats/condition'
+import { FLAPPING, presetFaults, renamedFault } from '../../shared/api/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ids'
 import { type Order, partsOf, placed as withNodes } from '../../shared/services'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { dealPlaces, machineNumber, type Place } from '../../shared/machines'
-import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/scenario'
-import { holds } from '../faults/facts'
+import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { holds } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
 import { checkFound, expectationFlaws } from './expect'
@@ -20,7 +20,7 @@ import {
   sentence,
   type Stage,
   type Written
-} from './stage'
+} from './driver'
 
 const ACTS: readonly NodeAct[] = ['crash', 'hang', 'resume', 'leave', 'restart']
 

@@ -1,13 +1,13 @@
 /** What a scenario expects at a step: looked at until it is so, or its time is over. */
-import { renamed, wordsOf } from '../../shared/condition'
-import { unjudgedWords, type WorkloadView } from '../../shared/load'
-import { quantile } from '../../shared/quantile'
-import type { Expectation } from '../../shared/scenario'
+import { renamed, wordsOf } from '../../shared/formats/condition'
+import { unjudgedWords, type WorkloadView } from '../../shared/api/load'
+import { quantile } from '../../shared/util/quantile'
+import type { Expectation } from '../../shared/formats/scenario'
 import type { RaftAnswer } from '../../shared/services/raft'
-import { quoted } from '../../shared/text'
-import { type Facts, holds, isRing } from '../faults/facts'
+import { quoted } from '../../shared/util/text'
+import { type Facts, holds, isRing } from '../faults/conditions'
 import { resolve, type Ring } from './names'
-import { DEFAULT_WITHIN_MS, sentence, type Stage, type Written } from './stage'
+import { DEFAULT_WITHIN_MS, sentence, type Stage, type Written } from './driver'
 
 /** What is asked of a run to judge it. */
 interface Judged {

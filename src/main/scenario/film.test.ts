@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { readScenario } from './read'
 import { htmlOf } from './report'
-import { playSimulated, withFilm } from './run'
+import { playSimulated, withFilm } from '../cli/commands/scenario-run'
 
 test('a failed run brings the ring on the way to its failure, and the page shows it', async () => {
   const steps = [{ caption: 'It <crashes>.', crash: 'n1' }, { expect: { live: 3, withinMs: 500 } }]

@@ -1,13 +1,13 @@
 /** Plays a scenario's schedule against mutants of the ring protocol, and against the protocol itself, step by step. */
 import { type Id, idSpace, parseId } from '../../shared/ids'
-import type { Scenario, ScenarioStep } from '../../shared/scenario'
-import { CORRECT_RULES, type Rules } from '../sim/checker/rules'
-import { RuleRing } from '../sim/mutants/rule-ring'
-import { MUTANTS } from '../sim/mutants/table'
-import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../sim/predicates'
+import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { CORRECT_RULES, type Rules } from '../model-check/rules'
+import { RuleRing } from '../model-check/mutants/rule-ring'
+import { MUTANTS } from '../model-check/mutants/ring'
+import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../invariants/predicates'
 import { startIds } from './engine'
 import { listOf, resolve, type Ring } from './names'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, sentence } from './stage'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS, sentence } from './driver'
 
 /** What a schedule for mutants may hold: the acts of the ring protocol, and what is not for mutants to do. */
 const KNOWN: ReadonlySet<string> = new Set([

@@ -1,6 +1,6 @@
 /** Reads scenario files, with every flaw named at its line and column. */
-import { conditionFlaw, innerOf, type Condition } from '../../shared/condition'
-import { faultsFlaw, nodesOf } from '../../shared/fault'
+import { conditionFlaw, innerOf, type Condition } from '../../shared/formats/condition'
+import { faultsFlaw, nodesOf } from '../../shared/api/fault'
 import { idSpace, isId, parseId } from '../../shared/ids'
 import { MAX_NODES } from '../../shared/limits'
 import {
@@ -9,13 +9,13 @@ import {
   SCENARIO_VERSION,
   scenarioSchema,
   type ScenarioStep
-} from '../../shared/scenario'
+} from '../../shared/formats/scenario'
 import { partsOf } from '../../shared/services'
-import { type Flaw, FlawedText, readBySchema, readCommented } from '../files/commented-json'
-import { MUTANTS } from '../sim/mutants/table'
+import { type Flaw, FlawedText, readBySchema, readCommented } from '../util/commented-json'
+import { MUTANTS } from '../model-check/mutants/ring'
 import { unknownToMutants } from './mutants'
 import { listOf, nameFlaw, namesFlaw, placesFlaw } from './names'
-import { DEFAULT_BITS } from './stage'
+import { DEFAULT_BITS } from './driver'
 
 type Place = readonly PropertyKey[]
 type Report = (path: Place, message: string) => void

@@ -1,13 +1,13 @@
 /** What the clients of a load ask, on simulated nodes and time. */
-import type { Accepted } from '../../shared/contract'
+import type { Accepted } from '../../shared/api/contract'
 import type { Id } from '../../shared/ids'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { ChordError } from '../chord/errors'
 import type { StoredRecord } from '../chord/messages'
 import type { ChordNode } from '../chord/node'
 import type { Clock } from '../chord/ports'
-import { GroupLoad, type Member } from './group-load'
-import type { LoadWorld } from './load-run'
+import { GroupLoad, type Member } from './load/raft-load'
+import type { LoadWorld } from './load/load-run'
 
 export interface SimulatedRing {
   readonly clock: Clock

@@ -5,7 +5,7 @@
 import type { Id } from '../../shared/ids'
 import type { Cancel, Clock } from '../chord/ports'
 import type { FaultTable } from '../faults/table'
-import type { SimClock } from './sim-clock'
+import type { SimClock } from './clock'
 
 export interface ProcessOptions {
   /** The node that runs in it. */

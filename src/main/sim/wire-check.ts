@@ -2,10 +2,10 @@
 import type { IdSpace } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
 import type { Method } from '../chord/messages'
-import { encode } from '../rpc/codec'
-import type { Shape } from '../rpc/fields'
-import { METHODS } from '../rpc/messages'
-import { idWidth, WireReader } from '../rpc/wire'
+import { encode } from '../rpc/wire/codec'
+import type { Shape } from '../rpc/wire/fields'
+import { METHODS } from '../rpc/wire/messages'
+import { idWidth, WireReader } from '../rpc/wire/protobuf'
 
 /** Is told of each request and response that is sent. */
 export type WireCheck = (method: Method, part: 'request' | 'response', message: unknown) => void

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import type { StoredRecord } from '../chord/messages'
 import type { Disk, DiskWrite } from './disk'
 import { type DiskStore, loadStore, openDiskStore } from './disk-store'
-import { recordOf, storeContract } from './store-contract'
+import { recordOf, storeContract } from './test/store-contract'
 
 const folders: string[] = []
 const stores: DiskStore[] = []

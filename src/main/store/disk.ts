@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
 import { DiskError, diskError, reasonOf } from './disk-error'
-import { contentOf, mendFiles } from './level-files'
+import { contentOf, mendFiles } from './leveldb-repair'
 
 /** A folder's own account of what it is, kept in it. */
 const IDENTITY = 'identity'

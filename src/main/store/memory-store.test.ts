@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { digestOf } from '../chord/records/records'
 import { MemoryStore } from './memory-store'
-import { recordOf, storeContract } from './store-contract'
+import { recordOf, storeContract } from './test/store-contract'
 
 storeContract('MemoryStore', () => new MemoryStore())
 

@@ -2,8 +2,8 @@
 import { firstAbove, type Id } from '../../shared/ids'
 import type { Forgotten, Place, StoredRecord } from '../chord/messages'
 import type { Cells } from '../chord/ports'
-import type { HeldStore } from './held-store'
-import { type Shelf, ShelfTree } from './shelves'
+import type { HeldStore } from './managed-store'
+import { type Shelf, ShelfTree } from './lazy-merkle-tree'
 
 /**
  * A map by key, and beside it the shelves in order of (keyId, key). A key has one id, its hash, so the key alone finds it;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FaultView } from '../../shared/fault'
-import { nodeView } from '../testing/node-view'
+import type { FaultView } from '../../shared/api/fault'
+import { nodeView } from '../test/node-view'
 import { clockRows, clocksSentence, endOf, rangeOf, signed } from './clock-rows'
 
 const fault = { what: { kind: 'clock', nodes: 'a', offsetMs: 90_000, driftPpm: 1000 }, state: 'on', sinceMs: 1000 }

@@ -1,9 +1,9 @@
 /** The clocks of a ring as rows and on one scale. Pure. */
-import type { FaultView } from '../../shared/fault'
+import type { FaultView } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { aheadMs, faultyMs, type TimeView } from '../../shared/services/time'
-import { seconds } from '../words/format'
+import { seconds } from '../text/format'
 
 export interface ClockRow {
   readonly id: Id

@@ -1,12 +1,12 @@
 /** What a command is, and what keeps one from being run. */
 import { LIVE_STATES, type NodeView } from '../../shared/model'
-import { chosenNodes } from '../state/choice-actions'
+import { chosenNodes } from '../actions/multi-select'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { askAboutMany } from '../state/many-actions'
+import { askAboutMany } from '../actions/bulk'
 import { hasEnded } from '../state/members'
-import { toast } from '../state/window-actions'
+import { toast } from '../actions/window'
 import type { WindowState } from '../state/window-state'
-import { canDo, type ManyAct } from '../words/many-words'
+import { canDo, type ManyAct } from '../text/bulk'
 
 export type Group = 'Nodes' | 'Requests' | 'Clock' | 'View' | 'Time' | 'Files' | 'Help'
 

@@ -1,9 +1,9 @@
 /** Everything that can be done, once; `all-commands` adds the panels. */
 import { exportPicture } from '../ring/export-picture'
-import { chooseFile, exportRingPicture, exportSnapshot, openSnapshotFile, restoreSnapshot } from '../state/file-actions'
-import { openSheet, prefer, resetPreferences } from '../state/window-actions'
+import { chooseFile, exportRingPicture, exportSnapshot, openSnapshotFile, restoreSnapshot } from '../actions/file'
+import { openSheet, prefer, resetPreferences } from '../actions/window'
 import { type Command, noNodes, noSnapshot } from './command'
-import { CHOICE_COMMANDS } from './choice-commands'
+import { CHOICE_COMMANDS } from './multi-select-commands'
 import { CLOCK_COMMANDS, REQUEST_COMMANDS } from './lab-commands'
 import { NODE_COMMANDS } from './node-commands'
 import { TIME_COMMANDS } from './time-commands'

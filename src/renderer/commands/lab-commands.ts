@@ -1,10 +1,10 @@
 /** Commands on requests and keys, and on the protocol's clock. */
 import { readOnlyReason } from '../state/lab'
-import { acknowledgeLosses, setRate, stepRound, togglePause } from '../state/lab-actions'
+import { acknowledgeLosses, setRate, stepRound, togglePause } from '../actions/lab'
 import { togglePlay } from '../state/rewind'
-import { beginRequest, runRequest } from '../state/request-actions'
-import { clearAllFaults, decide } from '../state/fault-actions'
-import { openSheet, showInDrawer } from '../state/window-actions'
+import { beginRequest, runRequest } from '../actions/request'
+import { clearAllFaults, decide } from '../actions/fault'
+import { openSheet, showInDrawer } from '../actions/window'
 import { type Command, noNodes, SPEEDS } from './command'
 
 export const REQUEST_COMMANDS: readonly Command[] = [

@@ -9,12 +9,12 @@ import {
   leaveNode,
   restartNode,
   resumeNode
-} from '../state/lab-actions'
-import { noReturn, resetLab, returnToOwnRing } from '../state/own-ring'
+} from '../actions/lab'
+import { noReturn, resetLab, returnToOwnRing } from '../state/parked-ring'
 import { setPlacing } from '../ring/place-mode'
-import { startUsualRing } from '../state/settings-actions'
-import { openAddAt, openSheet, selectNeighbour } from '../state/window-actions'
-import { chosenNodes } from '../state/choice-actions'
+import { startUsualRing } from '../actions/settings'
+import { openAddAt, openSheet, selectNeighbour } from '../actions/window'
+import { chosenNodes } from '../actions/multi-select'
 import type { WindowState } from '../state/window-state'
 import { type Command, onNode, onNodes, selectedNode, withNode, withNodes } from './command'
 

@@ -1,7 +1,7 @@
 /** Commands on the moment that is shown. */
 import { closeFork, openFork, startFromHere } from '../fork/fork-actions'
 import { isOneMoment, isPast } from '../state/lab'
-import { returnToLive } from '../state/file-actions'
+import { returnToLive } from '../actions/file'
 import { copyMomentLink } from '../state/links'
 import { bookmark, PLAY_RATES, returnToPresent, scrubBy, stepEvent, togglePlay } from '../state/rewind'
 import type { WindowState } from '../state/window-state'

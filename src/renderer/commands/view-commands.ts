@@ -9,9 +9,9 @@ import {
   showInspectorTab,
   toggleSpacing,
   toggleTheme
-} from '../state/window-actions'
+} from '../actions/window'
 import { SERVICE_WORDS, SERVICES } from '../../shared/services'
-import { showService } from '../state/service-actions'
+import { showService } from '../actions/service'
 import type { Command } from './command'
 
 /** The filter stands over the table of nodes, which has to be there first. */

@@ -1,4 +1,4 @@
-import { csvRow } from '../../shared/csv'
+import { csvRow } from '../../shared/formats/csv'
 
 /** Puts text on the clipboard; false when the browser refuses. */
 export async function copyText(text: string): Promise<boolean> {

@@ -5,9 +5,9 @@ import { copyText, toCsv } from '../controls/clipboard'
 import { DataTable, type Column } from '../controls/data-table'
 import { Select } from '../controls/select'
 import { useLab, useWindow } from '../state/lab'
-import { selectEvent, toast } from '../state/window-actions'
-import { clockTime, count, plural } from '../words/format'
-import { EVENT_KINDS, eventMatches, eventWords } from '../words/event-words'
+import { selectEvent, toast } from '../actions/window'
+import { clockTime, count, plural } from '../text/format'
+import { EVENT_KINDS, eventMatches, eventWords } from '../text/events'
 
 const COLUMNS: readonly Column<Recorded>[] = [
   { id: 'time', head: 'time', track: '72px', cell: (event) => <span className="hint">{clockTime(event.atMs)}</span> },

@@ -2,7 +2,7 @@ import { ClipboardCopy } from 'lucide-react'
 import { useState, type CSSProperties } from 'react'
 import { copyText, toCsv } from '../controls/clipboard'
 import { Segmented } from '../controls/segmented'
-import { toast } from '../state/window-actions'
+import { toast } from '../actions/window'
 import type { Bar } from './statistics'
 import { useCards, type Figures } from './use-cards'
 

@@ -2,7 +2,7 @@
 import type { LookupView, NodeView } from '../../shared/model'
 import { LIVE_STATES } from '../../shared/model'
 import { arcShare, idSpace } from '../../shared/ids'
-import type { SecondSample } from '../../shared/record'
+import type { SecondSample } from '../../shared/recording/types'
 
 export interface Bar {
   label: string

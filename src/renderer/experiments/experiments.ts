@@ -1,5 +1,5 @@
 /** Experiments that teach with one click: each a plain sentence, with whom it touches as the ring is now. Pure. */
-import type { FaultInput } from '../../shared/fault'
+import type { FaultInput } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { shortId } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'

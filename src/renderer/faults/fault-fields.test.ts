@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS } from '../words/fault-words'
+import { FAULT_KINDS } from '../text/faults'
 import { figureProblem, figuresOf, firstTyped } from './fault-fields'
 
 it('begins each kind with figures that it takes, and a delay with one that no deadline ends', () => {

@@ -1,5 +1,5 @@
 /** What is asked of each kind of fault: figures, and ways that it comes in. Their names are those of the fault's own fields. */
-import type { FaultEnd, FaultInput, FaultKind } from '../../shared/fault'
+import type { FaultEnd, FaultInput, FaultKind } from '../../shared/api/fault'
 
 /** A figure as it is typed: what it begins with, and from where to where it goes. */
 export interface Figure {

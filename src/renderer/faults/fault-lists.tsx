@@ -1,15 +1,15 @@
 import { X } from 'lucide-react'
 import { useState } from 'react'
 import { withShortIds } from '../../shared/caption'
-import type { HeldView } from '../../shared/held'
+import type { HeldView } from '../../shared/api/held-messages'
 import { shortId } from '../../shared/ids'
-import { clearAllFaults, decide, setFaults } from '../state/fault-actions'
+import { clearAllFaults, decide, setFaults } from '../actions/fault'
 import { useLab, useReadOnlyReason } from '../state/lab'
-import { clearFaults } from '../state/lab-actions'
-import { wordsOf } from '../../shared/condition'
-import { count, plural } from '../words/format'
-import { faultWords, TRACE_WORDS } from '../words/fault-words'
-import { Sides } from './sides'
+import { clearFaults } from '../actions/lab'
+import { wordsOf } from '../../shared/formats/condition'
+import { count, plural } from '../text/format'
+import { faultWords, TRACE_WORDS } from '../text/faults'
+import { Sides } from './partitions'
 
 /** Everything that is on, or waits for its time; each taken back by its cross, all of them at once by one button. */
 export function FaultsOn() {

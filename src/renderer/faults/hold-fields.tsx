@@ -1,7 +1,7 @@
-import type { FaultEnd, FaultInput } from '../../shared/fault'
-import { TRACE_KINDS, type TraceKind } from '../../shared/trace'
+import type { FaultEnd, FaultInput } from '../../shared/api/fault'
+import { TRACE_KINDS, type TraceKind } from '../../shared/recording/trace'
 import { Select } from '../controls/select'
-import { TRACE_WORDS } from '../words/fault-words'
+import { TRACE_WORDS } from '../text/faults'
 import { Field } from './field'
 
 /** Which messages are held, as it was typed; empty for any. */

@@ -1,7 +1,7 @@
 /** The fault matrix as a drawing: rows are senders, columns receivers. Geometry apart from the canvas, so that it can be tested. */
-import type { CellView, Fault } from '../../shared/fault'
+import type { CellView, Fault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
-import { cellLetter, faultsBetween, faultsOfNode } from '../words/fault-words'
+import { cellLetter, faultsBetween, faultsOfNode } from '../text/faults'
 
 export interface Grid {
   ids: readonly Id[]

@@ -1,5 +1,5 @@
 /** Moments that something can wait for, beside that of a message. */
-import type { Condition } from '../../shared/condition'
+import type { Condition } from '../../shared/formats/condition'
 
 export const MOMENTS: Record<string, { label: string; when: Condition }> = {
   broken: { label: 'an invariant breaks', when: { predicate: 'any', level: 'broken' } },

@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import { shortId, type Id } from '../../shared/ids'
-import { ask } from '../state/door-session'
+import { ask } from '../state/session'
 import { useReadOnlyReason } from '../state/lab'
-import { sentence } from '../state/lab-actions'
-import { millis } from '../words/format'
+import { sentence } from '../actions/lab'
+import { millis } from '../text/format'
 
 /** What came of a ping, in words. */
 const ERROR_WORDS: Record<string, string> = { timeout: 'no answer', unavailable: 'refused' }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
-import type { CellView } from '../../shared/fault'
-import { ask } from '../state/door-session'
+import type { CellView } from '../../shared/api/fault'
+import { ask } from '../state/session'
 import { isPast, useWindow } from '../state/lab'
 
 const EVERY_MS = 1000

@@ -1,15 +1,15 @@
 /** Forks from the window: open one, run it, and make a moment the living ring. */
-import type { Batch } from '../../shared/contract'
-import type { ForkResult, ForkRun } from '../../shared/fork'
-import type { Request } from '../../shared/contract'
-import { ask } from '../state/door-session'
-import { sentence } from '../state/lab-actions'
-import { returnToLive } from '../state/file-actions'
+import type { Batch } from '../../shared/api/contract'
+import type { ForkResult, ForkRun } from '../../shared/api/fork'
+import type { Request } from '../../shared/api/contract'
+import { ask } from '../state/session'
+import { sentence } from '../actions/lab'
+import { returnToLive } from '../actions/file'
 import { isOneMoment, isPast, labNowMs, presentMs, recordShown, shownLab, windowStore } from '../state/lab'
 import { returnToPresent } from '../state/rewind'
-import { confirmFirst, toast } from '../state/window-actions'
-import { clockTime, plural } from '../words/format'
-import { deletedWords } from '../words/own-ring-words'
+import { confirmFirst, toast } from '../actions/window'
+import { clockTime, plural } from '../text/format'
+import { deletedWords } from '../text/parked-ring'
 
 /** Opens the fork of the moment that is shown. */
 export function openFork(): void {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Batch } from '../../shared/contract'
+import type { Batch } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
 import { EMPTY_LAB } from '../state/lab-view'
 import { figureRows, figuresOf, stateAt } from './fork-figures'

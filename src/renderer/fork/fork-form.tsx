@@ -1,8 +1,8 @@
 /** What is other in the fork: settings, one act, how long, by which seed. */
 import { useId, useState } from 'react'
-import type { Request } from '../../shared/contract'
-import { type Fault, presetFaults, steadyDelay } from '../../shared/fault'
-import type { ForkAct } from '../../shared/fork'
+import type { Request } from '../../shared/api/contract'
+import { type Fault, presetFaults, steadyDelay } from '../../shared/api/fault'
+import type { ForkAct } from '../../shared/api/fork'
 import { shortId, type Id } from '../../shared/ids'
 import {
   MAX_FORK_MS,

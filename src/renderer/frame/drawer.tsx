@@ -1,8 +1,8 @@
 import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import { useWindow } from '../state/lab'
-import { prefer, showInDrawer } from '../state/window-actions'
-import { Guarded } from './guarded'
+import { prefer, showInDrawer } from '../actions/window'
+import { Guarded } from './error-boundary'
 import { PANELS, panelAt } from './panels'
 import { Splitter } from './splitter'
 

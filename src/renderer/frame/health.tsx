@@ -2,11 +2,11 @@ import * as Ariakit from '@ariakit/react'
 import { useEffect, useState } from 'react'
 import { HealthGlyph } from '../glyphs/health-glyph'
 import { isPast, useLab, useWindow } from '../state/lab'
-import { seconds } from '../words/format'
-import { splitSentence } from '../words/sentence'
+import { seconds } from '../text/format'
+import { splitSentence } from '../text/sentence'
 import { InvariantsAnchor } from './invariants'
 import { AcknowledgeButton } from './losses'
-import { TakeBackButton } from './take-back'
+import { TakeBackButton } from './clear-faults'
 
 /** The ring's condition in a sentence, from which the predicates open. */
 export function Health({ short }: { short: boolean }) {

@@ -1,17 +1,17 @@
 import { Check } from 'lucide-react'
 import { useEffect, useState } from 'react'
-import type { Responses } from '../../shared/contract'
+import type { Responses } from '../../shared/api/contract'
 import { keyText } from '../../shared/key-text'
 import { command } from '../commands/commands'
 import { runCommand } from '../commands/command'
 import { Kbd } from '../controls/kbd'
 import { NodeLink } from '../inspector/node-link'
-import { ask } from '../state/door-session'
+import { ask } from '../state/session'
 import { isPast, useLab, useWindow } from '../state/lab'
-import { selectKey } from '../state/window-actions'
-import { clockTime } from '../words/format'
-import { lossLines, unnamedLosses } from '../words/loss-words'
-import { stateName } from '../words/node-look'
+import { selectKey } from '../actions/window'
+import { clockTime } from '../text/format'
+import { lossLines, unnamedLosses } from '../text/losses'
+import { stateName } from '../text/node-status'
 
 /** Lost keys that are named; the others are counted. */
 const NAMED_KEYS = 6

@@ -1,5 +1,5 @@
 import { useRef, type KeyboardEvent } from 'react'
-import { prefer } from '../state/window-actions'
+import { prefer } from '../actions/window'
 
 const LEAST = 172
 const MOST = 520

@@ -2,9 +2,9 @@ import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { useIsAsked } from '../lessons/lesson-store'
 import { useLab, useWindow } from '../state/lab'
-import { dismissToast } from '../state/window-actions'
+import { dismissToast } from '../actions/window'
 import { type Toast, toastWords } from '../state/toasts'
-import { useTold } from '../state/told'
+import { useTold } from '../state/narrative'
 
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const

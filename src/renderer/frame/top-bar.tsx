@@ -20,7 +20,7 @@ import { ThemeIcon } from '../glyphs/icons'
 import { Mark } from '../glyphs/mark'
 import { RequestBar } from '../request/request-bar'
 import { useWindow } from '../state/lab'
-import { openSheet } from '../state/window-actions'
+import { openSheet } from '../actions/window'
 import { Health } from './health'
 import type { Viewport } from './viewport'
 

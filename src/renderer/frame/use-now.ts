@@ -1,5 +1,5 @@
 import { useSyncExternalStore } from 'react'
-import { pacer } from '../state/attention'
+import { pacer } from '../state/user-activity'
 import { presentMs } from '../state/lab'
 
 const subscribe = (listener: () => void): (() => void) => pacer.subscribe(listener)

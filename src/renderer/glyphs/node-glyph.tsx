@@ -1,5 +1,5 @@
 /** Node states as shapes first, colours second; the same shapes on the ring, in lists and in the timeline. */
-import type { NodeLook } from '../words/node-look'
+import type { NodeLook } from '../text/node-status'
 
 /** The glyph around 0,0 for use inside a drawing; `r` is the radius of the disc. */
 export function NodeGlyphShape({ look, r }: { look: NodeLook; r: number }) {

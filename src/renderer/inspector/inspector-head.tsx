@@ -2,7 +2,7 @@ import { Link, Pin, PinOff, X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { useWindow, windowStore } from '../state/lab'
 import { copyLink } from '../state/links'
-import { select, togglePin } from '../state/window-actions'
+import { select, togglePin } from '../actions/window'
 
 /** Head of any inspector: glyph, title, what it is in a sentence, pin and close. */
 export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; sentence: ReactNode; tone?: string }) {

@@ -1,11 +1,11 @@
-import { chosenNodes } from '../state/choice-actions'
+import { chosenNodes } from '../actions/multi-select'
 import { shallowEqual, useWindow } from '../state/lab'
 import type { Selection } from '../state/window-state'
 import { ServicePanel } from '../services'
 import { EventInspector } from './event-inspector'
 import { KeyInspector } from './key-inspector'
 import { LookupInspector } from './lookup-inspector'
-import { ManyInspector } from './many-inspector'
+import { ManyInspector } from './multi-inspector'
 import { NodeInspector } from './node-inspector'
 
 /** Explains the one thing that is selected, or pinned. */

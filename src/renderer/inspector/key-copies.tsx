@@ -1,9 +1,9 @@
-import type { KeyHistoryView } from '../../shared/answers'
+import type { KeyHistoryView } from '../../shared/api/responses'
 import { type Id, shortId } from '../../shared/ids'
 import type { RangeView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import { viewOf } from '../state/key-view'
-import { clockTime } from '../words/format'
+import { clockTime } from '../text/format'
 import { NodeLink } from './node-link'
 
 type Copy = NonNullable<KeyHistoryView['copies']>[number]

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react'
-import type { AskedView } from '../../shared/asked'
+import type { AskedView } from '../../shared/request-path'
 import type { LookupView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import { recordedLookup } from '../state/recorded'

@@ -1,6 +1,6 @@
 import { isOneMoment, useWindow } from '../state/lab'
 import { goTo, goToEvent } from '../state/rewind'
-import { clockTime } from '../words/format'
+import { clockTime } from '../text/format'
 
 /** A lab time; a click shows the lab as it was then, or when the event `seq` had just happened. */
 export function MomentLink({ atMs, seq, className = '' }: { atMs: number; seq?: number; className?: string }) {

@@ -1,5 +1,5 @@
 /** What a node believes beside what is true, as rows. Successor lists are compared by id, not by place. */
-import type { NodeDetail } from '../../shared/answers'
+import type { NodeDetail } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
 import type { FingerSpan, NodeView } from '../../shared/model'
 

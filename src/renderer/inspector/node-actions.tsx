@@ -3,9 +3,9 @@ import type { ReactNode } from 'react'
 import type { NodeView } from '../../shared/model'
 import { meets, type NodeNeed } from '../commands/command'
 import { NodeGlyph } from '../glyphs/node-glyph'
-import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../state/lab-actions'
+import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../actions/lab'
 import { useReadOnlyReason } from '../state/lab'
-import { stateWord } from '../words/node-look'
+import { stateWord } from '../text/node-status'
 
 interface Action {
   verb: string

@@ -1,6 +1,6 @@
 import { shortId, type Id } from '../../shared/ids'
 import { useLab } from '../state/lab'
-import { hover, openContextMenu, selectNode } from '../state/window-actions'
+import { hover, openContextMenu, selectNode } from '../actions/window'
 
 /** A node's short name; a click selects it. An id that no node has, such as a placeholder after a crash, is plain text. */
 export function NodeLink({ id, className = '' }: { id: Id; className?: string }) {

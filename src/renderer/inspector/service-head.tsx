@@ -1,6 +1,6 @@
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
-import { togglePin } from '../state/window-actions'
+import { togglePin } from '../actions/window'
 
 /** Head of the panel of a protocol beside the ring, or of several nodes: what it is, in a sentence, and the way out. */
 export function ServiceHead(props: {

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
-import type { NodeDetail } from '../../shared/answers'
+import type { NodeDetail } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
-import type { Answer } from '../state/door-session'
+import type { Answer } from '../state/session'
 import { pastLab, useLab, useWindow } from '../state/lab'
 import { nodeDetail } from '../state/sources'
 

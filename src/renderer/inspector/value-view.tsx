@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'react'
 import { CopyButton } from '../controls/copy-button'
 import { Segmented } from '../controls/segmented'
-import { bytes } from '../words/format'
-import { bytesOf, hexOf, jsonOf, textOf, type RawValue } from '../words/value'
+import { bytes } from '../text/format'
+import { bytesOf, hexOf, jsonOf, textOf, type RawValue } from '../text/value'
 
 type Form = 'text' | 'json' | 'hex'
 const MOST = 64 * 1024

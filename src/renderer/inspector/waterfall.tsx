@@ -1,8 +1,8 @@
 import type { LookupView } from '../../shared/model'
-import { millis } from '../words/format'
-import { contacts, lookupTitle, ownerReason } from '../words/lookup-words'
-import { plural } from '../words/format'
-import { selectLookup } from '../state/window-actions'
+import { millis } from '../text/format'
+import { contacts, lookupTitle, ownerReason } from '../text/lookups'
+import { plural } from '../text/format'
+import { selectLookup } from '../actions/window'
 import { NodeLink } from './node-link'
 
 /** The hops of a lookup one under another, each at its place in time. */

@@ -1,10 +1,10 @@
 /** Looks for one key in two ways: by Chord, and from the same node by Kademlia. */
 import { LIVE_STATES, type LookupView } from '../../shared/model'
 import type { SearchView } from '../../shared/services/kademlia'
-import { contacts } from '../words/lookup-words'
-import { tell } from '../state/lab-actions'
+import { contacts } from '../text/lookups'
+import { tell } from '../actions/lab'
 import { windowStore } from '../state/lab'
-import { showService } from '../state/service-actions'
+import { showService } from '../actions/service'
 import { keyPage } from '../state/sources'
 
 /** Lets the node that looked something up find it by Kademlia too, and shows both ways. */

@@ -1,17 +1,17 @@
 /** Drawings beside a lesson's text, made of what the ring is at the moment. */
 import { useEffect, useMemo, useState } from 'react'
-import type { KeyRow } from '../../shared/answers'
+import type { KeyRow } from '../../shared/api/responses'
 import { arcShare, idSpace, shortId } from '../../shared/ids'
-import type { Figure as FigureName } from '../../shared/lesson'
-import { remainder } from '../../shared/lesson-run'
+import type { Figure as FigureName } from '../../shared/formats/lesson'
+import { remainder } from '../../shared/formats/lesson-run'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { LevelGlyph } from '../glyphs/level-glyph'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { shallowEqual, useLab, useShownLookup } from '../state/lab'
 import { keyPage } from '../state/sources'
-import { count, plural } from '../words/format'
-import { behindById, lookOf } from '../words/node-look'
-import { PREDICATE_MEANINGS } from '../words/predicate-words'
+import { count, plural } from '../text/format'
+import { behindById, lookOf } from '../text/node-status'
+import { PREDICATE_MEANINGS } from '../text/predicates'
 import type { LessonRun } from './lesson-store'
 
 /** The figure of a frame. */

@@ -1,9 +1,9 @@
 /** Lessons that somebody wrote, and results that somebody collects: files. */
-import { decodeText } from '../../shared/text'
-import { ask } from '../state/door-session'
-import { chooseFile, download } from '../state/file-actions'
-import { openSheet, toast } from '../state/window-actions'
-import { fileName, plural } from '../words/format'
+import { decodeText } from '../../shared/util/text'
+import { ask } from '../state/session'
+import { chooseFile, download } from '../actions/file'
+import { openSheet, toast } from '../actions/window'
+import { fileName, plural } from '../text/format'
 import { currentProgress, startLesson } from './lesson-store'
 import { resultsCsv } from './progress'
 

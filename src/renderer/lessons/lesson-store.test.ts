@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { CommandName } from '../../shared/contract'
-import type { Lesson } from '../../shared/lesson'
-import { connect } from '../state/door-session'
+import type { CommandName } from '../../shared/api/contract'
+import type { Lesson } from '../../shared/formats/lesson'
+import { connect } from '../state/session'
 import { windowStore } from '../state/lab'
 import { initialWindow } from '../state/window-state'
-import { FixtureDoor } from '../testing/fixture-door'
-import { picturedRing } from '../testing/fixture-ring'
+import { FixtureDoor } from '../test/fixture-connection'
+import { picturedRing } from '../test/fixture-ring'
 import { closeLesson, currentRun, startLesson } from './lesson-store'
 
 const LESSON: Lesson = {

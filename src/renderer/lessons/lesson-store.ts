@@ -1,6 +1,6 @@
 /** The lesson that runs in the window: where it stands, and its steps. Its acts go through the door like any other. */
 import { shortId } from '../../shared/ids'
-import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/lesson'
+import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
   type Course,
   type Guess,
@@ -11,15 +11,15 @@ import {
   runActs,
   startLessonRing,
   type Verdict
-} from '../../shared/lesson-run'
-import { askOnRing, endAnswer, markAnswer } from '../state/answering'
-import { ask } from '../state/door-session'
+} from '../../shared/formats/lesson-run'
+import { askOnRing, endAnswer, markAnswer } from '../state/quiz-pick'
+import { ask } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { sentence } from '../state/lab-actions'
+import { sentence } from '../actions/lab'
 import { createStore, useStore } from '../state/store'
-import { returnToOwnRing } from '../state/own-ring'
-import { confirmFirst, select, selectKey, selectNode, selectLookup, toast } from '../state/window-actions'
-import { setAsideWords } from '../words/own-ring-words'
+import { returnToOwnRing } from '../state/parked-ring'
+import { confirmFirst, select, selectKey, selectNode, selectLookup, toast } from '../actions/window'
+import { setAsideWords } from '../text/parked-ring'
 import { keepProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
 
 export interface LessonRun {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { loadCommands } from '../../shared/load'
+import { loadCommands } from '../../shared/api/load'
 import { loadProblems, loadRequest, STANDARD_LOAD } from './load-figures'
 
 it('asks for what the fields say, as the lab accepts it', () => {

@@ -1,9 +1,9 @@
 /** What a person typed into the load panel, and the request that it makes. Pure. */
-import type { Request } from '../../shared/contract'
-import type { FaultEnd } from '../../shared/fault'
-import { namesOf } from '../../shared/fault'
-import { LOAD_FIGURES } from '../../shared/load'
-import { count } from '../words/format'
+import type { Request } from '../../shared/api/contract'
+import type { FaultEnd } from '../../shared/api/fault'
+import { namesOf } from '../../shared/api/fault'
+import { LOAD_FIGURES } from '../../shared/api/load'
+import { count } from '../text/format'
 
 type LoadRequest = Request<'load.start'>
 type Figure = keyof typeof LOAD_FIGURES

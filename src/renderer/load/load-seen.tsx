@@ -1,10 +1,10 @@
 import { useMemo } from 'react'
-import type { WorkloadView } from '../../shared/load'
+import type { WorkloadView } from '../../shared/api/load'
 import { Card } from '../drawer/statistics-tab'
 import { lastSeconds } from '../drawer/statistics'
 import { secondsCard } from '../drawer/use-cards'
 import { useLab } from '../state/lab'
-import { count, millis, seconds } from '../words/format'
+import { count, millis, seconds } from '../text/format'
 import { LoadVerdict } from './load-verdict'
 
 const SHOWN_SECONDS = 60

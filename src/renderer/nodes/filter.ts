@@ -1,7 +1,7 @@
 import type { BehindView } from '../../shared/model'
 import type { Member } from '../state/members'
 import type { Id } from '../../shared/ids'
-import { stateWord } from '../words/node-look'
+import { stateWord } from '../text/node-status'
 
 /** Whether a node answers to the filter: each word must be in its id (from the start), port, machine or state. */
 export function matches(node: Member, filter: string, behind: ReadonlyMap<Id, BehindView>): boolean {

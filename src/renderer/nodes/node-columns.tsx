@@ -5,8 +5,8 @@ import { type BehindView, isRingBehind } from '../../shared/model'
 import type { Column } from '../controls/data-table'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { hasEnded, isStranger, type Member } from '../state/members'
-import { count, percent } from '../words/format'
-import { lookOf, stateWord } from '../words/node-look'
+import { count, percent } from '../text/format'
+import { lookOf, stateWord } from '../text/node-status'
 
 export interface NodeRow {
   node: Member

@@ -1,8 +1,8 @@
 import { useState, type FormEvent } from 'react'
 import { Dialog } from '../controls/dialog'
-import { attachRing } from '../state/lab-actions'
+import { attachRing } from '../actions/lab'
 import { useWindow } from '../state/lab'
-import { openSheet } from '../state/window-actions'
+import { openSheet } from '../actions/window'
 import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)

@@ -1,7 +1,7 @@
 /** Checks of what a person typed into a dialog; each returns a sentence, or null when there is nothing to say. */
 import { idSpace, parseId } from '../../shared/ids'
 import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/limits'
-import { count } from '../words/format'
+import { count } from '../text/format'
 
 /** A number of things, 1 to `most`. */
 export function countProblem(text: string, what: string, most: number): string | null {

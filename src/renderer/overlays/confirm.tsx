@@ -1,6 +1,6 @@
 import { Dialog } from '../controls/dialog'
 import { useWindow } from '../state/lab'
-import { confirmFirst } from '../state/window-actions'
+import { confirmFirst } from '../actions/window'
 
 /** Asks before something is destroyed. */
 export function Confirm() {

@@ -5,7 +5,7 @@ import { runCommand } from '../commands/command'
 import { comboLabel } from '../commands/keys'
 import { Dialog } from '../controls/dialog'
 import { usePreference, useWindow } from '../state/lab'
-import { openSheet, prefer } from '../state/window-actions'
+import { openSheet, prefer } from '../actions/window'
 
 const GROUPS: readonly Group[] = ['Nodes', 'Requests', 'Clock', 'View', 'Time', 'Files', 'Help']
 

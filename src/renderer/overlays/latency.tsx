@@ -1,14 +1,14 @@
 import { X } from 'lucide-react'
 import { useState, type FormEvent } from 'react'
 import { shortId } from '../../shared/ids'
-import { type FaultEnd, type FaultView, namesOf } from '../../shared/fault'
+import { type FaultEnd, type FaultView, namesOf } from '../../shared/api/fault'
 import { LIVE_STATES } from '../../shared/model'
 import { Dialog } from '../controls/dialog'
 import { Select } from '../controls/select'
-import { clearFaults, setLatency } from '../state/lab-actions'
+import { clearFaults, setLatency } from '../actions/lab'
 import { shallowEqual, useLab, useWindow } from '../state/lab'
-import { openSheet } from '../state/window-actions'
-import { millis } from '../words/format'
+import { openSheet } from '../actions/window'
+import { millis } from '../text/format'
 
 const MOST_MS = 60_000
 const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(shortId).join(', '))

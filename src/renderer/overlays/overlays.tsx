@@ -6,7 +6,7 @@ import { ContextMenu } from './context-menu'
 import { Generate, ImportKeys } from './key-dialogs'
 import { KeySheet } from './key-sheet'
 import { Latency } from './latency'
-import { Records } from '../records/records-sheet'
+import { Records } from '../recordings/recordings-sheet'
 import { Palette } from './palette'
 import { Settings } from './settings'
 

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Request } from '../../shared/contract'
+import type { Request } from '../../shared/api/contract'
 import {
   MAX_BULK_KEYS,
   MAX_NODES,
@@ -11,14 +11,14 @@ import {
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
 } from '../../shared/limits'
-import type { KeptSettings } from '../../shared/settings'
+import type { KeptSettings } from '../../shared/api/settings'
 import { ConsistencyField, ConsistencyPromise } from '../controls/consistency'
 import { Dialog } from '../controls/dialog'
 import { Segmented, type Choice } from '../controls/segmented'
 import { useLab, usePreference, useWindow } from '../state/lab'
 import type { Labels, Motion, Spacing, Theme } from '../state/preferences'
-import { changeSettings, resetAllSettings } from '../state/settings-actions'
-import { openSheet, prefer } from '../state/window-actions'
+import { changeSettings, resetAllSettings } from '../actions/settings'
+import { openSheet, prefer } from '../actions/window'
 import { NumberRow } from './number-row'
 
 const close = () => openSheet(null)

@@ -1,8 +1,8 @@
 import { type FormEvent, useState } from 'react'
 import type { Id } from '../../shared/ids'
 import type { RaftAnswer } from '../../shared/services/raft'
-import { tell } from '../state/lab-actions'
-import { toast } from '../state/window-actions'
+import { tell } from '../actions/lab'
+import { toast } from '../actions/window'
 
 /** A setting of the group, to be written or read. */
 export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {

@@ -3,7 +3,7 @@ import { majorityOf } from '../../shared/consistency'
 import { type Id, shortId } from '../../shared/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../shared/model'
 import { firstMember, type RaftEntryView, type RaftView } from '../../shared/services/raft'
-import { plural } from '../words/format'
+import { plural } from '../text/format'
 
 /** Entries that the panel has room for. */
 const SHOWN = 8

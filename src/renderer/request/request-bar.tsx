@@ -1,9 +1,9 @@
 import { ChevronDown } from 'lucide-react'
 import { type KeyboardEvent, useEffect, useRef } from 'react'
 import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
-import { editRequest, runRequest } from '../state/request-actions'
+import { editRequest, runRequest } from '../actions/request'
 import { useExampleKey } from '../state/use-example-key'
-import { openSheet } from '../state/window-actions'
+import { openSheet } from '../actions/window'
 import type { RequestOp } from '../state/window-state'
 import { RequestDetails } from './request-details'
 

@@ -5,7 +5,7 @@ import { type Consistencies, ConsistencyField, ConsistencyPromise } from '../con
 import { Kbd } from '../controls/kbd'
 import { Select } from '../controls/select'
 import { shallowEqual, useLab, useWindow } from '../state/lab'
-import { editRequest, requestProblem, runRequest } from '../state/request-actions'
+import { editRequest, requestProblem, runRequest } from '../actions/request'
 import type { RequestOp } from '../state/window-state'
 import { ValueField } from './value-field'
 

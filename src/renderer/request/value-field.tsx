@@ -1,11 +1,11 @@
 import { ChevronDown, X } from 'lucide-react'
 import { MenuButton, MenuChoice } from '../controls/menu'
-import { chooseFile, readBase64 } from '../state/file-actions'
+import { chooseFile, readBase64 } from '../actions/file'
 import { useWindow } from '../state/lab'
-import { editRequest } from '../state/request-actions'
-import { toast } from '../state/window-actions'
+import { editRequest } from '../actions/request'
+import { toast } from '../actions/window'
 import type { RequestForm } from '../state/window-state'
-import { bytes } from '../words/format'
+import { bytes } from '../text/format'
 
 const PLACEHOLDERS = { text: 'any bytes', base64: 'base64', file: '' } as const
 

@@ -4,7 +4,7 @@ import { runCommand } from '../commands/command'
 import { command } from '../commands/commands'
 import { MenuButton, MenuItem } from '../controls/menu'
 import { useReadOnlyReason, useWindow } from '../state/lab'
-import { addNode } from '../state/lab-actions'
+import { addNode } from '../actions/lab'
 
 /** Adds a node, in one of several ways. In the past nothing can be added, and the button is not there. */
 export const AddNode = memo(function AddNode() {

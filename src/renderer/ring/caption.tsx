@@ -1,12 +1,12 @@
 import type { Caption as Sentences } from '../../shared/caption'
-import type { Story } from '../../shared/stories'
+import type { Story } from '../../shared/narrative'
 import { useWaitedMs } from '../frame/use-now'
 import { MomentLink } from '../inspector/moment-link'
 import { useIsAsked } from '../lessons/lesson-store'
 import { useWindow } from '../state/lab'
-import { useTold } from '../state/told'
+import { useTold } from '../state/narrative'
 import type { WindowState } from '../state/window-state'
-import { seconds } from '../words/format'
+import { seconds } from '../text/format'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
 
 /** The last row of the legend stands beside the caption, px. */

@@ -2,8 +2,8 @@ import { useEffect, useRef, useState } from 'react'
 import { Kbd } from '../controls/kbd'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { shallowEqual } from '../state/store'
-import { startUsualRing, usualRing } from '../state/settings-actions'
-import { plural } from '../words/format'
+import { startUsualRing, usualRing } from '../actions/settings'
+import { plural } from '../text/format'
 
 /** What stands in the ring before the first node. */
 export function EmptyStage() {

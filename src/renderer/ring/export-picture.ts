@@ -1,8 +1,8 @@
 /** The ring as a file: every layer, colours resolved, with its title, health and time. */
 import type { LabState, LookupView } from '../../shared/model'
 import { shownLab, windowStore } from '../state/lab'
-import { clockTime, count } from '../words/format'
-import { behindById } from '../words/node-look'
+import { clockTime, count } from '../text/format'
+import { behindById } from '../text/node-status'
 import { ringFigure } from './figure/ring-figure'
 import type { RingModel } from './figure/ring-model'
 import { ringNodes } from './figure/ring-node'

@@ -1,6 +1,6 @@
 import { useLab } from '../state/lab'
 import { shortId } from '../../shared/ids'
-import { percent, plural } from '../words/format'
+import { percent, plural } from '../text/format'
 import { clockwise } from './geometry/polar'
 import type { PlacedRing } from './figure/ring-model'
 

@@ -1,7 +1,7 @@
 import { shortId } from '../../shared/ids'
 import { useLab } from '../state/lab'
-import { count, plural } from '../words/format'
-import { stateSentence } from '../words/node-look'
+import { count, plural } from '../text/format'
+import { stateSentence } from '../text/node-status'
 import type { PlacedRing } from './figure/ring-model'
 
 const WIDTH = 292

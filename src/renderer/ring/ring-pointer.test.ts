@@ -5,7 +5,7 @@ import { ringFrame } from './geometry/frame'
 import { pointAt } from './geometry/polar'
 import { evenSpacing } from './geometry/spacing'
 import { idAt, nodeAt, onRing } from './ring-pointer'
-import { seededModel } from './testing/seeded-ring'
+import { seededModel } from './test/seeded-ring'
 
 const frame = ringFrame(840, 644, 16)
 const model = seededModel(16)

@@ -1,5 +1,5 @@
 import { type RefObject, useEffect, useRef, useState } from 'react'
-import { subscribePulses } from '../state/pulses'
+import { subscribePulses } from '../state/traffic'
 import type { PlacedRing } from './figure/ring-model'
 import type { Palette } from './figure/standalone'
 import { usePixelRatio } from './use-media'

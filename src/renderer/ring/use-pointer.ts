@@ -1,16 +1,16 @@
 /** Pointer on the ring: hover, select, choose several, menus, placing. One listener for the whole picture. */
 import { type MouseEvent, type PointerEvent, type RefObject, useMemo, useRef, useState } from 'react'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { addNode } from '../state/lab-actions'
-import { pickOnRing, wantedOnRing } from '../state/answering'
-import { choose, clickNode } from '../state/choice-actions'
-import { hover, openContextMenu, select, selectKey, toast } from '../state/window-actions'
+import { addNode } from '../actions/lab'
+import { pickOnRing, wantedOnRing } from '../state/quiz-pick'
+import { choose, clickNode } from '../actions/multi-select'
+import { hover, openContextMenu, select, selectKey, toast } from '../actions/window'
 import type { PlacedRing } from './figure/ring-model'
 import type { Point } from './geometry/polar'
 import { beginLasso, endLasso, extendLasso, isLassoArmed, nodesInside, useLassoArmed } from './lasso'
 import { setPlacing, usePlacing } from './place-mode'
 import { idAt, nodeAt, onRing } from './ring-pointer'
-import { keyMarkAt, keyMarks, type KeyMark } from './sight/sight'
+import { keyMarkAt, keyMarks, type KeyMark } from './visible-keys/sight'
 
 export interface PointerHandlers {
   onPointerDown: (event: PointerEvent) => void

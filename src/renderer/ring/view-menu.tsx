@@ -6,7 +6,7 @@ import { SERVICE_WORDS, SERVICES } from '../../shared/services'
 import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../controls/menu'
 import { usePreference } from '../state/lab'
 import type { Layers } from '../state/preferences'
-import { setLayer, setSpacing } from '../state/window-actions'
+import { setLayer, setSpacing } from '../actions/window'
 
 const LAYERS: readonly [keyof Layers, string][] = [
   ['fingers', 'Fingers'],

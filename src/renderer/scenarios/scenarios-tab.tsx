@@ -1,6 +1,6 @@
 import { Check, Circle, CircleStop, Play, X } from 'lucide-react'
 import { useEffect, useRef, useState, type RefObject } from 'react'
-import type { ScenarioFlaw, ScenarioView, ShippedScenario } from '../../shared/scenario'
+import type { ScenarioFlaw, ScenarioView, ShippedScenario } from '../../shared/formats/scenario'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import {
   editScenario,
@@ -11,8 +11,8 @@ import {
   stopScenario,
   toggleRecording,
   useBench
-} from '../state/scenario-actions'
-import { plural, seconds } from '../words/format'
+} from '../actions/scenario'
+import { plural, seconds } from '../text/format'
 import './scenarios.css'
 
 /** Scenarios: those that the lab brings, the text of one with its flaws as it is written, and how its run goes. */

@@ -1,5 +1,5 @@
 /** Reads back what the lab recorded before this window listened, page by page, newest first. */
-import type { LabDoor } from '../../shared/contract'
+import type { LabDoor } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 
 const PAGE = 2_000

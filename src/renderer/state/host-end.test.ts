@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { NodeState } from '../../shared/model'
-import { nodeView } from '../testing/node-view'
+import { nodeView } from '../test/node-view'
 import { hostEnd } from './host-end'
 
 const node = (id: string, state: NodeState, reason?: string, startedAtMs = 0) =>

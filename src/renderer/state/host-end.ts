@@ -1,7 +1,7 @@
 /** What the window makes of the end of a thread of the host: its nodes went down with it, and can come back. */
 import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model'
 import { windowStore } from './lab'
-import { tell } from './lab-actions'
+import { tell } from '../actions/lab'
 
 export interface HostEnd {
   reason: string

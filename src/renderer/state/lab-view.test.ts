@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Batch } from '../../shared/contract'
+import type { Batch } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { NodeView } from '../../shared/model'
-import { FixtureDoor } from '../testing/fixture-door'
-import { picturedRing } from '../testing/fixture-ring'
+import { FixtureDoor } from '../test/fixture-connection'
+import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTape } from './lab-view'
 
 const door = new FixtureDoor(await picturedRing(4, 20))

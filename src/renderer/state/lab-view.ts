@@ -1,9 +1,9 @@
 /** The lab as the window holds it, and the pure step from one update to the next. */
-import type { Batch, Update } from '../../shared/contract'
+import type { Batch, Update } from '../../shared/api/contract'
 import { TRAFFIC_TYPES, type Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import { foldBatch, inRingOrder } from '../../shared/lab-state'
-import type { SecondSample, Tape } from '../../shared/record'
+import type { SecondSample, Tape } from '../../shared/recording/types'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../shared/model'
 
 /** Bounds of what the window remembers. */

@@ -1,5 +1,5 @@
 /** A moment of the record as the window shows a lab: the same view, put together from what was then. Pure. */
-import type { Responses } from '../../shared/contract'
+import type { Responses } from '../../shared/api/contract'
 import { applyUpdate, backfilled, EMPTY_LAB, type LabView } from './lab-view'
 
 /**

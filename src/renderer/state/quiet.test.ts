@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Batch } from '../../shared/contract'
+import type { Batch } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
-import { FixtureDoor } from '../testing/fixture-door'
-import { picturedRing } from '../testing/fixture-ring'
+import { FixtureDoor } from '../test/fixture-connection'
+import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, EMPTY_LAB } from './lab-view'
 import { isQuiet } from './quiet'
 

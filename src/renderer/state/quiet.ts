@@ -1,5 +1,5 @@
 /** Whether a batch tells of nothing but maintenance that found everything in place. */
-import type { Batch } from '../../shared/contract'
+import type { Batch } from '../../shared/api/contract'
 import { isRoutine } from '../../shared/events'
 import type { HealthView, NodeView } from '../../shared/model'
 import type { LabView } from './lab-view'

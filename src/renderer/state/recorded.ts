@@ -1,8 +1,8 @@
 /** Events and lookups that the window has forgotten and the record has not: that of the lab, or of the file that is open. */
 import type { Recorded } from '../../shared/events'
 import type { LookupView } from '../../shared/model'
-import { clockTime } from '../words/format'
-import { ask } from './door-session'
+import { clockTime } from '../text/format'
+import { ask } from './session'
 import { isOneMoment, presentMs, recordShown, windowStore } from './lab'
 
 /** The event of a number, or null where it is not kept. */

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import type { LabDoor, Responses } from '../../shared/contract'
+import type { LabDoor, Responses } from '../../shared/api/contract'
 import type { LabState, NodeView } from '../../shared/model'
 import type { LabEvent, Recorded } from '../../shared/events'
 import { keepBookmarks, MAX_BOOKMARKS, readBookmarks } from './bookmarks'
@@ -40,7 +40,7 @@ test('a moment that arrives after the return to the present is not shown', async
   // Tests of other files may have left a question open, or a snapshot.
   vi.resetModules()
   const [{ connect }, { windowStore: store }, { goTo, returnToPresent }] = await Promise.all([
-    import('./door-session'),
+    import('./session'),
     import('./lab'),
     import('./rewind')
   ])

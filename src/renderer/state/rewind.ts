@@ -1,13 +1,13 @@
 /** Looking back: to a moment of the record, from event to event, and forward again as it happened. */
-import type { Batch, Responses } from '../../shared/contract'
-import { seconds } from '../words/format'
-import { ask } from './door-session'
+import type { Batch, Responses } from '../../shared/api/contract'
+import { seconds } from '../text/format'
+import { ask } from './session'
 import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from './lab'
 import { applyUpdate } from './lab-view'
 import { momentView } from './moment-view'
-import { sendPulses } from './pulses'
+import { sendPulses } from './traffic'
 import { readBookmarks, keepBookmarks } from './bookmarks'
-import { selectEvent, toast } from './window-actions'
+import { selectEvent, toast } from '../actions/window'
 import type { Rewound } from './window-state'
 
 /** Events that come with a moment: the calls that the inspectors and the traces show; the log knows more. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { picturedRing } from '../testing/fixture-ring'
+import { picturedRing } from '../test/fixture-ring'
 import { detailFrom, successorOf, trueFingers } from './truth'
 
 // Stoica et al., §4.2, figure 3: m = 6, the finger table of N8.

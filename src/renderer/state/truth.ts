@@ -1,5 +1,5 @@
 /** The truth about a ring that is fully known: who is whose neighbour. For a file, where no lab can be asked. */
-import type { NodeDetail } from '../../shared/answers'
+import type { NodeDetail } from '../../shared/api/responses'
 import { arcShare, fingerStart, idSpace, type Id } from '../../shared/ids'
 import { LIVE_STATES, type FingerSpan, type NodeView } from '../../shared/model'
 

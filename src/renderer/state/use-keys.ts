@@ -1,6 +1,6 @@
 /** Paged reading of the keys for tables: pages are asked for as they come into sight, and again when the ring changed. */
 import { useCallback, useEffect, useRef, useState } from 'react'
-import type { KeyRow } from '../../shared/answers'
+import type { KeyRow } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
 import { useLab, useWindow } from './lab'
 import { keyPage } from './sources'

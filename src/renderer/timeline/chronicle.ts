@@ -5,7 +5,7 @@
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { HealthView, LossCause, NodeState } from '../../shared/model'
-import { actWords } from '../words/event-words'
+import { actWords } from '../text/events'
 
 /** Something the person did. */
 export interface UserMark {

@@ -1,6 +1,6 @@
 /** Where the record does not have all calls, and why. Pure. */
-import type { RecordStretch, SecondSample } from '../../shared/record'
-import { clockTime, count } from '../words/format'
+import type { RecordStretch, SecondSample } from '../../shared/recording/types'
+import { clockTime, count } from '../text/format'
 
 export interface RecordGap {
   fromMs: number

@@ -7,8 +7,8 @@ import { useMedia } from '../ring/use-media'
 import { isOneMoment, shallowEqual, useLab, useWindow } from '../state/lab'
 import { RATE_BUCKET_MS } from '../state/lab-view'
 import { isOnRing } from '../state/members'
-import { openSheet, showInDrawer } from '../state/window-actions'
-import { count, plural } from '../words/format'
+import { openSheet, showInDrawer } from '../actions/window'
+import { count, plural } from '../text/format'
 
 /** Names of the lanes with their present values. */
 export const Gutter = memo(function Gutter() {

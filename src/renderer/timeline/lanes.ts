@@ -2,8 +2,8 @@
 import { shortId } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
 import type { RateSample } from '../state/lab-view'
-import type { NodeLook } from '../words/node-look'
-import { plural, seconds } from '../words/format'
+import type { NodeLook } from '../text/node-status'
+import { plural, seconds } from '../text/format'
 import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './chronicle'
 
 /** A piece of session time and the pixels that it is drawn on. */

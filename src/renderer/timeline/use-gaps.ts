@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'react'
-import type { RecordStretch } from '../../shared/record'
-import { ask } from '../state/door-session'
+import type { RecordStretch } from '../../shared/recording/types'
+import { ask } from '../state/session'
 import { recordShown, useSession, useWindow } from '../state/lab'
 import { gapsOf, type RecordGap } from './gaps'
 

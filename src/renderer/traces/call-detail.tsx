@@ -1,9 +1,9 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../shared/events'
-import type { TracedRpc } from '../../shared/rpc-columns'
+import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { percentile } from '../drawer/statistics'
 import { NodeLink } from '../inspector/node-link'
-import { clockTime, count, millis } from '../words/format'
+import { clockTime, count, millis } from '../text/format'
 import { isCall } from './trace-list'
 
 /** One call: request and answer, what of it was wire, queue and handler, and how it stands among those of its kind. */

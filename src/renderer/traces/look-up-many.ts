@@ -1,8 +1,8 @@
 /** Many lookups of random ids from random nodes, for the spread of their hops. */
-import { ask } from '../state/door-session'
-import { sentence } from '../state/lab-actions'
+import { ask } from '../state/session'
+import { sentence } from '../actions/lab'
 import { windowStore } from '../state/lab'
-import { toast } from '../state/window-actions'
+import { toast } from '../actions/window'
 
 export const LOOKUPS = 1000
 /** Lookups under way at once. */

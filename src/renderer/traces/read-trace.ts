@@ -1,6 +1,6 @@
 /** The calls of a trace with all that the record knows of them: also what of each was queue and what was handler. */
-import type { TracedRpc } from '../../shared/rpc-columns'
-import { ask } from '../state/door-session'
+import type { TracedRpc } from '../../shared/recording/rpc-columns'
+import { ask } from '../state/session'
 import { recordShown } from '../state/lab'
 
 /** The calls by their start; none where the record has none of them any more. `nearMs`: when it was about. */

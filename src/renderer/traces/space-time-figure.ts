@@ -1,8 +1,8 @@
 /** Calls between nodes over time: nodes across in ring order, time down, messages slanted. Pure. */
 import { shortId, type Id } from '../../shared/ids'
-import type { TracedRpc } from '../../shared/rpc-columns'
+import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { circle, filled, type Shape, stroked, text } from '../ring/figure/shape'
-import { millis } from '../words/format'
+import { millis } from '../text/format'
 import { spanOf } from './waterfall-figure'
 
 export interface Message {

@@ -1,5 +1,5 @@
 /** From one tree of calls to the next, as `[` and `]` go from event to event. */
-import { ask } from '../state/door-session'
+import { ask } from '../state/session'
 import { labNowMs, recordShown, sessionLab, shownLab, windowStore } from '../state/lab'
 import { goToEvent } from '../state/rewind'
 import { nextTrace, type TraceEnd } from './trace-list'

@@ -2,7 +2,7 @@
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
-import type { TracedRpc } from '../../shared/rpc-columns'
+import type { TracedRpc } from '../../shared/recording/rpc-columns'
 
 export type RpcEvent = Extract<Recorded, { type: 'rpc' }>
 

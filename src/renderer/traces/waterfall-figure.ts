@@ -1,8 +1,8 @@
 /** The calls of a trace one under another, each at its place in time: on the wire, waiting, worked on. Pure. */
 import { shortId } from '../../shared/ids'
-import type { TracedRpc } from '../../shared/rpc-columns'
+import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { filled, type Shape, stroked, text, type Token } from '../ring/figure/shape'
-import { millis } from '../words/format'
+import { millis } from '../text/format'
 
 export const ROW_PX = 22
 const LABEL_PX = 232

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { Id } from '../ids'
 import { MAX_KEY_BYTES } from '../limits'
 import type { ServiceWords } from '../services'
-import { plural } from '../words'
+import { plural } from '../util/words'
 
 const id = z.string()
 const ms = z.number()

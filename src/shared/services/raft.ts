@@ -1,6 +1,6 @@
 /** A group of nodes that keeps one log by Raft: what may be ordered of a member, what it answers, and how it looks (docs/raft.md). */
 import { z } from 'zod'
-import { nodeName } from '../condition'
+import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../limits'
 import type { Id } from '../ids'

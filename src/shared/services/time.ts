@@ -1,11 +1,11 @@
 /** Clocks of nodes that follow one of them, or agree: what can be ordered, what is shown, and what is true. */
 import { z } from 'zod'
-import { nodeName } from '../condition'
-import type { FaultView } from '../fault'
+import { nodeName } from '../formats/condition'
+import type { FaultView } from '../api/fault'
 import type { Id } from '../ids'
 import { MAX_AGREEING } from '../limits'
 import type { ServiceWords } from '../services'
-import { seconds } from '../words'
+import { seconds } from '../util/words'
 
 const id = z.string()
 const ms = z.number()

@@ -5,7 +5,7 @@ import type { StoredRecord } from '../messages'
 import { MerkleTree } from './merkle-tree'
 import { digestOf } from './records'
 import { differingIds } from './tree-compare'
-import { recordWith } from '../testing'
+import { recordWith } from '../test/testing'
 
 /** Ids of two digits, few and near each other: branches split and gather, arcs cut through them, keys share ids. */
 const id = fc.integer({ min: 0, max: 63 }).map((n) => n.toString(16).padStart(2, '0'))

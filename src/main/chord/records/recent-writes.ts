@@ -2,7 +2,7 @@
 import { type Id, inArc } from '../../../shared/ids'
 import type { Arc } from '../arcs'
 import type { WriteRequest } from '../messages'
-import { ReplacedWrites, RETRY_MS } from './replaced-writes'
+import { ReplacedWrites, RETRY_MS } from './dedup-log'
 
 /** A range that began anew, as the memory of who served it is gone. */
 interface BegunAnew extends Arc {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { StoredRecord, Version } from '../messages'
 import { compareVersions, digestOf, formatVersion, isExpired, isVisible, nextVersion, replaces } from './records'
-import { recordWith } from '../testing'
+import { recordWith } from '../test/testing'
 
 const WRITERS = ['0a', '1b', '2c']
 const KEYS = ['00', '01', '02', '03']

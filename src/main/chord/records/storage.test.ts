@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeEvent } from '../../../shared/events'
-import { SimClock } from '../../sim/sim-clock'
+import { SimClock } from '../../sim/clock'
 import { MemoryStore } from '../../store/memory-store'
 import type { DataReply, RequestOf, StoredRecord, Version } from '../messages'
 import { Storage } from './storage'
-import { recordWith } from '../testing'
-import { deferred } from '../waiting'
+import { recordWith } from '../test/testing'
+import { deferred } from '../timers'
 
 const SELF = '80'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -1,6 +1,6 @@
 /**
  * The records of a node: reads, writes with their versions, and copies from others. Who may read and write here is decided in
- * views/serving.ts; the served arc (servedFrom, self] is only told to neighbours and windows.
+ * replication/request-router.ts; the served arc (servedFrom, self] is only told to neighbours and windows.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeEvent, RecordCause } from '../../../shared/events'
@@ -9,7 +9,7 @@ import type { Clock, Store } from '../ports'
 import { RecentWrites } from './recent-writes'
 import { ChordError } from '../errors'
 import { buried, forgettableMs, isExpired, isVisible, nextVersion, replaces } from './records'
-import { replaced, RETRY_MS } from './replaced-writes'
+import { replaced, RETRY_MS } from './dedup-log'
 
 /** How long a tombstone is kept at least, ms: longer than any change of a view, or retry. */
 export const TOMBSTONE_MS = 10 * 60_000

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { SimClock } from '../../sim/sim-clock'
+import { SimClock } from '../../sim/clock'
 import { Maintenance, type Pace } from './maintenance'
 import type { Cancel, Clock } from '../ports'
 

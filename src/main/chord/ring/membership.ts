@@ -1,5 +1,5 @@
 /**
- * A node's life on the ring: joining, keeping its place, and coming back when all its successors are gone (reunion.ts).
+ * A node's life on the ring: joining, keeping its place, and coming back when all its successors are gone (ring-merge.ts).
  * Its states are those of membership-steps.ts. `stopped` is final, so every await is followed by a look at it.
  */
 import type { Id } from '../../../shared/ids'
@@ -12,8 +12,8 @@ import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import { type MemberInput, type MemberState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
-import { type Deferred, deferred, inTime, pause } from '../waiting'
-import { Reunion } from './reunion'
+import { type Deferred, deferred, inTime, pause } from '../timers'
+import { Reunion } from './ring-merge'
 import type { Ring } from './ring'
 
 /** A join gives up after this, ms of real time. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { MemoryRing } from '../../sim/memory-ring'
-import { after, inOrder } from '../../sim/ring-keys'
+import { MemoryRing } from '../test/memory-ring'
+import { after, inOrder } from '../test/ring-keys'
 import type { ChordNode } from '../node'
 
 test('a node that said goodbye during a round does not offer itself as a predecessor at the end of it', async () => {

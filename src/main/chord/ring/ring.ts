@@ -182,7 +182,7 @@ export class Ring {
     const asked = this.#state
     const answer = await this.#askAbout(peer)
     if (this.#state.succ !== asked.succ) return this.head
-    // Alone by this step; whether it really is, reunion.ts finds out.
+    // Alone by this step; whether it really is, ring-merge.ts finds out.
     if (answer === 'down' && this.isAlone) throw this.#allDead()
     const { state, next } = steps.stabilizeFromPredecessor(this.#state, peer, answer, this.#options.successors)
     this.#within(() => this.#set(state, 'stabilize'))

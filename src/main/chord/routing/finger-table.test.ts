@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { type Id, idSpace } from '../../../shared/ids'
-import { SimClock } from '../../sim/sim-clock'
+import { SimClock } from '../../sim/clock'
 import { FingerTable } from './finger-table'
 import { Peers } from '../peers'
 import type { NodeRef } from '../../../shared/model'

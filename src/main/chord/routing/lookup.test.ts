@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { clockwiseFrom, type Id, SPACE_160, toId } from '../../../shared/ids'
-import { firstAtOrAfter, placeAfter, PlacedRing } from '../../sim/paper/placed-ring'
-import { SimRandom } from '../../sim/sim-random'
+import { firstAtOrAfter, placeAfter, PlacedRing } from '../../verify/paper/placed-ring'
+import { SimRandom } from '../../sim/random'
 import type { RequestOutcome } from './requests'
 
 /** Long enough that no lookup of these tests meets a whole list of dead successors. */

@@ -7,7 +7,7 @@ import { between, type Id, shortId } from '../../../shared/ids'
 import type { Hop, NodeRef } from '../../../shared/model'
 import { ChordError, endOf, Unsent } from '../errors'
 import type { Activity } from '../tracing'
-import { pause } from '../waiting'
+import { pause } from '../timers'
 import { find, type Found, type LookupDeps } from './lookup'
 import type { DataReply, StoredRecord, Version } from '../messages'
 

@@ -5,7 +5,7 @@
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Facts } from '../../../shared/services'
-import type { SteeredClock } from '../steered-clock'
+import type { SteeredClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 
 /** Request and response of each method. */

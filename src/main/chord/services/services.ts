@@ -13,8 +13,8 @@ import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
 import type { Peers } from '../peers'
 import type { Cells, Random } from '../ports'
-import type { SteeredClock } from '../steered-clock'
-import { type AnySeat, type AnyService, MAKE } from './list'
+import type { SteeredClock } from '../disciplined-clock'
+import { type AnySeat, type AnyService, MAKE } from './registry'
 import { SERVICE_OF, type ServiceMethod } from './methods'
 
 export interface ServicesDeps {

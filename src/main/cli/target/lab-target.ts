@@ -1,11 +1,11 @@
 /** A lab, asked through its door: the commands of the window as HTTP requests with a token. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Consistency } from '../../../shared/consistency'
-import type { CommandName, Request, Responses } from '../../../shared/contract'
+import type { CommandName, Request, Responses } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { LookupView, NodeView, TaskView } from '../../../shared/model'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
-import { OptionError } from '../../door/options'
+import { OptionError } from '../../startup/options'
 import type { Found, Happening, Import, RingStatus, Target, Way } from './target'
 
 const POLL_MS = 250

@@ -1,10 +1,10 @@
 /** From what `--at` says to a target. */
 import type { Command } from 'commander'
 import { idSpace } from '../../../shared/ids'
-import { OptionError, wholeNumber } from '../../door/options'
-import { secretIn } from '../../door/secret-file'
-import { Credentials } from '../../rpc/credentials'
-import { addressOf } from '../../rpc/address'
+import { OptionError, wholeNumber } from '../../startup/options'
+import { secretIn } from '../../startup/secret-file'
+import { Credentials } from '../../rpc/security/credentials'
+import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
 import { LabTarget, labTarget } from './lab-target'
 import { nodeTarget } from './node-target'
@@ -58,6 +58,6 @@ async function open({ at = process.env['TORUS_LAB_AT'], tokenFile, tls, bits }: 
     return labTarget(at, tokenFile === undefined ? process.env['TORUS_LAB_TOKEN'] : secretIn(tokenFile, 'token'))
   // Another variable than the lab's: its token is nothing to show to any node.
   const token = tokenFile === undefined ? process.env['TORUS_LAB_RING_TOKEN'] : secretIn(tokenFile, 'token')
-  const certificate = tls === undefined ? null : (await import('../certificates')).programTls(tls)
+  const certificate = tls === undefined ? null : (await import('../commands/certificates')).programTls(tls)
   return nodeTarget(addressOf(parseAddress('--at', at)), space, Credentials.showing(token ?? '', certificate))
 }

@@ -1,7 +1,7 @@
 /** What `put`, `get`, `status` and their like talk to: any node by its gRPC port, or a lab by its door. */
 import type { Consistency } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
-import type { Responses } from '../../../shared/contract'
+import type { Responses } from '../../../shared/api/contract'
 import type { NodeRef, TaskView } from '../../../shared/model'
 
 /** How a request went through the ring. */

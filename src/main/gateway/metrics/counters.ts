@@ -2,7 +2,7 @@
 import type { Metric } from 'prom-client'
 import type { LabEvent, RecordCause } from '../../../shared/events'
 import type { LookupView, NodeState } from '../../../shared/model'
-import type { RpcColumns } from '../../../shared/rpc-columns'
+import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { Counts, family, Histograms } from './tally'
 
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5]

@@ -1,6 +1,6 @@
 /** Metrics for Prometheus: counters fed as things happen, gauges read when it asks. */
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client'
-import type { DoorLab } from '../../door/lab'
+import type { DoorLab } from '../../api/lab-api'
 import type { LabSource, RestSource } from '../rest/source'
 import { Counters } from './counters'
 import { labGauges, nodeGauges } from './gauges'

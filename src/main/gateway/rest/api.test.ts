@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Accepted, CommandName, Reply } from '../../../shared/contract'
-import { apiSettings } from '../../door/api-options'
-import { FakeLab } from '../../door/fake-lab'
+import type { Accepted, CommandName, Reply } from '../../../shared/api/contract'
+import { apiSettings } from '../../startup/api-options'
+import { FakeLab } from '../../api/test/fake-lab'
 import { boundedServer, listen } from '../listen'
 import { labRest } from './lab-rest'
 

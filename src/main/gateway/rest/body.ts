@@ -1,7 +1,7 @@
 /** Bodies in and out: JSON within a bound. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { jsonParts } from '../../../shared/json-parts'
-import { Pace, paced } from '../../files/pace'
+import { jsonParts } from '../../../shared/formats/json-parts'
+import { Pace, paced } from '../../util/pace'
 import { refuse } from './errors'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })

@@ -1,5 +1,5 @@
 /** Errors of the REST door as Torus writes them: `{code, message, details}` with the number of the gRPC status. */
-import type { Failure, FailureCode } from '../../../shared/contract'
+import type { Failure, FailureCode } from '../../../shared/api/contract'
 
 /** gRPC status numbers that the door answers with. */
 export const GRPC = {

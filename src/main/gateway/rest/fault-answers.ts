@@ -1,10 +1,10 @@
 /** What the commands on faults, held messages and scenarios answer, as schemas for the OpenAPI document. */
-import { TRACE_KINDS } from '../../../shared/trace'
+import { TRACE_KINDS } from '../../../shared/recording/trace'
 import { z } from 'zod'
-import { conditionSchema } from '../../../shared/condition'
-import { type FaultResponses, faultSchema, type FaultView } from '../../../shared/fault'
-import type { ScenarioResponses, ScenarioView } from '../../../shared/scenario'
-import type { BreakView, HeldResponses, HeldView } from '../../../shared/held'
+import { conditionSchema } from '../../../shared/formats/condition'
+import { type FaultResponses, faultSchema, type FaultView } from '../../../shared/api/fault'
+import type { ScenarioResponses, ScenarioView } from '../../../shared/formats/scenario'
+import type { BreakView, HeldResponses, HeldView } from '../../../shared/api/held-messages'
 import { count, id, ms } from './schemas'
 
 export const latency = z.array(z.strictObject({ from: id.nullable(), to: id.nullable(), ms }))

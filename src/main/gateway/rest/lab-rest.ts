@@ -1,6 +1,6 @@
 /** The REST door of a whole lab: Torus's routes for its nodes, the commands of the contract, and its stream. */
-import type { ApiSettings } from '../../door/api-options'
-import type { DoorLab } from '../../door/lab'
+import type { ApiSettings } from '../../startup/api-options'
+import type { DoorLab } from '../../api/lab-api'
 import { labMetrics } from '../metrics/metrics'
 import { sendTraces } from '../traces/traces'
 import { Rest, type RestOptions } from './rest'

@@ -1,7 +1,7 @@
 /** What the commands on load and on several nodes answer, as schemas for the OpenAPI document. */
 import { z } from 'zod'
-import type { BulkResponses } from '../../../shared/bulk'
-import type { LoadResponses, WorkloadView } from '../../../shared/load'
+import type { BulkResponses } from '../../../shared/api/bulk'
+import type { LoadResponses, WorkloadView } from '../../../shared/api/load'
 import { count, id, ms } from './schemas'
 
 export const workloadView: z.ZodType<WorkloadView> = z.strictObject({

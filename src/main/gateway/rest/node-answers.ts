@@ -1,6 +1,6 @@
 /** Nodes and strangers as schemas for the OpenAPI document. */
 import { z } from 'zod'
-import type { NodeDetail } from '../../../shared/answers'
+import type { NodeDetail } from '../../../shared/api/responses'
 import { servicesView } from '../../../shared/services'
 import type { FingerSpan, NodeView, StrangerView } from '../../../shared/model'
 import { count, id, ids, ms } from './schemas'

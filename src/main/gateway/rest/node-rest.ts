@@ -1,5 +1,5 @@
 /** The REST door of one node alone: Torus's routes and metrics, as a node of Torus has them. */
-import type { ApiSettings } from '../../door/api-options'
+import type { ApiSettings } from '../../startup/api-options'
 import { nodeMetrics } from '../metrics/metrics'
 import { sendTraces } from '../traces/traces'
 import { Rest } from './rest'

@@ -1,6 +1,6 @@
 /** The OpenAPI 3.1 document of the REST door, made from the schemas that it enforces and answers by. */
 import { z } from 'zod'
-import { COMMANDS, type CommandName, requestSchema } from '../../../shared/contract'
+import { COMMANDS, type CommandName, requestSchema } from '../../../shared/api/contract'
 import { answers, named } from './answers'
 import type { Route } from './route'
 import { errorBody, nodeBody } from './schemas'

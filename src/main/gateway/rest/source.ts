@@ -1,11 +1,11 @@
 /** What the REST door speaks for: the nodes of a lab, or one node alone. */
-import type { Accepted, Batch, Reply } from '../../../shared/contract'
+import type { Accepted, Batch, Reply } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState, NodeView } from '../../../shared/model'
-import type { DoorLab } from '../../door/lab'
-import { ringToCome } from '../../door/start-ring'
+import type { DoorLab } from '../../api/lab-api'
+import { ringToCome } from '../../api/start-ring'
 
 /** The contract's commands on single keys: all that Torus's routes ask of a ring. */
 export type KeyCommand = 'key.put' | 'key.get' | 'key.delete' | 'key.lookup'

@@ -3,7 +3,7 @@ import { get } from 'node:http'
 import { afterEach, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Recorded } from '../../../shared/events'
-import { FakeLab } from '../../door/fake-lab'
+import { FakeLab } from '../../api/test/fake-lab'
 import { Rest } from './rest'
 import { LabSource } from './source'
 

@@ -1,11 +1,11 @@
 /** The lab's stream for programs: as server-sent events, and as a WebSocket. Bounded as the door's is. */
 import type { ServerResponse } from 'node:http'
 import type { WebSocket } from 'ws'
-import type { NumberedUpdate } from '../../../shared/door'
+import type { NumberedUpdate } from '../../../shared/api/connection'
 import { MAX_DOOR_BUFFER_BYTES } from '../../../shared/limits'
-import { Unread } from '../../../shared/unread'
-import { Feed } from '../../door/feed'
-import type { DoorLab } from '../../door/lab'
+import { Unread } from '../../../shared/util/backpressure'
+import { Feed } from '../../api/subscription'
+import type { DoorLab } from '../../api/lab-api'
 
 /** Comments between events keep a silent stream open through whatever lies between, ms. */
 const KEEP_ALIVE_MS = 15_000

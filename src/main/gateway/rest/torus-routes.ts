@@ -1,11 +1,11 @@
 /** Torus's routes: one node's beliefs, and requests for keys that start at it. */
-import type { Failure, Reply } from '../../../shared/contract'
+import type { Failure, Reply } from '../../../shared/api/contract'
 import type { Consistency } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../../shared/limits'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { nodeNamed } from '../../../shared/node-names'
-import { quoted } from '../../../shared/text'
+import { quoted } from '../../../shared/util/text'
 import { keyError, refuse } from './errors'
 import type { Call, Route } from './route'
 import {

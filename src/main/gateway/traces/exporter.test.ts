@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import { SpanExporter } from './exporter'
-import type { Span } from '../../files/otlp'
+import type { Span } from '../../recorder/exports/otlp-types'
 
 const cleanups: (() => unknown)[] = []
 afterEach(async () => {

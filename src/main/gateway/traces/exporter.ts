@@ -1,5 +1,5 @@
 /** Sends spans to an OpenTelemetry collector by OTLP over HTTP, as JSON. Nothing is sent unless somebody names a collector. */
-import type { Span } from '../../files/otlp'
+import type { Span } from '../../recorder/exports/otlp-types'
 
 /** Spans that wait at most; the oldest go when there are more. */
 const MAX_WAITING = 8192

@@ -2,8 +2,8 @@
 import { randomBytes } from 'node:crypto'
 import type { Recorded } from '../../../shared/events'
 import type { LookupView } from '../../../shared/model'
-import { NO_RPC, spanIdOf, traceIdOf } from '../../../shared/trace'
-import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from '../../files/otlp'
+import { NO_RPC, spanIdOf, traceIdOf } from '../../../shared/recording/trace'
+import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from '../../recorder/exports/otlp-types'
 
 /** The spans that an event tells of: a request with its hops, or a hand-off that ended. `startedAt` is the zero of `atMs`. */
 export function spansOf(event: Recorded, startedAt: number): Span[] {

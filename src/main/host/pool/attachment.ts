@@ -4,12 +4,12 @@ import { MAX_NODES } from '../../../shared/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../failure'
-import { inParallel } from '../parallel'
+import { inParallel } from '../../util/parallel'
 import type { HostBatch } from '../protocol'
 import { AttachedNode, noRingAt } from '../remote/attached-node'
-import type { Credentials } from '../../rpc/credentials'
-import { secureRefusal } from '../../rpc/secure-refusal'
-import { RingClient } from '../../rpc/client'
+import type { Credentials } from '../../rpc/security/credentials'
+import { secureRefusal } from '../../rpc/security/tls-diagnosis'
+import { RingClient } from '../../rpc/client/client'
 
 /** Pause between two looks at the ring, ms. */
 const LOOK_MS = 1000

@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import type { LabSettings, NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
-import { lastNumberOf } from '../key-lists'
+import { lastNumberOf } from '../keys/key-lists'
 import {
   DEAD_STATES,
   type Handlers,
@@ -11,8 +11,8 @@ import {
   type HostResponse,
   type WorkloadResult
 } from '../protocol'
-import { WORKLOAD_KEYS } from '../workload'
-import { comingTable, ordersOf } from './coming'
+import { WORKLOAD_KEYS } from '../bench-load'
+import { comingTable, ordersOf } from './placement'
 import type { HostPool } from './host-pool'
 import { keyTable } from './key-commands'
 import { isThread, type Member } from './threads'

@@ -7,7 +7,7 @@
 import type { Id } from '../../../shared/ids'
 import { HOST_ENDED, LIVE_STATES, type LabSettings, type NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
-import { checkOpenFiles } from '../open-files'
+import { checkOpenFiles } from '../data/open-files'
 import {
   DEAD_STATES,
   type Handlers,
@@ -19,15 +19,15 @@ import {
   type HostResponse,
   type Timed
 } from '../protocol'
-import type { NodeProgram } from '../remote/node-child'
+import type { NodeProgram } from '../remote/child-process'
 import type { RemoteHost } from '../remote/remote-host'
 import { poolCommands } from './commands'
-import type { CopyNews } from './copy-feed'
-import { OneStream } from './one-stream'
+import type { CopyNews } from '../keys/change-feed'
+import { OneStream } from './merged-stream'
 import { Processes } from './processes'
-import { ReceivedCalls } from './received'
+import { ReceivedCalls } from './inbound-calls'
 import { RingIndex } from './ring-index'
-import { SessionNotes } from './session-notes'
+import { SessionNotes } from './manifest-writer'
 import { SplitTasks } from './split-tasks'
 import { type Member, named, ofProcess, type Thread, Threads } from './threads'
 import { Totals } from './totals'

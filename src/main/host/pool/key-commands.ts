@@ -1,7 +1,7 @@
 /** What a pool of hosts knows of keys: of the lab's nodes by the index that they share, of attached ones by the pages that each gives. */
 import { type Id, inArc } from '../../../shared/ids'
-import { type KeyAnswers, keyAnswers, type KeyOp } from '../key-answers'
-import { mergeStretches } from '../key-stretch'
+import { type KeyAnswers, keyAnswers, type KeyOp } from '../keys/queries'
+import { mergeStretches } from '../keys/key-span'
 import type { Handlers, HostRequest, HostResponse, PastTime } from '../protocol'
 import type { HostPool } from './host-pool'
 import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'

@@ -1,7 +1,7 @@
 /** Lists of several hosts as one: what each knows of keys, of losses and of records. */
-import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/answers'
-import type { SnapshotRecord } from '../../../shared/snapshot'
-import { eachPaced } from '../../files/pace'
+import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/api/responses'
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { eachPaced } from '../../util/pace'
 import type { KeyPage, KeyQuery } from '../protocol'
 
 type Page<Row> = { total: number; rows: Row[] }

@@ -3,10 +3,10 @@ import { type Id, type IdSpace, idSpace } from '../../../shared/ids'
 import type { LabSettings, LossCause } from '../../../shared/model'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
-import { KeyIndex } from '../key-index'
-import { holds, type KeyEntry } from '../key-lists'
+import { KeyIndex } from '../keys/key-index'
+import { holds, type KeyEntry } from '../keys/key-lists'
 import { DEAD_STATES, type HostBatch, type Timed } from '../protocol'
-import { type CopyNews, copyNewsFrom, newsOf } from './copy-feed'
+import { type CopyNews, copyNewsFrom, newsOf } from '../keys/change-feed'
 
 /** A write that was acknowledged, and when, µs. */
 interface Acknowledged {

@@ -2,12 +2,12 @@
  * A node of a process that is none of this lab's. Where it takes our token it is observed and commanded like one of ours;
  * else it is seen from outside: its neighbours are known, and nothing else is guessed.
  */
-import type { ClockOffset } from '../../../shared/answers'
+import type { ClockOffset } from '../../../shared/api/responses'
 import type { NodeRef, NodeView } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
-import type { Credentials } from '../../rpc/credentials'
+import type { Credentials } from '../../rpc/security/credentials'
 import { failureOf, LabFailure } from '../failure'
-import type { ProcessOps } from '../observed/commands'
+import type { ProcessOps } from '../observer/commands'
 import { DEAD_STATES, type HostResponse } from '../protocol'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { RemoteNode } from './remote-node'

@@ -1,5 +1,5 @@
 /** How far the clock of another machine is ahead of ours, from the times of questions and answers. */
-import type { ClockOffset } from '../../../shared/answers'
+import type { ClockOffset } from '../../../shared/api/responses'
 
 /** One question: when it left and when its answer came, by our time of day, and the answer's own time between, ms. */
 export interface Sample {

@@ -4,14 +4,14 @@
  */
 import type { Id } from '../../../shared/ids'
 import type { ClockView, LabSettings, NodeView } from '../../../shared/model'
-import { Credentials } from '../../rpc/credentials'
-import { RingTls } from '../../rpc/ring-tls'
+import { Credentials } from '../../rpc/security/credentials'
+import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../failure'
-import type { ProcessOps } from '../observed/commands'
+import type { ProcessOps } from '../observer/commands'
 import type { FaultsRequest, HostBatch, HostResponse } from '../protocol'
-import { inTime } from '../in-time'
+import { inTime } from '../../util/timeout'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
-import { type Listening, NodeChild, type NodeProgram, type RingToEnter } from './node-child'
+import { type Listening, NodeChild, type NodeProgram, type RingToEnter } from './child-process'
 import { RemoteNode } from './remote-node'
 
 /** A joiner is no longer waited for after this, ms: a paused ring moves no ranges. */

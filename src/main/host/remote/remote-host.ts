@@ -1,7 +1,7 @@
 /** A process with one node, on this machine or another one: a host that is asked over the network. */
-import type { ClockOffset } from '../../../shared/answers'
+import type { ClockOffset } from '../../../shared/api/responses'
 import type { LossCounts, NodeState, NodeView } from '../../../shared/model'
-import type { ProcessOps } from '../observed/commands'
+import type { ProcessOps } from '../observer/commands'
 import {
   DEAD_STATES,
   type Handlers,

@@ -1,18 +1,18 @@
 /** The line to a node's process: its batches in our lab's time, and commands. A line that is cut is taken up again. */
-import type { ClockOffset } from '../../../shared/answers'
+import type { ClockOffset } from '../../../shared/api/responses'
 import type { ChordError } from '../../chord/errors'
-import { columnsFromBytes } from '../../recorder/packed'
-import type { Credentials } from '../../rpc/credentials'
+import { columnsFromBytes } from '../../recorder/compression'
+import type { Credentials } from '../../rpc/security/credentials'
 import type { Answer__Output } from '../../rpc/generated/toruslab/Answer'
 import type { Told__Output } from '../../rpc/generated/toruslab/Told'
-import { ObserverClient } from '../../rpc/observer-client'
+import { ObserverClient } from '../../rpc/client/observer-client'
 import { failureOf, LabFailure } from '../failure'
-import { inTime } from '../in-time'
-import type { ProcessOps } from '../observed/commands'
-import type { CopyPiece } from '../observed/journal'
+import { inTime } from '../../util/timeout'
+import type { ProcessOps } from '../observer/commands'
+import type { CopyPiece } from '../observer/journal'
 import type { HostBatch } from '../protocol'
 import { correctionOf, offsetOf, type Sample } from './clock-offset'
-import { readShifted, shiftCalls, writeShifted } from './lab-times'
+import { readShifted, shiftCalls, writeShifted } from './time-shift'
 
 /** Pauses between attempts to take a line up again, ms. */
 const FIRST_PAUSE_MS = 50

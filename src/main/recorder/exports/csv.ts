@@ -1,6 +1,6 @@
 /** The calls of a span as a table (RFC 4180), a line each in the order in which they ended. */
-import { csvLine } from '../../../shared/csv'
-import type { TracedRpc } from '../../../shared/rpc-columns'
+import { csvLine } from '../../../shared/formats/csv'
+import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import type { Pieces } from './evidence'
 
 const COLUMNS = [

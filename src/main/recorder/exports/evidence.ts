@@ -1,7 +1,7 @@
 /** A span of a record as the exports take it: what happened in it, and the ring at its end. */
 import type { Recorded } from '../../../shared/events'
 import type { LabState } from '../../../shared/model'
-import type { TracedRpc } from '../../../shared/rpc-columns'
+import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
 export interface Evidence {
   /** The program that writes. */

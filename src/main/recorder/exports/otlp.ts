@@ -1,8 +1,8 @@
 /** The traces of a span in the JSON of OTLP, which Jaeger, Tempo and the OpenTelemetry collector read. */
 import type { Id } from '../../../shared/ids'
-import { type TracedRpc } from '../../../shared/rpc-columns'
-import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/trace'
-import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from '../../files/otlp'
+import { type TracedRpc } from '../../../shared/recording/rpc-columns'
+import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/recording/trace'
+import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from './otlp-types'
 import { arrivedMs, type Evidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 
 /** An ExportTraceServiceRequest: a resource for each node, and a span for each trace, each call and each answer. */

@@ -2,8 +2,8 @@
 import type { Recorded } from '../../../shared/events'
 import { idSpace } from '../../../shared/ids'
 import type { PredicateView } from '../../../shared/model'
-import { quantile } from '../../../shared/quantile'
-import type { TracedRpc } from '../../../shared/rpc-columns'
+import { quantile } from '../../../shared/util/quantile'
+import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { arrivedMs, type Evidence, repliedMs, shortId } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
 

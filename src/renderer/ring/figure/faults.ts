@@ -1,7 +1,7 @@
 /** Faults between nodes, and messages that wait, as they lie on the ring. */
-import type { Fault } from '../../../shared/fault'
-import { isLinkFault, namesOf } from '../../../shared/fault'
-import type { HeldView } from '../../../shared/held'
+import type { Fault } from '../../../shared/api/fault'
+import { isLinkFault, namesOf } from '../../../shared/api/fault'
+import type { HeldView } from '../../../shared/api/held-messages'
 import type { Id } from '../../../shared/ids'
 import { alongChord, arrowChord, chordBetween, trimmedChord, type Chord } from '../geometry/chords'
 import { clearance, type PlacedNode, type PlacedRing } from './ring-model'

@@ -1,5 +1,5 @@
 /** The shape of a node's state: shape first, colour second (LOOK, Node states). */
-import type { NodeLook } from '../../words/node-look'
+import type { NodeLook } from '../../text/node-status'
 import { type Point, px } from '../geometry/polar'
 import { circle, filled, type Shape, stroked, type Token } from './shape'
 

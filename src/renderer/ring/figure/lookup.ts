@@ -2,7 +2,7 @@
 import { idSpace, shortId, turnOf } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
-import { millis } from '../../words/format'
+import { millis } from '../../text/format'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
 import { placeOnChords } from '../geometry/pills'

@@ -8,7 +8,7 @@ import { keyTurn, keyWords, pathNodes } from './lookup'
 import { clearance, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
 import { type Shape, stroked, text, type Token } from './shape'
 import { sideTones } from './sides'
-import { stateName } from '../../words/node-look'
+import { stateName } from '../../text/node-status'
 
 /** A label ready to be drawn. */
 export interface RingLabel {

@@ -6,8 +6,8 @@ import type { RingFrame } from '../geometry/frame'
 import { type Point, pointAt } from '../geometry/polar'
 import { shownTurn, type Spacing } from '../geometry/spacing'
 import type { Labels, Layers } from '../../state/preferences'
-import type { Sight } from '../sight/sight-key'
-import { lookOf } from '../../words/node-look'
+import type { Sight } from '../visible-keys/sight-key'
+import { lookOf } from '../../text/node-status'
 import type { Glyph } from './glyphs'
 
 /** An arc whose keys are on their way, until a while after they are there. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { seededDensity, seededIds, turnOfId } from '../testing/seeded-ring'
+import { seededDensity, seededIds, turnOfId } from '../test/seeded-ring'
 import { sectorPath, trimmedArc } from './arcs'
 import { alongChord, chordBend, chordBetween, chordLength, trimmedChord } from './chords'
 import { arcHolds, binCount, densityBars, foldDensity } from './density'

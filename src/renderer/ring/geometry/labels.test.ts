@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { seededIds, turnOfId } from '../testing/seeded-ring'
+import { seededIds, turnOfId } from '../test/seeded-ring'
 import { ringFrame } from './frame'
 import { type LabelWish, placeLabels } from './labels'
 import { shortWay, tooNear } from './polar'

@@ -1,5 +1,5 @@
 import { idSpace, shortId, turnOf, type Id } from '../../../shared/ids'
-import { useAnswering } from '../../state/answering'
+import { useAnswering } from '../../state/quiz-pick'
 import type { PlacedRing } from '../figure/ring-model'
 import { diamondPath } from '../geometry/arcs'
 import { pointAt } from '../geometry/polar'

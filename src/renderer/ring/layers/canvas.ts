@@ -3,7 +3,7 @@ import type { Bars } from '../figure/bars'
 import type { Palette } from '../figure/standalone'
 import type { RingFrame } from '../geometry/frame'
 import { TAU } from '../geometry/polar'
-import { KEY_TONES, type KeyMark } from '../sight/sight'
+import { KEY_TONES, type KeyMark } from '../visible-keys/sight'
 
 /** Fits the canvas to its CSS size and the screen's density, and clears it. Null without a 2D context. */
 export function cleared(canvas: HTMLCanvasElement, width: number, height: number): CanvasRenderingContext2D | null {

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { useLab } from '../../state/lab'
 import { machinesOf, machineTitle, placesShown } from '../../state/machines'
-import { plural } from '../../words/format'
+import { plural } from '../../text/format'
 import { machineFigure } from '../figure/machine'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'

@@ -1,5 +1,5 @@
 /** Connects the event stream with the motion canvas: admits, counts, and runs frames only while something moves. */
-import type { Pulses } from '../../state/pulses'
+import type { Pulses } from '../../state/traffic'
 import type { PlacedRing } from '../figure/ring-model'
 import type { Palette } from '../figure/standalone'
 import { cleared } from '../layers/canvas'

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { type Id, idSpace, isId, toId } from '../../../../shared/ids'
-import { KademliaRing } from '../../../sim/kademlia-ring'
-import { SimRandom } from '../../../sim/sim-random'
-import { BUCKET_SIZE, Table, TABLE_STEPS } from './table'
+import { KademliaRing } from '../../../verify/paper/kademlia-ring'
+import { SimRandom } from '../../../sim/random'
+import { BUCKET_SIZE, Table, TABLE_STEPS } from './buckets'
 import { idSharing, nearestTo, sharedBits, xor } from './xor'
 
 const idOf = (text: string): Id => createHash('sha256').update(text).digest('hex').slice(0, 40)

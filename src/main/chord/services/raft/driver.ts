@@ -4,15 +4,15 @@
  */
 import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
-import { Patience } from '../../patience'
+import { Patience } from '../../adaptive-timeout'
 import type { Seat } from '../service'
 import { ask, countVote, doubt, stand, voteRequest } from './election-steps'
 import { lastIndex, logKept, type Member, membersOf } from './log'
 import { compact, countAppend, dismissed, isBehind, type Message, messageTo } from './log-steps'
 import type { AppendAnswer, RaftMethods } from './messages'
-import { applied, type Registry } from './registry'
+import { applied, type Registry } from './state-machine'
 import { type Kept, type Raft, restart, votersOf } from './state'
-import { isSeen, newsOf } from './view'
+import { isSeen, newsOf } from './status'
 
 export type RaftSeat = Seat<RaftMethods, Kept>
 
@@ -31,7 +31,7 @@ const MOST_PATIENCE = 4
 const CALMER = 0.9
 /**
  * Then each member waits for a time of its own, so that one of them stands first. Shorter than the waits that all nodes of a
- * host end together (rpc/lab-clock.ts).
+ * host end together (host/system-clock.ts).
  */
 const OWN_WAIT_MS = 155
 /** A group that had no leader for so long may be over, ms: an election takes a second or two. */

@@ -2,7 +2,7 @@
 import type { Cancel } from '../../ports'
 import type { Driver } from './driver'
 import { propose } from './log-steps'
-import type { Item } from './registry'
+import type { Item } from './state-machine'
 
 export class Expiry {
   readonly #driver: Driver

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import type { RaftAnswer } from '../../../../shared/services/raft'
-import { GroupWorld, type SimNode } from '../../../sim/group/group-world'
+import { GroupWorld, type SimNode } from '../../../verify/simulation/raft/world'
 import { ChordError } from '../../errors'
 import type { GroupOrder } from './group'
 import type { Wish } from './messages'

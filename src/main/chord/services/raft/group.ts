@@ -12,8 +12,8 @@ import { answerAppend, answerSnapshot, compact } from './log-steps'
 import type { RaftMethods, Wish, WishAnswer } from './messages'
 import type { Service } from '../service'
 import { mayStand, type Raft, restart } from './state'
-import { viewOf } from './view'
-import { eachOnce, newName, Wishes } from './wishes'
+import { viewOf } from './status'
+import { eachOnce, newName, Wishes } from './client-requests'
 
 export type GroupOrder = PlacedOrder<RaftOrder>
 

@@ -1,6 +1,6 @@
 /** The log of a group: entries in one order, and what those that it no longer has came to. Never changed in place. */
 import type { NodeRef } from '../../../../shared/model'
-import { applied, type Registry, type RegistryEntry } from './registry'
+import { applied, type Registry, type RegistryEntry } from './state-machine'
 
 /** A node as a member. `cell` names what it keeps: with an emptied disk a node is somebody else. A learner has the log and no vote. */
 export interface Member extends NodeRef {

@@ -1,7 +1,7 @@
 /** What members of a group say to each other. `from` and `to` are cells: whoever keeps another one is not meant. */
 import type { NodeRef } from '../../../../shared/model'
 import type { Base, Entry } from './log'
-import type { Item } from './registry'
+import type { Item } from './state-machine'
 
 interface Envelope {
   readonly group: string

@@ -1,0 +1,191 @@
+/** The small nodes of examples/, each in its language, as members of a lab's ring. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { ran } from '../../src/main/cli/test/testing'
+import type { Lab } from '../../src/main/lab/lab'
+import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
+import { hashId } from '../../src/main/rpc/wire/hash'
+import { RingClient } from '../../src/main/rpc/client/client'
+import { inArc, SPACE_160 } from '../../src/shared/ids'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/own-node')
+const PROTO = join(ROOT, 'proto/own-node.proto')
+const SET_UP_MS = 600_000
+const WAIT = { timeout: 15_000, interval: 20 }
+const KEYS = 24
+
+let lab: Lab | null = null
+/** The node that was started last, and all of them. */
+let child: ChildProcess | null = null
+const children: ChildProcess[] = []
+const clients: RingClient[] = []
+afterEach(async () => {
+  for (const one of children.splice(0)) one.kill('SIGKILL')
+  for (const client of clients.splice(0)) client.close()
+  await lab?.close()
+})
+
+/** Starts a node of its own; resolves with its address when it says so. */
+function started({ command, args: first, cwd }: Program, args: string[]): Promise<string> {
+  child = spawn(command, [...first, ...args], { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
+  children.push(child)
+  let said = ''
+  return new Promise((found, failed) => {
+    child?.on('exit', (code) => failed(new Error(`node ended with ${code}: ${said}`)))
+    child?.stdout?.on('data', (bytes: Buffer) => {
+      said += bytes.toString()
+      const at = / at (\S+:\d+)/.exec(said)
+      if (at !== null) found(at[1] as string)
+    })
+  })
+}
+
+function clientOf(address: string): RingClient {
+  const client = new RingClient(address)
+  clients.push(client)
+  return client
+}
+
+const exec = promisify(execFile)
+const run = (command: string, args: string[], options: object = {}) =>
+  exec(command, args, { timeout: SET_UP_MS, ...options })
+
+interface Program {
+  command: string
+  args: string[]
+  cwd: string
+}
+
+/** The compiler of the repository makes a program of it. */
+async function inTypeScript(): Promise<Program> {
+  const cwd = join(CACHE, 'typescript')
+  mkdirSync(cwd, { recursive: true })
+  writeFileSync(join(cwd, 'package.json'), '{"type":"module"}')
+  const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
+  await run(process.execPath, [tsc, '-p', join(ROOT, 'examples/typescript'), '--outDir', cwd])
+  return { command: process.execPath, args: [join(cwd, 'node.js')], cwd }
+}
+
+async function inPython(): Promise<Program> {
+  const cwd = join(CACHE, 'python')
+  const python = join(CACHE, 'venv/bin/python')
+  mkdirSync(cwd, { recursive: true })
+  if (!existsSync(join(CACHE, 'venv/made'))) {
+    await run('python3', ['-m', 'venv', join(CACHE, 'venv')])
+    await run(python, ['-m', 'pip', 'install', '--quiet', '-r', join(ROOT, 'examples/python/requirements.txt')])
+    writeFileSync(join(CACHE, 'venv/made'), '')
+  }
+  const outputs = [`--python_out=${cwd}`, `--grpc_python_out=${cwd}`]
+  await run(python, ['-m', 'grpc_tools.protoc', `-I${join(ROOT, 'proto')}`, ...outputs, 'own-node.proto'])
+  cpSync(join(ROOT, 'examples/python/node.py'), join(cwd, 'node.py'))
+  return { command: python, args: [join(cwd, 'node.py')], cwd }
+}
+
+/** Go's generated code lies in the repository, so the compiler is all that is needed. */
+async function inGo(): Promise<Program> {
+  mkdirSync(CACHE, { recursive: true })
+  const program = join(CACHE, 'go-node')
+  await run('go', ['build', '-o', program, '.'], { cwd: join(ROOT, 'examples/go') })
+  return { command: program, args: [], cwd: CACHE }
+}
+
+/** What each language needs, and how to see that it is on the machine. */
+const LANGUAGES = {
+  TypeScript: { tool: [process.execPath, '--version'], made: null, build: inTypeScript },
+  Python: { tool: ['python3', '--version'], made: join(CACHE, 'venv/made'), build: inPython },
+  Go: { tool: ['go', 'version'], made: join(CACHE, 'go-node'), build: inGo }
+} as const
+
+/** Why a language is left out here: it is not on the machine, or would have to be fetched first. */
+async function whyNot({
+  tool: [command, ...args],
+  made
+}: (typeof LANGUAGES)[keyof typeof LANGUAGES]): Promise<string | null> {
+  if (process.env['CI']) return null
+  if (made !== null && !existsSync(made)) return 'its packages are not fetched yet, which CI=1 does'
+  return run(command, args).then(
+    () => null,
+    () => `${command} is not on this machine`
+  )
+}
+
+for (const [language, of] of Object.entries(LANGUAGES)) {
+  const missing = await whyNot(of)
+  if (missing !== null) process.stderr.write(`The own node in ${language} is left out: ${missing}\n`)
+
+  describe.skipIf(missing !== null)(`an own node in ${language}`, () => {
+    let program: Program
+    beforeAll(async () => {
+      program = await of.build()
+    }, SET_UP_MS)
+
+    it('joins, takes its range, serves it, and gives it back when it leaves', async () => {
+      lab = inlineLab()
+      await ok(lab, 'lab.start', { count: 3, sampleKeys: KEYS })
+      const { nodes } = await settled(lab, 3)
+      const contact = nodes[0]?.address ?? ''
+      const address = await started(program, ['127.0.0.1:0', contact, ...(language === 'TypeScript' ? [PROTO] : [])])
+      const own = clientOf(address)
+      const { node } = await own.ping()
+      // It takes its range from its successor, and both neighbours know it.
+      await expect.poll(async () => (await own.neighbours()).servedFrom, WAIT).not.toBeNull()
+      await expect
+        .poll(() => lab?.model.state().health, WAIT)
+        .toMatchObject({
+          level: 'ideal',
+          strangers: [{ ...node, kind: 'own', flaws: [] }],
+          sentence: expect.stringContaining('1 node of another kind: no promise for its keys')
+        })
+      const ours = clientOf(contact)
+      await own.put('from outside', Buffer.from('1'))
+      expect(Buffer.from((await ours.get('from outside')).value).toString()).toBe('1')
+      for (let i = 0; i < KEYS; i++) {
+        await ours.put(`key ${i}`, Buffer.from(String(i)))
+        expect(Buffer.from((await own.get(`key ${i}`)).value).toString()).toBe(String(i))
+      }
+      // One that is the node's own, however small its arc is.
+      const from = (await own.neighbours()).servedFrom ?? ''
+      let n = 0
+      while (!inArc(from, hashId(SPACE_160, `own ${n}`), node.id)) n++
+      expect(await ours.put(`own ${n}`, Buffer.from('mine'))).toMatchObject({ owner: node })
+      expect(Buffer.from((await ours.get(`own ${n}`)).value).toString()).toBe('mine')
+      expect((await own.delete('key 0')).existed).toBe(true)
+      expect((await ours.get('key 0')).found).toBe(false)
+      // A node of ours joins anywhere, and the ring stays one.
+      await ok(lab, 'node.add', {})
+      await expect.poll(() => lab?.model.state().health, WAIT).toMatchObject({ level: 'ideal', live: 4 })
+      const left = new Promise((resolve) => child?.on('exit', resolve))
+      child?.kill('SIGTERM')
+      expect(await left).toBe(0)
+      await settled(lab, 4)
+      for (let i = 1; i < KEYS; i++) expect((await ours.get(`key ${i}`)).found).toBe(true)
+      expect((await ours.get(`own ${n}`)).found).toBe(true)
+      expect(lab.model.state().health).toMatchObject({ level: 'ideal', lostKeys: 0 })
+      expect(lab.model.state().health.strangers).toBeUndefined()
+    })
+
+    it('takes over from a neighbour that dies, and is alone again', async () => {
+      const rest = language === 'TypeScript' ? [PROTO] : []
+      const first = await started(program, ['127.0.0.1:0', '', ...rest])
+      const own = clientOf(first)
+      const { node } = await own.ping()
+      const second = await started(program, ['127.0.0.1:0', first, ...rest])
+      const other = (await clientOf(second).ping()).node
+      const place = () => own.neighbours()
+      await expect.poll(place, WAIT).toMatchObject({ predecessor: other, successors: [other], servedFrom: other.id })
+      child?.kill('SIGKILL')
+      await expect.poll(place, WAIT).toMatchObject({ predecessor: node, successors: [node], servedFrom: node.id })
+    })
+
+    it('has nothing wrong with it, says check-node', async () => {
+      const address = await started(program, ['127.0.0.1:0', ...(language === 'TypeScript' ? ['', PROTO] : [])])
+      const { code, out } = await ran('check-node', address, '--json')
+      expect(JSON.parse(out), out).toMatchObject({ ok: true, flaws: [], node: { address } })
+      expect(code).toBe(0)
+    })
+  })
+}

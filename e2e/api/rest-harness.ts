@@ -1,0 +1,86 @@
+/** A lab with a REST door, and requests to it as any program would make them: nothing tidies the path up. */
+import { type IncomingHttpHeaders, request } from 'node:http'
+import { createLab } from '../../src/main/lab/create-lab'
+import type { Lab } from '../../src/main/lab/lab'
+import { PROTO_DIR } from '../../src/main/lab/test/testing'
+import type { ApiSettings } from '../../src/main/startup/api-options'
+import type { DoorLab } from '../../src/main/api/lab-api'
+import { labRest, type LabRestOptions } from '../../src/main/gateway/rest/lab-rest'
+import type { Rest } from '../../src/main/gateway/rest/rest'
+import { InlineHost } from '../../src/main/host/inline-host'
+import type { HostOptions } from '../../src/main/host/protocol'
+
+export const TOKEN = 'a-token-for-the-tests-of-the-door'
+export const BEARER = { authorization: `Bearer ${TOKEN}` }
+
+export interface Answer {
+  status: number
+  headers: IncomingHttpHeaders
+  text: string
+  /** The body as JSON, or undefined when it is none. */
+  json: unknown
+}
+
+export interface Asked {
+  headers?: Record<string, string>
+  body?: string | Buffer
+}
+
+/** One request to a port of 127.0.0.1. */
+export function ask(
+  port: number,
+  method: string,
+  path: string,
+  { headers = BEARER, body }: Asked = {}
+): Promise<Answer> {
+  return new Promise((resolve, reject) => {
+    const call = request({ host: '127.0.0.1', port, method, path, headers, agent: false }, (response) => {
+      const chunks: Buffer[] = []
+      response.on('data', (chunk: Buffer) => chunks.push(chunk))
+      response.on('end', () => {
+        const text = Buffer.concat(chunks).toString()
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, text, json: parsed(text) })
+      })
+      response.on('error', reject)
+    })
+    call.on('error', reject)
+    call.end(body)
+  })
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown
+  } catch {
+    return undefined
+  }
+}
+
+/** A ring in this process, with as many copies of each record as a lab keeps when nobody says how many. */
+export function ring(settingsFolder?: string, replicas?: number): Lab {
+  const program = { command: process.execPath, args: [] }
+  const connect = (options: HostOptions): InlineHost => new InlineHost(options)
+  return createLab({ connect, program, protoDir: PROTO_DIR, settingsFolder, replicas })
+}
+
+export interface RestOfLab {
+  rest: Rest
+  port: number
+}
+
+/** What the command line says when it says nothing, with a token that is known. */
+export const NO_SETTINGS: ApiSettings = {
+  token: TOKEN,
+  tokenFrom: null,
+  allowOrigins: [],
+  trustOrigins: [],
+  allowHosts: [],
+  nodePorts: false,
+  otlp: null
+}
+
+/** Opens the REST door of a lab on a free port. */
+export async function restOf(lab: DoorLab, settings: Partial<LabRestOptions> = {}): Promise<RestOfLab> {
+  const rest = labRest(lab, { ...NO_SETTINGS, ...settings, host: '127.0.0.1', version: 'test' })
+  return { rest, port: await rest.listen(0) }
+}

@@ -1,0 +1,153 @@
+/** Metrics of a real ring, read by a real Prometheus. */
+import { readFileSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import type { Lab } from '../../src/main/lab/lab'
+import { ok, settled } from '../../src/main/lab/test/testing'
+import { missingPrometheus, Prometheus, promtool } from './prometheus'
+import { ask, ring, type RestOfLab, restOf, TOKEN } from './rest-harness'
+
+const FOLDER = new URL('../../resources/metrics/', import.meta.url)
+const ALERTS = new URL('alerts.yml', FOLDER).pathname
+
+let lab: Lab
+let door: RestOfLab
+beforeAll(async () => {
+  // One copy: a stream that is busy enough to drop events takes many writes.
+  lab = ring(undefined, 1)
+  door = await restOf(lab)
+  await ok(lab, 'lab.start', { count: 5, sampleKeys: 50 })
+  await settled(lab, 5)
+})
+afterAll(async () => {
+  await door.rest.close()
+  await lab.close()
+})
+
+/** The samples of a text of Prometheus: name with labels, and value. */
+async function scrape(): Promise<Map<string, number>> {
+  const { status, text, headers } = await ask(door.port, 'GET', '/metrics')
+  expect(status).toBe(200)
+  expect(headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
+  const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
+  return new Map(lines.map((line) => [line.slice(0, line.lastIndexOf(' ')), Number(line.slice(line.lastIndexOf(' ')))]))
+}
+
+const sum = (samples: Map<string, number>, start: string): number =>
+  [...samples].filter(([name]) => name.startsWith(start)).reduce((total, [, value]) => total + value, 0)
+
+describe('what is counted', () => {
+  it('is every call between nodes, those that a busy stream drops included', async () => {
+    await ok(lab, 'clock.set', { paused: true })
+    await vi.waitFor(async () => {
+      const { rpcs } = await ok(lab, 'record.info', {})
+      expect(rpcs).toBeGreaterThan(0)
+      expect(sum(await scrape(), 'torus_rpc_duration_seconds_count')).toBe(rpcs)
+    })
+    const before = sum(await scrape(), 'torus_rpc_duration_seconds_count{method="write"')
+    // How much a machine gets done between two batches decides whether events are dropped.
+    await vi.waitFor(async () => {
+      await lab.ask('workload', { op: 'put', count: 12_000, inFlight: 512, valueBytes: 10, prefix: 'w' })
+      expect((await scrape()).get('torus_events_dropped_total')).toBeGreaterThan(0)
+    })
+    await vi.waitFor(async () => {
+      const { rpcs } = await ok(lab, 'record.info', {})
+      const samples = await scrape()
+      expect(sum(samples, 'torus_rpc_duration_seconds_count')).toBe(rpcs)
+      // Four of five keys belong to another node than the one that was asked.
+      expect(sum(samples, 'torus_rpc_duration_seconds_count{method="write"') - before).toBeGreaterThan(7000)
+    })
+    await ok(lab, 'clock.set', { paused: false })
+  })
+
+  it('is each request with its hops, and what the ring holds', async () => {
+    await ok(lab, 'key.put', { key: 'a', value: { encoding: 'utf8', data: 'b' } })
+    await ok(lab, 'key.get', { key: 'nobody' })
+    await vi.waitFor(async () => {
+      const samples = await scrape()
+      expect(samples.get('torus_request_duration_seconds_count{op="put",result="stored"}')).toBe(1)
+      expect(samples.get('torus_request_duration_seconds_count{op="get",result="not_found"}')).toBe(1)
+      expect(samples.get('torus_lookup_hops_bucket{op="put",le="+Inf"}')).toBe(1)
+      expect(samples.get('torus_nodes{state="running"}')).toBe(5)
+      expect(samples.get('torus_keys')).toBe(lab.model.keys)
+      expect(sum(samples, 'torus_node_keys')).toBe(samples.get('torus_copies'))
+      expect(samples.get('torus_ring_predicate{predicate="I1",title="OneLiveSuccessor",level="holds"}')).toBe(1)
+      expect(samples.get('torus_node_changes_total{change="joined"}')).toBe(5)
+    })
+  })
+
+  it('is no secret, but not for everybody', async () => {
+    expect((await ask(door.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
+    expect((await ask(door.port, 'POST', '/metrics')).status).toBe(501)
+  })
+})
+
+const missing = missingPrometheus()
+const withPrometheus = missing === null ? describe : describe.skip
+if (missing !== null) console.warn(`Prometheus is not asked: ${missing}`)
+
+withPrometheus('Prometheus', () => {
+  let prometheus: Prometheus
+  beforeAll(async () => {
+    prometheus = await Prometheus.start(`127.0.0.1:${door.port}`, TOKEN, ALERTS)
+    await vi.waitFor(async () => expect(await prometheus.query('up')).toMatchObject([{ value: 1 }]), { interval: 200 })
+  })
+  afterAll(() => prometheus.stop())
+
+  it('finds text and rules well formed, and the rules as their own tests say', async () => {
+    const { text } = await ask(door.port, 'GET', '/metrics')
+    // The client library's own names are not ours to mend.
+    const said = promtool(['check', 'metrics'], withoutLibrary(text))
+    expect(said).toBe('')
+    expect(promtool(['check', 'rules', ALERTS])).toContain('10 rules found')
+    expect(promtool(['test', 'rules', new URL('alerts.test.yml', FOLDER).pathname])).toContain('SUCCESS')
+  })
+
+  it('knows every metric and takes every expression of the dashboard and the alerts', async () => {
+    const names = new Set(
+      (await prometheus.query('count by (__name__) ({__name__=~".+"})')).map(({ metric }) => metric['__name__'])
+    )
+    // What comes only with trouble or with work that this ring has not had.
+    for (const name of ['torus_transfer_keys_total', 'torus_records_dropped_total']) names.add(name)
+    for (const expression of expressions()) {
+      const used = expression.match(/\b(torus|process|nodejs)_\w+/g) ?? []
+      for (const name of used) expect(names, expression).toContain(name)
+      await expect(prometheus.query(expression), expression).resolves.toBeDefined()
+    }
+    expect(expressions().length).toBeGreaterThan(35)
+  })
+
+  it('evaluates the rules: a crash that loses keys fires the alert of it, and no other critical one', async () => {
+    const [victim] = [...lab.model.live()].sort((a, b) => b.keys - a.keys)
+    const { keysLost } = await ok(lab, 'node.crash', { node: victim?.id ?? '' })
+    expect(keysLost).toBeGreaterThan(0)
+    await vi.waitFor(
+      async () => {
+        const rules = await prometheus.rules()
+        expect(rules.filter(({ health }) => health !== 'ok')).toEqual([])
+        expect(rules.filter(({ state }) => state === 'firing').map(({ name }) => name)).toEqual(['TorusKeysLost'])
+        expect(rules.find(({ name }) => name === 'TorusNodeDown')?.state).toBe('pending')
+      },
+      { interval: 200 }
+    )
+    expect(await prometheus.query('sum(torus_lost_keys)')).toMatchObject([{ value: keysLost }])
+    expect(await prometheus.query('torus_node_changes_total{change="crashed"}')).toMatchObject([{ value: 1 }])
+  })
+})
+
+/** The families of ours alone. */
+function withoutLibrary(text: string): string {
+  return `${text
+    .split('\n\n')
+    .filter((part) => part.includes(' torus_'))
+    .join('\n')}\n`
+}
+
+function expressions(): string[] {
+  const dashboard = JSON.parse(readFileSync(new URL('grafana.json', FOLDER), 'utf8')) as {
+    panels: { targets?: { expr: string }[] }[]
+  }
+  const shown = dashboard.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
+  const alerts = [...readFileSync(ALERTS, 'utf8').matchAll(/expr: (?:\|\n((?: {10}.*\n)+)|(.*))/g)]
+  const filled = shown.map((expr) => expr.replaceAll('$instance', '.*').replaceAll('$__rate_interval', '1m'))
+  return [...filled, ...alerts.map(([, block, line]) => block ?? line ?? '')]
+}

@@ -1,0 +1,68 @@
+/** The window at rest: how much is there to be read and pressed, and how much room the ring has. */
+import { RING_16, sampleKeys } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40) } })
+
+/** Most controls and words, and the least share of the window's height that the circle's diameter has. */
+const MOST_CONTROLS = 26
+const MOST_WORDS = 170
+const SIZES = [
+  [1440, 900, 0.68],
+  [1024, 700, 0.66],
+  [880, 600, 0.55]
+] as const
+
+test('at rest there is little to read, little to press, and much of a ring', async ({ win }) => {
+  const { page } = win
+  const [first = '', , , , , , , , far = ''] = RING_16.ids
+  for (const [width, height, share] of SIZES) {
+    await page.setViewportSize({ width, height })
+    await expect
+      .poll(async () => (2 * (await win.circle(first, far)).radius) / height, `${width} × ${height}`)
+      .toBeGreaterThanOrEqual(share)
+    const { controls, words } = await page.evaluate(() => {
+      const isSeen = (element: Element) => element.closest('.unseen') === null && element.getClientRects().length > 0
+      const all = document.querySelectorAll('a[href], button, input, select, textarea, [tabindex="0"]')
+      const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT)
+      let words = 0
+      while (texts.nextNode() !== null) {
+        const { parentElement, textContent } = texts.currentNode
+        if (parentElement !== null && isSeen(parentElement)) words += textContent?.match(/\S+/g)?.length ?? 0
+      }
+      return { controls: [...all].filter(isSeen).length, words }
+    })
+    expect(controls).toBeGreaterThan(0)
+    expect(controls).toBeLessThanOrEqual(MOST_CONTROLS)
+    expect(words).toBeGreaterThan(0)
+    expect(words).toBeLessThanOrEqual(MOST_WORDS)
+  }
+})
+
+test('panels that were left open are open at the next start', async ({ win }) => {
+  const { page } = win
+  await win.barButton('Experiments').click()
+  await win.showTab('Events')
+  await page.reload()
+  await expect(page.getByRole('complementary', { name: 'Experiments' })).toBeVisible()
+  await expect(win.panel('Events')).toBeVisible()
+  await win.barButton('Tables').click()
+  await expect(win.panel('Events')).toBeHidden()
+})
+
+test.describe('with copies', () => {
+  test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40), copies: 3 } })
+
+  test('a split is two coloured sides, says who can write what, and is healed by one click', async ({ win, lab }) => {
+    const { page } = win
+    await win.barButton('Experiments').click()
+    await page.getByRole('button', { name: /^Cut the network in two/ }).click()
+    await expect(win.health).toHaveText('Split: 7 nodes cannot reach 9')
+    await expect(win.outcome).toContainText('Split: 7 nodes cannot reach 9.')
+    await expect(win.ring.getByText('7 nodes', { exact: true })).toBeVisible()
+    await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
+    await page.getByRole('button', { name: 'Heal', exact: true }).click()
+    await expect(win.outcome).toContainText('The split is healed.')
+    expect((await lab.ask('lab.state', {})).faults).toEqual([])
+  })
+})

@@ -1,0 +1,256 @@
+/**
+ * Pictures of every scene of the window, compared with those in e2e/pictures: dark at 1440 × 900, light at 1024 × 700, dark
+ * at 880 × 600. `npm run shots -- --pictures` takes them anew.
+ *
+ * Where nothing has to happen the ring is read from a snapshot document; where something does it is real, and figures that
+ * depend on the moment are pinned on their way to the window (window/still.ts). Letters may be drawn a shade differently by
+ * another Chromium: a few pixels may differ, fewer than a small button has.
+ */
+import type { Page } from '@playwright/test'
+import { steadyDelay } from '../../src/shared/api/fault'
+import type { LabState } from '../../src/shared/model'
+import { BROKEN, MEASURED, splitOf } from '../window/broken'
+import type { LabClient } from '../window/client'
+import type { LabWindow } from '../window/lab-window'
+import { NO_RING, RING_16, RING_8, type RingSeed, idOf, ownerOf, ringOf, sampleKeys, snapshotOf } from '../window/ring'
+import { type StillOptions, tellStill } from '../window/still'
+import { expect, test } from '../window/test'
+
+/** Letters without the machine's own hinting, colours without its profile. */
+const STEADY = ['--font-render-hinting=none', '--disable-lcd-text', '--force-color-profile=srgb', '--hide-scrollbars']
+test.describe.configure({ timeout: 300_000 })
+test.use({
+  seed: NO_RING,
+  contextOptions: { reducedMotion: 'reduce' },
+  launchOptions: async ({ launchOptions }, use) => {
+    await use({ ...launchOptions, args: [...(launchOptions.args ?? []), ...STEADY] })
+  }
+})
+
+const VIEWS = [
+  { width: 1440, height: 900, colorScheme: 'dark' },
+  { width: 1024, height: 700, colorScheme: 'light' },
+  { width: 880, height: 600, colorScheme: 'dark' }
+] as const
+
+/** What the clock says, how long something lasts, and whatever else goes on while the picture is taken. */
+const moving = (page: Page) => [
+  page.locator('.lab-clock'),
+  page.locator('.session'),
+  page.locator('.facts > div').filter({ hasText: /^(Uptime|Since|At)/ }),
+  page.locator('.inspector-head .sentence'),
+  page.locator('.top-left'),
+  page.locator('.banner > p'),
+  page.locator('.fork-body h2'),
+  page
+    .getByTestId('ring')
+    .locator('text')
+    .filter({ hasText: /^crashed \d/ }),
+  page.locator('.truth span').filter({ hasText: /^crashed \d/ })
+]
+
+/** `point`: where the pointer rests, which the size of the window moves. */
+async function compare({ page }: LabWindow, name: string, point?: () => Promise<void>): Promise<void> {
+  for (const { width, height, colorScheme } of VIEWS) {
+    await page.mouse.move(0, 0)
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize({ width, height })
+    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme)
+    await page.evaluate(() => document.fonts.ready)
+    await point?.()
+    await expect(page).toHaveScreenshot(`${name}-${width}.png`, {
+      mask: moving(page),
+      maskColor: '#808080',
+      maxDiffPixels: 600,
+      threshold: 0.25
+    })
+  }
+  await page.setViewportSize(VIEWS[0])
+}
+
+/** Loads the window anew on a stream that stands still. */
+async function still({ page }: LabWindow, options: StillOptions, callout = 7): Promise<void> {
+  await tellStill(page, options)
+  await page.evaluate(
+    (preferences) => localStorage.setItem('torus-lab.preferences', preferences),
+    JSON.stringify({ callout })
+  )
+  await page.reload()
+}
+
+/** As the lab is by default. */
+const USUAL: RingSeed = { ...RING_16, copies: 3 }
+
+/** What a lab tells that has this ring; it is read from a document, for servers would make the picture wait for the machine. */
+async function told(lab: LabClient, seed: RingSeed = USUAL): Promise<LabState> {
+  return (await lab.ask('snapshot.read', { text: JSON.stringify(snapshotOf(seed)) })).state
+}
+
+const rings: [string, RingSeed][] = [
+  ['one-node', ringOf(1)],
+  ['rest', USUAL],
+  ['64-nodes', { ...ringOf(64), keys: sampleKeys(200) }],
+  ['256-nodes', { ...ringOf(256), keys: sampleKeys(2000) }]
+]
+
+for (const [name, seed] of rings)
+  test(name, async ({ win, lab }) => {
+    await still(win, { ids: seed.ids, instead: await told(lab, seed) })
+    await expect(win.health).toContainText(`${seed.ids.length} node`)
+    await compare(win, name)
+  })
+
+test('first, point, ask', async ({ win, lab }) => {
+  await still(win, { ids: USUAL.ids, instead: await told(lab) }, 0)
+  await expect(win.page.getByRole('region', { name: 'Three things to try' })).toBeVisible()
+  await compare(win, 'first')
+  await win.button('Hide').click()
+  await compare(win, 'point', async () => {
+    const { x, y } = await win.centreOf(idOf('c6b2'))
+    await win.page.mouse.move(x, y)
+    await expect(win.page.locator('.pointed')).toBeVisible()
+  })
+  await win.page.keyboard.press('p')
+  await expect(win.page.getByLabel('Key', { exact: true })).toBeFocused()
+  await win.page.keyboard.type('user:0201')
+  const value = win.page.getByLabel('Value', { exact: true })
+  await value.fill('{"plan":"pro"}')
+  await value.blur()
+  await compare(win, 'ask')
+})
+
+test('experiments, split, messages, faults, scenarios', async ({ win, lab }) => {
+  const state = await told(lab)
+  await still(win, { ids: USUAL.ids, instead: { ...state, ...splitOf(state) } })
+  await expect(win.health).toContainText('Split: 7 nodes cannot reach 9')
+  await compare(win, 'split')
+  await win.barButton('Experiments').click()
+  await compare(win, 'experiments')
+  const eight = await told(lab, RING_8)
+  await still(win, {
+    ids: RING_8.ids,
+    instead: { ...eight, ...BROKEN },
+    answers: { 'fault.measured': { atMs: 90_000, cells: MEASURED } }
+  })
+  await win.expectIdeal(8)
+  await win.barButton('Experiments').click()
+  await compare(win, 'messages')
+  await win.showTab('Faults')
+  await expect(win.page.getByRole('region', { name: 'Held messages' }).first()).toBeVisible()
+  await compare(win, 'faults')
+  await win.showTab('Scenarios')
+  const shipped = win.page.getByRole('list', { name: 'Scenarios of the lab' })
+  await shipped.getByRole('button', { name: 'A hung owner comes back' }).click()
+  await expect(win.page.getByRole('group', { name: 'Flaws and run' })).toContainText('No flaw found.')
+  await compare(win, 'scenario')
+})
+
+test('tables, rewound, fork', async ({ win, lab }) => {
+  const then = { ...(await told(lab, RING_8)), atMs: 60_000 }
+  const gone = then.nodes.map((node, i) => (i === 3 ? { ...node, state: 'crashed' as const, keys: 0 } : node))
+  const changed = { ...then, nodes: gone, health: { ...then.health, live: 7 } }
+  await still(win, {
+    ids: RING_8.ids,
+    instead: then,
+    answers: {
+      'record.moment': { state: then, detail: 'whole', events: [] },
+      'record.batches': { batches: [], more: false },
+      'fork.run': { same: { state: then, batches: [] }, changed: { state: changed, batches: [] }, again: [] }
+    }
+  })
+  await win.expectIdeal(8)
+  await win.barButton('Tables').click()
+  await compare(win, 'tables')
+  await win.barButton('Tables').click()
+  await win.page.keyboard.press('Shift+ArrowLeft')
+  await expect(win.banner).toContainText('read-only')
+  await compare(win, 'rewound')
+  await win.page.keyboard.press('f')
+  await win.page.getByRole('form', { name: 'What if' }).getByLabel('Runs for').press('Enter')
+  await expect(win.page.getByRole('table', { name: 'What differs' })).toBeVisible()
+  await compare(win, 'fork')
+})
+
+test('empty', async ({ win }) => {
+  await still(win, { ids: [] })
+  await expect(win.button(/^Start 16 nodes/)).toBeVisible()
+  await compare(win, 'empty')
+})
+
+test.describe('on a real ring', () => {
+  test.use({ seed: RING_8 })
+
+  test('node, get, crash', async ({ win, lab }) => {
+    const [origin = '', , victim = '', , , witness = ''] = RING_8.ids
+    await lab.ask('clock.set', { paused: true })
+    // The lookup is explained by the ring as it was then, and the times that the picture shows are not the record's.
+    const state = await told(lab, RING_8)
+    await still(win, { ids: RING_8.ids, answers: { 'record.moment': { state, detail: 'whole', events: [] } } })
+    await win.select(witness)
+    await expect(win.inspector.getByRole('table', { name: 'Neighbours' }).getByLabel('agrees').first()).toBeVisible()
+    await compare(win, 'node')
+    await win.request('Get', await farKey(lab, origin), { from: origin })
+    await expect(win.outcome).toContainText('found at')
+    await expect(win.inspector.getByRole('region', { name: 'Why these hops' })).toBeVisible()
+    await compare(win, 'get')
+    await win.page.keyboard.press('Escape')
+    await lab.ask('node.crash', { node: victim })
+    await expect(win.disc(victim)).toHaveAttribute('data-state', 'crashed')
+    await win.select(witness)
+    await expect(win.inspector.getByRole('row').filter({ hasText: 'crashed' }).first()).toBeVisible()
+    await compare(win, 'crash')
+  })
+
+  test('join', async ({ win, lab }) => {
+    const joiner = idOf('7000')
+    const giver = ownerOf(RING_8.ids, joiner)
+    await still(win, {
+      ids: [...RING_8.ids, joiner].sort(),
+      holdAt: ({ transfers }) =>
+        transfers.some(({ state, total, moved }) => state === 'moving' && total > 0 && moved === 0),
+      nobodyBehind: true
+    })
+    await expect(win.disc(giver)).toBeVisible()
+    await lab.ask('fault.set', { faults: [steadyDelay(giver, null, 120)] })
+    const joined = lab.ask('node.add', { id: joiner })
+    await expect(win.outcome).toContainText('is joining.')
+    await joined
+    await compare(win, 'join')
+  })
+
+  test('lessons, question, answer', async ({ win }) => {
+    const { page } = win
+    await still(win, { ids: RING_8.ids.map((id) => id.slice(0, 4).padEnd(40, '0')) })
+    await win.expectIdeal(8)
+    await page.keyboard.press('Shift+L')
+    await expect(win.button('Start: Hashing on a circle')).toBeVisible()
+    await compare(win, 'lessons')
+    // Which of its keys the lesson's ring stores last is chance.
+    await page.evaluate(() => {
+      const hidden = new CSSStyleSheet()
+      hidden.replaceSync('.caption { visibility: hidden }')
+      document.adoptedStyleSheets = [...document.adoptedStyleSheets, hidden]
+    })
+    await win.button('Start: Hashing on a circle').click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).click()
+    const lesson = page.getByRole('region', { name: 'Lesson: Hashing on a circle' })
+    await expect(lesson).toContainText('Answer first')
+    await win.expectIdeal(8)
+    await compare(win, 'question')
+    await lesson.getByRole('textbox').fill('9b')
+    await lesson.getByRole('button', { name: 'Show' }).click()
+    await expect(page.locator('[data-answer=truth]')).toBeVisible()
+    await compare(win, 'answer')
+  })
+})
+
+/** A key whose lookup from the node takes the most hops; the first in order of names. */
+async function farKey(lab: LabClient, from: string): Promise<string> {
+  const found: { key: string; hops: number }[] = []
+  for (const key of Object.keys(RING_8.keys).slice(0, 30)) {
+    const { path } = await lab.ask('key.lookup', { from, key })
+    found.push({ key, hops: path.length })
+  }
+  const most = Math.max(...found.map(({ hops }) => hops))
+  return found.find(({ hops }) => hops === most)?.key ?? ''
+}

@@ -1,0 +1,80 @@
+/** Why: each answer within two clicks, of the present and of any moment of the record. */
+import { hashId, ownerOf, RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ seed: RING_8 })
+
+const [FIRST = '', SECOND = ''] = RING_8.ids
+const short = (id: string) => id.slice(0, 4)
+
+test('a key tells its life; in the past it is where it was, with the value that it had', async ({ win, lab }) => {
+  await win.expectIdeal(8)
+  const key = 'colour'
+  const owner = ownerOf(RING_8.ids, hashId(key))
+  const heir = ownerOf(
+    RING_8.ids.filter((id) => id !== owner),
+    hashId(key)
+  )
+  await lab.ask('key.put', { key, value: { encoding: 'utf8', data: 'blue' } })
+  const { atMs } = await lab.ask('lab.state', {})
+  await lab.ask('key.put', { key, value: { encoding: 'utf8', data: 'green' } })
+  await lab.ask('node.leave', { node: owner })
+  await win.showTab('Keys')
+  await win.page.getByLabel('Search keys').fill(key)
+  await expect(win.rows('Keys')).toHaveCount(1)
+  await win.rows('Keys').first().click()
+  const life = win.inspector.getByRole('list', { name: 'Life of the key' })
+  await expect(life).toContainText(`copied here from ${short(owner)}`)
+  await expect(life).toContainText(`${short(owner)} written anew here`)
+  await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('green')
+  await expect(win.rows('Keys').first()).toContainText(short(heir))
+
+  // The time of the second step is the moment of the second write: a little before it the value was the first one.
+  await life
+    .getByRole('button', { name: /^Show the moment/ })
+    .last()
+    .click()
+  await expect(win.banner).toContainText('Viewing')
+  await expect(win.rows('Keys').first()).toContainText(short(owner))
+  await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('blue')
+  const then = await lab.ask('key.history', { key, atMs })
+  expect([then.value?.data, then.row?.holders]).toEqual(['blue', [owner]])
+})
+
+test('a crash tells what it set off; a node since when it was wrong; a lookup why it took its hops', async ({
+  win,
+  lab
+}) => {
+  await win.expectIdeal(8)
+  await lab.ask('clock.set', { paused: true })
+  await lab.ask('node.crash', { node: SECOND })
+  await win.expectState(SECOND, 'crashed')
+  await win.select(FIRST)
+  const wrong = win.inspector.getByRole('list', { name: 'Wrong beliefs' })
+  await expect(wrong).toContainText(`names ${short(SECOND)}, which crashed`)
+  // What it names leads to the crash itself, and that to what it set off.
+  await lab.ask('clock.set', { paused: false })
+  await win.acknowledgeLosses()
+  await win.expectIdeal(7)
+  await win.page.keyboard.press('Alt+4')
+  await win.inspector
+    .getByRole('list', { name: 'History of the node' })
+    .getByRole('button', { name: /takes .* for dead/ })
+    .first()
+    .click()
+  await win.inspector.getByRole('button', { name: /now crashed$/ }).click()
+  const tree = win.inspector.getByRole('region', { name: 'Tree of what followed' })
+  await expect(tree).toContainText(/over after \d/)
+  await expect(tree.getByRole('listitem').filter({ hasText: 'dead' }).first()).toBeVisible()
+
+  const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== SECOND) ?? ''
+  await win.request('Get', key, { from: FIRST })
+  await expect(win.outcome).toContainText('found at')
+  await win.showTab('Events')
+  await win
+    .rows('Events')
+    .filter({ hasText: `get ${key}` })
+    .first()
+    .click()
+  await expect(win.inspector.getByRole('region', { name: 'Why these hops' })).toContainText('7 nodes were live')
+})

@@ -1,0 +1,64 @@
+/** A moment run on with something changed, and a moment made the living ring. */
+import { expectClean } from '../window/axe'
+import { RING_8, keysOf } from '../window/ring'
+import { stepBackToRunning } from '../window/step-back'
+import { expect, test } from '../window/test'
+
+test.use({ seed: RING_8 })
+
+const [FIRST = '', SECOND = ''] = RING_8.ids
+
+for (const colorScheme of ['dark', 'light'] as const)
+  test(`by keyboard: what if the lists were shorter when a node crashed, ${colorScheme}`, async ({
+    win,
+    lab,
+    calls
+  }) => {
+    await win.page.emulateMedia({ colorScheme })
+    await win.expectIdeal(8)
+    await lab.ask('clock.set', { paused: true })
+    await lab.ask('node.crash', { node: FIRST })
+    await win.expectState(FIRST, 'crashed')
+    await stepBackToRunning(win, calls, FIRST)
+    await win.page.keyboard.press('f')
+    const form = win.page.getByRole('form', { name: 'What if' })
+    await form.getByLabel('Successor list, r').fill('2')
+    await form.getByLabel('Runs for').fill('3000')
+    await form.getByLabel('Runs for').press('Enter')
+    const table = win.page.getByRole('table', { name: 'What differs' })
+    await expect(table.getByRole('row', { name: /^Live nodes/ })).toContainText(/7.*7/)
+    // One copy, and it was there: as many in the run that was real as in both that are simulated.
+    const lost = keysOf(RING_8, FIRST).length
+    await expect(table.getByRole('row', { name: /^Keys lost/ }).getByRole('cell')).toHaveText(Array(3).fill(`${lost}`))
+    await expect(win.page.getByRole('img', { name: /^What if, simulated: .*7 nodes/ })).toBeVisible()
+    const cursor = win.page.getByRole('slider', { name: 'Time after the moment, both rings' })
+    await cursor.focus()
+    await win.page.keyboard.press('Home')
+    await expect(win.page.getByRole('img', { name: /^What if, simulated: 8 nodes/ })).toBeVisible()
+    await expectClean(win, `fork, ${colorScheme}`)
+    await form.getByLabel('Seed').fill('-1')
+    await expect(form.getByRole('alert')).toHaveText('Seed is not a whole number from 0 to 2,147,483,648: -1')
+    await win.button('Close the fork').click()
+    await expect(win.ring).toBeVisible()
+  })
+
+test('a moment becomes the living ring after a question', async ({ win, lab, calls }) => {
+  await win.expectIdeal(8)
+  await lab.ask('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
+  const { atMs } = await lab.ask('lab.state', {})
+  await lab.ask('node.crash', { node: FIRST })
+  await lab.ask('node.crash', { node: SECOND })
+  await win.expectState(SECOND, 'crashed')
+  await lab.ask('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'green' } })
+  // Back to before the crashes and the second write.
+  await stepBackToRunning(win, calls, FIRST)
+  await win.button('Start from here…').click()
+  await win.page
+    .getByRole('alertdialog', { name: 'Start from here?' })
+    .getByRole('button', { name: 'Start from here' })
+    .click()
+  await win.expectIdeal(8)
+  await expect(win.banner).toHaveCount(0)
+  expect((await lab.ask('key.get', { key: 'colour' })).value?.data).toBe('blue')
+  expect((await lab.ask('record.moment', { atMs, events: 0 })).state.health.live).toBe(8)
+})

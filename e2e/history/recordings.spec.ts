@@ -1,0 +1,83 @@
+/** Records as files: written from the window, opened, gone back in, compared with the living one, filmed. */
+import { readFile } from 'node:fs/promises'
+import { expectClean } from '../window/axe'
+import type { LabWindow } from '../window/lab-window'
+import { RING_8 } from '../window/ring'
+import { stepBackToRunning } from '../window/step-back'
+import { expect, test } from '../window/test'
+
+test.use({ seed: RING_8 })
+
+const [FIRST = ''] = RING_8.ids
+
+/** Exports a span by the sheet *Records*, and returns the file's bytes. */
+async function exported(win: LabWindow, format: string): Promise<Buffer> {
+  await win.chooseFromMenu('More', 'Records…')
+  const sheet = win.page.getByRole('dialog', { name: 'Records' })
+  await expect(sheet).toContainText(/This run is recorded from \d\d:\d\d\.\d to /)
+  await sheet.getByRole('combobox', { name: 'Written as' }).click()
+  await win.page.getByRole('option', { name: format }).click()
+  await sheet.getByRole('combobox', { name: 'Span' }).click()
+  await win.page.getByRole('option', { name: 'the last 5 s' }).click()
+  const [download] = await Promise.all([
+    win.page.waitForEvent('download'),
+    sheet.getByRole('button', { name: 'Export' }).click()
+  ])
+  await expect(win.messages).toContainText(`Exported ${download.suggestedFilename()}`)
+  await sheet.getByRole('button', { name: 'Close' }).click()
+  return readFile(await download.path())
+}
+
+test('a span opens as a file, with every moment in it, and is compared with the living record', async ({
+  win,
+  lab,
+  calls
+}) => {
+  await win.expectIdeal(8)
+  await lab.ask('node.crash', { node: FIRST })
+  await win.expectState(FIRST, 'crashed')
+  const text = await exported(win, 'Snapshot with its record')
+  await lab.ask('node.restart', { node: FIRST })
+  await win.expectState(FIRST, 'running')
+
+  const chosen = win.page.waitForEvent('filechooser')
+  await win.chooseFromMenu('More', 'Open snapshot…')
+  await (await chosen).setFiles({ name: 'crash.torus.json', mimeType: 'application/json', buffer: text })
+  await expect(win.banner).toContainText('Viewing crash.torus.json')
+  await win.expectState(FIRST, 'crashed')
+  // The record has the keys too.
+  await win.showTab('Keys')
+  await win.rows('Keys').first().click()
+  await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('value of user:')
+  await stepBackToRunning(win, calls, FIRST)
+  await expect(win.banner).toContainText(/Viewing \d\d:\d\d\.\d of crash\.torus\.json · it ends at .* — read-only/)
+
+  await win.chooseFromMenu('More', 'Records…')
+  const sheet = win.page.getByRole('dialog', { name: 'Records' })
+  await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
+  await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
+  await expectClean(win, 'records')
+  await win.escape()
+  await win.page.keyboard.press('l')
+  await expect(win.banner).toHaveCount(0)
+  await win.expectState(FIRST, 'running')
+})
+
+test('a span becomes a film that the browser plays', async ({ win }) => {
+  await win.expectIdeal(8)
+  const film = await exported(win, 'Film of the ring (WebM)')
+  // The lab's own page loads no media from anywhere.
+  const blank = await win.page.context().newPage()
+  const size = await blank.evaluate(async (base64) => {
+    const video = document.createElement('video')
+    const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0))
+    video.src = URL.createObjectURL(new Blob([bytes], { type: 'video/webm' }))
+    await new Promise((resolve, reject) => {
+      video.onloadeddata = resolve
+      video.onerror = () => reject(new Error(video.error?.message))
+    })
+    return [video.videoWidth, video.videoHeight]
+  }, film.toString('base64'))
+  expect(size).toEqual([960, 760])
+  await blank.close()
+})

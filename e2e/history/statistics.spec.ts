@@ -1,0 +1,83 @@
+/** What the lab measures of itself, and what the window says of a host that cannot keep up. */
+import type { SocketToWindow } from '../../src/shared/api/connection'
+import type { LagView } from '../../src/shared/model'
+import { violationsOf } from '../window/axe'
+import type { LabWindow } from '../window/lab-window'
+import { expect, test } from '../window/test'
+
+type Box = { x: number; y: number; width: number; height: number } | null
+
+const touch = (a: Box, b: Box): boolean =>
+  a !== null && b !== null && a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height
+
+const card = (win: LabWindow, name: string) => win.page.getByRole('region', { name, exact: true })
+
+test('bytes, requests and lateness are those of the lab', async ({ win, lab }) => {
+  await win.showTab('Statistics')
+  const before = (await lab.ask('lab.state', {})).load
+  const data = 'x'.repeat(20_000)
+  for (let i = 0; i < 10; i++) await lab.ask('key.put', { key: `big:${i}`, value: { encoding: 'utf8', data } })
+  await expect.poll(async () => (await lab.ask('lab.state', {})).load.requests).toBe(before.requests + 10)
+  await expect.poll(async () => (await lab.ask('lab.state', {})).load.bytes).toBeGreaterThan(before.bytes + 40_000)
+  await expect(card(win, 'Now')).toContainText(/bytes moved since the start[\d.]+ (KiB|MiB)/)
+  await expect(card(win, 'Now')).toContainText(/worst of the last second[\d.]+ (ms|s)/)
+  await win.page.getByRole('radio', { name: 'Tables' }).click()
+  await expect(
+    card(win, 'Requests a second')
+      .getByRole('cell', { name: /^([1-9]|10)$/ })
+      .first()
+  ).toBeVisible()
+})
+
+test('a host that cannot keep up is said to be, with a way forward', async ({ win, lab }) => {
+  const { page } = win
+  const late = (atMs: number): LagView => ({ atMs, p50Ms: 80, p99Ms: 640, maxMs: 640 })
+  let isLate = true
+  // What the lab says is passed on as it is, but for the lateness of its host.
+  await page.routeWebSocket(/\/door$/, (socket) => {
+    const server = socket.connectToServer()
+    server.onMessage((data) => {
+      const frame = JSON.parse(String(data)) as SocketToWindow
+      if (frame.t === 'update' && frame.update.kind === 'batch' && frame.update.load?.lag && isLate)
+        frame.update.load.lag = late(frame.update.load.lag.atMs)
+      socket.send(JSON.stringify(frame))
+    })
+  })
+  await page.reload()
+  await expect(win.banner).toContainText('Host is overloaded: its event loop runs 640 ms late')
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme })
+    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme)
+    expect(await violationsOf(page)).toEqual([])
+  }
+  await win.banner.getByRole('button', { name: 'Run at ¼×' }).click()
+  await expect.poll(async () => (await lab.ask('lab.state', {})).clock.rate).toBe(0.25)
+  await expect(win.banner.getByRole('button', { name: 'Pause maintenance' })).toBeVisible()
+  isLate = false
+  await lab.ask('clock.set', { rate: 1 })
+  await expect(win.banner).toBeHidden()
+})
+
+test('messages hide no label of the ring', async ({ win, lab }) => {
+  const { page } = win
+  for (const { width, height } of [
+    { width: 1440, height: 900 },
+    { width: 1024, height: 700 }
+  ]) {
+    await page.setViewportSize({ width, height })
+    // Three different ones: the same message again is counted, not repeated.
+    for (let i = 0; i < 3; i++) {
+      await page.evaluate((last) => void (location.hash = `#/node/ffff000${last}`), i)
+      await expect(win.messages.getByRole('listitem')).toHaveCount(i + 1)
+    }
+    const messages = await win.messages.boundingBox()
+    const discs = await win.ring.locator('[data-node]').all()
+    expect(discs).toHaveLength(8)
+    for (const disc of discs) expect(touch(messages, await disc.boundingBox())).toBe(false)
+    for (const dismiss of await win.messages.getByRole('button', { name: 'Dismiss' }).all())
+      await dismiss.click({ trial: true })
+    while ((await win.messages.getByRole('button', { name: 'Dismiss' }).count()) > 0)
+      await win.messages.getByRole('button', { name: 'Dismiss' }).first().click()
+  }
+  expect((await lab.ask('lab.state', {})).health.live).toBe(8)
+})

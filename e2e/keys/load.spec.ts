@@ -1,0 +1,43 @@
+/** Load from the window: clients ask from the chosen nodes, what they see is shown as it comes, and judged in the end. */
+import { expectClean } from '../window/axe'
+import { RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const [A = '', B = ''] = RING_8.ids
+
+test('load is typed, started and stopped by keyboard, from the chosen nodes, and its histories are judged', async ({
+  win,
+  lab,
+  calls
+}) => {
+  const { page } = win
+  await win.click(A)
+  await win.click(B, { modifiers: ['Shift'] })
+  await page.keyboard.press('9')
+  const form = page.getByRole('form', { name: 'Load' })
+  const start = form.getByRole('button', { name: 'Start' })
+  const keys = form.getByRole('textbox', { name: 'Number of keys' })
+  await keys.fill('0')
+  await expect(form).toContainText('Number of keys is not a whole number from 1 to 10,000: 0')
+  await expect(start).toBeDisabled()
+  await keys.fill('7')
+  await form.getByRole('textbox', { name: 'For, s' }).fill('600')
+  await form.getByRole('textbox', { name: 'Requests a second' }).fill('50')
+  await form.getByRole('combobox', { name: 'From' }).click()
+  await page.getByRole('option', { name: 'the 2 chosen nodes' }).click()
+  await keys.press('Enter')
+
+  const seen = page.getByRole('group', { name: 'What clients see' })
+  const own = seen.getByRole('region', { name: 'Load' })
+  await expect(own).toHaveAttribute('data-state', 'running')
+  await expect(own).toContainText(/p99[\d.]+ ms/)
+  await expect(own).toContainText('stale reads0')
+  await expectClean(win, 'load is running')
+  await form.getByRole('button', { name: 'Stop' }).press('Enter')
+  await expect(own).toHaveAttribute('data-state', 'stopped')
+  await expect(page.getByTestId('load-verdict')).toContainText(
+    /Linearizable: one order explains the [\d,]+ operations on 7 keys/
+  )
+  expect(calls.find(({ command }) => command === 'load.start')?.request).toMatchObject({ keys: 7, from: [A, B] })
+  expect((await lab.ask('lab.state', {})).workload).toMatchObject({ state: 'stopped', failed: 0, staleReads: 0 })
+})

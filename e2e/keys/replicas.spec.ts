@@ -1,0 +1,82 @@
+/** Copies of each key: how many a request has to do with, what that promises, and what a person sees of them. */
+import { steadyDelay } from '../../src/shared/api/fault'
+import { hashId, ownerOf, RING_8, successorsOf } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ seed: { ...RING_8, copies: 3 } })
+
+test('a request says how many copies it has to do with, and the window what that promises', async ({ win, calls }) => {
+  const { page } = win
+  const form = page.getByRole('form', { name: 'Request' })
+  const promise = form.getByTestId('promise')
+  await win.page.keyboard.press('p')
+  await expect(promise).toContainText('Linearizable')
+  await form.getByRole('radio', { name: 'one copy' }).click()
+  await expect(promise).toContainText('Stale reads and lost updates are possible')
+  await win.request('Put', 'colour', { value: 'blue' })
+  await expect(win.outcome).toContainText(/stored at .* (All 3|[12] of 3) copies were there when it answered/)
+  await win.page.keyboard.press('Escape')
+  await win.page.keyboard.press('p')
+  await form.getByRole('radio', { name: 'W+R' }).click()
+  await expect(promise).toContainText('W 2 + R 2 > 3: they overlap')
+  await form.getByRole('combobox', { name: 'Copies for reads' }).click()
+  await page.getByRole('option', { name: '1', exact: true }).click()
+  await expect(promise).toContainText('W 2 + R 1 ≤ 3: they do not overlap')
+  await win.request('Get', 'colour')
+  await expect(win.outcome).toContainText('found at')
+  const sent = calls.filter(({ command }) => command === 'key.put' || command === 'key.get')
+  expect(sent.map(({ request }) => (request as { consistency: string }).consistency).slice(0, 2)).toEqual([
+    'one',
+    'one'
+  ])
+})
+
+test('a copy that comes late is told of as late', async ({ win, lab }) => {
+  const owner = ownerOf(RING_8.ids, hashId('colour'))
+  const last = successorsOf(RING_8.ids, owner)[1] ?? ''
+  await lab.ask('fault.set', { faults: [steadyDelay(owner, last, 250)] })
+  await win.request('Put', 'colour', { value: 'blue', from: owner })
+  await expect(win.outcome).toContainText(
+    /2 of 3 copies were there when it answered, and the last (\d{3} ms|\d\.\d s) later/
+  )
+})
+
+test('a person sees where the copies of a key are, and that they are restored after a crash', async ({ win, lab }) => {
+  await expect(win.health).toContainText('60 keys, 3 copies each')
+  const key = 'user:0007'
+  const owner = ownerOf(RING_8.ids, hashId(key))
+  const others = successorsOf(RING_8.ids, owner)
+  await win.request('Get', key)
+  await win.button('Show the key').click()
+  const copies = win.inspector.getByRole('region', { name: 'Copies' })
+  const rows = copies.getByRole('listitem')
+  await expect(rows).toHaveCount(3)
+  await expect(rows.filter({ hasText: 'owner' })).toContainText(owner.slice(0, 4))
+  for (const other of others.slice(0, 2)) await expect(copies).toContainText(other.slice(0, 4))
+
+  await lab.ask('node.crash', { node: owner })
+  await expect(rows.filter({ hasText: 'owner' })).toContainText((others[0] ?? '').slice(0, 4))
+  await expect(copies).toContainText((others[2] ?? '').slice(0, 4))
+  await expect(win.health).toContainText('7 nodes · ring ideal · 60 keys, 3 copies each')
+  await win.showTab('Statistics')
+  const card = win.page.getByRole('region', { name: 'Copies', exact: true }).last()
+  await expect(card).toContainText('keys lost now0')
+  await expect(card).toContainText('keys with fewer than 3 copies0')
+})
+
+test('a cut ring shows which side can write where, and what a node keeps for others', async ({ win, lab }) => {
+  await win.expectIdeal(8)
+  const [first = '', second = ''] = RING_8.ids
+  await win.select(first)
+  await win.chooseLayer('Copies of a node')
+  await expect(win.page.getByTestId('ring-copies').locator('path')).toHaveCount(3)
+
+  await lab.ask('fault.preset', { preset: 'isolated', nodes: [first] })
+  await win.showTab('Faults')
+  const sides = win.page.getByRole('list', { name: 'Sides of the cut' }).getByRole('listitem')
+  await expect(sides).toHaveCount(2)
+  await expect(sides.filter({ hasText: first.slice(0, 4) })).toContainText('alonecannot write')
+  await expect(sides.filter({ hasText: second.slice(0, 4) })).toContainText('can write 60 of 60 keys')
+  await lab.ask('fault.clear', {})
+  await expect(sides).toHaveCount(0)
+})

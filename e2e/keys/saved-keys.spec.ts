@@ -1,0 +1,135 @@
+/** A lab that keeps its keys on disk loses none of them but on a person's word, which is asked for with their number. */
+import { expectClean } from '../window/axe'
+import type { LabClient } from '../window/client'
+import type { LabWindow } from '../window/lab-window'
+import { keysOf, RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ keeps: true })
+
+const [A = ''] = RING_8.ids
+const KEYS_OF_A = keysOf(RING_8, A).length
+const BRING_BACK = 'Bring it back'
+
+/** Nodes with the keys in their folders, and every key with its value. */
+async function ownRing(lab: LabClient) {
+  const { nodes } = await lab.ask('lab.state', {})
+  const { rows } = await lab.ask('key.list', { limit: 1000 })
+  const value = async (key: string) => [key, (await lab.ask('key.get', { key })).value?.data]
+  return {
+    nodes: nodes.map(({ id, kept }) => [id, kept]),
+    keys: Object.fromEntries(await Promise.all(rows.map(({ key }) => value(key))))
+  }
+}
+
+const SEEDED = { nodes: RING_8.ids.map((id) => [id, keysOf(RING_8, id).length]), keys: RING_8.keys }
+const expectSeeded = (lab: LabClient) => expect.poll(() => ownRing(lab)).toEqual(SEEDED)
+
+async function beginLesson({ page }: LabWindow): Promise<void> {
+  await page.keyboard.press('Shift+L')
+  await page.getByRole('button', { name: 'Start: Hashing on a circle' }).press('Enter')
+  const question = page.getByRole('alertdialog')
+  await expect(question).toContainText(
+    'Yours with 8 nodes and 60 keys is set aside as it is until you close the lesson.'
+  )
+  await question.getByRole('button', { name: 'Begin' }).press('Enter')
+  await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText('Answer first')
+}
+
+test('a lesson leaves the ring on disk as it is, also when the page is loaded anew meanwhile', async ({ win, lab }) => {
+  const { page } = win
+  await expectSeeded(lab)
+  await beginLesson(win)
+  expect((await lab.ask('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
+  await expect(win.banner).toHaveCount(0)
+  await win.button('Close the lesson').press('Enter')
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await expectSeeded(lab)
+
+  await beginLesson(win)
+  await page.reload()
+  await expect(win.banner).toContainText(
+    'This ring is for trying out, in memory only; yours with 8 nodes and 60 keys waits.'
+  )
+  await win.command('Bring your own ring back')
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await expect(win.banner).toHaveCount(0)
+  await expectSeeded(lab)
+})
+
+const SCENARIO =
+  '{ "name": "Mine", "nodes": 3, "steps": [{ "crash": "n1" }, { "expect": { "live": 2, "withinMs": 20000 } }] }'
+
+test('a scenario has a ring in memory, and one’s own comes back when it has ended', async ({ win, lab }) => {
+  const { page } = win
+  await win.showTab('Scenarios')
+  await page.getByRole('textbox', { name: 'Text of the scenario' }).fill(SCENARIO)
+  await page.getByRole('group', { name: 'Scenario' }).getByRole('button', { name: 'Run' }).click()
+  const question = page.getByRole('alertdialog', { name: 'Run “Mine”?' })
+  await expect(question).toContainText('Yours with 8 nodes and 60 keys is set aside as it is until it has ended.')
+  await question.getByRole('button', { name: 'Run' }).click()
+  await expect(page.getByRole('region', { name: 'Run' })).toHaveAttribute('data-state', 'passed')
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await expectSeeded(lab)
+})
+
+test('where a program ran a scenario, the way back stands under the top bar', async ({ win, lab }) => {
+  const { page } = win
+  await lab.ask('scenario.run', { text: SCENARIO, confirm: true })
+  await expect(win.banner).toContainText('yours with 8 nodes and 60 keys waits')
+  await expect.poll(async () => (await lab.ask('lab.state', {})).scenario?.state).toBe('passed')
+  await expectClean(win, 'one’s own ring waits')
+
+  await win.command('Reset the lab')
+  const reset = page.getByRole('alertdialog', { name: 'Reset the lab?' })
+  await expect(reset).toContainText(
+    'Your own ring, which waits, is deleted too, with what it keeps on disk: 8 nodes and 60 keys.'
+  )
+  await expect(reset.getByRole('button', { name: BRING_BACK })).toBeVisible()
+  await win.escape()
+  await win.banner.getByRole('button', { name: BRING_BACK }).press('Enter')
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await expectSeeded(lab)
+})
+
+test('forgetting a node and resetting the lab say how many kept keys that deletes, and Escape deletes none', async ({
+  win,
+  lab
+}) => {
+  const { page } = win
+  await expectSeeded(lab)
+  await win.select(A)
+  await win.button('Crash').click()
+  await expect(win.inspector).toContainText(`nothing; ${KEYS_OF_A} keys kept on disk`)
+  await win.button('Forget').press('Enter')
+  const forget = page.getByRole('alertdialog', { name: `Forget ${A.slice(0, 4)}?` })
+  await expect(forget).toContainText(`deleted with the ${KEYS_OF_A} keys that it keeps`)
+  await expectClean(win, 'a node with kept keys is to be forgotten')
+  await win.escape()
+
+  await win.command('Reset the lab')
+  const reset = page.getByRole('alertdialog', { name: 'Reset the lab?' })
+  await expect(reset).toContainText(
+    `What is kept on disk is deleted: ${60 - KEYS_OF_A} keys, and ${KEYS_OF_A} keys of 1 node that is down.`
+  )
+  await win.escape()
+  await win.inspector.getByRole('button', { name: 'Restart' }).press('Enter')
+  await win.expectIdeal(8)
+  await expectSeeded(lab)
+
+  await win.button('Crash').click()
+  await win.button('Forget').press('Enter')
+  await forget.getByRole('button', { name: 'Forget' }).press('Enter')
+  await expect(win.row(A)).toHaveCount(0)
+  // At the same id again: what its folder held is gone.
+  await lab.ask('node.add', { id: A })
+  await win.expectState(A, 'running')
+  expect((await lab.ask('lab.state', {})).keys).toBe(60 - KEYS_OF_A)
+
+  await win.command('Reset the lab')
+  await reset.getByRole('button', { name: 'Reset', exact: true }).press('Enter')
+  await expect(win.health).toHaveText('No nodes running')
+  // The lab is busy for a moment longer than that takes to see.
+  const reopened = { ok: true, value: { nodes: [], down: 0 } }
+  await expect.poll(() => lab.reply('lab.reopen', {})).toEqual(reopened)
+})

@@ -1,0 +1,99 @@
+/** Breaking it on purpose: the matrix, what is on, and messages in hand; by keyboard, and taken back at once. */
+import { expectClean } from '../window/axe'
+import { RING_8, keysOf } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const [A = '', B = '', C = ''] = RING_8.ids
+const short = (id: string) => id.slice(0, 4)
+
+test('a way is cut in the matrix by keyboard, a brain is split by name, and all of it is taken back at once', async ({
+  win,
+  lab
+}) => {
+  const { page } = win
+  await win.showTab('Faults')
+  const matrix = page.getByRole('application', { name: /^Fault matrix of 8 nodes/ })
+  const reading = page.getByTestId('matrix-reading')
+  expect(await page.getByRole('region', { name: 'Drawer' }).boundingBox()).toMatchObject({ height: 320 })
+  await matrix.focus()
+  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key)
+  await expect(reading).toContainText(`${short(B)} → ${short(C)}`)
+  await page.keyboard.press('Enter')
+  const form = page.getByRole('form', { name: 'New fault' })
+  await expect(form.getByRole('combobox', { name: 'From' })).toHaveText(short(B))
+  await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
+  const on = page.getByRole('region', { name: 'Faults that are on' })
+  await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
+  await expect(reading).toContainText('cut')
+  await expect(page.getByTestId('ring-faults')).toBeAttached()
+  await expectClean(win, 'a fault is on')
+  expect((await lab.ask('fault.list', {})).faults.map(({ what }) => what)).toEqual([{ kind: 'cut', from: B, to: C }])
+
+  await win.click(A)
+  await win.click(C, { modifiers: ['Shift'] })
+  await page.getByRole('group', { name: 'Faults by name' }).getByRole('button', { name: 'Split brain' }).click()
+  await expect(win.messages).toContainText('Split brain: 3 nodes')
+  await expect.poll(async () => (await lab.ask('fault.list', {})).faults.length).toBeGreaterThan(1)
+  await expect(win.health).toContainText('Split: 3 nodes cannot reach 5')
+  await page.setViewportSize({ width: 880, height: 600 })
+  await expect.poll(() => page.evaluate(() => document.querySelector('.top')?.scrollWidth)).toBe(880)
+  await page.setViewportSize({ width: 1440, height: 900 })
+  await win.showTab('Timeline')
+  await expect(page.getByTestId('lanes').locator('[data-fault]').last()).toHaveAttribute('data-fault', /cut 2b3c/)
+  await page.getByRole('button', { name: '3 faults on', exact: true }).press('Enter')
+  await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter')
+  await expect(on).toContainText('Nothing is wrong on purpose.')
+  expect((await lab.ask('fault.list', {})).faults).toEqual([])
+  await win.expectIdeal(8)
+})
+
+test('a message waits in the tray and on its chord, with its fields, until it is delivered', async ({ win, lab }) => {
+  const { page } = win
+  await lab.ask('clock.set', { paused: true })
+  await win.showTab('Faults')
+  const key = keysOf(RING_8, C)[0] ?? ''
+  const form = page.getByRole('form', { name: 'New fault' })
+  await form.getByRole('combobox', { name: 'Kind of fault' }).click()
+  await page.getByRole('option', { name: 'Hold' }).click()
+  await form.getByRole('textbox', { name: 'Only next' }).fill('none')
+  await expect(form).toContainText('Number of messages is not 1 to 1000: none')
+  await form.getByRole('textbox', { name: 'Only next' }).fill('')
+  await form.getByRole('textbox', { name: 'Key' }).fill(key)
+  await form.getByRole('combobox', { name: 'Part of' }).click()
+  await page.getByRole('option', { name: 'a request', exact: true }).click()
+  await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
+  await expect(page.getByRole('region', { name: 'Faults that are on' })).toContainText(
+    `hold requests for ${key} of a request · any → any`
+  )
+  const tray = page.getByRole('region', { name: 'Held messages' })
+  await expect(tray).toContainText('No message waits.')
+  await win.request('Get', key, { from: A })
+  const first = tray.getByRole('listitem').first()
+  await expect(first).toContainText(`${short(A)} → `)
+  await first.getByRole('button', { expanded: false }).click()
+  await expect(first.locator('.held-fields')).not.toBeEmpty()
+  await expect(page.getByTestId('ring-faults')).toBeAttached()
+  await expectClean(win, 'a message in hand')
+  const name = await first.getAttribute('data-held')
+  await first.getByRole('button', { name: /^Deliver: / }).click()
+  await expect(tray.locator(`[data-held="${name}"]`)).toHaveCount(0)
+  expect((await lab.ask('held.list', {})).held.map(({ held }) => held)).not.toContain(name)
+  // What the request asks next would wait as well.
+  await lab.ask('fault.clear', {})
+  await expect(tray).toContainText('No message waits.')
+  await win.request('Get', key, { from: A })
+  await expect(win.outcome).toContainText(`found at ${short(C)}`)
+
+  // The clock stops again when a node is about to look after its neighbours, with that message in hand.
+  const breaks = page.getByRole('region', { name: 'Breaks' })
+  await breaks.getByRole('textbox', { name: 'Method' }).fill('neighbours')
+  await breaks.getByRole('button', { name: 'Set' }).press('Enter')
+  await lab.ask('clock.set', { paused: false })
+  await expect(breaks.getByRole('listitem')).toContainText(/stopped: \w{4} is about to send neighbours to \w{4}/)
+  await expect(tray.getByRole('listitem')).toHaveCount(1)
+  expect((await lab.ask('lab.state', {})).clock.paused).toBe(true)
+  await breaks.getByRole('button', { name: /^Take back: / }).click()
+  await expect(breaks.getByRole('listitem')).toHaveCount(0)
+  await tray.getByRole('button', { name: 'Deliver all' }).click()
+  await lab.ask('clock.set', { paused: false })
+})

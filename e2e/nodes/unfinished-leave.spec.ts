@@ -1,0 +1,81 @@
+/** What the ring could not finish: a leave that nobody takes over, and a write of which nobody knows. By the keyboard. */
+import type { Page } from '@playwright/test'
+import type { Reply } from '../../src/shared/api/contract'
+import type { LabClient } from '../window/client'
+import { expectClean } from '../window/axe'
+import { RING_8, keysOf } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const LEAVER = RING_8.ids[4] ?? ''
+const keys = keysOf(RING_8, LEAVER).length
+const REASON = 'no successor took the range'
+
+/** From the next load on, a command is answered so, so many times, and never reaches the lab. */
+async function answerInstead(page: Page, command: string, times: number, reply: Reply): Promise<void> {
+  let left = times
+  await page.routeWebSocket(/\/door$/, (socket) => {
+    const server = socket.connectToServer()
+    server.onMessage((data) => socket.send(data))
+    socket.onMessage((data) => {
+      const frame = JSON.parse(String(data)) as { t: string; id: number; command?: string }
+      if (frame.command !== command || left === 0) return server.send(data)
+      left--
+      socket.send(JSON.stringify({ t: 'reply', id: frame.id, reply }))
+    })
+  })
+  await page.reload()
+}
+
+async function leaveUnfinished(page: Page, lab: LabClient, times: number): Promise<void> {
+  const { view } = await lab.ask('node.detail', { node: LEAVER })
+  const unfinished = { reason: REASON, keys }
+  await answerInstead(page, 'node.leave', times, { ok: true, value: { node: view, keysHandedOver: 0, unfinished } })
+}
+
+for (const colorScheme of ['dark', 'light'] as const)
+  test.describe(colorScheme, () => {
+    test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
+
+    test(`a leave that nobody takes over is a question, ${colorScheme}`, async ({ win, lab, page }) => {
+      await leaveUnfinished(page, lab, 3)
+      await win.expectIdeal(8)
+      const { keyboard } = page
+      const question = page.getByRole('alertdialog', { name: `${LEAVER.slice(0, 4)} cannot leave` })
+      await win.select(LEAVER)
+      await keyboard.press('v')
+      await expect(question).toContainText(`${REASON}. It runs and serves as before`)
+      await expect(question).toContainText(`${keys} keys are lost`)
+      await expectClean(win, 'question')
+      await keyboard.press('Escape')
+      await expect(question).toBeHidden()
+      await win.expectState(LEAVER, 'running')
+
+      await keyboard.press('v')
+      await question.getByRole('button', { name: 'Try again' }).press('Enter')
+      await expect(question).toBeVisible()
+      await question.getByRole('button', { name: `Go and lose ${keys} keys` }).press('Enter')
+      await win.expectState(LEAVER, 'crashed')
+      await expect(win.health).toContainText(new RegExp(`\\b${keys} (keys )?lost`))
+    })
+
+    test(`what could not be finished is tried again, ${colorScheme}`, async ({ win, lab, page }) => {
+      await leaveUnfinished(page, lab, 1)
+      await win.expectIdeal(8)
+      await win.select(LEAVER)
+      await page.keyboard.press('v')
+      await page.getByRole('alertdialog').getByRole('button', { name: 'Try again' }).press('Enter')
+      await win.expectState(LEAVER, 'left')
+      await expect(win.outcome).toContainText(`${LEAVER.slice(0, 4)} left. First it gave its ${keys} keys to`)
+    })
+  })
+
+test('a write that may have taken effect is told apart from one that failed', async ({ win, page }) => {
+  const message = 'put maybe: no answer from its owner, which may have stored it'
+  await answerInstead(page, 'key.put', 1, { ok: false, error: { code: 'in-doubt', message } })
+  await win.expectIdeal(8)
+  await win.request('Put', 'maybe', { value: '1' })
+  await expect(win.outcome).toHaveText(`Outcome unknown · ${message.charAt(0).toUpperCase()}${message.slice(1)}`)
+  await expectClean(win, 'outcome unknown')
+  await win.request('Put', 'maybe', { value: '1' })
+  await expect(win.outcome).toContainText('stored at')
+})

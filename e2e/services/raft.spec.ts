@@ -1,0 +1,50 @@
+/** Nodes that keep one log by Raft: formed, written to, and without their leader. */
+import { presetFaults } from '../../src/shared/api/fault'
+import { leaderOf } from '../../src/shared/services/raft'
+import { expectClean } from '../window/axe'
+import { RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const short = (id = ''): string => id.slice(0, 4)
+
+test('five nodes keep one log, and elect another leader when theirs crashes', async ({ win, lab }, info) => {
+  await win.chooseFromMenu('View', 'Group')
+  await win.button('Form a group of 5').click()
+  const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
+  await expect(log.getByRole('row')).toHaveCount(7)
+  await expect(win.inspector).toContainText('3 of 5 decide')
+  await expect(win.page.getByTestId('ring-group')).toContainText('Term 1')
+
+  await win.button('Send a command').click()
+  await win.inspector.getByRole('button', { name: 'Write' }).click()
+  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('config/colour = red')
+  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('it is committed, and stays')
+  await win.button('Send a command').click()
+  await win.inspector.getByRole('button', { name: 'Read' }).click()
+  await expect(win.page.getByRole('status').filter({ hasText: 'config/colour = red' })).toBeVisible()
+  await expectClean(win, 'a group')
+  await win.page.screenshot({ path: info.outputPath('group.png') })
+
+  await win.button('Stop the leader').click()
+  await expect(win.page.getByTestId('ring-group')).toContainText('elected')
+  await expect(win.page.getByTestId('ring-group')).not.toContainText('Term 1')
+  await expect(win.inspector).toContainText(/leads term \d+; 1 member down/)
+  await win.page.screenshot({ path: info.outputPath('elected.png') })
+
+  const { nodes } = await lab.ask('lab.state', {})
+  const follower = nodes.find(({ services }) => services?.raft?.role === 'follower')
+  await win.button(`Time out ${short(follower?.id)}`).click()
+  await expect(win.inspector).toContainText(`${short(follower?.id)} leads term`)
+  expect(RING_8.ids).toContain(follower?.id)
+})
+
+test('the others count down when their leader is cut off', async ({ win, lab }) => {
+  await win.chooseFromMenu('View', 'Group')
+  await win.button('Form a group of 5').click()
+  await expect(win.inspector).toContainText('3 of 5 decide')
+  await lab.ask('clock.set', { paused: true })
+  const leader = leaderOf((await lab.ask('lab.state', {})).nodes) as string
+  const others = RING_8.ids.filter((id) => id !== leader)
+  await lab.ask('fault.set', { faults: presetFaults('split-brain', [leader], others) })
+  await expect(win.page.getByTestId('ring-group').locator('.waits')).toHaveCount(4)
+})

@@ -1,0 +1,80 @@
+/** The first run: three things to try inside the ring, each ticked off when it was done, hidden on demand, brought back on request. */
+import { violationsOf } from '../window/axe'
+import { RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ firstRun: true })
+
+const [A = ''] = RING_8.ids
+
+test('each thing is ticked off when the person does it, and none comes back by itself', async ({ win }) => {
+  const { page } = win
+  const things = page.getByRole('region', { name: 'Three things to try' })
+  const done = things.getByRole('listitem').filter({ has: page.getByLabel('done') })
+  await expect(things.getByRole('listitem')).toHaveCount(3)
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme })
+    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme)
+    expect(await violationsOf(page)).toEqual([])
+  }
+  await win.select(A)
+  // What one looks at has the ring to itself.
+  await expect(things).toBeHidden()
+  await page.keyboard.press('Escape')
+  await expect(done).toHaveText([/Click a node/])
+  await page.reload()
+  await expect(done).toHaveCount(1)
+  await win.request('Get', 'user:0013')
+  await expect(win.outcome).toContainText('found at')
+  await win.select(A)
+  await page.keyboard.press('x')
+  await win.expectState(A, 'crashed')
+  await page.keyboard.press('Escape')
+  await page.reload()
+  await win.expectState(A, 'crashed')
+  await expect(things).toBeHidden()
+
+  await page.keyboard.press('Control+k')
+  await page.keyboard.type('first steps')
+  await page.keyboard.press('Enter')
+  await win.acknowledgeLosses()
+  await win.expectIdeal(7)
+  await expect(things).toBeVisible()
+  await things.getByRole('button', { name: 'Hide' }).click()
+  await expect(things).toBeHidden()
+})
+
+test('the list does not lie over the nodes of a small ring', async ({ win }) => {
+  const { page } = win
+  const things = page.getByRole('region', { name: 'Three things to try' })
+  await page.setViewportSize({ width: 880, height: 600 })
+  await expect(things).toBeVisible()
+  await page.getByRole('button', { name: 'Statistics', exact: true }).click()
+  await expect(things).toBeHidden()
+})
+
+test('the list does not lie over the term of a group', async ({ win }) => {
+  const things = win.page.getByRole('region', { name: 'Three things to try' })
+  await expect(things).toBeVisible()
+  await win.chooseFromMenu('View', 'Group')
+  await win.button('Form a group of 5').click()
+  await expect(win.page.getByTestId('ring-group')).toContainText('elected before the others joined')
+  await expect(things).toBeHidden()
+})
+
+test('the list makes room for a fault, for several chosen nodes, and for a lesson', async ({ win, lab }) => {
+  const { page } = win
+  const things = page.getByRole('region', { name: 'Three things to try' })
+  await expect(things).toBeVisible()
+  await page.keyboard.press('Control+a')
+  await expect(things).toBeHidden()
+  await page.keyboard.press('Escape')
+  await lab.ask('fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 20 }] })
+  await expect(things).toBeHidden()
+  await lab.ask('fault.clear', {})
+  await things.getByRole('button', { name: 'Start the first lesson' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).click()
+  const lesson = page.getByRole('region', { name: 'Lesson: Hashing on a circle' })
+  await expect(lesson.getByRole('heading', { name: 'A circle of numbers' })).toBeFocused()
+  await expect(things).toBeHidden()
+})

@@ -1,0 +1,171 @@
+/** Lessons: predicted on the living ring, checked at the end, kept for the class; and the ring of before comes back. */
+import { readFile } from 'node:fs/promises'
+import { expectClean } from '../window/axe'
+import { pointOn, turnOf } from '../window/lab-window'
+import { NO_RING, RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const IDS = RING_8.ids
+
+test('a lesson is answered on the ring, and the ring of before comes back', async ({ win, lab }) => {
+  const { page } = win
+  await page.keyboard.press('Shift+L')
+  const panel = page.getByRole('complementary', { name: 'Lessons' })
+  await panel.getByLabel('Who learns').fill('Ada')
+  const { lessons } = await lab.ask('lesson.list', {})
+  await expect(panel.getByRole('list', { name: 'Lessons' }).getByRole('listitem')).toHaveCount(lessons.length)
+  await expectClean(win, 'list of lessons')
+  await panel.getByRole('button', { name: 'Start: Hashing on a circle' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).click()
+  const lesson = page.getByRole('region', { name: 'Lesson: Hashing on a circle' })
+  const show = lesson.getByRole('button', { name: 'Show' })
+  const next = lesson.getByRole('button', { name: 'Next' })
+  await expect(lesson).toContainText('Answer first: then you see it.')
+  await expect(show).toBeDisabled()
+  // Where the keys were stored, one after the other, is what the lesson asks next.
+  await expect(win.outcome).toBeHidden()
+  await expect(page.getByTestId('live-region')).not.toContainText('stored')
+
+  // A place: 2bd8, a little off.
+  const [first = '', , , , fifth = ''] = (await lab.ask('lab.state', {})).nodes.map(({ id }) => id)
+  const circle = await win.circle(first, fifth)
+  const place = pointOn(circle, turnOf('2f80'))
+  await page.mouse.click(place.x, place.y)
+  await expect(lesson).toContainText('Marked at 2f')
+  await show.click()
+  await expect(lesson.getByText('Right: 2bd8')).toBeVisible()
+  await expect(win.outcome).toBeVisible()
+  await expect(page.locator('[data-answer=truth]')).toHaveAttribute('data-id', /^2bd8/)
+  await expectClean(win, 'question answered')
+  await next.click()
+
+  // A node: a wrong one, and the right one is told.
+  const wrong = await win.centreOf('47d0'.padEnd(40, '0'))
+  await page.mouse.click(wrong.x, wrong.y)
+  await show.click()
+  await expect(lesson.getByText('You said 47d0; it is 5e91')).toBeVisible()
+  await next.click()
+  await lesson.getByLabel('0a1f, the next one clockwise').check()
+  await lesson.getByRole('button', { name: 'Answer' }).click()
+  await expect(lesson).toContainText('only the direction does')
+  await next.click()
+  await lesson.getByRole('button', { name: 'Put “hello”' }).click()
+  await expect(lesson).toContainText('Stored at 47d0')
+  await lesson.getByRole('button', { name: 'Go on' }).click()
+  await lesson.getByLabel('5e91', { exact: true }).check()
+  await lesson.getByLabel('So that nodes spread').check()
+  await lesson.getByRole('button', { name: 'Check' }).click()
+  await expect(lesson).toContainText('2 of 2 right')
+  await expectClean(win, 'check')
+  await lesson.getByRole('button', { name: 'Close', exact: true }).click()
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await win.expectIdeal(8)
+  expect((await lab.ask('lab.state', {})).nodes.map(({ id }) => id)).toEqual(IDS)
+  expect((await lab.ask('lab.state', {})).keys).toBe(60)
+
+  await panel.getByRole('button', { name: /^done Hashing on a circle/ }).click()
+  await expect(panel.getByRole('button', { name: 'Repeat: Hashing on a circle' })).toBeVisible()
+  const download = page.waitForEvent('download')
+  await panel.getByRole('button', { name: 'Export results' }).click()
+  const csv = await readFile(await (await download).path(), 'utf8')
+  const [heads, predicted, missed] = csv.split('\n')
+  expect(heads).toBe('learner,lesson,question,answer,truth,right,at')
+  expect(predicted).toMatch(/^Ada,hashing,A circle of numbers,'?[23][0-9a-f]{3},2bd8,yes,/)
+  // The mark keeps it from being read as a number by a spreadsheet.
+  expect(missed).toMatch(/^Ada,hashing,The next node clockwise owns it,47d0,'5e91,no,/)
+})
+
+test('how many keys move by mod N is drawn once it is answered; a wrong answer counts, and says why', async ({
+  win
+}) => {
+  const { page } = win
+  await page.keyboard.press('Shift+L')
+  await page.getByRole('button', { name: /^2 Why not mod N/ }).click()
+  await win.button('Start: Why not mod N').click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).click()
+  const lesson = page.getByRole('region', { name: 'Lesson: Why not mod N' })
+  const figure = lesson.getByRole('figure', { name: 'Keys that move' })
+  await expect(figure).toContainText('120 keys')
+  await lesson.getByLabel('about half').check()
+  await expect(figure.locator('[data-lit]')).toHaveCount(0)
+  await expect(figure).not.toContainText('120 keys move')
+  await lesson.getByRole('button', { name: 'Answer' }).click()
+  await expect(lesson).toContainText('You said about half; it is about eight in nine')
+  await expect(lesson).toContainText('A key stays only if its hash has the same remainder')
+  await expect(lesson).toContainText('0 of 1 right')
+  await expect(figure).toContainText(/1\d\d of 120 keys move/)
+})
+
+test('a lesson that a teacher wrote is opened and done by keyboard alone; flaws are named with their places', async ({
+  win
+}) => {
+  const { page } = win
+  const open = async (text: string) => {
+    await page.keyboard.press('Shift+L')
+    const chosen = page.waitForEvent('filechooser')
+    await page
+      .getByRole('complementary', { name: 'Lessons' })
+      .getByRole('button', { name: 'Open a lesson…' })
+      .press('Enter')
+    await (await chosen).setFiles({ name: 'mine.jsonc', mimeType: 'application/json', buffer: Buffer.from(text) })
+  }
+  await open(MINE.replace('"minutes": 2', '"minutes": "two"'))
+  await expect(win.messages).toContainText(/mine\.jsonc: line 8, column 3: minutes: .*: "two"/)
+  await win.escape()
+  await open(MINE)
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).press('Enter')
+  const lesson = page.getByRole('region', { name: 'Lesson: Mine' })
+  const number = lesson.getByLabel('Number of keys')
+  await expect(number).toBeEnabled()
+  await number.focus()
+  await page.keyboard.type('9')
+  await lesson.getByRole('button', { name: 'Go' }).press('Enter')
+  await expect(lesson).toContainText(/You said 9; it is [0-4] keys/)
+  await expect(lesson).toContainText('2 live')
+  await lesson.getByRole('button', { name: 'Go on' }).press('Enter')
+  await expect(lesson).toContainText('That was all.')
+  await lesson.getByRole('button', { name: 'Close', exact: true }).press('Enter')
+  await win.expectIdeal(8)
+})
+
+test.describe('an empty lab', () => {
+  test.use({ seed: NO_RING })
+
+  test('is empty again when the lesson is closed, also while its ring starts', async ({ win }) => {
+    const { page } = win
+    for (const ready of ['The ring gets ready.', 'Answer first: then you see it.']) {
+      await page.keyboard.press('Shift+L')
+      await page
+        .getByRole('complementary', { name: 'Lessons' })
+        .getByRole('button', { name: 'Start: Hashing on a circle' })
+        .press('Enter')
+      await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText(ready)
+      await win.button('Close the lesson').press('Enter')
+      await expect(win.messages).toContainText('The lab is empty again')
+      await expect(win.health).toHaveText('No nodes running')
+      await win.messages.getByRole('button', { name: 'Dismiss' }).press('Enter')
+    }
+  })
+})
+
+const MINE = `// A lesson of one frame.
+{
+  "format": "torus-lab-lesson",
+  "version": 1,
+  "id": "mine",
+  "title": "Mine",
+  "about": "What one crash takes.",
+  "minutes": 2,
+  "ring": { "nodes": ["2", "8", "c"], "keys": 4 },
+  "frames": [
+    {
+      "title": "Crash",
+      "text": "c goes.",
+      "ask": { "kind": "number", "ask": "How many keys are lost?", "of": "lost", "unit": "keys" },
+      "act": [{ "do": "crash", "node": "c" }, { "do": "wait", "for": "ideal" }],
+      "verb": "Go",
+      "after": "{lost} lost, {live} live.",
+    },
+  ],
+}
+`

@@ -1,0 +1,87 @@
+/** The modules of src/, and a lint rule that keeps their imports pointing down. ARCHITECTURE.md explains the layers. */
+import { dirname, relative, resolve, sep } from 'node:path'
+
+/** Packages that a module may not import, and what to do instead. */
+const ELECTRON = [/^electron(\/|$)/, 'Electron belongs to src/main/desktop and the preload: pass in what is needed.']
+const NEW_NODE = [/^node:(sqlite|sea|test)/, 'main and host run on Node 18.15 too: use a library from package.json.']
+const ALL = [/./, 'the protocol core takes a Transport, Clock, Random or Store (chord/ports.ts) and no package.']
+const SYSTEM = [/^(node:|electron|@grpc|ws$)/, 'take a Transport, Clock, Random or Handler (chord/ports.ts).']
+const NOT_ANYWHERE = [/^(node:|electron|@grpc|ws$|react)/, 'src/shared runs anywhere: plain data and zod only.']
+const NOT_SANDBOXED = [/^(node:|@grpc|ws$|zod)/, 'a sandboxed preload has no Node: call the main process over IPC.']
+const NOT_IN_WINDOW = [/^(node:|electron|@grpc|ws$)/, 'the window has no Node: call the lab through its LabConnection.']
+
+/** Each module with the modules that it may import and the packages that it may not. It is listed after all that it imports. */
+export const MODULES = {
+  shared: { imports: [], bans: [NOT_ANYWHERE] },
+  preload: { imports: ['shared'], bans: [NOT_SANDBOXED] },
+  renderer: { imports: ['shared'], bans: [NOT_IN_WINDOW] },
+  util: inMain(''),
+  chord: { ...inMain(''), bans: [ALL] },
+  store: inMain('chord'),
+  faults: { ...inMain('chord'), bans: [SYSTEM] },
+  rpc: inMain('util chord'),
+  sim: inMain('chord store faults rpc'),
+  invariants: inMain(''),
+  'model-check': inMain('chord invariants'),
+  interop: inMain('chord rpc'),
+  recorder: inMain('util'),
+  scenario: inMain('util chord faults rpc sim invariants model-check recorder'),
+  host: inMain('util chord store faults rpc interop recorder'),
+  lab: inMain('util chord store faults rpc sim invariants interop recorder scenario host'),
+  verify: inMain('util chord store faults rpc sim invariants scenario lab'),
+  startup: inMain('util'),
+  api: inMain('startup'),
+  gateway: inMain('util recorder startup api'),
+  desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
+  cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify startup api gateway')
+}
+
+/** The driver of `scenario --sim` builds a second lab from the simulator's parts, which lie above its module. */
+const EXCEPTIONS = { 'src/main/scenario/sim-stage.ts': ['lab', 'verify'] }
+
+function inMain(imports) {
+  return { imports: `shared ${imports}`.trim().split(' '), bans: [ELECTRON, NEW_NODE] }
+}
+
+/** The module of a path below the root; null for the composition root and for files outside src/. */
+function moduleOf(path) {
+  const [top, next, below] = path.split(sep)
+  if (top !== 'src') return null
+  if (next !== 'main') return next
+  return below === undefined || !below.includes('.') ? below : null
+}
+
+/** What is wrong with an import of `source` in the file at `path`, both below the root; null when nothing is. */
+function objection(path, source) {
+  const own = moduleOf(path)
+  if (own === null) return null
+  const rules = MODULES[own]
+  if (rules === undefined) return `unknown module: ${own}. Add it to scripts/lint/layers.mjs.`
+  if (!source.startsWith('.')) return rules.bans.find(([packages]) => packages.test(source))?.[1] ?? null
+  const target = relative('.', resolve(dirname(path), source))
+  if (!target.startsWith(`src${sep}`)) return null
+  if (target.split(sep).includes('test')) return 'product code does not import test support.'
+  const allowed = [own, ...rules.imports, ...(EXCEPTIONS[path.replaceAll(sep, '/')] ?? [])]
+  if (allowed.includes(moduleOf(target))) return null
+  const below = rules.imports.length === 0 ? 'nothing else of ours' : rules.imports.join(', ')
+  return `imports point down only: ${own} may import ${below}. Take what is needed as an argument.`
+}
+
+const imports = {
+  create(context) {
+    const path = relative(context.cwd, context.filename)
+    const check = (node) => {
+      const source = node.source?.value
+      const message = typeof source === 'string' ? objection(path, source) : null
+      if (message !== null) context.report({ node, message })
+    }
+    return {
+      ImportDeclaration: check,
+      ImportExpression: check,
+      ExportNamedDeclaration: check,
+      ExportAllDeclaration: check
+    }
+  }
+}
+
+export default { meta: { name: 'layers' }, rules: { imports } }

@@ -1,0 +1,21 @@
+import { type Reply, isCommand, parseRequest } from '../../shared/api/contract'
+import { refused } from '../../shared/api/connection'
+import { MAX_QUOTED_CHARS } from '../../shared/limits'
+import { quoted } from '../../shared/util/text'
+import type { DoorLab } from './lab-api'
+
+/** Answers one command as it comes in from a window: validated here, whichever door it came through; never throws. */
+export async function answer(lab: DoorLab, command: unknown, request: unknown): Promise<Reply> {
+  if (!isCommand(command))
+    return refused(
+      'invalid',
+      `unknown command: ${typeof command === 'string' ? command.slice(0, MAX_QUOTED_CHARS) : quoted(command)}`
+    )
+  const parsed = parseRequest(command, request)
+  if (!parsed.ok) return parsed
+  try {
+    return await lab.handle(command, parsed.request)
+  } catch (cause) {
+    return refused('internal', `${command} failed: ${cause instanceof Error ? cause.message : String(cause)}`)
+  }
+}

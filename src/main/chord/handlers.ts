@@ -1,0 +1,184 @@
+/** What a node answers to peers and clients: one function for each method. */
+import type { Consistency } from '../../shared/consistency'
+import type { NodeRef } from '../../shared/model'
+import { formatVersion } from './records/records'
+import { checkExpiry, checkOperation, checkPlace, checkValue } from './records/validation'
+import { ChordError } from './errors'
+import type { Method, Neighbours, ReplicaMethod, RequestOf, ResponseOf } from './messages'
+import type { NodeParts } from './parts'
+import { checkNeighbour } from './ring/foreign-rule'
+import { lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
+import { resolve, route } from './routing/lookup'
+import { SERVICE_METHODS, type ServiceMethod } from './services/methods'
+
+const NO_BYTES = new Uint8Array(0)
+
+/** One function for each method that peers and clients may call. */
+export type Answers = {
+  [M in Method]: (request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
+}
+
+type RingMethod = 'ping' | 'neighbours' | 'notify' | 'changed' | 'nudge' | 'route' | 'resolve' | 'fingers' | 'leaving'
+type DataMethod = 'write' | 'read' | 'bringHome'
+type ClientMethod = 'put' | 'get' | 'delete' | 'lookup'
+
+/** What clients ask for, done by this node on their behalf. */
+export interface ClientRequests {
+  put(
+    key: string,
+    value: Uint8Array,
+    ttlMs: number,
+    timeoutMs: number,
+    consistency: Consistency
+  ): Promise<RequestOutcome>
+  get(key: string, timeoutMs: number, consistency: Consistency): Promise<RequestOutcome>
+  delete(key: string, timeoutMs: number, consistency: Consistency): Promise<RequestOutcome>
+}
+
+/** All answers of a node; `requests` does what clients ask for. */
+export function answersOf(parts: NodeParts, requests: ClientRequests): Answers {
+  return {
+    ...ringAnswers(parts),
+    ...dataAnswers(parts),
+    ...replicaAnswers(parts),
+    ...clientAnswers(parts, requests),
+    ...serviceAnswers(parts)
+  }
+}
+
+/** What this node says of its place on the ring and of its range. */
+export function placeOf({ ring, storage }: NodeParts): Neighbours {
+  return ring.neighbours(storage.servedFrom)
+}
+
+/** An answer that only a node with a place on the ring can give: others take the error for "not there". */
+function member<A, B>(
+  { ring, self }: NodeParts,
+  answer: (request: A, timeoutMs: number) => B
+): (request: A, timeoutMs: number) => B {
+  return (request, timeoutMs) => {
+    if (ring.isOnRing) return answer(request, timeoutMs)
+    throw new ChordError('off-ring', `node is not on the ring: ${self.id}`)
+  }
+}
+
+function ringAnswers(parts: NodeParts): Pick<Answers, RingMethod> {
+  const { self, life, peers, ring, fingers, lookup, membership, maintenance } = parts
+  return {
+    ping: () => ({ node: self, life }),
+    neighbours: member(parts, () => placeOf(parts)),
+    notify: member(parts, ({ node, life: theirs, copies }: RequestOf<'notify'>) => {
+      peers.admit(node)
+      checkNeighbour(ring.copies, node, copies)
+      peers.heardLife(node.id, theirs)
+      return ring.rectify(node).then(() => ({}))
+    }),
+    changed: (place) => {
+      peers.admit(place.node)
+      peers.learn(place.node)
+      ring.announced(place)
+      maintenance.wake()
+      return {}
+    },
+    nudge: () => {
+      maintenance.wake()
+      return {}
+    },
+    route: member(parts, ({ id, avoid, near }: RequestOf<'route'>) => route(lookup, id, avoid, near)),
+    resolve: member(parts, async ({ id, hopsLeft }: RequestOf<'resolve'>) => ({
+      owner: await resolve(lookup, id, hopsLeft)
+    })),
+    fingers: () => ({ nodes: fingers.refs() }),
+    leaving: member(parts, (request: RequestOf<'leaving'>) => {
+      membership.heardFarewell(request)
+      return {}
+    })
+  }
+}
+
+function dataAnswers(parts: NodeParts): Pick<Answers, DataMethod> {
+  const { ranges, check } = parts
+  const { clock, hash } = parts.environment
+  return {
+    write: (request, timeoutMs) => {
+      checkPlace(request.keyId, request.key, hash)
+      checkValue(request.value)
+      checkExpiry(request.expiresAtMs, clock.wall())
+      checkOperation(request.operation)
+      return ranges.serving.write(request, timeoutMs)
+    },
+    read: (request, timeoutMs) => ranges.serving.read(request, timeoutMs),
+    bringHome: (request, timeoutMs) => {
+      request.records.forEach(check)
+      const { range } = request
+      return range === null
+        ? ranges.serving.bringHome(request, timeoutMs)
+        : ranges.gifts.take({ ...request, range }, timeoutMs)
+    }
+  }
+}
+
+/** What is said about views. */
+function replicaAnswers(parts: NodeParts): Pick<Answers, ReplicaMethod> {
+  const { ranges } = parts
+  const { replica } = ranges
+  return {
+    replicate: (request) => replica.replicate(request),
+    confirm: (request) => replica.confirm(request),
+    prepare: (request) => replica.prepare(request),
+    accept: (request) => replica.accept(request),
+    install: (request) => replica.onInstall(request),
+    // Whoever has said goodbye takes nothing any more: it would go with it.
+    push: member(parts, (request: RequestOf<'push'>) => replica.push(request)),
+    branches: (request) => replica.branches(request),
+    fetch: (request) => replica.fetch(request),
+    replacedWrites: (request) => replica.replacedWrites(request),
+    viewsOf: (request) => replica.viewsOf(request),
+    retire: ({ from }) => {
+      ranges.retire(from)
+      return {}
+    }
+  }
+}
+
+/** What is said to the protocols beside the ring. */
+function serviceAnswers({ services }: NodeParts): Pick<Answers, ServiceMethod> {
+  const answers = SERVICE_METHODS.map((method) => [
+    method,
+    (request: RequestOf<typeof method>, timeoutMs: number) => services.answer(method, request, timeoutMs)
+  ])
+  return Object.fromEntries(answers) as Pick<Answers, ServiceMethod>
+}
+
+function clientAnswers(parts: NodeParts, requests: ClientRequests): Pick<Answers, ClientMethod> {
+  const pathOf = (outcome: RequestOutcome): NodeRef[] => pathThrough(parts, outcome)
+  const boundedMs = (timeoutMs: number): number => Math.min(timeoutMs, REQUEST_TIMEOUT_MS)
+  return {
+    put: async ({ key, value, ttlMs, consistency }, timeoutMs) => {
+      const outcome = await requests.put(key, value, ttlMs, boundedMs(timeoutMs), consistency)
+      const version = outcome.version === null ? '' : formatVersion(outcome.version)
+      return { owner: outcome.owner, path: pathOf(outcome), version }
+    },
+    get: async ({ key, consistency }, timeoutMs) => {
+      const outcome = await requests.get(key, boundedMs(timeoutMs), consistency)
+      const { owner, record } = outcome
+      const value = record?.value ?? NO_BYTES
+      const expiresAtMs = record?.expiresAtMs ?? 0
+      return { found: record !== null, value, expiresAtMs, owner, path: pathOf(outcome) }
+    },
+    delete: async ({ key, consistency }, timeoutMs) => {
+      const outcome = await requests.delete(key, boundedMs(timeoutMs), consistency)
+      return { existed: outcome.existed, owner: outcome.owner, path: pathOf(outcome) }
+    },
+    lookup: async ({ id }) => {
+      const outcome = await lookupOwner(parts.lookup, id, false)
+      return { owner: outcome.owner, path: pathOf(outcome) }
+    }
+  }
+}
+
+/** The nodes that handled the request in order, this one first, the owner not counted. */
+function pathThrough({ self, peers }: NodeParts, outcome: RequestOutcome): NodeRef[] {
+  const asked = outcome.path.filter((hop) => hop.ok && hop.to !== outcome.owner.id)
+  return [self, ...asked.map((hop) => peers.ref(hop.to))]
+}

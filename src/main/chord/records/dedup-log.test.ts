@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest'
+import type { ReplacedWrite, StoredRecord } from '../messages'
+import { recordWith } from '../test/testing'
+import { MAX_REPLACED, replaced, ReplacedWrites, RETRY_MS } from './dedup-log'
+
+/** What an operation wrote at a moment. */
+const record = (operation: string, wallMs = 1, keyId = '50'): StoredRecord =>
+  recordWith({ operation, keyId, version: { wallMs, counter: 0, writer: '99' } })
+
+const notes = (...pairs: [StoredRecord, StoredRecord | null][]): ReplacedWrites => {
+  const writes = new ReplacedWrites()
+  for (const [before, by] of pairs) writes.add(replaced(before, by?.version ?? null), 0)
+  return writes
+}
+
+test('a write is known as long as what replaced it leads to what is held', () => {
+  const writes = notes([record('a', 1), record('b', 2)], [record('b', 2), record('c', 3)])
+  expect(writes.find('a', '50', record('c', 3))).toMatchObject({ operation: 'a' })
+  expect(writes.find('b', '50', record('c', 3))).toMatchObject({ operation: 'b' })
+  // It was left behind: what is held has another past.
+  expect(writes.find('a', '50', record('x', 3.5))).toBeUndefined()
+  expect(writes.find('a', '50', undefined)).toBeUndefined()
+})
+
+test('what two nodes did with the same writes stays apart, whoever is heard last', () => {
+  const [one, two, three] = [record('one', 1), record('two', 5), record('three', 6)]
+  const [lost, twoThere, fourThere] = [record('lost', 2), record('two', 3), record('four', 4)]
+  const here: [StoredRecord, StoredRecord][] = [
+    [one, two],
+    [two, three]
+  ]
+  const there: [StoredRecord, StoredRecord][] = [
+    [one, lost],
+    [lost, twoThere],
+    [twoThere, fourThere]
+  ]
+  for (const pairs of [
+    [...here, ...there],
+    [...there, ...here]
+  ]) {
+    const found = ['one', 'two', 'lost'].map(
+      (operation) => notes(...pairs).find(operation, '50', three)?.version.wallMs
+    )
+    expect(found).toEqual([1, 5, undefined])
+  }
+})
+
+test('a write without a name does not hide what it replaced', () => {
+  const writes = notes([record('a', 1), record('', 2)], [record('', 2), record('', 3)], [record('', 3), record('b', 4)])
+  expect(writes.find('a', '50', record('b', 4))).toMatchObject({ operation: 'a' })
+})
+
+test('a deletion that went by itself is in the past of what came next, and of nothing', () => {
+  const writes = notes([record('a', 1), record('deletion', 2)], [record('deletion', 2), null])
+  for (const held of [undefined, record('b', 3)])
+    for (const operation of ['a', 'deletion']) expect(writes.find(operation, '50', held)).toMatchObject({ operation })
+  expect(writes.find('a', '60', undefined)).toBeUndefined()
+})
+
+test('notes that lead in a circle, which nobody makes, are no riddle without an end', () => {
+  const writes = notes([record('a', 1), record('b', 2)], [record('b', 2), record('a', 1)], [record('c', 3), null])
+  expect(writes.find('c', '60', record('a', 1))).toBeUndefined()
+})
+
+test('it is forgotten when nobody may ask for it any more, and not before: then there is no room for others', () => {
+  const writes = new ReplacedWrites()
+  for (let i = 0; i < MAX_REPLACED; i++)
+    writes.add(replaced(record(`${i}`, i), { ...record('').version, wallMs: i + 1 }), 0)
+  const held = record('now', 1)
+  expect([writes.isFull(RETRY_MS - 1), writes.find('0', '50', held)]).toMatchObject([true, { operation: '0' }])
+  expect(writes.isFull(RETRY_MS + 1000)).toBe(false)
+  expect(writes.find('0', '50', held)).toBeUndefined()
+})
+
+test('they are told page by page, those of an arc alone', () => {
+  const writes = new ReplacedWrites()
+  const all = ['50', '70', '55', '50', '60'].map((keyId, i) =>
+    replaced(record(`${i}`, i, keyId), { wallMs: i, counter: 1, writer: '99' })
+  )
+  for (const write of all) writes.add(write, 0)
+  const of = (after?: ReplacedWrite): string[] => [...writes.of('40', '60', 0, after)].map((one) => one.operation)
+  expect([of(), of(all[0]), of(all[3]), of(replaced(record('forgotten'), null))]).toEqual([
+    ['0', '3', '2', '4'],
+    ['3', '2', '4'],
+    ['2', '4'],
+    ['0', '3', '2', '4']
+  ])
+})

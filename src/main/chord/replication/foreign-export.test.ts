@@ -1,0 +1,57 @@
+/** The last call to a plain node, whose answers a script gives. */
+import { expect, test } from 'vitest'
+import type { Id } from '../../../shared/ids'
+import { SimClock } from '../../sim/clock'
+import { ChordError } from '../errors'
+import type { GivenRange } from '../messages'
+import { Handover } from './foreign-export'
+
+const HEIR = { id: '60', life: 'a1', address: 'heir' }
+const ARC = { start: '20', end: '40' }
+type Answer = 'taken' | 'refused' | 'timeout'
+/** Where the heir's range begins each time that it is asked, and what it then answers to the last call. */
+type Turn = readonly [Id | 'silent' | 'dead' | 'restarted', Answer?]
+
+async function give(...turns: Turn[]) {
+  const [clock, said] = [new SimClock(), [] as string[]]
+  let turn: Turn = ['silent']
+  const peers = {
+    ask: () => {
+      turn = turns.shift() ?? ['silent']
+      const place = { life: turn[0] === 'restarted' ? 'b2' : 'a1', servedFrom: turn[0], predecessor: { id: '50' } }
+      return Promise.resolve(turn[0] === 'silent' || turn[0] === 'dead' ? null : place)
+    },
+    call: (_: Id, __: string, { range }: { range: GivenRange }) => {
+      said.push(`${range.start}-${range.end}`)
+      return turn[1] === 'taken' ? Promise.resolve({}) : Promise.reject(new ChordError(turn[1] ?? 'internal', ''))
+    },
+    isDead: () => turn[0] === 'dead',
+    learn: () => {}
+  }
+  const handover = new Handover({ peers, clock, replica: { party: { id: '80' } } } as never)
+  let outcome = 'waits'
+  void handover.give(HEIR, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
+  await clock.run(60_000)
+  return { handover, outcome, said: said.join(' ') }
+}
+
+test.each<[string, Turn[], string, string]>([
+  ['takes it', [['40', 'taken']], 'given', '20-40'],
+  ['refuses it', [['50', 'refused']], 'stays', '20-40'],
+  ['falls silent', [['40', 'timeout']], 'waits', '20-40'],
+  ['is silent, and then takes it', [['40', 'timeout'], ['silent'], ['40', 'taken']], 'given', '20-40 20-40'],
+  ['takes it, and the answer is lost', [['40', 'timeout'], ['20']], 'given', '20-40'],
+  ['dies', [['40', 'timeout'], ['dead']], 'stays', '20-40'],
+  ['has started again without the records', [['restarted']], 'stays', ''],
+  ['has begun a part of it by itself', [['30', 'taken']], 'given', '20-30']
+])('a range and a plain node that %s', async (_, turns, outcome, said) => {
+  expect(await give(...turns)).toMatchObject({ outcome, said })
+})
+
+test('what a plain node refused goes to its predecessor, and its own range does not', async () => {
+  const { handover } = await give(['50', 'refused'])
+  const heirs = ['40', '50', '58', '70', '80'].map((end) => handover.heirOf(end, HEIR.id, () => true))
+  expect(['40', '50'].map((end) => handover.refuserOf(end))).toEqual([HEIR.id, undefined])
+  expect(heirs).toEqual(['50', '50', '60', '60', '60'])
+  expect(handover.heirOf('40', HEIR.id, () => false)).toBe('60')
+})

@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest'
+import { MemoryRing } from '../test/memory-ring'
+import { after, bytes, inOrder, text, until } from '../test/ring-keys'
+import { KEY, setting } from '../test/three-copies'
+import type { ChordNode } from '../node'
+
+test('nobody is waited for at its old address that came back elsewhere', async () => {
+  const ring = new MemoryRing({ replicas: 2 })
+  await ring.start(5)
+  const [first, contact] = [0, 3].map((at) => inOrder(ring)[at]) as [ChordNode, ChordNode]
+  const members = [first, after(ring, first)]
+  await until(ring, () => first.views()?.every((view) => view.members.length === 2) === true)
+  // Nothing proves that their hosts are gone.
+  for (const { self } of members) ring.network.cutOff(self.address)
+  const back = members.map(({ self }) => ring.make(`${self.address} elsewhere`, self.id))
+  for (const one of back) void one.join([contact.self])
+  await until(ring, () => back.every(({ state }) => state === 'running'))
+  expect(back.map((one) => one.views()?.some(({ end }) => end === one.self.id))).toEqual([true, true])
+})
+
+test('silent members are not taken for dead because a single connection is refused', async () => {
+  const all = await setting()
+  const { ring, c, m, client } = all
+  // Nothing that M says or is told arrives, and every second connection that it tries is refused.
+  all.lose = ({ from, to }) => from === m || to === m
+  const transport = ring.network.transports.get(m.self.address)
+  if (transport === undefined) throw new Error('no transport')
+  const probe = transport.probe.bind(transport)
+  let probes = 0
+  transport.probe = (to, timeoutMs) => (probes++ % 2 === 0 ? Promise.resolve('refused') : probe(to, timeoutMs))
+  const before = m.get(KEY).catch(() => {})
+  await ring.finish(client.put(KEY, bytes('new'), 0))
+  await ring.finish(before)
+  await ring.clock.run(10_000)
+  const found = await ring.finish(
+    m.get(KEY).then(
+      ({ record }) => text(record?.value),
+      () => 'no answer'
+    )
+  )
+  expect({ found, serves: m.coordinates(c.self.id) }).toEqual({ found: 'no answer', serves: false })
+})
+
+test('a member that starts again before anybody misses it is replaced by its new life', async () => {
+  const { ring, c, m, client } = await setting()
+  // No connection ends and none is refused: only its answers tell the coordinator.
+  m.halt()
+  const again = ring.make(m.self.address, m.self.id)
+  ring.network.hang(c.self.address)
+  void again.join([client.self])
+  await ring.clock.run(100)
+  ring.network.resume(c.self.address)
+  await ring.clock.run(5000)
+  expect(await ring.finish(client.put(KEY, bytes('new'), 0, 5000, 'all'))).toMatchObject({ copies: 3 })
+  expect(c.views()[0]?.members.map(({ life }) => life)).toContain(again.life)
+})
+
+test('a coordinator that waits for its members does not suspect itself', async () => {
+  const all = await setting()
+  const { ring, c } = all
+  let asksItself = false
+  all.lose = ({ from, to, method }) => {
+    asksItself ||= from === to
+    return method === 'replicate'
+  }
+  await expect(ring.finish(c.put(KEY, bytes('new'), 0))).rejects.toMatchObject({ code: 'unavailable' })
+  expect(asksItself).toBe(false)
+})

@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest'
+import { PAGE, replaced } from '../records/dedup-log'
+import { recordWith } from '../test/testing'
+import { Outbox } from './replication-queue'
+
+test('a record does not go before all that it replaced, however much that is', async () => {
+  const sent: [number, number][] = []
+  const kept: string[] = []
+  const outbox = new Outbox({
+    send: (records, past) => {
+      sent.push([records.length, past.length])
+      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
+    },
+    onKept: ({ key }) => kept.push(key),
+    isRecent: () => true,
+    pause: () => Promise.resolve(),
+    soon: (task) => task()
+  })
+  const record = recordWith()
+  const past = Array.from({ length: PAGE + 1 }, (_, i) => replaced(record, { wallMs: i, counter: 0, writer: '99' }))
+  outbox.add(record, past)
+  while (kept.length === 0) await Promise.resolve()
+  expect({ sent, kept }).toEqual({
+    sent: [
+      [0, PAGE],
+      [1, 1]
+    ],
+    kept: ['k']
+  })
+})
+
+test('a member that takes nothing for long is kept no writes that nobody asks for again', async () => {
+  let isTaken = false
+  let arrived = 0
+  const written = 5000
+  const recent = 100
+  const record = recordWith()
+  let pauses = 0
+  const outbox = new Outbox({
+    send: (_, past) => {
+      if (!isTaken) return Promise.resolve(null)
+      arrived += past.length
+      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
+    },
+    onKept: () => {},
+    isRecent: ({ version }) => version.wallMs >= written - recent,
+    pause: () => {
+      // The same key is written again between two tries.
+      const wallMs = ++pauses
+      if (wallMs <= written)
+        outbox.add(record, [replaced({ ...record, version: { wallMs, counter: 0, writer: '99' } }, null)])
+      isTaken = wallMs > written
+      return Promise.resolve()
+    },
+    soon: (task) => task()
+  })
+  outbox.add(record, [])
+  while (arrived === 0) await Promise.resolve()
+  expect(arrived).toBe(recent + 1)
+})

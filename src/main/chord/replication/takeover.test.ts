@@ -1,0 +1,30 @@
+/** A range begins anew only where nobody serves it. */
+import { expect, test } from 'vitest'
+import { MemoryRing } from '../test/memory-ring'
+import type { ChordNode } from '../node'
+import { type Member, NO_PAST, type View } from './view'
+
+test('a joiner does not claim the range of a leaver whose heir its pointers skip', async () => {
+  const ring = new MemoryRing({ latencyMs: 5 })
+  const [before, joiner, leaver, heir, behind] = ['1', '3', '5', '7', '9'].map((digit) =>
+    ring.make(`node-${digit}`, digit.repeat(40))
+  ) as [ChordNode, ChordNode, ChordNode, ChordNode, ChordNode]
+  const memberOf = ({ self, life }: ChordNode): Member => ({ ...self, life })
+  const viewOf = (from: ChordNode, to: ChordNode, holder = to, epoch = 1): View => {
+    return { start: from.self.id, end: to.self.id, epoch, members: [memberOf(holder)], ...NO_PAST }
+  }
+  const [left, heirs] = [viewOf(before, leaver), viewOf(leaver, heir)]
+  const place = (node: ChordNode, predecessor: ChordNode, successor: ChordNode, views: View[]): void => {
+    const beliefs = { predecessor: predecessor.self, successors: [successor.self], others: [], views }
+    // The heir has joined a moment ago, and nobody points to it.
+    node.place({ ...beliefs, servedFrom: predecessor.self.id }, node !== heir)
+  }
+  ring.crash(leaver)
+  place(before, behind, joiner, [viewOf(behind, before), left])
+  place(joiner, before, behind, [left])
+  place(behind, joiner, before, [viewOf(heir, behind), heirs, left])
+  place(heir, leaver, behind, [viewOf(before, leaver, heir, 2), heirs])
+  await ring.clock.run(3000)
+  expect(ring.events.filter((event) => event.type === 'view-changed' && event.lossy)).toEqual([])
+  expect(joiner.epochAt(joiner.self.id)).toBeGreaterThanOrEqual(2)
+})

@@ -1,0 +1,186 @@
+import { describe, expect, test } from 'vitest'
+import { begin, type Change, type ChangeEffect, type ChangeInput, isQuorum, step } from './view-change-steps'
+import {
+  accept,
+  type Accepted,
+  type Ballot,
+  install,
+  noViews,
+  prepare,
+  type ReplicaState,
+  support
+} from './acceptor-steps'
+import { type Member, NO_PAST, type View } from './view'
+
+const member = (id: string, life = 'a'): Member => ({ id, life, address: `${id}:1` })
+const view = (epoch: number, ids: string, start = '1', end = '5'): View => ({
+  start,
+  end,
+  epoch,
+  members: [...ids].map((id) => member(id)),
+  ...NO_PAST
+})
+const ballot = (round: number, proposer: string): Ballot => ({ round, proposer })
+const holding = (id: string, ...views: View[]): ReplicaState => install(noViews({ id, life: 'a' }), views)
+
+describe('a member', () => {
+  const first = view(1, '579')
+
+  test('supports the coordinator of its view, and nobody else', () => {
+    const state = holding('7', first)
+    expect(support(state, member('5'), first, 40).answer.verdict).toBe('granted')
+    expect(support(state, member('5'), first, 40).state.acceptors[0]?.ceilingMs).toBe(40)
+    expect(support(state, member('5', 'b'), first, 40).answer.verdict).toBe('superseded')
+    expect(support(state, member('9'), first, 40).answer.verdict).toBe('superseded')
+  })
+
+  test('can be asked what became of its view, though it hears of that only when part of it was begun anew', () => {
+    const whole = view(2, '579')
+    const anew = view(3, '5', '3')
+    const state = holding('5', anew, whole)
+    expect(state.acceptors.map((one) => one.view)).toEqual([anew])
+    expect(state.ending.map((one) => one.view)).toEqual([whole])
+    expect(prepare(state, whole, ballot(1, '7')).answer.verdict).toBe('granted')
+    // Nothing is left to be found out.
+    expect(install(state, [view(3, '79', '1', '3')]).ending).toEqual([])
+  })
+
+  test('supports nobody after a promise, whatever comes of it', () => {
+    const { state, answer } = prepare(holding('7', first), first, ballot(1, '9'))
+    expect(answer.verdict).toBe('granted')
+    expect(support(state, member('5'), first, 0).answer.verdict).toBe('fenced')
+  })
+
+  test('keeps to the higher ballot', () => {
+    const { state } = prepare(holding('7', first), first, ballot(2, '7'))
+    expect(prepare(state, first, ballot(1, '9')).answer).toMatchObject({ verdict: 'outbid', promised: ballot(2, '7') })
+    expect(accept(state, first, ballot(1, '9'), [view(2, '9')]).answer.verdict).toBe('outbid')
+    expect(accept(state, first, ballot(2, '7'), [view(2, '7')]).answer.verdict).toBe('granted')
+  })
+
+  test('tells the next proposer what it accepted', () => {
+    const next = [view(2, '79')]
+    const { state } = accept(holding('7', first), first, ballot(1, '7'), next)
+    expect(prepare(state, first, ballot(2, '9')).answer.accepted).toEqual({ ballot: ballot(1, '7'), next })
+  })
+
+  test('refuses an old view with the newer one', () => {
+    const next = view(2, '79')
+    const state = install(holding('7', first), [next])
+    expect(support(state, member('5'), first, 0).answer).toMatchObject({ verdict: 'superseded', newer: [next] })
+    expect(prepare(state, first, ballot(9, '5')).answer.verdict).toBe('superseded')
+    expect(install(state, [first])).toBe(state)
+  })
+
+  test('takes part of a view for all of it: an arc that was split is over', () => {
+    const state = install(holding('7', first), [view(2, '357', '1', '3')])
+    expect(state.acceptors.map((one) => one.view.epoch)).toEqual([2])
+    expect(support(state, member('5'), first, 0).answer.verdict).toBe('superseded')
+  })
+
+  test('knows nothing of a view that means another life', () => {
+    expect(prepare(noViews({ id: '7', life: 'b' }), first, ballot(1, '9')).answer.verdict).toBe('stranger')
+    expect(install(noViews({ id: '7', life: 'b' }), [first]).acceptors).toEqual([])
+  })
+
+  test('learns of a view by the proposer of the next one', () => {
+    const { state, answer } = prepare(noViews({ id: '7', life: 'a' }), first, ballot(1, '9'))
+    expect(answer.verdict).toBe('granted')
+    expect(support(state, member('5'), first, 0).answer.verdict).toBe('fenced')
+  })
+})
+
+/** Runs a change on inputs. Returns where it ends, and all that it wanted done. */
+function run(change: Change, ...inputs: ChangeInput[]): { state: Change; effects: ChangeEffect[] } {
+  let state = change
+  const effects: ChangeEffect[] = []
+  for (const input of inputs) {
+    const next = step(state, input)
+    state = next.state
+    effects.push(...next.effects)
+  }
+  return { state, effects }
+}
+
+const promise = (id: string, accepted: Accepted | null = null, ceilingMs = 0): ChangeInput => ({
+  type: 'promised',
+  from: member(id),
+  accepted,
+  ceilingMs
+})
+const collected = (id: string): ChangeInput => ({ type: 'collected', from: member(id) })
+const pushed = (id: string): ChangeInput => ({ type: 'pushed', to: member(id) })
+const accepted = (id: string): ChangeInput => ({ type: 'accepted', from: member(id) })
+const dead = (id: string): ChangeInput => ({ type: 'dead', party: member(id) })
+
+describe('a proposer', () => {
+  const takeover = begin(view(1, '579'), member('7'), ballot(1, '7'), [view(2, '79')])
+
+  test('takes over in the order of its phases', () => {
+    const one = run(takeover, promise('7', null, 10), promise('9', null, 30))
+    expect(one.effects).toEqual([{ do: 'collect', from: member('9') }])
+    const two = run(one.state, collected('9'))
+    expect(two.effects).toEqual([{ do: 'push', to: member('9') }])
+    const three = run(two.state, pushed('9'))
+    expect(three.effects).toEqual([{ do: 'accept', next: [{ ...view(2, '79'), floorMs: 30 }] }])
+    const four = run(three.state, accepted('7'), accepted('9'))
+    expect(four.state.phase).toBe('decided')
+    expect(four.effects.map((effect) => effect.do)).toEqual(['install'])
+  })
+
+  test('decides what may have been decided before, of the highest ballot', () => {
+    const [lower, higher] = [[view(2, '5')], [view(2, '9')]]
+    const { state } = run(
+      takeover,
+      promise('7', { ballot: ballot(1, '5'), next: lower }),
+      promise('9', { ballot: ballot(2, '5'), next: higher }),
+      collected('9')
+    )
+    expect(state.next).toEqual(higher)
+  })
+
+  test('waits for the coordinator to come to hold everything', () => {
+    const join = begin(view(1, '579'), member('5'), ballot(1, '5'), [
+      view(2, '357', '1', '3'),
+      view(2, '579', '3', '5')
+    ])
+    const one = run(join, promise('5'), promise('7'), pushed('7'))
+    expect(one.state.phase).toBe('pushing')
+    expect(run(one.state, pushed('3')).state.phase).toBe('accepting')
+  })
+
+  test('gives up at once when too few of the members to come are left to hold everything', () => {
+    const change = begin(view(1, '579'), member('7'), ballot(1, '7'), [view(2, '79')])
+    const one = run(change, promise('7'), dead('5'), dead('9'))
+    expect(one.state.phase).toBe('pushing')
+    expect(run(one.state, { type: 'unreached', to: member('9') }).state.phase).toBe('failed')
+  })
+
+  test('of a coordinator collects nothing: it ordered every write', () => {
+    const change = begin(view(1, '579'), member('5'), ballot(1, '5'), [view(2, '57')])
+    expect(run(change, promise('5'), promise('7')).effects.map((effect) => effect.do)).toEqual(['push'])
+  })
+
+  test('goes on with all that live when most are proven dead, and says what that may have cost', () => {
+    const one = run(takeover, promise('7'), dead('5'))
+    expect(one.state.phase).toBe('preparing')
+    const two = run(one.state, dead('9'))
+    expect(two.state.phase).not.toBe('preparing')
+    expect(two.state.next[0]?.lossy).toBe(true)
+  })
+
+  test('says that nothing can be missing while fewer are dead than acknowledge a write', () => {
+    const change = begin(view(1, '57'), member('7'), ballot(1, '7'), [view(2, '7')])
+    const { state } = run(change, promise('7'), dead('5'))
+    expect(state.next[0]?.lossy).toBe(false)
+  })
+})
+
+test('a quorum is more than half, or everybody who is not proven dead', () => {
+  const acceptor = view(1, '579b')
+  expect(isQuorum(acceptor, [member('5'), member('7')], [])).toBe(false)
+  expect(isQuorum(acceptor, [member('5'), member('7')], [member('9')])).toBe(false)
+  expect(isQuorum(acceptor, [member('5'), member('7')], [member('9'), member('b')])).toBe(true)
+  expect(isQuorum(acceptor, [member('5'), member('7'), member('9')], [])).toBe(true)
+  expect(isQuorum(acceptor, [member('5'), member('7', 'b'), member('9')], [])).toBe(false)
+})

@@ -1,0 +1,86 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { clockwiseFrom, type Id, idSpace, inArc, toId } from '../../../shared/ids'
+import { MemoryRing } from '../test/memory-ring'
+import type { ChordNode } from '../node'
+import { foldFingers, sameFingers } from '../routing/fingers'
+import { Founding } from './static-bootstrap'
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
+
+/** `count` nodes of one ring that all have their places, and have asked nobody yet. */
+function founders(ring: MemoryRing, count: number): ChordNode[] {
+  const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
+  const { space, successors, replicas } = ring
+  const founding = new Founding(
+    nodes.map(({ self, life }) => ({ ...self, life })),
+    { space, successors, replicas }
+  )
+  for (const node of nodes) node.placeAsFounder(founding.placeOf(node.self.id))
+  return nodes
+}
+
+const verifyAll = (ring: MemoryRing, nodes: readonly ChordNode[]): Promise<unknown> =>
+  ring.finish(Promise.all(nodes.map((node) => node.finishFounding())))
+
+describe('the place of a founder', () => {
+  const space = idSpace(6)
+  const ids = fc.uniqueArray(fc.integer({ min: 0, max: 63 }), { minLength: 2, maxLength: 20 })
+
+  test('is between the founders around it, with the fingers and the views that a scan of all of them gives', () => {
+    fc.assert(
+      fc.property(ids, fc.integer({ min: 1, max: 4 }), (places, replicas) => {
+        const all = places.map((place) => toId(space, BigInt(place)))
+        const members = all.map((id) => ({ id, life: `life of ${id}`, address: `host:${id}` }))
+        const founding = new Founding(members, { space, successors: 3, replicas })
+        for (const id of all) {
+          const others = [...all].sort(clockwiseFrom(id)).slice(1)
+          const { predecessor, successors, others: fingers, servedFrom, views = [] } = founding.placeOf(id)
+          expect([predecessor.id, servedFrom]).toEqual([others.at(-1), others.at(-1)])
+          expect(successors.map((one) => one.id)).toEqual(others.slice(0, 3))
+          const known = [...fingers, ...successors].map((one) => one.id)
+          expect(sameFingers(foldFingers(space, id, known), foldFingers(space, id, others))).toBe(true)
+          const holdersOf = (end: Id): Id[] => [...all].sort(clockwiseFrom(end)).slice(0, replicas)
+          expect(views.every((view) => view.members.map((one) => one.id).join() === holdersOf(view.end).join())).toBe(
+            true
+          )
+          const own = views.filter(({ members: holders }) => holders.some((one) => one.id === id)).map(({ end }) => end)
+          const wanted = all.filter((end) => holdersOf(end).includes(id))
+          expect(own.sort()).toEqual(wanted.sort())
+          for (const [i, view] of views.entries())
+            expect(views.slice(i + 1).every((other) => !inArc(view.start, other.end, view.end))).toBe(true)
+        }
+      })
+    )
+  })
+})
+
+describe('a ring that many nodes begin together', () => {
+  test.each([1, 3])('is right when each has asked its successor: %i copies', async (replicas) => {
+    const ring = new MemoryRing({ replicas })
+    const nodes = founders(ring, 70)
+    expect(nodes.every(({ state }) => state === 'starting')).toBe(true)
+    await verifyAll(ring, nodes)
+    expect(ring.wrong()).toEqual([])
+    // Nothing was told that all knew: each node asked the one behind it.
+    expect(ring.events.filter(({ type }) => type === 'peer-dead' || type === 'view-changed')).toHaveLength(70)
+    await ring.finish((nodes[0] as ChordNode).put('k', bytes('v'), 0))
+    expect((await ring.finish((nodes[1] as ChordNode).get('k'))).record?.value).toEqual(bytes('v'))
+  })
+
+  test.each([1, 3])('goes on without founders that end before they asked anybody: %i copies', async (replicas) => {
+    const ring = new MemoryRing({ replicas })
+    const nodes = founders(ring, 30)
+    const inOrder = [...nodes].sort((a, b) => (a.self.id < b.self.id ? -1 : 1))
+    const ended = inOrder.slice(4, 6)
+    for (const node of ended) ring.crash(node)
+    await verifyAll(
+      ring,
+      nodes.filter((node) => !ended.includes(node))
+    )
+    await ring.settle()
+    expect(ring.nodes.size).toBe(28)
+    const first = inOrder[0] as ChordNode
+    for (let i = 0; i < 40; i++) await ring.finish(first.put(`k${i}`, bytes('v'), 0))
+  })
+})

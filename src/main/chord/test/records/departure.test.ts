@@ -1,0 +1,184 @@
+/** Leaves that lost something once, each as it was worked out by hand: docs/protocol.md §7. */
+import { describe, expect, test } from 'vitest'
+import { MemoryRing } from '../memory-ring'
+import type { ChordNode } from '../../node'
+import { after, bytes, fill, inOrder, missing, ownerOf, until } from '../ring-keys'
+
+describe('a leave', () => {
+  test('whose taker crashes in the middle loses nothing of the leaver', async () => {
+    const ring = new MemoryRing()
+    await ring.start(8)
+    const keys = await fill(ring, 400)
+    const leaver = inOrder(ring)[3] as ChordNode
+    const taker = after(ring, leaver)
+    const held = new Set([...(ring.stores.get(taker.self.id)?.range('', '') ?? [])].map((record) => record.key))
+    const before = ring.network.calls.get('push')
+    const leave = leaver.leave(10_000)
+    await until(ring, () => ring.network.calls.get('push') !== before)
+    ring.crash(taker)
+    const outcome = await ring.finish(leave)
+    expect(outcome).toMatchObject({ complete: true, keysAtStake: 0, stays: false })
+    ring.crash(leaver)
+    await ring.settle()
+    expect(await missing(ring, keys)).toEqual(keys.filter((key) => held.has(key)))
+  })
+
+  test.each([300, 1500, 3000])(
+    'whose taker hangs for %i ms loses no write that the leaver acknowledged',
+    async (ms) => {
+      const ring = new MemoryRing()
+      await ring.start(8)
+      const keys = await fill(ring, 200)
+      const leaver = inOrder(ring)[3] as ChordNode
+      const mine = keys.filter((key) => ownerOf(ring, key) === leaver)
+      const taker = after(ring, leaver)
+      const before = ring.network.calls.get('push')
+      const leave = leaver.leave(10_000)
+      await until(ring, () => ring.network.calls.get('push') !== before)
+      ring.network.hang(taker.self.address)
+      const written: string[] = []
+      for (const key of mine) {
+        const put = leaver.put(key, bytes(`value of ${key}`), 0).then(
+          () => written.push(key),
+          () => {}
+        )
+        await ring.finish(put)
+      }
+      await ring.clock.run(ms)
+      ring.network.resume(taker.self.address)
+      const outcome = await ring.finish(leave)
+      expect(outcome.complete).toBe(true)
+      ring.crash(leaver)
+      await ring.settle()
+      expect(await missing(ring, keys)).toEqual([])
+    }
+  )
+
+  test('that cannot be finished says what is at stake, and the node runs on', async () => {
+    const ring = new MemoryRing()
+    await ring.start(2)
+    const keys = await fill(ring, 60)
+    const [leaver, other] = inOrder(ring) as [ChordNode, ChordNode]
+    const mine = keys.filter((key) => ownerOf(ring, key) === leaver)
+    ring.network.hang(other.self.address)
+    const outcome = await ring.finish(leaver.leave(3000))
+    expect(outcome).toMatchObject({ complete: false, keysAtStake: mine.length, stays: true })
+    expect(outcome.reason).toMatch(/before the deadline|no other node/)
+    expect(leaver.state).toBe('running')
+    ring.network.resume(other.self.address)
+    await ring.settle()
+    expect(await missing(ring, keys)).toEqual([])
+    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
+  })
+
+  test('takes no tombstone along while the others are only silent, and goes with them when nobody is left', async () => {
+    const ring = new MemoryRing()
+    await ring.start(2)
+    const keys = await fill(ring, 20)
+    const [leaver, other] = inOrder(ring) as [ChordNode, ChordNode]
+    for (const key of keys) await ring.finish(leaver.delete(key))
+    ring.network.hang(other.self.address)
+    // Long enough to take itself for the whole ring.
+    await ring.clock.run(30_000)
+    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: false, keysAtStake: 0, stays: true })
+    ring.network.resume(other.self.address)
+    await ring.settle()
+    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
+    // Its tombstones go with the last one of all.
+    expect(await ring.finish(other.leave(3000))).toMatchObject({ keysAtStake: 0, stays: false })
+  })
+
+  test('goes with what it holds when it was told to', async () => {
+    const ring = new MemoryRing()
+    await ring.start(1)
+    await fill(ring, 3)
+    const [only] = inOrder(ring) as [ChordNode]
+    const outcome = await ring.finish(only.leave(1000, { abandonKeys: true }))
+    expect(outcome).toMatchObject({ complete: false, keysAtStake: 3, stays: false })
+    expect(only.state).toBe('stopped')
+  })
+
+  test.each([1500, 12_000, 20_000])(
+    'soon after it was resumed from %i ms loses nothing that only it held',
+    async (ms) => {
+      const ring = new MemoryRing()
+      await ring.start(8)
+      const keys = await fill(ring, 300)
+      const hung = inOrder(ring)[4] as ChordNode
+      ring.network.hang(hung.self.address)
+      await ring.clock.run(ms)
+      ring.network.resume(hung.self.address)
+      const outcome = await ring.finish(hung.leave(10_000))
+      expect(outcome).toMatchObject({ complete: true, stays: false })
+      ring.crash(hung)
+      await ring.settle()
+      expect(await missing(ring, keys)).toEqual([])
+    }
+  )
+
+  test('right after a restart takes nothing along that came back from the disk', async () => {
+    // At one of these moments the node finds that nobody serves its range, while its records are already going home.
+    for (let moment = 0; moment <= 15; moment++) {
+      const ring = new MemoryRing()
+      await ring.start(5)
+      const keys = await fill(ring, 40)
+      const crashed = inOrder(ring)[2] as ChordNode
+      const disk = ring.stores.get(crashed.self.id)
+      ring.crash(crashed)
+      const back = ring.make(crashed.self.address, crashed.self.id, disk)
+      await ring.finish(back.join([(inOrder(ring)[0] as ChordNode).self]))
+      await ring.clock.run(moment / 10)
+      const outcome = await ring.finish(back.leave(10_000))
+      expect(outcome).toMatchObject({ complete: true, stays: false })
+      ring.crash(back)
+      await ring.settle()
+      expect({ moment, missing: await missing(ring, keys) }).toEqual({ moment, missing: [] })
+    }
+  })
+
+  test('of a newcomer that gets its range while it says goodbye takes no acknowledged write along', async () => {
+    // At some of these moments its range is on the way to it. The silent peer makes the goodbye long.
+    for (let moment = 10; moment <= 20; moment++) {
+      const ring = new MemoryRing()
+      await ring.start(6)
+      const [contact] = inOrder(ring) as [ChordNode]
+      const leaver = ring.make('newcomer')
+      const [next, silent] = [after(ring, leaver), after(ring, leaver, 3)]
+      const keys = Array.from({ length: 200 }, (_, i) => `key-${i}`).filter((key) => ownerOf(ring, key) === leaver)
+      ring.network.hang(silent.self.address)
+      await ring.finish(leaver.join([contact.self]))
+      await ring.clock.run(moment / 10)
+      const leave = leaver.leave(5000)
+      const written: string[] = []
+      const puts = keys.map(async (key, i) => {
+        await new Promise<void>((resolve) => ring.clock.deadline(2 * i, resolve))
+        return next.put(key, bytes(`value of ${key}`), 0).then(
+          () => written.push(key),
+          () => {}
+        )
+      })
+      await ring.clock.run(100)
+      ring.network.resume(silent.self.address)
+      expect(await ring.finish(leave)).toMatchObject({ complete: true, stays: false })
+      ring.crash(leaver)
+      await ring.finish(Promise.all(puts))
+      await ring.settle()
+      expect({ moment, missing: await missing(ring, written) }).toEqual({ moment, missing: [] })
+    }
+  })
+
+  test('is heard of by everybody who may point there: nobody finds the leaver silent', async () => {
+    const ring = new MemoryRing()
+    await ring.start(24)
+    await ring.clock.run(20_000)
+    const leaver = inOrder(ring)[7] as ChordNode
+    const from = ring.events.length
+    await ring.leave(leaver)
+    await ring.clock.run(5000)
+    const evidence = ring.events
+      .slice(from)
+      .flatMap((event) => (event.type === 'peer-dead' && event.peer === leaver.self.id ? [event.evidence] : []))
+    expect(evidence.filter((one) => one === 'told').length).toBeGreaterThan(8)
+    expect(evidence).not.toContain('timeout')
+  })
+})

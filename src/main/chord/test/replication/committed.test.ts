@@ -1,0 +1,112 @@
+/** What is read, and what is acknowledged: only what a majority of the view holds, whatever gets lost. */
+import { bytes, inOrder, until } from '../ring-keys'
+import { KEY, setting } from '../three-copies'
+import { expect, test } from 'vitest'
+
+test('a write that is acknowledged is held by somebody, though its coordinator died while the view changed', async () => {
+  const all = await setting()
+  const { ring, c, p, m, client, heldAt } = all
+  // 1. C stores the write; its messages to the members are lost, and what P asks it.
+  let isSilent = true
+  let isFetching = false
+  all.lose = ({ from, to, method }) => {
+    // 2. P takes C for silent and asks for promises: that arrives.
+    if (from === p && to === c && method === 'prepare') isSilent = false
+    if (from === p && to === c && method === 'fetch') isFetching = true
+    return (isSilent && from === p && to === c) || (from === c && method === 'replicate')
+  }
+  const put = client.put(KEY, bytes('new'), 0)
+  put.catch(() => {})
+  await until(ring, () => heldAt(c) === 'new')
+  // 3. C has promised, and dies before P has what it holds.
+  await until(ring, () => isFetching)
+  expect([heldAt(p), heldAt(m)]).toEqual(['old', 'old'])
+  ring.crash(c)
+  // 4. The client's node tries again by itself.
+  const { copies } = await ring.finish(put)
+  const holders = inOrder(ring).filter((one) => heldAt(one) === 'new').length
+  expect({ acknowledgedOn: copies, holders, read: await all.read(client) }).toMatchObject({ read: 'new' })
+})
+
+test.each([
+  ['lives', 1],
+  ['lives', 2],
+  ['dies', 2]
+])(
+  'a write is read that C acknowledged when it ended its view, and C %s; pushes that failed: %i',
+  async (fate, failures) => {
+    const all = await setting()
+    const { ring, c, p, m, client, reader, heldAt } = all
+    // P does not reach C, takes it for silent, and proposes {P, M}. It accepts that itself, and nobody else hears of that.
+    let hasAccepted = false
+    all.lose = ({ from, to, method }) => {
+      if (from === p && method === 'accept') hasAccepted = true
+      if ((from === p && (to === c || method === 'accept')) || (from === client && to === c)) return true
+      // Later C proposes anew, and P answers it before M does.
+      return from === c && to === m && method === 'prepare'
+    }
+    client.get(KEY, 1000).catch(() => {})
+    await until(ring, () => hasAccepted)
+    // C brings the members to come what it holds: once that fails.
+    const failed = new Set<unknown>()
+    all.breaks = ({ from, to, method }) => {
+      if (from !== c || method !== 'branches' || failed.has(to) || (to === m && failures === 1)) return false
+      failed.add(to)
+      return true
+    }
+    const { owner, tookMs } = await ring.finish(c.put(KEY, bytes('new'), 0))
+    const by = owner.id === c.self.id ? 'c' : 'another'
+    all.lose = () => false
+    const held = { p: heldAt(p), m: heldAt(m) }
+    if (fate === 'dies') ring.crash(c)
+    await until(ring, () => p.coordinates(ring.hash(KEY)))
+    expect({ by, tookMs, held, read: await all.read(reader) }).toMatchObject({ read: 'new' })
+  }
+)
+
+test('what was read once is read again, though the coordinator that answered has died', async () => {
+  const all = await setting()
+  const { ring, c, p, m, client, heldAt } = all
+  // P takes C for silent. Its question for a promise arrives, and what it fetches; what C asks others does not, nor "accept".
+  let isSilent = true
+  all.lose = ({ from, to, method }) => {
+    if (from === p && to === c && method === 'prepare') isSilent = false
+    if (from === p && to === c) return isSilent || method === 'accept'
+    return from === c && (method === 'replicate' || method === 'prepare')
+  }
+  // What P fetches from C arrives when M has been brought what P held.
+  all.delayMs = ({ from, to, method }) => (from === p && to === c && method === 'fetch' ? 25 : 0)
+  // C stores a write that reaches no member, and its client gives up.
+  client.put(KEY, bytes('new'), 0, 900).catch(() => {})
+  await until(ring, () => heldAt(c) === 'new')
+  await until(ring, () => p.coordinates(ring.hash(KEY)))
+  expect([heldAt(p), heldAt(m)]).toEqual(['new', 'old'])
+  const first = await all.read(client)
+  const heldByM = heldAt(m)
+  ring.crash(p)
+  const second = await all.read(client)
+  expect({ first, heldByM, second }).toMatchObject({ second: first })
+})
+
+test('a write to all copies is on as many as it says', async () => {
+  const all = await setting(5, 3)
+  const { ring, c, p, m, heldAt } = all
+  ring.network.hang(m.self.address)
+  const outcome = await ring.finish(c.put(KEY, bytes('new'), 0, 5000, 'all').catch(() => ({ copies: 0, members: 0 })))
+  const holders = inOrder(ring).filter((one) => heldAt(one) === 'new').length
+  expect(outcome.copies, `${outcome.copies} of ${outcome.members}, ${heldAt(p)}`).toBeLessThanOrEqual(holders)
+})
+
+test.each(['hangs', 'is 50 ms further away'])(
+  'a read gives what was acknowledged last, while an older write waits for a copy that %s',
+  async (why) => {
+    const all = await setting()
+    const { ring, c, m, client, reader } = all
+    if (why === 'hangs') ring.network.hang(m.self.address)
+    else all.delayMs = ({ from, to, method }) => (from === c && to === m && method === 'replicate' ? 50 : 0)
+    client.put(KEY, bytes('one'), 0, 5000, 'all').catch(() => {})
+    await ring.clock.run(20)
+    await ring.finish(client.put(KEY, bytes('two'), 0))
+    expect(await all.read(reader)).toBe('two')
+  }
+)

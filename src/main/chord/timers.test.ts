@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { SimClock } from '../sim/clock'
+import { deferred, insist, inTime, pause } from './timers'
+
+test('a pause is over when its time is, and one of a past time at once', async () => {
+  const clock = new SimClock()
+  const order: string[] = []
+  void pause(clock, 20).then(() => order.push('20'))
+  void pause(clock, -5).then(() => order.push('-5'))
+  await clock.run(10)
+  expect(order).toEqual(['-5'])
+  await clock.run(10)
+  expect(order).toEqual(['-5', '20'])
+})
+
+test('what comes in time is what was awaited, with its error; what comes too late is null', async () => {
+  const clock = new SimClock()
+  const { promise, resolve } = deferred<number>()
+  const late = inTime(clock, promise, 50)
+  const soon = inTime(clock, promise, 150)
+  const ever = inTime(clock, promise, Number.POSITIVE_INFINITY)
+  const failed = inTime(clock, Promise.reject(new Error('no way')), 50)
+  await expect(failed).rejects.toThrow('no way')
+  await clock.run(100)
+  resolve(7)
+  expect([await late, await soon, await ever]).toEqual([null, 7, 7])
+})
+
+test('over a slow link the last of ten questions still has time for its answer', async () => {
+  const clock = new SimClock()
+  let asked = 0
+  const answer = insist(clock, 500, () => {
+    const isLost = ++asked < 10
+    return pause(clock, 250).then(() => (isLost ? null : 'alive'))
+  })
+  await clock.run(1000)
+  expect(await answer).toBe('alive')
+})

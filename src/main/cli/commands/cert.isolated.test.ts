@@ -1,0 +1,77 @@
+/** A ring of nodes with certificates, as people start and use it. */
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test, vi } from 'vitest'
+import { printed, ran, type Ran } from '../test/testing'
+
+const folder = mkdtempSync(join(tmpdir(), 'cert-'))
+const [ring, client, other] = ['ring', 'client', 'other'].map((name) => join(folder, name)) as [string, string, string]
+const commands: Promise<Ran>[] = []
+
+async function node(...args: string[]): Promise<string> {
+  const command = ran('node', '--json', '--leave-within', '1s', '--tls', ring, ...args)
+  commands.push(command)
+  await vi.waitFor(() => expect(printed(command)).toContain('"running"'))
+  return (JSON.parse(printed(command).split('\n')[0]!) as { address: string }).address
+}
+
+afterAll(async () => {
+  process.emit('SIGTERM', 'SIGTERM')
+  await Promise.all(commands)
+  rmSync(folder, { recursive: true })
+})
+
+test('nodes make their own certificates, programs are given one, and all others are turned away', async () => {
+  const first = await node()
+  await node('--join', first)
+  expect(statSync(join(ring, 'authority-key.pem')).mode & 0o777).toBe(0o600)
+  const made = await ran('cert', '--tls', ring, '--out', client, '--json')
+  expect(made).toMatchObject({ code: 0, err: '' })
+  const { serial } = JSON.parse(made.out) as { serial: string }
+  const at = ['--at', first, '--tls', client]
+  expect(await ran('put', 'k', 'v', ...at)).toMatchObject({ code: 0, err: '' })
+  expect((await ran('status', ...at)).out).toContain('2 nodes · each names the next')
+
+  const says = async (...args: string[]): Promise<string> => (await ran('status', '--at', first, ...args)).err
+  expect(await says()).toContain(`node refuses: ${first}: it speaks TLS, and no certificate was shown`)
+  await ran('cert', '--tls', join(folder, 'foreign'), '--out', other)
+  const foreign = await ran('status', '--at', first, '--tls', other)
+  const ofAnother = 'certificate is of another ring'
+  expect([foreign.code, foreign.err]).toEqual([2, expect.stringContaining(`node refuses: ${first}: ${ofAnother}`)])
+  const join2 = await ran('node', '--join', first, '--tls', join(folder, 'foreign'))
+  expect([join2.code, join2.err]).toEqual([
+    2,
+    expect.stringContaining(`join address refuses this node: ${first}: ${ofAnother}`)
+  ])
+  const plain = await ran('node', '--join', first)
+  expect(plain.err).toContain(`join address refuses this node: ${first}: it speaks TLS, and no certificate was shown`)
+  const short = join(folder, 'short')
+  await ran('cert', '--tls', ring, '--out', short, '--expires', '1s')
+  await vi.waitFor(async () => expect(await says('--tls', short)).toContain('certificate.pem expired: 2'))
+
+  expect((await ran('cert', '--tls', ring, '--revoke', serial)).code).toBe(0)
+  expect(readFileSync(join(ring, 'revoked.txt'), 'utf8')).toBe(`${serial}\n`)
+  await vi.waitFor(async () => expect(await says('--tls', client)).toContain(`certificate is not taken: ${serial}`))
+}, 120_000)
+
+test('bad input is named, and nothing is written', async () => {
+  const cases: [string[], string][] = [
+    [['--out', client], `there is one already: ${join(client, 'certificate.pem')}`],
+    [[], 'cert wants --out or --revoke, one of them'],
+    [['--revoke', 'xyz'], '--revoke is no serial number: xyz'],
+    [['--out', other, '--role', 'peer'], '--role peer wants the address of its node: --for'],
+    [['--out', other, '--role', 'king'], '--role is none of peer, client, observer, admin: king']
+  ]
+  for (const [args, says] of cases) {
+    const { code, err } = await ran('cert', '--tls', ring, ...args)
+    expect([code, err]).toEqual([2, expect.stringContaining(says)])
+  }
+  expect((await ran('cert', '--tls', client, '--out', other)).err).toContain(
+    `no authority, only a certificate, in folder: ${client}`
+  )
+  const missing = join(folder, 'missing')
+  expect((await ran('get', 'k', '--at', '127.0.0.1:1', '--tls', missing)).err).toContain(
+    `certificates cannot be used: ${missing}`
+  )
+})

@@ -1,0 +1,151 @@
+/** A folder with a ring's certificates: made, read, and read again when it changes. */
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
+import { OptionError } from '../../startup/options'
+import {
+  AUTHORITY_FILE,
+  OWN_FILES as OWN,
+  readCertificate,
+  REVOKED_FILE as REVOKED,
+  revokedIn
+} from '../../rpc/security/certificate-folder'
+import { makeFolders } from '../../util/make-folders'
+import { readTextFileSync } from '../../util/regular-file'
+import { writeNamed, writeNew } from '../../util/write-whole'
+import { issue, newAuthority, type Pair } from '../../rpc/security/authority'
+import { RingTls, type TlsMaterial } from '../../rpc/security/ring-tls'
+import { remark } from '../terminal'
+
+const AUTHORITY = [AUTHORITY_FILE, 'authority-key.pem'] as const
+
+/** How long the certificate holds that a node makes for itself; it makes the next one after half of that. */
+const OWN_MS = 24 * 3_600_000
+/** How often the folder is looked into, ms: as long may a revoked certificate hold. */
+const LOOK_MS = 10_000
+
+/** The authority in a folder, made when there is none; null in a folder that holds a single certificate. Throws OptionError. */
+export async function authorityIn(folder: string): Promise<Pair | null> {
+  try {
+    if (existsSync(join(folder, AUTHORITY[1]))) return readPair(folder, AUTHORITY)
+    if (existsSync(join(folder, OWN[0]))) return null
+    const authority = await newAuthority()
+    writePair(folder, AUTHORITY, authority)
+    return authority
+  } catch (cause) {
+    throw unusable(folder, cause)
+  }
+}
+
+/** Writes what an outsider, or a node without the authority, needs to take part. Throws OptionError. */
+export function writeCertificate(folder: string, authority: string, own: Pair): void {
+  try {
+    if (existsSync(join(folder, OWN[0]))) throw new Error(`there is one already: ${join(folder, OWN[0])}`)
+    writePair(folder, OWN, own)
+    writeNamed(join(folder, AUTHORITY[0]), authority)
+  } catch (cause) {
+    throw unusable(folder, cause)
+  }
+}
+
+/** Adds a serial number to those that hold no more. Throws OptionError. */
+export function revoke(folder: string, serial: string): void {
+  if (!/^[0-9A-F]{2,40}$/i.test(serial)) throw new OptionError(`--revoke is no serial number: ${serial}`)
+  const file = join(folder, REVOKED)
+  try {
+    const before = existsSync(file) ? read(folder, REVOKED) : ''
+    writeNamed(file, `${before}${serial.toUpperCase()}\n`)
+  } catch (cause) {
+    throw new OptionError(`certificate is not revoked: ${cause instanceof Error ? cause.message : String(cause)}`)
+  }
+}
+
+/** The certificate of a program: the one in its folder. Throws OptionError. */
+export function programTls(folder: string): RingTls {
+  try {
+    return new RingTls(readCertificate(folder))
+  } catch (cause) {
+    throw unusable(folder, cause)
+  }
+}
+
+/**
+ * The certificate of the node at `address`, kept up to date while the process lives: its own, made by the folder's authority,
+ * or the one that somebody laid there. Throws OptionError.
+ */
+export async function nodeTls(folder: string, address: string): Promise<RingTls> {
+  const authority = await authorityIn(folder)
+  let own = authority === null ? null : await issue(authority, { role: 'peer', address }, OWN_MS)
+  let madeMs = Date.now()
+  const look = (): TlsMaterial =>
+    own === null || authority === null
+      ? readCertificate(folder)
+      : { authority: authority.certificate, ...own, revoked: revokedIn(folder) }
+  const tls = programTlsOf(folder, look)
+  let before = textOf(look())
+  const renew = async (): Promise<void> => {
+    if (authority !== null && Date.now() - madeMs > OWN_MS / 2) {
+      own = await issue(authority, { role: 'peer', address }, OWN_MS)
+      madeMs = Date.now()
+    }
+    const now = look()
+    if (textOf(now) === before) return
+    tls.renew(now)
+    before = textOf(now)
+  }
+  // What was good goes on until the folder can be read again.
+  const complain = (cause: unknown): void => remark(`torus-lab node: ${unusable(folder, cause).message}`)
+  setInterval(() => void renew().catch(complain), LOOK_MS).unref()
+  return tls
+}
+
+/**
+ * A certificate for a node of somebody else's lab that holds this public key. Throws OptionError where the folder has no
+ * authority.
+ */
+export async function certifyIn(folder: string, address: string, publicKey: string): Promise<Omit<TlsMaterial, 'key'>> {
+  const authority = await authorityIn(folder)
+  if (authority === null) throw new OptionError('this node does not hold the authority of the ring')
+  const { certificate } = await issue(authority, { role: 'peer', address }, OWN_MS, publicKey)
+  return { authority: authority.certificate, certificate, revoked: revokedIn(folder) }
+}
+
+function programTlsOf(folder: string, look: () => TlsMaterial): RingTls {
+  try {
+    return new RingTls(look())
+  } catch (cause) {
+    throw unusable(folder, cause)
+  }
+}
+
+function textOf({ authority, certificate, revoked }: TlsMaterial): string {
+  return [authority, certificate, ...revoked].join('\n')
+}
+
+function readPair(folder: string, [certificate, key]: readonly [string, string]): Pair {
+  return { certificate: read(folder, certificate), key: read(folder, key) }
+}
+
+function read(folder: string, name: string): string {
+  return readTextFileSync(join(folder, name), MAX_SETTINGS_BYTES)
+}
+
+function writePair(folder: string, [certificate, key]: readonly [string, string], pair: Pair): void {
+  makeFolders(folder, 0o700)
+  // Two processes may find the folder empty: the second one fails here, and its ring is not another one unnoticed.
+  writeNew(join(folder, key), pair.key, true)
+  try {
+    writeNamed(join(folder, certificate), pair.certificate)
+  } catch (cause) {
+    // A key alone would be in the way of the next attempt.
+    rmSync(join(folder, key), { force: true })
+    throw cause
+  }
+}
+
+function unusable(folder: string, cause: unknown): OptionError {
+  if (cause instanceof OptionError) return cause
+  return new OptionError(
+    `certificates cannot be used: ${folder}: ${cause instanceof Error ? cause.message : String(cause)}`
+  )
+}

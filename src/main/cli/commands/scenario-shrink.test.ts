@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest'
+import { readScenario } from '../../scenario/read'
+import { textOf } from '../../scenario/report'
+import { playSimulated } from './scenario-run'
+import { shrunk } from './scenario-shrink'
+
+it('names the steps that a failure needs', async () => {
+  const scenario = readScenario(`{
+    "name": "Too many go",
+    "nodes": 5,
+    "steps": [
+      { "put": { "a": "1" } },
+      { "crash": "n1" },
+      { "add": 1 },
+      { "after": 300, "crash": "n2" },
+      { "delete": ["a"] },
+      { "expect": { "state": { "n2": "running" }, "withinMs": 200 } },
+      { "put": { "b": "2" } }
+    ]
+  }`)
+  const run = await shrunk(await playSimulated(scenario, 'too-many.jsonc'), scenario)
+  expect(run).toMatchObject({ outcome: 'failed', enough: [4, 6] })
+  expect(textOf([run]).at(-1)).toBe('       enough to fail so: step 4, 6')
+  const passed = { ...scenario, steps: scenario.steps.slice(0, 2) }
+  const good = await playSimulated(passed, 'two.jsonc')
+  expect(await shrunk(good, passed)).toBe(good)
+})

@@ -1,0 +1,28 @@
+/** The command line as it is built, for tests that need a process of its own. */
+import { mkdtemp } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { build } from 'vite'
+
+const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
+
+/** Builds it into a new folder, which the caller removes; the program is `cli.cjs` in it. */
+export async function buildCli(): Promise<string> {
+  const outDir = await mkdtemp(join(ROOT, 'node_modules', '.cli-test-'))
+  await build({
+    root: ROOT,
+    configFile: false,
+    logLevel: 'error',
+    build: {
+      ssr: true,
+      outDir,
+      target: 'node18',
+      minify: false,
+      rollupOptions: {
+        input: { cli: 'src/main/cli/index.ts', host: 'src/main/host/thread/worker.ts' },
+        output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' }
+      }
+    }
+  })
+  return outDir
+}

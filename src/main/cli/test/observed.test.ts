@@ -1,0 +1,124 @@
+/** A node's process as an observer meets it: refused without its token, and heard without a gap over a line that breaks. */
+import { connect, createServer, type Socket } from 'node:net'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
+import { hashId } from '../../rpc/wire/hash'
+import type { HostBatch } from '../../host/protocol'
+import { RemoteNode } from '../../host/remote/remote-node'
+import { Credentials } from '../../rpc/security/credentials'
+import { mintToken } from '../../rpc/security/ring-token'
+import { RingServer } from '../../rpc/server/server'
+import { NodeProcess } from '../node/process'
+
+const SECRET = 'only for observers'
+const TOKEN = mintToken(SECRET, 'admin')
+const options = { space: SPACE_160, successors: 8, stabilizeMs: 200 }
+let node: NodeProcess
+let address: string
+
+async function nodeOf(secret?: string): Promise<{ process: NodeProcess; address: string }> {
+  const server = await RingServer.bind({ space: SPACE_160, port: 0 })
+  const self = { id: hashId(SPACE_160, server.address), address: server.address }
+  const observers = secret === undefined ? undefined : Credentials.ofRing(secret)
+  const process = new NodeProcess(server, self, { ...options, observers }, () => undefined)
+  await process.start([])
+  return { process, address: server.address }
+}
+
+beforeAll(async () => ({ process: node, address } = await nodeOf(SECRET)))
+afterAll(() => node.abandon())
+
+/** A way to the node that can be cut. */
+async function breakableLine(): Promise<{ address: string; cut(): void; close(): void }> {
+  const open = new Set<Socket>()
+  const server = createServer((near) => {
+    const far = connect(Number(address.split(':')[1]), '127.0.0.1')
+    for (const [one, other] of [
+      [near, far],
+      [far, near]
+    ] as const) {
+      open.add(one)
+      one.on('error', () => undefined).on('close', () => other.destroy())
+    }
+    near.pipe(far).pipe(near)
+  })
+  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
+  const bound = server.address() as { port: number }
+  const cut = (): void => open.forEach((socket) => socket.destroy())
+  return { address: `127.0.0.1:${bound.port}`, cut, close: () => void server.close(cut) }
+}
+
+const put = (line: RemoteNode, key: string) =>
+  line.ask('request', {
+    from: null,
+    op: 'put',
+    key,
+    id: null,
+    value: { encoding: 'utf8', data: key },
+    ttlMs: 0
+  })
+
+test('a line that breaks is taken up where it was: nothing is missing and nothing comes twice', async () => {
+  const way = await breakableLine()
+  const told: HostBatch[] = []
+  let missed = 0
+  const batch = (one: HostBatch, before: number): void => {
+    told.push(one)
+    missed += before
+  }
+  const line = new RemoteNode({ address: way.address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch })
+  const direct = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
+  await Promise.all([line.ready(), direct.ready()])
+  await put(line, 'before')
+  way.cut()
+  for (let i = 0; i < 20; i++) await put(direct, `meanwhile-${i}`)
+  const written = (): string[] =>
+    told.flatMap(({ events }) => events.flatMap((event) => (event.type === 'record-written' ? event.key : [])))
+  await expect.poll(() => written().length).toBe(21)
+  expect([new Set(written()).size, missed]).toEqual([21, 0])
+  // Its times are ours: the zero of this lab is that of the calendar.
+  expect(Math.abs((told.at(-1)?.atMs ?? 0) - Date.now())).toBeLessThan(60_000)
+  line.close()
+  direct.close()
+  way.close()
+})
+
+test('bad input is named, and whoever has no token or a wrong one hears nothing', async () => {
+  const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
+  await line.ready()
+  await expect(line.ask('reset' as 'step', {})).rejects.toThrow('unknown command: reset')
+  await expect(line.ask('step', 5 as never)).rejects.toThrow('request of step is no JSON object: 5')
+  line.close()
+
+  const batch = (): void => expect.unreachable('a stranger was told')
+  const stranger = new RemoteNode({ address, credentials: Credentials.showing('guessed'), zeroMs: 0, batch })
+  await expect(stranger.ready()).rejects.toThrow(`token is malformed: ${address}`)
+  await expect(stranger.ask('step', {})).rejects.toThrow(`token is malformed: ${address}`)
+  stranger.close()
+  const looker = new RemoteNode({
+    address,
+    credentials: Credentials.showing(mintToken(SECRET, 'observer')),
+    zeroMs: 0,
+    batch: () => undefined
+  })
+  await looker.ready()
+  expect((await looker.ask('views', {})).nodes).toHaveLength(1)
+  await expect(looker.ask('step', {})).rejects.toThrow('role may not ask for step: observer')
+  await expect(put(looker, 'k')).rejects.toThrow('role may not ask for request: observer')
+  looker.close()
+  const closed = await nodeOf()
+  const nobody = new RemoteNode({ address: closed.address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch })
+  await expect(nobody.ready()).rejects.toThrow('node was started without a secret for observers')
+  nobody.close()
+  await closed.process.abandon()
+})
+
+test('a hung node still hears whoever may resume it', async () => {
+  const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
+  await line.ready()
+  const [self] = (await line.ask('views', {})).nodes
+  const { node: hung } = await line.ask('hang', { node: self!.id })
+  expect(hung.state).toBe('hung')
+  expect((await line.ask('resume', { node: self!.id })).node.state).toBe('running')
+  line.close()
+})

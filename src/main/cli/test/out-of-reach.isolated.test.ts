@@ -1,0 +1,70 @@
+/** Nodes that could join and would never be called back: by a person's slip, or by what lies between two machines. */
+import { networkInterfaces } from 'node:os'
+import { afterEach, expect, test, vi } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
+import { hashId } from '../../rpc/wire/hash'
+import { RingClient } from '../../rpc/client/client'
+import { RingServer } from '../../rpc/server/server'
+import { nobody } from '../../rpc/test/test-nodes'
+import { findContacts, whyOutOfReach } from '../node/contacts'
+import { NodeProcess } from '../node/process'
+import { cliRing } from './test-ring'
+import { printed, ran } from './testing'
+
+const closing: (() => Promise<unknown> | void)[] = []
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close()
+})
+
+test('a ring that would not dial the node is named, with the address that it refuses', async () => {
+  const ring = await cliRing(1)
+  closing.push(() => ring.close())
+  const [contact = ''] = ring.addresses
+  // A name that nobody allowed, for the ring's own node: should the guard fail, it dials itself.
+  const address = contact.replace('127.0.0.1', 'localhost')
+  const self = { id: hashId(SPACE_160, address), address }
+  await expect(findContacts([contact], self, SPACE_160)).rejects.toThrow(
+    `join address takes no node at ${self.address}: ${contact}: address is of no network of this ring: ${self.address}`
+  )
+  const client = new RingClient(contact)
+  closing.push(() => client.close())
+  expect((await client.neighbours()).predecessor.address).toBe(contact)
+})
+
+test('a node on loopback joins no ring of another machine', () => {
+  const between = (own: string, other: string) => whyOutOfReach('127.0.0.1:8441', 'ring.example:8440', { own, other })
+  expect(between('10.77.1.2', '10.77.1.1')).toBe(
+    'ring of ring.example:8440 cannot reach a node at 127.0.0.1:8441: --listen 10.77.1.2:0 names an address that it can'
+  )
+  expect(between('fd00::2', 'fd00::1')).toContain('--listen [fd00::2]:0')
+  // The same machine, by its loopback and by its own address.
+  for (const own of ['127.0.0.1', '::1', '10.77.1.1']) expect(between(own, own)).toBeNull()
+})
+
+const hasIPv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
+test.skipIf(!hasIPv6)('a node listens at an address of IPv6, as it is written there, and is asked by it', async () => {
+  const running = ran('node', '--json', '--listen', '[::1]:0')
+  await vi.waitFor(() => expect(printed(running)).toContain('"running"'))
+  const [, address = ''] = /"address":"([^"]+)"/.exec(printed(running)) ?? []
+  expect(address).toMatch(/^\[::1\]:\d+$/)
+  expect(await ran('status', '--at', address)).toMatchObject({ code: 0, out: expect.stringContaining(address) })
+  process.emit('SIGTERM', 'SIGTERM')
+  expect((await running).code).toBe(0)
+})
+
+test('a node that nobody calls back says at which address it waits', async () => {
+  const ring = await cliRing(1)
+  closing.push(() => ring.close())
+  const server = await RingServer.bind({ space: SPACE_160, port: 0 })
+  const self = await nobody(hashId(SPACE_160, server.address))
+  const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, waitsMs: 100 }
+  const node = new NodeProcess(server, self, options, () => undefined)
+  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  closing.push(() => said.mockRestore())
+  const started = node.start([{ id: ring.ids[0]!, address: ring.addresses[0]! }])
+  await vi.waitFor(() =>
+    expect(said.mock.calls.join('')).toContain(`the ring has to reach this node at ${self.address}`)
+  )
+  await node.abandon()
+  await started
+})

@@ -1,0 +1,41 @@
+/** A small ring of real nodes in the test's own process, for commands to talk to. */
+import { type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
+import { hashId } from '../../rpc/wire/hash'
+import type { Credentials } from '../../rpc/security/credentials'
+import { RingServer } from '../../rpc/server/server'
+import { NodeProcess } from '../node/process'
+import { enrollOf, type RingFlags, ringCredentials } from '../commands/token'
+
+export interface CliRing {
+  /** `host:port` of each node, in the order in which they came. */
+  readonly addresses: readonly string[]
+  readonly ids: readonly Id[]
+  close(): Promise<void>
+}
+
+/** Starts `count` nodes, one after the other; all serve when it resolves. `observers`: what each asks of its own, in their order; `flags`: what the ring asks of its own. */
+export async function cliRing(
+  count: number,
+  space: IdSpace = SPACE_160,
+  observers: readonly Credentials[] = [],
+  flags: RingFlags = {}
+): Promise<CliRing> {
+  const nodes: { id: Id; address: string; process: NodeProcess }[] = []
+  for (let i = 0; i < count; i++) {
+    const credentials = ringCredentials(flags)
+    const server = await RingServer.bind({ space, port: 0, credentials })
+    const self = { id: hashId(space, server.address), address: server.address }
+    const asked = { credentials, observers: observers[i] ?? credentials, enroll: enrollOf(flags, credentials) }
+    const options = { space, successors: 8, stabilizeMs: 200, ...asked }
+    const process = new NodeProcess(server, self, options, () => undefined)
+    await process.start(nodes.map(({ id, address }) => ({ id, address })))
+    nodes.push({ ...self, process })
+  }
+  return {
+    addresses: nodes.map(({ address }) => address),
+    ids: nodes.map(({ id }) => id),
+    async close() {
+      for (const { process } of nodes.reverse()) await process.stop(2000)
+    }
+  }
+}

@@ -1,0 +1,78 @@
+import { expect, test } from 'vitest'
+import { DEFAULT_REPLICAS } from '../../../shared/limits'
+import { judgeKey } from '../../verify/torture/judge'
+import { readTorture } from '../verify/torture-options'
+import { report } from '../../verify/torture/report'
+
+test('the last answer of a key is judged by all that was acknowledged', () => {
+  const written = { kind: 'write', value: '1', startMs: 0, endMs: 1 } as const
+  const newer = { kind: 'write', value: '2', startMs: 2, endMs: 3 } as const
+  const deleted = { kind: 'write', value: null, startMs: 4, endMs: 5 } as const
+  const last = (value: string | null) => ({ kind: 'read', value, startMs: 8, endMs: 9 }) as const
+  const end = (...history: Parameters<typeof judgeKey>[1]): string => judgeKey('k', history, true).end
+  expect(end(written, last('1'))).toBe('right')
+  expect(end(written, last(null))).toBe('missing')
+  expect(end(written, newer, last('1'))).toBe('stale')
+  expect(end(written, deleted, last('1'))).toBe('resurrected')
+  expect(judgeKey('k', [written], false)).toMatchObject({ end: 'unanswered', linearizable: true })
+  const loss = { kind: 'loss', value: null, startMs: 6, endMs: 7 } as const
+  expect(end(written, newer, loss, last(null))).toBe('right')
+  expect(judgeKey('k', [written, newer, last('1')], true)).toMatchObject({
+    staleReads: 1,
+    linearizable: false,
+    detail: 'k: write 1 was read at 8 ms where write 2 was right'
+  })
+})
+
+test('the last lines say what counts, and a ring that does not come to rest has failed', () => {
+  const history = [{ kind: 'write', value: '1', startMs: 0, endMs: 1 } as const]
+  const clients = {
+    keys: new Map([['k', { history, failingSinceMs: null, awayMs: 0 }]]),
+    tookMs: [1],
+    answered: 1,
+    failed: 0,
+    acknowledged: 1,
+    direct: { retries: 3, errors: [] }
+  }
+  const counts = { kills: 1, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 2, cuts: 0 }
+  const outcome = {
+    clients,
+    churn: { counts, errors: [], excused: 0 },
+    keys: [judgeKey('k', [...history, { kind: 'read', value: '1', startMs: 2, endMs: 3 }], true)],
+    rest: { tookMs: 1500, missing: null },
+    verdicts: { calls: 20_000, wrong: 1, excused: 4 },
+    losses: new Map()
+  }
+  const { lines, failed } = report(outcome)
+  expect(failed).toBe(false)
+  expect(lines.at(-3)).toMatch('1 verdicts on living nodes in 20000 calls, 0.50 in 10,000; 4 more')
+  expect(lines.slice(-2)).toEqual([
+    'at rest 1.5 s after the last fault',
+    '1 acknowledged, 0 lost, 0 stale, 0 non-linearizable, 0.0 s unavailable'
+  ])
+  const restless = report({ ...outcome, rest: { tookMs: 60_000, missing: '1 nodes behind' } })
+  expect(restless.failed).toBe(true)
+  expect(restless.lines.at(-2)).toBe('not at rest 60.0 s after the last fault: 1 nodes behind')
+})
+
+test('options are read, and a bad one is named', () => {
+  expect(readTorture([])).toEqual({
+    minutes: 5,
+    seed: 1,
+    nodes: 24,
+    clients: 8,
+    keys: 400,
+    replicas: DEFAULT_REPLICAS,
+    rates: { kills: 30, joins: 10, leaves: 10, hangs: 5, freezes: 5, cuts: 2 },
+    links: { delayMs: 100, lossPercent: 5 }
+  })
+  expect(readTorture(['--minutes', '0.5', '--hangs=30', '--kills=0'])).toMatchObject({
+    minutes: 0.5,
+    rates: { hangs: 30, kills: 0 }
+  })
+  expect(readTorture(['--delay', '0', '--loss=20'])).toMatchObject({ links: { delayMs: 0, lossPercent: 20 } })
+  expect(() => readTorture(['--loss', '51'])).toThrow('--loss is not a whole number from 0 to 50: 51')
+  expect(() => readTorture(['--minutes', '0'])).toThrow('--minutes is not in 0 to 1440: 0')
+  expect(() => readTorture(['--kills', '-1'])).toThrow('--kills')
+  expect(() => readTorture(['--nodes', '5'])).toThrow('--nodes is not a whole number from 6 to 128: 5')
+})

@@ -1,0 +1,94 @@
+/** Nodes of the releases before 0.2.0, whose hello says nothing of the release: neither side lets the other one in. */
+import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js'
+import type { sendUnaryData, ServerDuplexStream, ServerUnaryCall, StatusObject } from '@grpc/grpc-js'
+import { afterEach, expect, test } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { encode } from '../../rpc/wire/codec'
+import { FrameReader, FrameWriter } from '../../rpc/wire/frames'
+import { METHODS } from '../../rpc/wire/messages'
+import { asIs, LINK_PATH, rawService } from '../../rpc/wire/protos'
+import { nobody, pingHandler, testNode } from '../../rpc/test/test-nodes'
+import { idWidth } from '../../rpc/wire/protobuf'
+import { findContacts } from '../node/contacts'
+
+const OLD = '1'.repeat(40)
+const NEW = '9'.repeat(40)
+const WIDTH = idWidth(SPACE_160)
+const closing: (() => unknown)[] = []
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close()
+})
+
+const sentence = (old: NodeRef, own: NodeRef): string =>
+  `nodes of two releases: ${old.address} is of Torus Lab 0.1.0, ${own.address} of 0.2.0: install one release for all nodes of a ring`
+
+/** Says who it is, and answers a hello, as released nodes do. */
+async function releasedNode(): Promise<NodeRef> {
+  const server = new Server()
+  server.addService(rawService('Ring'), {
+    Ping: (_: ServerUnaryCall<Buffer, Buffer>, reply: sendUnaryData<Buffer>) =>
+      reply(null, encode(SPACE_160, METHODS.ping.response, { node: self, life: 'a1' })),
+    Link: (stream: ServerDuplexStream<Buffer, Buffer>) => {
+      const frames = new FrameWriter(WIDTH)
+      stream.on('error', () => undefined)
+      stream.once('data', (message: Buffer) =>
+        new FrameReader(WIDTH).each(message, ({ hello }) => {
+          if (hello === null) return
+          frames.hello(self, hello.node.id, { release: '' })
+          stream.write(frames.take())
+        })
+      )
+    }
+  })
+  const port = await new Promise<number>((resolve, reject) =>
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error)
+    )
+  )
+  closing.push(() => server.forceShutdown())
+  const self = { id: OLD, address: `127.0.0.1:${port}` }
+  return self
+}
+
+test('joining by one ends with a sentence that names both', async () => {
+  const old = await releasedNode()
+  const self = await nobody(NEW)
+  await expect(findContacts([old.address], self, SPACE_160)).rejects.toThrow(sentence(old, self))
+})
+
+test('a node takes one for gone that it meets on its ring, and says why', async () => {
+  const old = await releasedNode()
+  const node = await testNode(
+    NEW,
+    pingHandler(() => node.ref)
+  )
+  closing.push(() => node.close())
+  const said: string[] = []
+  node.links.onOtherRelease = ({ message }) => said.push(message)
+  const call = node.links.call(old, 'neighbours', {}, 20_000)
+  await expect(call).rejects.toMatchObject({ code: 'off-ring', message: sentence(old, node.ref) })
+  expect(said).toEqual([sentence(old, node.ref)])
+})
+
+test('one that joins is refused with the sentence that its own program prints, and the node says it too', async () => {
+  const node = await testNode(
+    NEW,
+    pingHandler(() => node.ref)
+  )
+  closing.push(() => node.close())
+  const said: string[] = []
+  node.links.onOtherRelease = ({ message }) => said.push(message)
+  const old = await nobody(OLD)
+  const client = new Client(node.ref.address, credentials.createInsecure())
+  closing.push(() => client.close())
+  const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)
+  stream.on('error', () => undefined)
+  const end = new Promise<StatusObject>((resolve) => stream.on('status', resolve))
+  const frames = new FrameWriter(WIDTH)
+  // Before they join, released nodes ask so whether they may.
+  frames.hello(old, NEW, { vouch: 'nonce', release: '' })
+  stream.write(frames.take())
+  expect(await end).toMatchObject({ code: status.FAILED_PRECONDITION, details: sentence(old, node.ref) })
+  expect(said).toEqual([sentence(old, node.ref)])
+})

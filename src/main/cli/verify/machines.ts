@@ -1,0 +1,208 @@
+/** `machines`: a ring over several hosts, which die, are cut off and restarted while clients write. */
+import { execFile, spawn } from 'node:child_process'
+import { setTimeout as pause } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { SPACE_160 } from '../../../shared/ids'
+import { flag, OptionError, parseOptions, usageOf } from '../../startup/options'
+import { RingClient } from '../../rpc/client/client'
+import { EXIT } from '../../startup/exit-codes'
+import { remark, say } from '../terminal'
+import { end, type Machine, machine, makeHosts, setCable, start } from '../../verify/netns/hosts'
+import { Writers } from '../../verify/netns/writers'
+
+const HOSTS = 4
+const REPLICAS = 3
+const SUCCESSORS = 8
+/** The ring has so long to be as it should be after each blow, ms. */
+const IDEAL_WITHIN_MS = 60_000
+/** Longer than silence is waited for, so that the others go on without the host that is cut off. */
+const CUT_MS = 8000
+const READ_WITHIN_MS = 20_000
+/** As long as a node may take to leave in order. */
+const LEAVE_WITHIN = '60s'
+
+/** Namespaces of its own, which end with the command, and every process in them too. */
+const SANDBOX = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
+
+const OPTIONS = {
+  short: flag('4 nodes and two restarts, for CI'),
+  inside: flag('used by the command itself, in the namespaces that it made')
+}
+
+export const USAGE = `usage: machines [options]
+
+${usageOf(OPTIONS)}
+
+Twelve node processes on four hosts, each a network namespace with an address of its own, joined by a bridge. Clients write
+all the while. A host is killed and comes back, another one is cut off and healed, and every node is restarted, one after the
+other. With three copies of each record on three hosts no acknowledged write may be lost, and the ring has 60 s to be as it
+should be after each of these. Linux alone, with iproute2 and the right to make namespaces.
+Exit code: 0 when that holds, 1 when not, 2 bad option, 4 where the system does not allow it, with the reason.
+`
+
+/** Runs the command line `args`; returns the exit code. Throws OptionError. */
+export async function run(args: string[]): Promise<number> {
+  const { short = false, inside } = parseOptions(args, OPTIONS)
+  if (inside === true) {
+    if (process.getuid?.() !== 0) throw new OptionError('--inside is for the command itself')
+    return play(short)
+  }
+  const reason = await whyNot()
+  if (reason !== null) {
+    remark(`machines: not here: ${reason}`)
+    return EXIT.notHere
+  }
+  const child = spawn('unshare', [...SANDBOX, ...program(), 'machines', '--inside', ...args], { stdio: 'inherit' })
+  return new Promise((resolve) => child.on('close', (code) => resolve(code ?? EXIT.failed)))
+}
+
+/** This program, as another process is started. */
+function program(): string[] {
+  return [process.execPath, process.argv[1] as string]
+}
+
+/** What the system lacks, or null. */
+async function whyNot(): Promise<string | null> {
+  if (process.platform !== 'linux') return `no network namespaces on ${process.platform}`
+  if (process.getuid?.() !== 0) return 'making network namespaces is for root'
+  const tries: [string, string[]][] = [
+    ['ip', ['-V']],
+    ['nsenter', ['--version']],
+    ['unshare', [...SANDBOX, 'ip', 'link', 'add', 'bridge0', 'type', 'bridge']]
+  ]
+  for (const [command, args] of tries) {
+    try {
+      await promisify(execFile)(command, args)
+    } catch (cause) {
+      return (cause as Error).message.trim().replaceAll('\n', ' ')
+    }
+  }
+  return null
+}
+
+async function play(short: boolean): Promise<number> {
+  const nodes = placed(short ? HOSTS : 3 * HOSTS)
+  await makeHosts(HOSTS)
+  const ring = new Ring(nodes)
+  await ring.begin()
+  const writers = new Writers(() => ring.reachable().map(({ address }) => address))
+  writers.start(4, 50)
+  await ring.killHost(2)
+  await ring.cutOff(3)
+  await ring.roll(short ? nodes.slice(0, 2) : nodes)
+  await writers.stop()
+  const lost = await writers.lost(READ_WITHIN_MS)
+  writers.close()
+  for (const one of lost.slice(0, 10)) say(`lost  ${one}`)
+  say(`${writers.acknowledged} writes acknowledged, ${writers.failed} failed, ${lost.length} keys lost`)
+  return lost.length === 0 && writers.acknowledged > 0 ? EXIT.done : EXIT.failed
+}
+
+/** Nodes at even distances, neighbours on different hosts: the copies of a record are then on as many hosts. */
+function placed(count: number): Machine[] {
+  const step = (1n << BigInt(SPACE_160.bits)) / BigInt(count)
+  return Array.from({ length: count }, (_, i) =>
+    machine((i % HOSTS) + 1, Math.floor(i / HOSTS), (BigInt(i) * step + 1n).toString(16).padStart(40, '0'))
+  )
+}
+
+/** The ring as its hosts are: what is done to it, and how long it takes to be as it should be. */
+class Ring {
+  readonly #nodes: readonly Machine[]
+  #cut = 0
+
+  constructor(nodes: readonly Machine[]) {
+    this.#nodes = nodes
+  }
+
+  /** Nodes that run, on hosts that are not cut off. */
+  reachable(): Machine[] {
+    return this.#nodes.filter(({ child, host }) => child !== null && host !== this.#cut)
+  }
+
+  async begin(): Promise<void> {
+    const startedMs = performance.now()
+    for (const node of this.#nodes) await this.#start(node)
+    await this.#ideal(`${this.#nodes.length} nodes on ${HOSTS} hosts have joined`, startedMs)
+  }
+
+  async killHost(host: number): Promise<void> {
+    const its = this.#nodes.filter((node) => node.host === host)
+    const killedMs = performance.now()
+    await Promise.all(its.map((node) => end(node, 'SIGKILL')))
+    await this.#ideal(`host ${host} was killed`, killedMs)
+    const startedMs = performance.now()
+    for (const node of its) await this.#start(node)
+    await this.#ideal(`host ${host} is back`, startedMs)
+  }
+
+  async cutOff(host: number): Promise<void> {
+    await setCable(host, 'down')
+    this.#cut = host
+    const cutMs = performance.now()
+    await pause(CUT_MS)
+    await this.#ideal(`host ${host} is cut off`, cutMs)
+    await setCable(host, 'up')
+    this.#cut = 0
+    await this.#ideal(`host ${host} is healed`, performance.now())
+  }
+
+  /** Restarts nodes, one after the other. */
+  async roll(nodes: readonly Machine[]): Promise<void> {
+    const startedMs = performance.now()
+    for (const node of nodes) {
+      const code = await end(node, 'SIGTERM')
+      // What it could not hand over has copies elsewhere: the keys say in the end whether that was enough.
+      if (code !== EXIT.done) say(`${node.address} went before all was handed over: ${node.lines.at(-1)}`)
+      await this.#start(node)
+      await this.#wait(node.address)
+    }
+    await this.#ideal(`${nodes.length} nodes were restarted, one after the other`, startedMs)
+  }
+
+  async #start(node: Machine): Promise<void> {
+    const others = this.reachable().slice(0, 2)
+    const join = others.length === 0 ? [] : ['--join', ...others.map(({ address }) => address)]
+    const ring = ['--replicas', String(REPLICAS), '--successors', String(SUCCESSORS), '--leave-within', LEAVE_WITHIN]
+    await start(node, program(), [...ring, ...join])
+  }
+
+  async #ideal(what: string, sinceMs: number): Promise<void> {
+    await this.#wait(what)
+    say(`${what}: ring ideal after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
+  }
+
+  /** Resolves when each node within reach names those that are next to it among them, and no others. */
+  async #wait(what: string): Promise<void> {
+    const endMs = performance.now() + IDEAL_WITHIN_MS
+    for (;;) {
+      const wrong = await wrongOf(this.reachable())
+      if (wrong === null) return
+      if (performance.now() > endMs) throw new Error(`ring not ideal ${IDEAL_WITHIN_MS} ms after: ${what}: ${wrong}`)
+      await pause(100)
+    }
+  }
+}
+
+/** The first thing that is not as it should be, or null. */
+async function wrongOf(nodes: readonly Machine[]): Promise<string | null> {
+  const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1))
+  const at = (i: number): string => sorted[(i + sorted.length) % sorted.length]?.id as string
+  const found = await Promise.all(
+    sorted.map(async ({ address }, i) => {
+      const client = new RingClient(address, { timeoutMs: 2000 })
+      try {
+        const { predecessor, successors } = await client.neighbours()
+        const expected = Array.from({ length: Math.min(SUCCESSORS, sorted.length - 1) }, (_, k) => at(i + k + 1))
+        if (predecessor.id !== at(i - 1)) return `${address} has the predecessor ${predecessor.id}, not ${at(i - 1)}`
+        const have = successors.map(({ id }) => id).slice(0, expected.length)
+        return have.join() === expected.join() ? null : `${address} has the successors ${have.join(' ')}`
+      } catch (cause) {
+        return `${address} does not answer: ${(cause as Error).message}`
+      } finally {
+        client.close()
+      }
+    })
+  )
+  return found.find((one) => one !== null) ?? null
+}

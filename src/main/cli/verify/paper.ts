@@ -1,0 +1,52 @@
+/** `paper`: reproduces the paper's figures and writes the page that shows them. */
+import { join } from 'node:path'
+import { SPACE_160 } from '../../../shared/ids'
+import { EXIT } from '../../startup/exit-codes'
+import { flag, parseOptions, usageOf, valued, wholeNumber } from '../../startup/options'
+import { tell } from '../../startup/pipes'
+import { writeNamed } from '../../util/write-whole'
+import { hashId } from '../../rpc/wire/hash'
+import { FULL, QUICK } from '../../verify/paper/figures'
+import { pageOf } from '../../verify/paper/page'
+import { checksOf, runExperiments } from '../../verify/paper/run'
+
+const OPTIONS = {
+  seed: valued('N', 'seed of all draws (1)'),
+  out: valued(
+    'DIR',
+    'folder for paper.md and its pictures (docs; with --quick nothing is written unless a folder is given)'
+  ),
+  quick: flag('a small budget and wider bounds, for a first look')
+}
+
+export const USAGE = `usage: paper [options]
+
+${usageOf(OPTIONS)}
+
+Exit code: 0 every figure within bounds, 1 a figure out of bounds, 2 bad option, or a folder that cannot be written.
+`
+const MAX_SEED = 2 ** 32 - 1
+
+/** Runs the experiments that `argv` asks for, prints each figure beside the paper's, and returns the exit code. Throws OptionError or FileError. */
+export async function run(argv: string[]): Promise<number> {
+  const values = parseOptions(argv, OPTIONS)
+  const seed = wholeNumber('seed', values.seed, { least: 0, most: MAX_SEED, fallback: 1 })
+  const { quick = false, out = quick ? null : 'docs' } = values
+  const startedMs = performance.now()
+  const elapsed = (): string => `${((performance.now() - startedMs) / 1000).toFixed(1)} s`
+  const results = await runExperiments(
+    quick ? QUICK : FULL,
+    seed,
+    (text) => hashId(SPACE_160, text),
+    (text) => process.stderr.write(`${elapsed().padStart(8)}  ${text}\n`)
+  )
+  const checks = checksOf(results)
+  for (const { name, ok, text } of checks) tell(`${ok ? 'ok ' : 'OUT'}  ${name.padEnd(36)} ${text}\n`)
+  const bad = checks.filter((check) => !check.ok).length
+  tell(`${checks.length - bad} of ${checks.length} figures within bounds, in ${elapsed()}\n`)
+  if (out !== null) {
+    for (const { path, text } of pageOf(results)) writeNamed(join(out, path), text, { makesFolder: true })
+    tell(`written: ${join(out, 'paper.md')}\n`)
+  }
+  return bad === 0 ? EXIT.done : EXIT.failed
+}

@@ -1,0 +1,31 @@
+/** `sim --group`: random runs of groups that keep one log by Raft. */
+import { EXIT } from '../../startup/exit-codes'
+import { runGroup } from '../../verify/simulation/raft/run'
+import type { Options } from './sim-options'
+import { say } from './sim-report'
+
+/** Runs the seeds, tells each that failed, and returns the exit code. */
+export async function runGroups({ first, count, limitMs, json }: Options): Promise<number> {
+  const startedMs = performance.now()
+  const sum = { seeds: 0, elections: 0, asked: 0, answered: 0 }
+  const failures: object[] = []
+  for (let seed = first; seed < first + count && performance.now() - startedMs < limitMs; seed++) {
+    const { failure, elections, asked, answered } = await runGroup(seed)
+    sum.seeds++
+    sum.elections += elections
+    sum.asked += asked
+    sum.answered += answered
+    if (failure === null) continue
+    failures.push({ seed, failure })
+    if (!json) say(`FAILED ${failure}\n  replay: npm run sim -- --group --seed ${seed}`)
+  }
+  const seconds = Math.round((performance.now() - startedMs) / 1000)
+  if (json) say(JSON.stringify({ ...sum, seconds, failures }, null, 2))
+  else {
+    say(`${sum.seeds} seeds from ${first} in ${seconds} s: ${sum.elections} leaders elected`)
+    say(`${sum.answered} of ${sum.asked} requests answered, all judged`)
+    if (sum.seeds < count) say(`out of time: ${count - sum.seeds} seeds not run`)
+    say(`${failures.length} failed`)
+  }
+  return failures.length === 0 ? EXIT.done : EXIT.failed
+}

@@ -1,0 +1,120 @@
+/** `torture`: a ring of real nodes under churn and clients, and what became of every acknowledged write. */
+import { performance } from 'node:perf_hooks'
+import { setTimeout as pause } from 'node:timers/promises'
+import { inArc, shortId, SPACE_160 } from '../../../shared/ids'
+import { createLab } from '../../lab/create-lab'
+import type { Lab } from '../../lab/lab'
+import { EXIT } from '../../startup/exit-codes'
+import { BUNDLE } from '../../startup/paths'
+import { hashId } from '../../rpc/wire/hash'
+import { threadedHost } from '../../host/thread/worker-host'
+import { SimRandom } from '../../sim/random'
+import { say } from '../terminal'
+import { stageLabOf } from '../../lab/lab-client'
+import { Churn } from '../../verify/torture/nemesis'
+import { Clients } from '../../verify/torture/clients'
+import { judgeKey, type KeyVerdict } from '../../verify/torture/judge'
+import { readTorture, type TortureOptions } from './torture-options'
+import { type Outcome, report, type Rest } from '../../verify/torture/report'
+import { Verdicts } from '../../verify/torture/false-suspicions'
+
+export { USAGE } from './torture-options'
+
+/** The ring has so long to come to rest, and each key to answer then, ms. */
+const QUIET_LIMIT_MS = 60_000
+const READ_LIMIT_MS = 15_000
+
+/** Runs the command line `args`; returns the exit code. Throws OptionError. */
+export async function run(args: string[]): Promise<number> {
+  const options = readTorture(args)
+  const settings = { replicas: options.replicas }
+  const lab = createLab({ connect: threadedHost(BUNDLE.hostEntry), protoDir: BUNDLE.protoDir, settings })
+  try {
+    const { lines, failed } = await torture(lab, options)
+    for (const line of lines) say(line)
+    return failed ? EXIT.failed : EXIT.done
+  } finally {
+    await lab.close()
+  }
+}
+
+/** Tortures the ring of an empty lab, and says what came of it. Throws when it does not come up. */
+async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<typeof report>> {
+  const random = (of: string): SimRandom => new SimRandom(`${options.seed}/torture/${of}`)
+  const verdicts = new Verdicts()
+  const stopCounting = lab.subscribe((update) => verdicts.take(update))
+  const started = await stageLabOf(lab).call('lab.start', { count: options.nodes })
+  if (!started.ok) throw new Error(started.error.message)
+  const clients = new Clients(lab, random('clients'), options.keys)
+  const churn = new Churn(lab, random('churn'), options.nodes, (key, startMs, endMs) =>
+    clients.lost(key, startMs, endMs)
+  )
+  const ledger = followLedger(lab, clients.keys.keys())
+  await churn.start(options.rates, options.links, options.seed)
+  clients.start(options.clients)
+  await pause(options.minutes * 60_000)
+  const lastFaultMs = await churn.stop()
+  const resting = untilQuiet(lab, lastFaultMs)
+  await clients.stop()
+  const rest = await resting
+  const keys: KeyVerdict[] = []
+  for (const [key, { history }] of clients.keys) {
+    const answered = await lastRead(clients, key)
+    keys.push(judgeKey(key, history, answered))
+  }
+  ledger.stop()
+  stopCounting()
+  return report({ clients, churn, keys, rest, verdicts: verdicts.count(), losses: ledger.losses })
+}
+
+/**
+ * What the lab itself says became of each key that it ever counted as lost, and of the range of each key of which the copies
+ * went with too many members. Kept up to date until `stop` is called.
+ */
+function followLedger(lab: Lab, keys: Iterable<string>): { losses: Outcome['losses']; stop: () => void } {
+  const losses = new Map<string, Set<string>>()
+  const note = (key: string, text: string): void =>
+    void losses.set(key, (losses.get(key) ?? new Set<string>()).add(text))
+  const ids = Array.from(keys, (key) => [key, hashId(SPACE_160, key)] as const)
+  const look = async (): Promise<void> => {
+    const reply = await stageLabOf(lab).call('losses.list', { limit: 1000 })
+    if (!reply.ok) return
+    for (const { key, node, cause, atMs } of reply.value.rows)
+      note(key, `${cause} with ${shortId(node)} at ${Math.round(atMs)} ms`)
+  }
+  const stop = lab.subscribe((update) => {
+    if (update.kind !== 'batch') return
+    if (update.events.some((event) => event.type === 'keys-lost')) void look()
+    for (const event of update.events) {
+      if (event.type !== 'view-changed' || !event.lossy) continue
+      const text = `too many members of (${shortId(event.start)}, ${shortId(event.end)}] gone at ${Math.round(event.atMs)} ms`
+      for (const [key, id] of ids) if (inArc(event.start, id, event.end)) note(key, text)
+    }
+  })
+  return { losses, stop }
+}
+
+/** Resolves when every list, predecessor, finger and range is right, or when that takes too long. */
+async function untilQuiet(lab: Lab, sinceMs: number): Promise<Rest> {
+  for (;;) {
+    const { health, transfers } = lab.model.state()
+    const moving = transfers.filter((one) => one.state === 'moving').length
+    const tookMs = performance.now() - sinceMs
+    if (health.joining + health.behind.length + moving === 0) return { tookMs, missing: null }
+    if (tookMs > QUIET_LIMIT_MS) {
+      const missing = `${health.behind.length} nodes behind, ${health.joining} joining, ${moving} ranges on their way`
+      return { tookMs, missing }
+    }
+    await pause(20)
+  }
+}
+
+/** Whether the key answered. */
+async function lastRead(clients: Clients, key: string): Promise<boolean> {
+  const endMs = performance.now() + READ_LIMIT_MS
+  while (performance.now() < endMs) {
+    if ((await clients.read(key)) !== undefined) return true
+    await pause(50)
+  }
+  return false
+}

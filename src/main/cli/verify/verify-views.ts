@@ -1,0 +1,39 @@
+/** `verify --views`: the exhaustive check of the change of views, from the command line. */
+import { checkViews } from '../../model-check/views/check'
+import type { Budget } from '../../model-check/views/world'
+import { count, MAX_STATES, verifyAll } from './verify-runs'
+
+const NOTHING: Budget = { changes: 0, writes: 0, crashes: 0, restarts: 0, losses: 0 }
+/** What may happen in each run; together they take about a minute. */
+const RUNS: readonly Budget[] = [
+  { ...NOTHING, changes: 1, writes: 1 },
+  { ...NOTHING, changes: 1, writes: 1, losses: 1 },
+  { ...NOTHING, changes: 1, crashes: 1, restarts: 1 },
+  { ...NOTHING, changes: 2 }
+]
+const NIGHTLY: readonly Budget[] = [
+  { ...NOTHING, changes: 1, writes: 1, crashes: 1, restarts: 1 },
+  { ...NOTHING, changes: 2, writes: 1 },
+  { ...NOTHING, changes: 2, writes: 1, losses: 1 },
+  { ...NOTHING, changes: 2, crashes: 1 }
+]
+
+interface ViewsOptions {
+  /** Copies of the key. */
+  readonly copies: number
+  readonly nightly: boolean
+  readonly json: boolean
+}
+
+/** Runs the checks, prints their figures, and returns the exit code. */
+export function verifyViews({ copies, nightly, json }: ViewsOptions): number {
+  return verifyAll(
+    {
+      budgets: nightly ? [...RUNS, ...NIGHTLY] : RUNS,
+      check: (budget) => checkViews({ budget, copies, maxStates: MAX_STATES }),
+      of: `views of one key with ${copies === 1 ? 'one copy' : `${copies} copies`}, four nodes`,
+      counted: ({ views }) => `, ${count(views)} next views`
+    },
+    json
+  )
+}

@@ -1,0 +1,46 @@
+/** The lab's end of long replies: what a page has not fetched yet. */
+import type { CommandName, Reply } from '../../shared/api/contract'
+import { jsonParts } from '../../shared/formats/json-parts'
+import type { LongReply } from '../../shared/api/long-reply'
+import { paced } from '../util/pace'
+
+/** Commands that answer with whole documents. */
+const LONG: ReadonlySet<unknown> = new Set<CommandName>([
+  'record.export',
+  'record.open',
+  'snapshot.export',
+  'snapshot.read'
+])
+/** Characters that travel together. */
+const PART_CHARS = 1024 * 1024
+
+export class LongReplies {
+  private readonly unread = new Map<number, AsyncGenerator<string>>()
+  private count = 0
+
+  /** What travels in place of the reply to a command. */
+  of(command: unknown, reply: Reply): Reply | LongReply {
+    if (!LONG.has(command)) return reply
+    this.unread.set(++this.count, partsOf(reply))
+    return { parts: this.count }
+  }
+
+  /** The next part of a reply, null when there is none. */
+  async next(parts: unknown): Promise<string | null> {
+    const next = await this.unread.get(parts as number)?.next()
+    if (next?.done === false) return next.value
+    this.unread.delete(parts as number)
+    return null
+  }
+}
+
+async function* partsOf(reply: Reply): AsyncGenerator<string> {
+  let text = ''
+  for await (const part of paced(jsonParts(reply))) {
+    text += part
+    if (text.length < PART_CHARS) continue
+    yield text
+    text = ''
+  }
+  yield text
+}

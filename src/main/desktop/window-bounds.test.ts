@@ -1,0 +1,66 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { broughtOn, keepPlace, readPlace } from './window-bounds'
+
+const PLACE = { x: 10, y: 20, width: 1000, height: 700, maximized: false }
+const SCREEN = { x: 0, y: 0, width: 1920, height: 1080 }
+
+test('a place is read as it was kept; anything else is none', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
+  const file = join(folder, 'window.json')
+  expect(readPlace(file)).toBeNull()
+  expect(keepPlace(file, PLACE)).toBeNull()
+  expect(readPlace(file)).toEqual(PLACE)
+  writeFileSync(file, '{"x":10,"width":"wide"}')
+  expect(readPlace(file)).toBeNull()
+  rmSync(folder, { recursive: true })
+  writeFileSync(folder, '')
+  expect(keepPlace(file, PLACE)).toContain('place of the window not kept')
+  rmSync(folder)
+})
+
+describe('a place is brought onto a screen', () => {
+  const cases: [name: string, place: Partial<typeof PLACE>, screens: (typeof SCREEN)[], brought: object | null][] = [
+    ['stays where it is', {}, [SCREEN], {}],
+    ['may lie beside the edge in part', { x: 1820 }, [SCREEN], {}],
+    ['and below it', { y: 980 }, [SCREEN], {}],
+    ['is moved until enough of it is seen', { x: 1900 }, [SCREEN], { x: 1820 }],
+    ['on the left too', { x: -950 }, [SCREEN], { x: -900 }],
+    ['its top never lies above the screen', { y: -650 }, [SCREEN], { y: 0 }],
+    ['nor above one with a bar', { y: -5 }, [{ ...SCREEN, y: 30, height: 1050 }], { y: 30 }],
+    [
+      'is no larger than the screen',
+      { x: -50, y: -50, width: 9000, height: 7000 },
+      [SCREEN],
+      { x: -50, y: 0, width: 1920, height: 1080 }
+    ],
+    ['comes whole from where no screen is', { x: 5000, y: -4000 }, [SCREEN], { x: 920, y: 0 }],
+    ['to the first of several', { x: -9000, y: 9000 }, [SCREEN, { ...SCREEN, x: 1920 }], { x: 0, y: 380 }],
+    ['stays on the second screen', { x: 1900 }, [SCREEN, { ...SCREEN, x: 1920 }], {}],
+    ['needs a screen', {}, [], null]
+  ]
+  test.each(cases)('%s', (_name, place, screens, brought) => {
+    const from = { ...PLACE, ...place }
+    expect(broughtOn(from, screens)).toEqual(brought === null ? null : { ...from, ...brought })
+  })
+})
+
+test.runIf(process.platform !== 'win32')('a place that is a pipe, no text, or twice the same name is none', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
+  const file = join(folder, 'window.json')
+  execFileSync('mkfifo', [file])
+  expect(readPlace(file)).toBeNull()
+  expect(keepPlace(file, PLACE)).toBeNull()
+  expect(readPlace(file)).toEqual(PLACE)
+  const text = JSON.stringify(PLACE)
+  writeFileSync(file, Buffer.from([0xff, ...Buffer.from(text)]))
+  expect(readPlace(file)).toBeNull()
+  writeFileSync(file, text.replace('{', '{"x":1,'))
+  expect(readPlace(file)).toBeNull()
+  writeFileSync(file, `\ufeff${text}`)
+  expect(readPlace(file)).toEqual(PLACE)
+  rmSync(folder, { recursive: true })
+})

@@ -1,0 +1,124 @@
+/** Two nodes under one table of faults, and what the contract suites do with them. */
+import { type Fault, type FaultInput, faultSchema } from '../../../shared/api/fault'
+import type { Decision, HeldView } from '../../../shared/api/held-messages'
+import type { NodeRef } from '../../../shared/model'
+import { ChordError } from '../../chord/errors'
+import type { Method } from '../../chord/messages'
+import type { Clock, Handler, Transport } from '../../chord/ports'
+import type { ActiveFault } from '../rules'
+import type { FaultTable, Watch } from '../table'
+
+/** A table of faults in this process, or told to another one. */
+export interface FaultControl {
+  set(faults: readonly ActiveFault[], seed?: number): void | Promise<void>
+  watch(watch: Watch): void | Promise<void>
+  readonly tray: {
+    readonly views: readonly HeldView[]
+    decide(held: readonly string[], decision: Decision): number | Promise<number>
+  }
+}
+
+/** Two nodes over a network that needs next to no time. */
+export interface FaultyPair {
+  readonly faults: FaultControl
+  readonly clock: Pick<Clock, 'now' | 'deadline'>
+  /** `ping` asks the other one; it rejects with ChordError. */
+  readonly a: { readonly ref: NodeRef; ping(timeoutMs: number): Promise<unknown> }
+  readonly b: { readonly ref: NodeRef }
+  /** Lets the world go on until `work` has settled. */
+  run<T>(work: Promise<T>): Promise<T>
+  close(): Promise<void>
+}
+
+/** A pair whose ways to each other are at hand. */
+export interface OpenPair extends FaultyPair {
+  readonly faults: FaultTable
+  readonly a: FaultyPair['a'] & { readonly transport: Transport; readonly clock: Clock }
+  readonly b: FaultyPair['b'] & { readonly transport: Transport; readonly clock: Clock }
+}
+
+/** Makes the pair; each handler is put behind what afflicts its node. */
+export type MakePair<P extends FaultyPair> = (handlers: { a: Handler; b: Handler }) => Promise<P>
+
+/** Long beside what a call takes on a busy machine, and short beside the bounds of tests. */
+export const SHORT_MS = 150
+export const LONG_MS = 10_000
+
+const PONG = { node: { id: '9'.repeat(40), address: '127.0.0.1:1' }, life: 'b1' }
+
+/** A handler that answers, and keeps what it was asked. */
+export class Counting implements Handler {
+  readonly seen: string[] = []
+  handle(method: Method): never {
+    this.seen.push(method)
+    return (method === 'ping' ? PONG : { kind: 'moved', hint: null }) as never
+  }
+}
+
+export class FaultBench<P extends FaultyPair> {
+  readonly pair: P
+  readonly b: Counting
+  private count = 0
+
+  constructor(pair: P, b: Counting) {
+    this.pair = pair
+    this.b = b
+  }
+
+  static async of<P extends FaultyPair>(makePair: MakePair<P>): Promise<FaultBench<P>> {
+    const b = new Counting()
+    return new FaultBench(await makePair({ a: new Counting(), b }), b)
+  }
+
+  get A(): string {
+    return this.pair.a.ref.id
+  }
+
+  get B(): string {
+    return this.pair.b.ref.id
+  }
+
+  /** Makes these the faults that are on. */
+  async set(...faults: FaultInput[]): Promise<void> {
+    await this.pair.faults.set(
+      faults.map((what) => ({ fault: `f${++this.count}`, what: faultSchema.parse(what) as Fault, flap: null })),
+      7
+    )
+  }
+
+  /** `ok`, or the code of the error. */
+  outcome(work: Promise<unknown>): Promise<string> {
+    return this.pair.run(
+      work.then(
+        () => 'ok',
+        (cause: unknown) => ChordError.from(cause).code
+      )
+    )
+  }
+
+  ping(timeoutMs = SHORT_MS): Promise<string> {
+    return this.outcome(this.pair.a.ping(timeoutMs))
+  }
+
+  async took(work: () => Promise<unknown>): Promise<number> {
+    const startedMs = this.pair.clock.now()
+    await work()
+    return this.pair.clock.now() - startedMs
+  }
+
+  /** So much later. */
+  later(ms: number): Promise<void> {
+    return this.pair.run(new Promise((resolve) => this.pair.clock.deadline(ms, resolve)))
+  }
+
+  async until(done: () => boolean): Promise<void> {
+    while (!done()) await this.later(1)
+  }
+
+  /** The names of so many held messages, once they are there. */
+  async held(count = 1): Promise<string[]> {
+    const { faults } = this.pair
+    await this.until(() => faults.tray.views.length === count)
+    return faults.tray.views.map(({ held }) => held)
+  }
+}

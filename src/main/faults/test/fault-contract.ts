@@ -1,0 +1,234 @@
+/**
+ * What every network does under a table of faults. The real one, the simulated one, and nodes that hear of their faults from
+ * another process call this from their own tests.
+ */
+import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { type Fault, faultSchema } from '../../../shared/api/fault'
+import { FaultBench, type FaultyPair, LONG_MS, type MakePair, SHORT_MS } from './fault-bench'
+
+/** Calls in a row whose fates are compared. */
+const DRAWS = 20
+
+type Bench = FaultBench<FaultyPair>
+
+/** The contract suite. */
+export function faultContract(name: string, makePair: MakePair<FaultyPair>): void {
+  describe(`${name} under faults`, () => {
+    let bench: Bench
+    const here = (): Bench => bench
+    beforeEach(async () => {
+      bench = await FaultBench.of(makePair)
+    })
+    afterEach(() => bench.pair.close())
+
+    losses(here)
+    delays(here)
+    messagesInHand(here)
+    watches(here)
+    faultsOfNodes(here)
+  })
+}
+
+function losses(here: () => Bench): void {
+  test('a cut loses requests one way, and answers the other way', async () => {
+    const bench = here()
+    const { A, B, b } = bench
+    await bench.set({ kind: 'cut', from: A, to: B })
+    expect(await bench.ping()).toBe('timeout')
+    expect(b.seen).toEqual([])
+    await bench.set({ kind: 'cut', from: [B], to: null })
+    expect(await bench.ping()).toBe('timeout')
+    expect(b.seen).toEqual(['ping'])
+    await bench.set()
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+  })
+
+  test('a lost answer leaves its request done', async () => {
+    const bench = here()
+    await bench.set({ kind: 'drop', from: null, to: null, percent: 100, what: 'answers' })
+    expect(await bench.ping()).toBe('timeout')
+    expect(bench.b.seen).toEqual(['ping'])
+    await bench.set({ kind: 'drop', from: null, to: null, percent: 100, what: 'requests' })
+    expect(await bench.ping()).toBe('timeout')
+    expect(bench.b.seen).toEqual(['ping'])
+  })
+
+  test('drops the share that it says, the same messages with the same seed', async () => {
+    const bench = here()
+    const { A, B, b } = bench
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+    const arrived = async (): Promise<boolean[]> => {
+      await bench.set()
+      await bench.set({ kind: 'drop', from: A, to: B, percent: 50 })
+      const all: boolean[] = []
+      for (let i = 0; i < DRAWS; i++) {
+        const before = b.seen.length
+        await bench.ping()
+        all.push(b.seen.length > before)
+      }
+      return all
+    }
+    const first = await arrived()
+    const share = first.filter(Boolean).length / DRAWS
+    expect(share).toBeGreaterThan(0.1)
+    expect(share).toBeLessThan(0.9)
+    expect(await arrived()).toEqual(first)
+  })
+
+  test('a duplicate is done twice and answered once', async () => {
+    const bench = here()
+    await bench.set({ kind: 'duplicate', from: bench.A, to: bench.B, percent: 100 })
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+    await bench.until(() => bench.b.seen.length === 2)
+  })
+
+  test('a connection ends under its call', async () => {
+    const bench = here()
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+    await bench.set({ kind: 'reset', from: bench.A, to: bench.B, percent: 100 })
+    expect(await bench.ping(LONG_MS)).toBe('unavailable')
+    expect(bench.b.seen).toEqual(['ping'])
+  })
+}
+
+function delays(here: () => Bench): void {
+  test('a delay counts once each way, the most specific one', async () => {
+    const bench = here()
+    const { A, B } = bench
+    await bench.set(
+      { kind: 'delay', from: null, to: null, ms: 5000 },
+      { kind: 'delay', from: A, to: null, ms: 30 },
+      { kind: 'delay', from: B, to: A, ms: 50 }
+    )
+    const tookMs = await bench.took(async () => expect(await bench.ping(LONG_MS)).toBe('ok'))
+    expect(tookMs).toBeGreaterThanOrEqual(79)
+    expect(tookMs).toBeLessThan(5000)
+    expect(await bench.ping(70)).toBe('timeout')
+  })
+
+  test('a request that is longer on its way than anybody waits is done all the same', async () => {
+    const bench = here()
+    await bench.set({ kind: 'delay', from: bench.A, to: bench.B, ms: 2 * SHORT_MS })
+    expect(await bench.ping()).toBe('timeout')
+    expect(bench.b.seen).toEqual([])
+    await bench.until(() => bench.b.seen.length === 1)
+  })
+
+  test('what is reordered is overtaken', async () => {
+    const bench = here()
+    await bench.set({ kind: 'reorder', from: bench.A, to: bench.B, percent: 50, ms: 60 })
+    const order: number[] = []
+    const calls = Array.from({ length: 12 }, (_, i) => bench.pair.a.ping(LONG_MS).then(() => order.push(i)))
+    await bench.pair.run(Promise.all(calls))
+    expect(order).toHaveLength(12)
+    expect(order).not.toEqual([...order].sort((x, y) => x - y))
+  })
+
+  test('messages stand in line for a wire', async () => {
+    const bench = here()
+    // A ping is 48 bytes.
+    await bench.set({ kind: 'bandwidth', from: bench.A, to: bench.B, bytesPerSecond: 480 })
+    const tookMs = await bench.took(() => Promise.all([bench.ping(LONG_MS), bench.ping(LONG_MS)]))
+    expect(tookMs).toBeGreaterThanOrEqual(198)
+  })
+
+  test('a fault that flaps is on and off by turns', async () => {
+    const { pair, A, B } = here()
+    const cut = faultSchema.parse({ kind: 'cut', from: A, to: B }) as Fault
+    await pair.faults.set([{ fault: 'f0', what: cut, flap: { onMs: 200, offMs: 200 } }])
+    const seen = new Set<string>()
+    const atMs = pair.clock.now()
+    while (seen.size < 2 || pair.clock.now() - atMs < 400) seen.add(await here().ping(100))
+    expect([...seen].sort()).toEqual(['ok', 'timeout'])
+  })
+}
+
+function messagesInHand(here: () => Bench): void {
+  test('a held message waits for a decision, with its deadline standing still', async () => {
+    const bench = here()
+    const { A, B, b, pair } = bench
+    await bench.set({ kind: 'hold', from: A, to: B, method: 'ping', count: 1 })
+    const answer = bench.ping(SHORT_MS)
+    const isOver = Promise.race([answer, bench.later(3 * SHORT_MS).then(() => 'waits')])
+    expect(await isOver).toBe('waits')
+    const held = await bench.held()
+    expect(pair.faults.tray.views).toMatchObject([{ from: A, to: B, method: 'ping', isAnswer: false, frozen: true }])
+    // Only the next one.
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+    await pair.faults.tray.decide(held, 'duplicate')
+    expect(await answer).toBe('ok')
+    await bench.until(() => b.seen.length === 3)
+    await bench.held(0)
+  })
+
+  test('one whose sender gives up is still delivered when somebody says so', async () => {
+    const bench = here()
+    await bench.set({ kind: 'hold', from: null, to: null, freeze: false, count: 1 })
+    expect(await bench.ping(SHORT_MS)).toBe('timeout')
+    expect(bench.b.seen).toEqual([])
+    await bench.pair.faults.tray.decide(await bench.held(), 'deliver')
+    await bench.until(() => bench.b.seen.length === 1)
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+  })
+
+  test('an answer is held on its way back, and lost if somebody says so', async () => {
+    const bench = here()
+    await bench.set({ kind: 'hold', from: null, to: bench.A, what: 'answers' })
+    const answer = bench.ping(SHORT_MS)
+    const held = await bench.held()
+    expect(bench.b.seen).toEqual(['ping'])
+    await bench.pair.faults.tray.decide(held, 'drop')
+    expect(await answer).toBe('timeout')
+  })
+}
+
+function watches(here: () => Bench): void {
+  test('whoever waits for a message is told before it leaves', async () => {
+    const bench = here()
+    const seen: string[] = []
+    const message = { message: 'ping', from: bench.A }
+    await bench.pair.faults.watch({ name: 'b1', message, seen: ({ to }) => seen.push(to) > 0 })
+    const answer = bench.ping(LONG_MS)
+    const held = await bench.held()
+    expect(seen).toEqual([bench.B])
+    expect(bench.b.seen).toEqual([])
+    expect(bench.pair.faults.tray.views).toMatchObject([{ caughtBy: 'b1' }])
+    await bench.pair.faults.tray.decide(held, 'deliver')
+    expect(await answer).toBe('ok')
+    expect(await bench.ping(LONG_MS)).toBe('ok')
+  })
+
+  test('whoever waits for an answer is told when the request is done', async () => {
+    const bench = here()
+    const seen: string[] = []
+    const message = { message: 'ping', from: bench.B, answers: true }
+    await bench.pair.faults.watch({ name: 'b1', message, seen: ({ to }) => seen.push(to) > 0 })
+    const answer = bench.ping(LONG_MS)
+    const held = await bench.held()
+    expect(seen).toEqual([bench.A])
+    expect(bench.b.seen).toEqual(['ping'])
+    await bench.pair.faults.tray.decide(held, 'deliver')
+    expect(await answer).toBe('ok')
+  })
+}
+
+function faultsOfNodes(here: () => Bench): void {
+  test('a node that stands still does when it goes on what came meanwhile', async () => {
+    const bench = here()
+    await bench.set({ kind: 'pause', nodes: bench.B })
+    expect(await bench.ping(SHORT_MS)).toBe('timeout')
+    const answer = bench.ping(LONG_MS)
+    await bench.later(20)
+    expect(bench.b.seen).toEqual([])
+    await bench.set()
+    expect(await answer).toBe('ok')
+    expect(bench.b.seen).toEqual(['ping', 'ping'])
+  })
+
+  test('a slow processor does one thing after the other', async () => {
+    const bench = here()
+    await bench.set({ kind: 'slow', nodes: [bench.B], ms: 40 })
+    const tookMs = await bench.took(() => Promise.all([bench.ping(LONG_MS), bench.ping(LONG_MS), bench.ping(LONG_MS)]))
+    expect(tookMs).toBeGreaterThanOrEqual(118)
+  })
+}

@@ -1,0 +1,62 @@
+/** Puts or gets as fast as they go, for measurements: a closed loop with a fixed number in flight. */
+import { quantile } from '../../shared/util/quantile'
+import { performance } from 'node:perf_hooks'
+import { LabFailure } from './failure'
+import type { WorkloadRequest, WorkloadResult } from './protocol'
+
+export interface WorkloadDeps {
+  put: (key: string, value: Uint8Array) => Promise<unknown>
+  get: (key: string) => Promise<unknown>
+}
+
+/** Keys that a workload cycles through. */
+export const WORKLOAD_KEYS = 10_000
+
+/** Runs `count` requests over keys `prefix` + number; gets read what a put workload of the same prefix wrote. */
+export async function runWorkload(request: WorkloadRequest, deps: WorkloadDeps): Promise<WorkloadResult> {
+  const { op, count, inFlight, valueBytes, prefix, first = 0 } = request
+  const value = new Uint8Array(valueBytes).fill(120)
+  const took = new Float64Array(count)
+  let next = 0
+  let failed = 0
+  const worker = async (): Promise<void> => {
+    while (next < count) {
+      const at = next++
+      const startedMs = performance.now()
+      const key = `${prefix}${(first + at) % WORKLOAD_KEYS}`
+      try {
+        await (op === 'put' ? deps.put(key, value) : deps.get(key))
+      } catch {
+        failed++
+      }
+      took[at] = performance.now() - startedMs
+    }
+  }
+  const startedMs = performance.now()
+  await Promise.all(Array.from({ length: inFlight }, worker))
+  const tookMs = performance.now() - startedMs
+  took.sort()
+  const at = (share: number): number => quantile(took, share) ?? 0
+  return { count, failed, tookMs, perSecond: (count / tookMs) * 1000, p50Ms: at(0.5), p99Ms: at(0.99) }
+}
+
+/** The part of a running node that `measureLinks` asks. */
+export type LinkEnd<T> = { roundTrip: (to: T) => Promise<void>; isLinked: (to: T) => boolean }
+
+/** The median of `count` round trips between random pairs of at least two nodes, one at a time, µs. */
+export async function measureLinks<T extends LinkEnd<T>>(nodes: readonly T[], count: number): Promise<number> {
+  const took = new Float64Array(count)
+  for (let i = 0; i < count; i++) {
+    const from = Math.floor(Math.random() * nodes.length)
+    const to = (from + 1 + Math.floor(Math.random() * (nodes.length - 1))) % nodes.length
+    const [a, b] = [nodes[from], nodes[to]]
+    if (a === undefined || b === undefined) throw new LabFailure('conflict', `too few nodes: ${nodes.length}`)
+    // To open a link is no round trip.
+    if (!a.isLinked(b)) await a.roundTrip(b)
+    const startedMs = performance.now()
+    await a.roundTrip(b)
+    took[i] = performance.now() - startedMs
+  }
+  took.sort()
+  return (took[Math.floor(count / 2)] ?? 0) * 1000
+}

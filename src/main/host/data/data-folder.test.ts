@@ -1,0 +1,172 @@
+/** The folder of a lab: whenever the program ends, and whatever it is started with, the next one finds a ring whole. */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { recordOf } from '../../store/test/store-contract'
+import { DataFolder } from './data-folder'
+import { NodeList } from './manifest'
+
+const parent = mkdtempSync(join(tmpdir(), 'torus-lab-folder-'))
+const made = join(parent, 'made')
+const SETTINGS = { bits: 8, successors: 8, stabilizeIntervalMs: 2000 }
+const OPTIONS = { onTrouble: () => undefined }
+const [OLD, NEW] = [
+  ['a1', 'b2'],
+  ['b2', 'c3']
+]
+let copies = 0
+
+const nodeOf = (id: string) => ({ id, address: '127.0.0.1:1', port: 1, state: 'up' as const })
+const idsOf = (data: DataFolder) => data.session?.nodes.map(({ id }) => id)
+
+/** Starts nodes with a record each, and ends them. */
+async function fill(data: DataFolder, nodes: readonly string[], key: string): Promise<void> {
+  for (const node of nodes) {
+    const store = await data.storeOf(node, OPTIONS)
+    await data.note(nodeOf(node))
+    store.set({ ...recordOf('4'), key })
+    await store.end()
+  }
+}
+
+async function keysIn(data: DataFolder, node: string): Promise<string[]> {
+  const store = await data.storeOf(node, OPTIONS)
+  const keys = [...store.range('', '')].map(({ key }) => key)
+  await store.end()
+  return keys
+}
+
+function copyOf(folder: string): string {
+  const copy = join(parent, `copy-${++copies}`)
+  cpSync(folder, copy, { recursive: true })
+  return copy
+}
+
+/** What a program finds that starts now. */
+async function found(folder: string): Promise<unknown> {
+  const data = await DataFolder.open(folder, SETTINGS)
+  const ids = idsOf(data) ?? []
+  const keys = await Promise.all(ids.map((id) => keysIn(data, id)))
+  await data.close()
+  return {
+    ids,
+    keys,
+    names: readdirSync(join(folder, 'nodes')).sort(),
+    isClean: !existsSync(join(folder, 'nodes.before'))
+  }
+}
+
+const OLD_RING = { ids: OLD, keys: [['old'], ['old']], names: [...OLD, 'b2.damaged-1'], isClean: true }
+const NEW_RING = { ids: NEW, keys: [['new'], ['new']], names: ['b2', 'b2.damaged-1', 'c3'], isClean: true }
+
+beforeAll(async () => {
+  const data = await DataFolder.open(made, SETTINGS)
+  await fill(data, OLD, 'old')
+  await data.close()
+  mkdirSync(join(made, 'nodes', 'b2.damaged-1'))
+})
+afterAll(() => rmSync(parent, { recursive: true, force: true }))
+
+test('the old ring comes back unless the new one is stored', async () => {
+  const folder = copyOf(made)
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  expect(await found(copyOf(folder))).toEqual(OLD_RING)
+  await fill(data, NEW, 'new')
+  expect(await found(copyOf(folder))).toEqual(OLD_RING)
+  await data.endReplacing()
+  expect(await found(copyOf(folder))).toEqual(NEW_RING)
+  await data.close()
+  expect(await found(folder)).toEqual(NEW_RING)
+})
+
+test('half a ring that was to be the first of a folder is gone at the next start', async () => {
+  const folder = join(parent, 'first')
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, ['a1'], 'new')
+  await data.close()
+  expect(await found(folder)).toMatchObject({ ids: [], names: [] })
+})
+
+test('a program that ended between two steps of it leaves one ring whole', async () => {
+  const [early, late] = [copyOf(made), copyOf(made)]
+  // The list knows of it, and no folder has moved.
+  const list = await NodeList.open(early, SETTINGS)
+  await list.beginReplacing()
+  await list.close()
+  expect(await found(early)).toEqual(OLD_RING)
+
+  // The new ring is stored, and no folder of the old one has gone.
+  const data = await DataFolder.open(late, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, NEW, 'new')
+  await data.close()
+  const stored = await NodeList.open(late, SETTINGS)
+  await stored.endReplacing()
+  await stored.close()
+  expect(await found(late)).toEqual(NEW_RING)
+})
+
+test('what is brought back is what went, and nothing is replaced by a folder that nobody knows', async () => {
+  const folder = copyOf(made)
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, NEW, 'new')
+  await data.undoReplacing()
+  expect(idsOf(data)).toEqual(OLD)
+  mkdirSync(join(folder, 'nodes.before'))
+  await expect(data.beginReplacing()).rejects.toThrow(`folder is in the way: ${join(folder, 'nodes.before')}`)
+  // Nothing began, so nothing is undone.
+  await data.undoReplacing()
+  await data.close()
+  rmSync(join(folder, 'nodes.before'), { recursive: true })
+  expect(await found(folder)).toEqual(OLD_RING)
+})
+
+test('a ring keeps its circle and its successors, and has the period of the settings', async () => {
+  const data = await DataFolder.open(copyOf(made), { bits: 160, successors: 2, stabilizeIntervalMs: 500 })
+  await data.close()
+  expect(data.session?.settings).toEqual({ ...SETTINGS, stabilizeIntervalMs: 500 })
+})
+
+test('records that the list has lost, and folders that are gone, are told', async () => {
+  const folder = copyOf(made)
+  const first = await DataFolder.open(folder, SETTINGS)
+  await keysIn(first, 'c3')
+  await first.close()
+  rmSync(join(folder, 'nodes', 'a1'), { recursive: true })
+  const list = await NodeList.open(folder, SETTINGS)
+  await list.unlist(['b2'])
+  await list.close()
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.close()
+  expect(data.session?.nodes).toMatchObject([nodeOf('a1'), { id: 'b2', state: 'crashed' }])
+  expect(data.problem).toMatch(/are missing in .*, with their keys: a1; list of nodes lacked the folder of a node in /)
+})
+
+test('a passphrase that is not that of the ring opens no folder, and makes or seals none', async () => {
+  const folder = join(parent, 'plain')
+  const first = await DataFolder.open(folder, SETTINGS)
+  await keysIn(first, 'a1')
+  await first.note(nodeOf('a1'))
+  await fill(first, ['b2'], 'old')
+  await first.close()
+  const data = await DataFolder.open(folder, SETTINGS)
+  for (const node of ['a1', 'c3'])
+    await expect(data.storeOf(node, { ...OPTIONS, passphrase: 'other' })).rejects.toThrow('without a passphrase')
+  await data.keysIn(['a1'], 'other')
+  await data.close()
+  expect(await found(folder)).toMatchObject({ keys: [[], ['old']], names: OLD })
+})
+
+test('no other part of the program deletes a folder with all that is in it', () => {
+  const main = join(import.meta.dirname, '../..')
+  const files = readdirSync(main, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    /(?<!\.test|-testing)\.ts$/.test(file)
+  )
+  const deletes = (file: string) => /\brm(Sync)?\([^\n]*recursive/.test(readFileSync(join(main, file), 'utf8'))
+  // The second one deletes the copy that it made.
+  expect(files.filter(deletes).sort()).toEqual([join('host', 'data', 'data-folder.ts'), join('store', 'recovery.ts')])
+})

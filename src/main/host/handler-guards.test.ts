@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest'
+import { SPACE_160 } from '../../shared/ids'
+import type { NodeRef } from '../../shared/model'
+import type { Answers } from '../chord/handlers'
+import { ChordError } from '../chord/errors'
+import type { Transport } from '../chord/ports'
+import { Tracing } from '../chord/tracing'
+import type { Refused } from '../rpc/server/admission'
+import { Credentials } from '../rpc/security/credentials'
+import { PlainPeers } from '../rpc/link/custom-peers'
+import { gated } from './handler-guards'
+
+const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
+const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
+
+/** A gate before a core that says what it was asked; `lives` is who answers at the peer's address. */
+function gateBefore(core: Partial<Answers>, lives: NodeRef): { answers: Answers; refused: string[] } {
+  const call = () => Promise.resolve({ node: lives, life: 'a1' })
+  const refused: string[] = []
+  const answers = gated(core as Answers, new Tracing(), {
+    self: SELF,
+    transport: { call: call as unknown as Transport['call'], isLinked: () => false },
+    plain: new PlainPeers(SPACE_160, Credentials.none, SELF),
+    refused: ({ path, peer, details }: Refused) => refused.push(`${path} ${peer} ${details}`)
+  })
+  return { answers, refused }
+}
+
+test('whoever introduces itself is heard where it lives at the address that it names, and else answered in vain', async () => {
+  const heard: string[] = []
+  const core: Partial<Answers> = {
+    notify: ({ node }) => {
+      heard.push(node.address)
+      throw new ChordError('refused', 'it keeps 3 copies')
+    }
+  }
+  const request = { node: PEER, life: 'a1', copies: 3 }
+  const genuine = gateBefore(core, PEER)
+  await expect(genuine.answers.notify(request, 1000)).rejects.toThrow('it keeps 3 copies')
+  expect(genuine.refused).toEqual([`Notify ${PEER.address} it keeps 3 copies`])
+  const false_ = gateBefore(core, { ...PEER, id: '8'.repeat(40) })
+  expect(await false_.answers.notify(request, 1000)).toEqual({})
+  expect([heard, false_.refused]).toEqual([[PEER.address], []])
+})

@@ -1,0 +1,129 @@
+/**
+ * What the stores of one thread or process do, told to the index of the whole ring: every change of every copy with its time, in
+ * protobuf, since a message between threads that is one array of bytes costs a fraction of one with an object for each change.
+ */
+import { type Id, type IdSpace } from '../../../shared/ids'
+import { MAX_KEY_BYTES } from '../../../shared/limits'
+import type { LossCause } from '../../../shared/model'
+import type { StoredRecord, Version } from '../../chord/messages'
+import { decode, encode } from '../../rpc/wire/codec'
+import { choice, idOrEmpty, key, many, message, oneOrNull, text, uint } from '../../rpc/wire/fields'
+import { record, version } from '../../rpc/wire/messages'
+import type { Loss } from './losses'
+
+const WHATS = ['written', 'dropped', 'gone', 'hidden', 'shown', 'asked', 'answered', 'read', 'lost'] as const
+const CAUSES: readonly LossCause[] = ['crashed', 'hung', 'left', 'dropped', 'host']
+
+/** One change, or what somebody was told about a key. */
+export interface CopyNews {
+  what: (typeof WHATS)[number]
+  /** Lab time, µs. */
+  atUs: number
+  node: Id
+  key: string
+  record: StoredRecord | null
+  /** Of `read`. */
+  version: Version | null
+  cause: LossCause
+  /** Of `dropped`: address of the node that has the key now, where it is none of the thread. */
+  to: string
+  /** Of `read` when it began, of `lost` when it was lost, lab time, µs. */
+  sinceUs: number
+}
+
+const news = message<CopyNews>({
+  what: choice(1, WHATS),
+  atUs: uint(2),
+  node: idOrEmpty(3),
+  key: { ...key(4, MAX_KEY_BYTES), required: false },
+  record: oneOrNull(5, record),
+  version: oneOrNull(6, version),
+  cause: choice(7, CAUSES),
+  to: text(8),
+  sinceUs: uint(9)
+})
+const list = message<{ news: CopyNews[] }>({ news: many(1, news, Infinity) })
+
+const BLANK: Omit<CopyNews, 'what' | 'atUs'> = {
+  node: '',
+  key: '',
+  record: null,
+  version: null,
+  cause: 'crashed',
+  to: '',
+  sinceUs: 0
+}
+
+export class CopyFeed {
+  private readonly atMs: () => number
+  private waiting: CopyNews[] = []
+
+  constructor(atMs: () => number) {
+    this.atMs = atMs
+  }
+
+  written(node: Id, taken: StoredRecord): void {
+    this.add('written', { node, record: taken })
+  }
+
+  dropped(node: Id, name: string, to: string): void {
+    this.add('dropped', { node, key: name, to })
+  }
+
+  gone(node: Id, cause: LossCause): void {
+    this.add('gone', { node, cause })
+  }
+
+  hid(node: Id, isHidden: boolean): void {
+    this.add(isHidden ? 'hidden' : 'shown', { node })
+  }
+
+  asked(name: string): void {
+    this.add('asked', { key: name })
+  }
+
+  answered(name: string, write: StoredRecord | null): void {
+    this.add('answered', { key: name, record: write })
+  }
+
+  read(name: string, found: Version | null, sinceMs: number): void {
+    this.add('read', { key: name, version: found, sinceUs: inUs(sinceMs) })
+  }
+
+  /** A loss of the time before anybody was told: its write, which nobody misses after `expiresAtMs`. */
+  lost({ write, expiresAtMs, node, cause, atMs }: Loss): void {
+    this.add('lost', { node, cause, record: { ...write, expiresAtMs }, sinceUs: inUs(atMs) })
+  }
+
+  get isWaiting(): boolean {
+    return this.waiting.length > 0
+  }
+
+  clear(): void {
+    this.waiting = []
+  }
+
+  /** What has gathered since the last time; undefined when nothing has. */
+  take(space: IdSpace): Uint8Array | undefined {
+    if (this.waiting.length === 0) return undefined
+    const bytes = encode(space, list, { news: this.waiting })
+    this.waiting = []
+    return bytes
+  }
+
+  private add(what: CopyNews['what'], about: Partial<CopyNews>): void {
+    this.waiting.push(newsOf(what, this.atMs(), about))
+  }
+}
+
+/** One change at a lab time. */
+export function newsOf(what: CopyNews['what'], atMs: number, about: Partial<CopyNews>): CopyNews {
+  return { ...BLANK, ...about, what, atUs: inUs(atMs) }
+}
+
+/** What a feed told. */
+export function copyNewsFrom(space: IdSpace, { buffer, byteOffset, byteLength }: Uint8Array): CopyNews[] {
+  return decode(space, list, Buffer.from(buffer, byteOffset, byteLength)).news
+}
+
+const inUs = (ms: number): number => Math.max(0, Math.round(ms * 1000))

@@ -1,0 +1,89 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { idSpace, toId } from '../../../shared/ids'
+import type { StoredRecord } from '../../chord/messages'
+import { MemoryStore } from '../../store/memory-store'
+import { KeyHistory } from './key-history'
+import { KeyIndex } from './key-index'
+import type { KeyEntry } from './key-lists'
+import { StoreWatch } from './store-listener'
+import { recordWith } from '../../chord/test/testing'
+
+const space = idSpace(16)
+const NODES = ['4000', '8000', 'c000']
+
+const record = (n: number, wallMs: number, deleted = false): StoredRecord =>
+  recordWith({
+    keyId: toId(space, BigInt(n * 99)),
+    key: `key:${n}`,
+    value: new Uint8Array(deleted ? 0 : wallMs % 50),
+    version: { wallMs, counter: 0, writer: 'aaaa' },
+    deleted
+  })
+
+/** Who holds which version of which key, in an order of its own. */
+const picture = (entries: Iterable<KeyEntry>): string[] =>
+  [...entries]
+    .flatMap(({ key, holders, copies }) => holders.map((node, i) => `${key} ${node} ${copies[i]?.version.wallMs}`))
+    .sort()
+
+test('the copies of any moment come back, whatever was written, dropped, cleared and lost since', async () => {
+  const step = fc.record({
+    do: fc.constantFrom('set', 'set', 'set', 'delete', 'tombstone', 'destroy', 'clear'),
+    node: fc.constantFrom(...NODES),
+    n: fc.integer({ min: 1, max: 8 })
+  })
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
+      let atMs = 0
+      const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
+      const open = (node: string) => new StoreWatch(new MemoryStore(), node, index)
+      const stores = new Map(NODES.map((node) => [node, open(node)]))
+      const truths = [{ atMs, copies: picture(index.all()) }]
+      for (const { do: what, node, n } of steps) {
+        atMs += 10
+        const store = stores.get(node) as StoreWatch
+        if (what === 'set') store.store.set(record(n, atMs))
+        else if (what === 'tombstone') store.store.set(record(n, atMs, true))
+        else if (what === 'delete') store.store.delete(record(n, 0).keyId, `key:${n}`)
+        else if (what === 'destroy') {
+          store.destroy('crashed')
+          stores.set(node, open(node))
+        } else {
+          index.clear(space)
+          for (const one of NODES) stores.set(one, open(one))
+        }
+        truths.push({ atMs, copies: picture(index.all()) })
+      }
+      for (const { atMs: then, copies } of truths)
+        expect(picture((await index.history.at(then, then, () => index.held())).entries)).toEqual(copies)
+    }),
+    { numRuns: 100 }
+  )
+})
+
+test('the life of a key is told in order, until the moment that is asked for', () => {
+  const history = new KeyHistory(0)
+  const [first, second] = [record(1, 5), record(1, 9)]
+  history.note(10, '4000', null, first)
+  history.note(15, '8000', null, record(2, 5))
+  history.note(20, 'c000', null, first)
+  history.note(30, '4000', first, second)
+  history.note(40, 'c000', first, null)
+  const life = history.lifeOf('key:1', 35, 10)
+  expect(life.map(({ atMs, node, did, version }) => [atMs, node, did, version])).toEqual([
+    [10, '4000', 'took', '5.0.aaaa'],
+    [20, 'c000', 'took', '5.0.aaaa'],
+    [30, '4000', 'replaced', '9.0.aaaa']
+  ])
+  expect(history.lifeOf('key:1', 99, 1).map(({ did }) => did)).toEqual(['dropped'])
+})
+
+test('what is over the bounds is forgotten, oldest first, and the moment says so', () => {
+  const few = new KeyHistory(0, { mostChanges: 3 })
+  for (let i = 1; i <= 5; i++) few.note(i * 10, '4000', null, record(i, i))
+  expect(few.fromMs).toBe(20)
+  const small = new KeyHistory(0, { mostBytes: 100 })
+  for (let i = 1; i <= 5; i++) small.note(i * 10, '4000', record(1, 49), record(1, 49))
+  expect(small.fromMs).toBe(30)
+})

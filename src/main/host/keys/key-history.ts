@@ -1,0 +1,159 @@
+/**
+ * Who held which key before: every change of every copy, newest last, each with what was there before it. The keys of a
+ * moment are those of now with the changes since undone. Values that were overwritten or deleted stay here as long as
+ * there is room; the oldest changes go first.
+ */
+import { type Id } from '../../../shared/ids'
+import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../../shared/limits'
+import type { KeyChange } from '../../../shared/recording/types'
+import { eachPaced } from '../../util/pace'
+import { formatVersion, isVisible } from '../../chord/records/records'
+import type { StoredRecord } from '../../chord/messages'
+import { type KeyEntry, KeyLists, newestOf } from './key-lists'
+
+/** A key with its copies. */
+export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'copies'>
+
+/** The keys of a moment. */
+export interface ThenKeys {
+  lists: KeyLists
+  entries: readonly KeyEntry[]
+}
+
+interface Change {
+  /** Lab time, ms. */
+  atMs: number
+  node: Id
+  before: StoredRecord | null
+  after: StoredRecord | null
+}
+
+export interface KeyHistoryBounds {
+  mostChanges: number
+  mostBytes: number
+}
+
+const BOUNDS: KeyHistoryBounds = { mostChanges: MAX_KEY_CHANGES, mostBytes: MAX_KEY_CHANGE_BYTES }
+
+export class KeyHistory {
+  private readonly bounds: KeyHistoryBounds
+  /** The changes in columns: an object for each would be the garbage collector's most work. */
+  private readonly times: number[] = []
+  private readonly nodes: Id[] = []
+  private readonly befores: (StoredRecord | null)[] = []
+  private readonly afters: (StoredRecord | null)[] = []
+  /** Changes before this place have been forgotten; the columns are cut now and then. */
+  private first = 0
+  private bytes = 0
+  private noted = 0
+  /** Lab time from which on every change is known, ms. */
+  fromMs: number
+  /** Why nothing before that is, where something was; null where the oldest changes made room. */
+  reason: string | null = null
+  private kept: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
+
+  constructor(fromMs: number, bounds: Partial<KeyHistoryBounds> = {}) {
+    this.fromMs = fromMs
+    this.bounds = { ...BOUNDS, ...bounds }
+  }
+
+  /** A node's copy of a key is another from `atMs` on; null where it has none. */
+  note(atMs: number, node: Id, before: StoredRecord | null, after: StoredRecord | null): void {
+    this.times.push(atMs)
+    this.nodes.push(node)
+    this.befores.push(before)
+    this.afters.push(after)
+    this.noted++
+    this.bytes += sizeOf(before)
+    while (this.times.length - this.first > this.bounds.mostChanges || this.bytes > this.bounds.mostBytes)
+      this.forgetOldest()
+  }
+
+  private forgetOldest(): void {
+    const oldest = this.changeAt(this.first)
+    this.bytes -= sizeOf(oldest.before)
+    this.fromMs = oldest.atMs
+    this.reason = null
+    this.first++
+    if (this.first < 4096 || this.first * 2 < this.times.length) return
+    for (const column of [this.times, this.nodes, this.befores, this.afters]) column.splice(0, this.first)
+    this.first = 0
+  }
+
+  private changeAt(i: number): Change {
+    return { atMs: this.times[i]!, node: this.nodes[i]!, before: this.befores[i]!, after: this.afters[i]! }
+  }
+
+  /**
+   * All copies as they were at `atMs`; `wallMs` was the time of day then. `now` gives those of the present, which stay as they are:
+   * the work leaves turns to others.
+   */
+  at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>): Promise<ThenKeys> {
+    // The past of a moment stays as it is, unless the moment is so young that more of it may come.
+    const noted = (this.times.at(-1) ?? 0) <= atMs ? this.noted : -1
+    const { kept } = this
+    if (kept !== null && kept.atMs === atMs && kept.wallMs === wallMs && kept.noted === noted) return kept.keys
+    const keys = keysAt(this.between(atMs, Infinity), wallMs, now())
+    this.kept = { atMs, wallMs, noted, keys }
+    return keys
+  }
+
+  /** The changes of (afterMs, toMs], oldest first. */
+  between(afterMs: number, toMs: number): Change[] {
+    const changes: Change[] = []
+    for (let i = this.times.length - 1; i >= this.first && this.times[i]! > afterMs; i--)
+      if (this.times[i]! <= toMs) changes.push(this.changeAt(i))
+    return changes.reverse()
+  }
+
+  /** What became of the copies of one key until `toMs`, oldest first, the last `limit` changes of it. */
+  lifeOf(key: string, toMs: number, limit: number): KeyChange[] {
+    const life: KeyChange[] = []
+    for (let i = this.times.length - 1; i >= this.first && life.length < limit; i--) {
+      const change = this.changeAt(i)
+      if (change.atMs <= toMs && (change.after ?? change.before)?.key === key) life.push(viewOf(change))
+    }
+    return life.reverse()
+  }
+}
+
+/** The copies of the present with the changes undone. */
+async function keysAt(changes: Change[], wallMs: number, now: Iterable<HeldKey>): Promise<ThenKeys> {
+  const undone = new Map<string, Map<Id, StoredRecord | null>>()
+  await eachPaced(changes.reverse(), ({ node, before, after }) => {
+    const { key } = (before ?? after) as StoredRecord
+    let copies = undone.get(key)
+    if (copies === undefined) undone.set(key, (copies = new Map()))
+    copies.set(node, before)
+  })
+  const entries: KeyEntry[] = []
+  const add = (copies: ReadonlyMap<Id, StoredRecord | null>): void => {
+    const held = [...copies].filter((one): one is [Id, StoredRecord] => one[1] !== null)
+    if (held.length > 0) entries.push(entryOf(held, wallMs))
+  }
+  await eachPaced(now, ({ key, holders, copies }) => {
+    const held = new Map<Id, StoredRecord | null>(holders.map((node, i) => [node, copies[i] as StoredRecord]))
+    for (const [node, before] of undone.get(key) ?? []) held.set(node, before)
+    undone.delete(key)
+    add(held)
+  })
+  await eachPaced(undone.values(), add)
+  return { entries, lists: new KeyLists(() => entries) }
+}
+
+const sizeOf = (record: StoredRecord | null): number => record?.value.length ?? 0
+
+function entryOf(held: readonly [Id, StoredRecord][], wallMs: number): KeyEntry {
+  const copies = held.map(([, record]) => record)
+  const record = newestOf(copies)
+  const { key, keyId } = record
+  const holders = held.map(([node]) => node)
+  const live = isVisible(record, wallMs)
+  return { key, keyId, record, holders, copies, newest: record, missing: null, live, gone: false }
+}
+
+function viewOf({ atMs, node, before, after }: Change): KeyChange {
+  const { version, deleted, value } = (after ?? before) as StoredRecord
+  const did = after === null ? 'dropped' : before === null ? 'took' : 'replaced'
+  return { atMs, node, did, version: formatVersion(version), deleted, size: value.length }
+}

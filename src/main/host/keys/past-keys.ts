@@ -1,0 +1,93 @@
+/** Questions about the keys of a moment: of the ring that lives, and of records that were opened. */
+import type { KeyHistoryView, KeyRow, ValueView } from '../../../shared/api/responses'
+import type { KeyStretch } from '../../../shared/recording/key-span'
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { eachPaced } from '../../util/pace'
+import { compareVersions, formatVersion } from '../../chord/records/records'
+import type { StoredRecord } from '../../chord/messages'
+import { LabFailure } from '../failure'
+import type { HeldKey, KeyHistory, ThenKeys } from './key-history'
+import { type KeyEntry, rowOf } from './key-lists'
+import { type StretchQuery, stretchOf } from './key-span'
+import type { KeyQuery, PastTime } from '../protocol'
+import { textOf } from './values'
+
+export class PastKeys {
+  private readonly history: KeyHistory
+  private readonly now: () => Iterable<HeldKey>
+
+  /** `now` gives the copies behind the last change of `history`, which stay as they are. */
+  constructor(history: KeyHistory, now: () => Iterable<HeldKey>) {
+    this.history = history
+    this.now = now
+  }
+
+  /** The keys as they were. Rejects with LabFailure for a moment that is no longer known. */
+  private async at({ atMs, wallMs }: PastTime): Promise<ThenKeys> {
+    const { fromMs, reason } = this.history
+    if (atMs < fromMs) throw notKnown(atMs, `from ${Math.ceil(fromMs)} ms on`, reason)
+    return this.history.at(atMs, wallMs, this.now)
+  }
+
+  async page(query: KeyQuery, past: PastTime): Promise<{ total: number; rows: KeyRow[] }> {
+    return (await this.at(past)).lists.page(query, past.live)
+  }
+
+  /** Every record of then, tombstones included, in the order of ids. */
+  async records(past: PastTime): Promise<SnapshotRecord[]> {
+    return recordsOf((await this.at(past)).entries)
+  }
+
+  /** What became of all copies in a stretch of time; the present is `nowMs`. */
+  stretch(query: StretchQuery, nowMs: number): Promise<KeyStretch> {
+    return stretchOf(this.history, query, this.now, nowMs)
+  }
+
+  /** One key, and the last `limit` changes of its copies until then. */
+  async lifeOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView> {
+    const { history } = this
+    const entry = (await this.at(past)).entries.find((one) => one.key === key)
+    const changes = history.lifeOf(key, past.atMs, limit)
+    const { fromMs, reason } = history
+    const known = { changes, fromMs, ...(reason === null ? {} : { reason }) }
+    if (entry === undefined) return { row: null, value: null, ...known }
+    const { record, live } = entry
+    const row = rowOf(entry, past.live)
+    return { row, value: live ? viewOfValue(record) : null, copies: copiesOf(entry), ...known }
+  }
+}
+
+/** The refusal of a moment whose keys nobody knows; they are known at the times `known`. */
+export function notKnown(atMs: number, known: string, reason: string | null): LabFailure {
+  const why = reason === null ? '' : `; ${reason}`
+  return new LabFailure('not-found', `keys of the moment not known: ${Math.round(atMs)} ms (they are ${known}${why})`)
+}
+
+function copiesOf({ holders, copies, record }: KeyEntry): KeyHistoryView['copies'] {
+  const all = holders.map((node, i) => {
+    const { version, deleted } = copies[i] as StoredRecord
+    return { node, version: formatVersion(version), deleted, stale: compareVersions(version, record.version) < 0 }
+  })
+  return all.sort((a, b) => Number(a.stale) - Number(b.stale))
+}
+
+function viewOfValue({ value, expiresAtMs }: StoredRecord): ValueView {
+  return { ...textOf(value), size: value.length, expiresAt: expiresAtMs === 0 ? null : expiresAtMs }
+}
+
+async function recordsOf(entries: readonly KeyEntry[]): Promise<SnapshotRecord[]> {
+  // Sorted by their first digits and then among themselves: all at once would take too long.
+  const groups = new Map<string, SnapshotRecord[]>()
+  await eachPaced(entries, ({ key, keyId, record, holders }) => {
+    const { encoding, data } = textOf(record.value)
+    const { deleted, expiresAtMs } = record
+    const expiresAt = expiresAtMs === 0 ? null : expiresAtMs
+    const version = formatVersion(record.version)
+    const start = keyId.slice(0, 2)
+    if (!groups.has(start)) groups.set(start, [])
+    groups.get(start)?.push({ key, id: keyId, encoding, value: data, version, expiresAt, deleted, holders })
+  })
+  const sorted = [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group)
+  await eachPaced(sorted, (group) => group.sort((a, b) => (a.id < b.id ? -1 : 1)))
+  return sorted.flat()
+}

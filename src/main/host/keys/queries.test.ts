@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest'
+import { idSpace, toId } from '../../../shared/ids'
+import { recordWith } from '../../chord/test/testing'
+import { keyAnswers } from './queries'
+import { KeyIndex } from './key-index'
+
+const space = idSpace(32)
+const KEYS = 30_000
+
+test('all records are those of one moment, while others have turns and change them', async () => {
+  let atMs = 1
+  const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
+  const write = (n: number): void => {
+    const version = { wallMs: atMs, counter: 0, writer: 'aaaa' }
+    const keyId = toId(space, (BigInt(n) * 2_654_435_761n) % 2n ** 32n)
+    index.written('4000', recordWith({ keyId, key: `key:${n}`, value: new Uint8Array(), version }))
+  }
+  for (let n = 0; n < KEYS; n++) write(n)
+  const answers = keyAnswers(
+    index,
+    () => ['4000'],
+    () => atMs
+  )
+  const asked = [answers.records({}), answers.records({ past: { atMs, wallMs: atMs, live: [] } })]
+  const stretch = answers.keyStretch({ held: true })
+  let [turns, isDone] = [0, false]
+  const done = Promise.all([...asked, stretch]).finally(() => (isDone = true))
+  while (!isDone) {
+    await new Promise((resolve) => setImmediate(resolve))
+    atMs++
+    write(turns)
+    write(KEYS + turns++)
+  }
+  await done
+  expect(turns).toBeGreaterThan(1)
+  for (const { records } of await Promise.all(asked)) {
+    expect(records).toHaveLength(KEYS)
+    expect(records.every(({ version }) => version === '1.0.aaaa')).toBe(true)
+    const ids = records.map(({ id }) => id)
+    expect(ids).toEqual([...ids].sort())
+  }
+  const { held, records, changes } = await stretch
+  expect([held?.length, records.length, changes.length]).toEqual([KEYS, KEYS, 0])
+})

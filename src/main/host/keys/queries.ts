@@ -1,0 +1,29 @@
+/** What is asked of an index of keys: pages of it, its losses, its records, and its past. */
+import type { Id } from '../../../shared/ids'
+import type { KeyIndex } from './key-index'
+import { PastKeys } from './past-keys'
+import type { HostRequest, HostResponse, PastTime } from '../protocol'
+
+const NOW: PastTime = { atMs: Infinity, wallMs: 0, live: [] }
+
+export type KeyOp = 'keys' | 'keyHistory' | 'keyStretch' | 'losses' | 'records'
+export type KeyAnswers = { [O in KeyOp]: (request: HostRequest<O>) => HostResponse<O> | Promise<HostResponse<O>> }
+
+/** The answers of an index whose live nodes are `liveIds`, in order. */
+export function keyAnswers(index: KeyIndex, liveIds: () => Id[], atMs: () => number): KeyAnswers {
+  const then = new PastKeys(index.history, () => index.held())
+  return {
+    keys: (query) => {
+      index.sweep()
+      const { past } = query
+      return past === undefined ? index.lists.page(query, query.live ?? liveIds()) : then.page(query, past)
+    },
+    keyHistory: ({ key, past, limit }) => then.lifeOf(key, past, limit),
+    keyStretch: (query) => then.stretch(query, atMs()),
+    losses: ({ offset, limit }) => {
+      index.sweep()
+      return index.losses.page(offset, limit)
+    },
+    records: async ({ past = NOW }) => ({ records: await then.records(past) })
+  }
+}

@@ -1,0 +1,143 @@
+import { expect, test } from 'vitest'
+import type { StoredRecord } from '../../chord/messages'
+import type { KeyStretch } from '../../../shared/recording/key-span'
+import { type KeptKeys, keysOfStretches } from './recorded-keys'
+import { KeyHistory } from './key-history'
+import { type HeldKey } from './key-history'
+import { mergeStretches } from './key-span'
+import { PastKeys } from './past-keys'
+
+/** A random run: nodes take, overwrite and drop copies; `truth` is what they held after each change. */
+class Run {
+  atMs = 10
+  readonly history = new KeyHistory(10)
+  readonly held = new Map<string, Map<string, StoredRecord>>()
+  readonly keys = new PastKeys(this.history, () => this.now())
+  readonly truth: { atMs: number; copies: string }[] = []
+  private seed: number
+
+  constructor(seed: number) {
+    this.seed = seed
+  }
+
+  random(below: number): number {
+    this.seed = (this.seed * 48271) % 2147483647
+    return this.seed % below
+  }
+
+  now(): HeldKey[] {
+    const lists = [...this.held].filter(([, copies]) => copies.size > 0)
+    return lists.map(([key, copies]) => ({ key, holders: [...copies.keys()], copies: [...copies.values()] }))
+  }
+
+  async change(): Promise<void> {
+    this.atMs += 1 + this.random(5)
+    const key = `key-${this.random(6)}`
+    const node = ['0a', '5b', 'c7'][this.random(3)] as string
+    const copies = this.held.get(key) ?? new Map<string, StoredRecord>()
+    this.held.set(key, copies)
+    const before = copies.get(node) ?? null
+    if (before !== null && this.random(3) === 0) {
+      copies.delete(node)
+      this.history.note(this.atMs, node, before, null)
+    } else {
+      const version = { wallMs: this.atMs, counter: 0, writer: node }
+      const value = Buffer.from(`${this.atMs}`)
+      const keyId = key.slice(-1).repeat(2)
+      const record = {
+        key,
+        keyId,
+        value,
+        version,
+        expiresAtMs: 0,
+        deleted: false,
+        operation: '',
+        existed: false,
+        partedMs: 0
+      }
+      copies.set(node, record)
+      this.history.note(this.atMs, node, before, record)
+    }
+    this.truth.push({ atMs: this.atMs, copies: await copiesIn(this.keys, this.atMs) })
+  }
+}
+
+const pastOf = (atMs: number) => ({ atMs, wallMs: atMs, live: ['0a', '5b', 'c7'] })
+
+async function copiesIn(keys: PastKeys, atMs: number): Promise<string> {
+  const records = (await keys.records(pastOf(atMs))).map((one) => ({ ...one, holders: [...one.holders].sort() }))
+  return JSON.stringify(records.sort((a, b) => (a.key < b.key ? -1 : 1)))
+}
+
+const travelled = (stretch: KeyStretch): KeyStretch => JSON.parse(JSON.stringify(stretch)) as KeyStretch
+
+test('keys that were written down in stretches are those of the run at every moment', async () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const run = new Run(seed)
+    const stretches: KeyStretch[] = []
+    let toMs: number | undefined
+    for (let i = 0; i < 80; i++) {
+      await run.change()
+      if (run.random(8) > 0) continue
+      // A file begins anew now and then, in the middle of the story.
+      const stretch = await run.keys.stretch(
+        { fromMs: toMs, held: toMs === undefined || run.random(3) === 0 },
+        run.atMs
+      )
+      toMs = stretch.toMs
+      stretches.push(travelled(stretch))
+    }
+    const [first] = stretches
+    const read = (await keysOfStretches(stretches))?.at(toMs ?? 0) as PastKeys
+    const known = run.truth.filter(({ atMs }) => atMs >= (first?.fromMs ?? 0) && atMs <= (toMs ?? 0))
+    expect(known.length).toBeGreaterThan(20)
+    for (const { atMs, copies } of known) expect(await copiesIn(read, atMs)).toBe(copies)
+    await expect(read.records(pastOf((first?.fromMs ?? 0) - 1))).rejects.toThrow(
+      /^keys of the moment not known: \d+ ms/
+    )
+    const life = (await run.keys.lifeOf('key-1', pastOf(toMs ?? 0), 1000)).changes
+    const since = life.filter((change) => change.atMs > (first?.fromMs ?? 0))
+    expect((await read.lifeOf('key-1', pastOf(toMs ?? 0), 1000)).changes).toEqual(since)
+  }
+})
+
+test('both sides of a gap are known, and why the gap is there', async () => {
+  const run = new Run(3)
+  const next = async (fromMs: number | undefined, held: boolean): Promise<KeyStretch> => {
+    for (let i = 0; i < 10; i++) await run.change()
+    return run.keys.stretch({ fromMs, held }, run.atMs)
+  }
+  const first = await next(undefined, true)
+  const lost = await next(first.toMs, false)
+  const third = await next(lost.toMs, false)
+  const anew = await next(third.toMs, true)
+  expect(await keysOfStretches([third])).toBeNull()
+  // Why nobody knows what was between.
+  const read = (await keysOfStretches([first, third, { ...anew, reason: 'host ended: out of memory' }])) as KeptKeys
+  for (const atMs of [first.toMs, anew.fromMs, run.atMs])
+    expect(await copiesIn(read.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
+  expect(() => read.at(lost.toMs)).toThrow(
+    `keys of the moment not known: ${lost.toMs} ms (they are until ${first.toMs} ms and from ${anew.fromMs} ms on; host ended: out of memory)`
+  )
+  await expect(read.at(0).records(pastOf(0))).rejects.toThrow(`0 ms (they are from ${first.fromMs} ms on)`)
+  const again = (await keysOfStretches((await read.stretches(0, run.atMs)).map(travelled))) as KeptKeys
+  expect(() => again.at(lost.toMs)).toThrow('host ended: out of memory')
+  for (const atMs of [first.toMs, run.atMs])
+    expect(await copiesIn(again.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
+})
+
+test('stretches of several hosts are one, up to where all of them know', async () => {
+  const [a, b] = [new Run(5), new Run(6)]
+  for (let i = 0; i < 40; i++) for (const run of [a, b]) await run.change()
+  const fromMs = Math.min(a.atMs, b.atMs) - 60
+  const parts = await Promise.all([a, b].map((run) => run.keys.stretch({ fromMs, held: true }, run.atMs)))
+  const merged = await mergeStretches(parts)
+  expect(merged.toMs).toBe(Math.min(a.atMs, b.atMs))
+  const read = (await keysOfStretches([merged]))?.at(merged.toMs) as PastKeys
+  const one = (await keysOfStretches(parts.slice(0, 1)))?.at(merged.toMs) as PastKeys
+  const keysOf = async (keys: PastKeys): Promise<string[]> =>
+    (await keys.records(pastOf(merged.toMs))).map(({ key }) => key)
+  expect(await keysOf(read)).toEqual(expect.arrayContaining(await keysOf(one)))
+  const times = merged.changes.map(({ atMs }) => atMs)
+  expect(times).toEqual([...times].sort((x, y) => x - y))
+})

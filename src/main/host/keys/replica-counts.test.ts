@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
+import type { StoredRecord } from '../../chord/messages'
+import { KeyIndex } from './key-index'
+import { recordWith } from '../../chord/test/testing'
+
+const NODES = ['a', 'b', 'c', 'd'].map((digit) => digit.repeat(40))
+const [A = '', B = '', C = '', D = ''] = NODES
+
+function recordAt(wallMs: number, deleted = false): StoredRecord {
+  const version = { wallMs, counter: 0, writer: A }
+  return recordWith({ keyId: B, key: 'k', value: new Uint8Array(1), version, deleted })
+}
+
+test('a key is short of copies until all of them are there, and repaired when it had lost one', () => {
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 10, atMs: () => 0 })
+  const { copies } = index
+  copies.want(3, index.all())
+  index.written(A, recordAt(1))
+  expect(copies.take()).toMatchObject({ wanted: 3, short: 1, repaired: 0 })
+  index.written(B, recordAt(1))
+  index.written(C, recordAt(1))
+  expect(copies.take()).toMatchObject({ short: 0, repaired: 0 })
+  expect(copies.take()).toBeUndefined()
+  index.nodeGone(A, [recordAt(1)], 'crashed')
+  expect(copies.take()).toMatchObject({ short: 1 })
+  index.written(D, recordAt(1))
+  expect(copies.take()).toMatchObject({ short: 0, repaired: 1 })
+  // Fewer nodes than copies: what there is must do.
+  copies.want(4, index.all())
+  expect(copies.take()).toMatchObject({ wanted: 4, short: 1 })
+  copies.want(3, index.all())
+  for (const node of [B, C, D]) index.written(node, recordAt(2, true))
+  index.nodeGone(B, [recordAt(2, true)], 'crashed')
+  expect(copies.take()).toMatchObject({ short: 0, repaired: 1 })
+})
+
+test('a read is stale when a newer write had been acknowledged before it began', () => {
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 10, atMs: () => 0 })
+  const { copies } = index
+  index.written(A, recordAt(2))
+  const entry = index.find('k')
+  copies.wrote(entry, { version: recordAt(2).version })
+  const before = entry?.acknowledged
+  copies.read({ record: recordAt(2) }, entry, before)
+  copies.read({ record: recordAt(3) }, entry, before)
+  copies.read({ record: recordAt(1) }, entry, undefined)
+  expect(copies.take()).toMatchObject({ acknowledged: 1, staleReads: 0 })
+  copies.read({ record: recordAt(1) }, entry, before)
+  copies.read({ record: null }, entry, before)
+  expect(copies.take()).toMatchObject({ staleReads: 2 })
+  index.written(A, recordAt(4, true))
+  copies.read({ record: null }, entry, before)
+  // It was written again while the answer was on its way.
+  index.written(A, recordAt(5))
+  copies.read({ record: null }, entry, before)
+  expect(copies.take()).toBeUndefined()
+})

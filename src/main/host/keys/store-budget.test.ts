@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest'
+import type { StoredRecord } from '../../chord/messages'
+import { Storage } from '../../chord/records/storage'
+import { SimClock } from '../../sim/clock'
+import { MemoryStore } from '../../store/memory-store'
+import { SPACE_160 } from '../../../shared/ids'
+import { KeyIndex } from './key-index'
+import { StoreWatch } from './store-listener'
+import { StoreBudget } from './store-budget'
+import { recordWith } from '../../chord/test/testing'
+
+const ID = '4f'.repeat(20)
+const record = (key: string, bytes: number): StoredRecord =>
+  recordWith({
+    keyId: key.padStart(40, '0'),
+    key,
+    value: new Uint8Array(bytes),
+    version: { wallMs: 1, counter: 0, writer: ID }
+  })
+
+it('counts what stores hold, and refuses new values when it is enough', () => {
+  const budget = new StoreBudget(10_000)
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
+  const store = new StoreWatch(new MemoryStore(), ID, index, budget)
+  const take = (bytes: number): void => store.store.check(bytes)
+
+  store.store.set(record('a', 5000))
+  store.store.set(record('b', 4000))
+  expect(() => take(1000)).toThrow('nodes of this process are full: 9514 bytes (limit 10000)')
+  // What is there can be replaced by less and deleted, and what moves may come.
+  store.store.set(record('c', 2000))
+  store.store.delete(record('c', 0).keyId, 'c')
+  store.store.set(record('a', 1000))
+  take(1000)
+  store.store.delete(record('b', 0).keyId, 'b')
+  take(8000)
+  store.destroy('crashed')
+  take(10_000)
+})
+
+it('lets keys be deleted or made smaller, and answers a retry, when the nodes are full', async () => {
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
+  const { store } = new StoreWatch(new MemoryStore(), ID, index, new StoreBudget(1000))
+  const storage = new Storage(ID, store, new SimClock(), () => {})
+  const write = async (key: string, size: number, operation: string): Promise<string> => {
+    const request = { ...record(key, size), operation, deleted: size === 0, ageMs: 0, consistency: 'quorum' } as const
+    return (await storage.write(request)).kind
+  }
+  await write('a', 900, 'first')
+  await expect(write('b', 1, 'second')).rejects.toThrow('full')
+  expect(await write('a', 900, 'first')).toBe('written')
+  expect(await write('a', 899, 'smaller')).toBe('written')
+  expect(await write('a', 0, 'deletion')).toBe('written')
+  expect(await write('b', 1, 'second')).toBe('written')
+})

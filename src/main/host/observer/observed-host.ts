@@ -1,0 +1,90 @@
+/** A host of one node behind the observer's service of its port. */
+import { performance } from 'node:perf_hooks'
+import type { ProcessUse } from '../../../shared/api/responses'
+import type { Answer } from '../../rpc/generated/toruslab/Answer'
+import type { AskRequest__Output } from '../../rpc/generated/toruslab/AskRequest'
+import type { ObserveRequest__Output } from '../../rpc/generated/toruslab/ObserveRequest'
+import type { Credentials } from '../../rpc/security/credentials'
+import type { Watched, Watching } from '../../rpc/server/observer-service'
+import { failureOf, LabFailure } from '../failure'
+import type { Host } from '../host'
+import type { HostRequest, HostResponse } from '../protocol'
+import type { Role } from '../../rpc/security/roles'
+import { type Enrolled, isPassed, mayAsk, type ProcessOps } from './commands'
+import type { Journal } from './journal'
+import { LongAnswers } from './chunked-replies'
+
+export interface ObservedHostOptions {
+  readonly credentials: Credentials
+  readonly host: Host
+  readonly journal: Journal
+  /** The process is to end at once; what it held is lost. */
+  crash(): HostResponse<'crash'>
+  /** The node hands over what it holds; the process ends when the answer has left. */
+  leave(request: HostRequest<'leave'>): Promise<HostResponse<'leave'>>
+  /** Vouches for a node of the observer's lab; left out where the nodes of the ring ask each other for nothing. */
+  enroll?: Enroll | undefined
+}
+
+/** Throws where the node cannot vouch. */
+export type Enroll = (request: ProcessOps['enroll']['request']) => Promise<Enrolled>
+
+export class ObservedHost implements Watched {
+  readonly credentials: Credentials
+  private readonly options: ObservedHostOptions
+  private readonly long = new LongAnswers()
+
+  constructor(options: ObservedHostOptions) {
+    this.options = options
+    this.credentials = options.credentials
+  }
+
+  watch(from: ObserveRequest__Output, wake: () => void): Watching {
+    return this.options.journal.watch(from, wake)
+  }
+
+  async ask({ command, request }: AskRequest__Output, roles: readonly Role[]): Promise<Answer> {
+    const { journal } = this.options
+    const stamps = (): Answer => ({ number: journal.number, wallMs: performance.timeOrigin + performance.now() })
+    try {
+      const role = roles.find((one) => !mayAsk(one, command))
+      if (role !== undefined) throw new LabFailure('conflict', `role may not ask for ${command.slice(0, 64)}: ${role}`)
+      const asked = parsed(command, request)
+      const part = command === 'rest' ? this.long.next(asked) : this.long.begin(await this.run(command, asked))
+      return { ...part, ...stamps() }
+    } catch (cause) {
+      return { ...failureOf(cause), ...stamps() }
+    }
+  }
+
+  private run(command: string, request: object): unknown {
+    const { host, crash, leave, enroll } = this.options
+    if (isPassed(command)) return host.call(command, request as never)
+    if (command === 'use') return processUse()
+    if (command === 'crash') return crash()
+    if (command === 'leave') return leave(request as HostRequest<'leave'>)
+    if (command === 'enroll') return enroll?.(request) ?? { token: '' }
+    throw new LabFailure('invalid', `unknown command: ${command.slice(0, 64)}`)
+  }
+}
+
+function parsed(command: string, text: string): object {
+  try {
+    const request = JSON.parse(text) as unknown
+    if (typeof request === 'object' && request !== null) return request
+  } catch {
+    // Said below.
+  }
+  throw new LabFailure('invalid', `request of ${command.slice(0, 64)} is no JSON object: ${text.slice(0, 64)}`)
+}
+
+let last = { cpuMs: 0, upMs: 0 }
+
+function processUse(): ProcessUse {
+  const { user, system } = process.cpuUsage()
+  const cpuMs = (user + system) / 1000
+  const upMs = process.uptime() * 1000
+  const cpuShare = (cpuMs - last.cpuMs) / Math.max(1, upMs - last.upMs)
+  last = { cpuMs, upMs }
+  return { pid: process.pid, cpuMs, upMs, cpuShare, rssBytes: process.memoryUsage.rss() }
+}

@@ -1,0 +1,38 @@
+/** Keeps the list of nodes for the next run, which the first thread writes for all. */
+import type { Id } from '../../../shared/ids'
+import type { NodeView } from '../../../shared/model'
+import type { SessionNode } from '../data/manifest'
+import type { HostBatch, HostConnection } from '../protocol'
+import type { Thread } from './threads'
+
+export class SessionNotes {
+  /** What the next run would know of nodes in other threads than the first. */
+  private readonly noted = new Map<Id, SessionNode['state']>()
+  private readonly writer: () => HostConnection | null
+  isPaused = false
+
+  /** `writer`: the first thread, where it is there and nodes are kept. */
+  constructor(writer: () => HostConnection | null) {
+    this.writer = writer
+  }
+
+  heard({ place }: Thread, { nodes: views, removed }: HostBatch): void {
+    for (const id of removed) this.noted.delete(id)
+    const writer = this.writer()
+    if (place === 0 || this.isPaused || writer === null) return
+    // The start of a node may still be given up.
+    const nodes = views.filter(({ state }) => state !== 'starting').map(sessionNode)
+    const changed = nodes.filter(({ id, state }) => this.noted.get(id) !== state)
+    for (const { id, state } of changed) this.noted.set(id, state)
+    if (changed.length > 0) void writer.call('note', { nodes: changed }).catch(() => undefined)
+  }
+
+  clear(): void {
+    this.noted.clear()
+  }
+}
+
+function sessionNode({ id, address, port, state, machine }: NodeView): SessionNode {
+  const isDown = state === 'crashed' || state === 'left' || state === 'failed'
+  return { id, address, port, machine, state: isDown ? state : 'up' }
+}

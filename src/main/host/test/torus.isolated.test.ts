@@ -1,0 +1,395 @@
+/** Torus's service on real nodes, and rings of our nodes and Torus's: values, lives and deletes move both ways. */
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { FaultTable } from '../../faults/table'
+import { LabClock } from '../system-clock'
+import { RingServer } from '../../rpc/server/server'
+import { TorusClient } from '../../interop/torus/client'
+import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
+import { Shelf } from '../../interop/torus/unnamed-values'
+import { TestPeer, torusHash } from '../../interop/torus/test/test-peer'
+import { hashId } from '../../rpc/wire/hash'
+import { KeyIndex } from '../keys/key-index'
+import { RunningNode } from '../running-node'
+
+const TIMEOUT_MS = 5000
+const WAIT = { interval: 20 }
+const client = new TorusClient('')
+const cleanups: (() => unknown)[] = []
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
+})
+
+interface Node {
+  readonly running: RunningNode
+  readonly ref: NodeRef
+}
+
+async function node(contacts: readonly NodeRef[], torusToken = ''): Promise<Node> {
+  const clock = new LabClock()
+  const server = await RingServer.bind({ space: SPACE_160, port: 0, torusToken })
+  const ref = { id: hashId(SPACE_160, server.address), address: server.address }
+  const running = new RunningNode(
+    {
+      space: SPACE_160,
+      settings: { bits: 160, successors: 8, stabilizeIntervalMs: 200 },
+      clock,
+      random: { next: () => Math.random() },
+      faults: new FaultTable(clock),
+      index: new KeyIndex({ space: SPACE_160, wall: () => clock.wall(), atMs: () => clock.now() }),
+      emit: () => undefined,
+      torusToken
+    },
+    server,
+    ref
+  )
+  cleanups.push(() => running.close(50))
+  if (contacts.length === 0) running.node.bootstrap()
+  else await running.node.join(contacts)
+  await running.node.ready()
+  return { running, ref }
+}
+
+/** Starts `count` of our nodes. */
+async function ours(count: number): Promise<[Node, ...Node[]]> {
+  const nodes: [Node, ...Node[]] = [await node([])]
+  while (nodes.length < count) nodes.push(await node(nodes.map(({ ref }) => ref)))
+  return nodes
+}
+
+async function torus(): Promise<TestPeer> {
+  const peer = await TestPeer.start()
+  cleanups.push(() => peer.crash())
+  return peer
+}
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
+const text = (value: Uint8Array | undefined): string | undefined => value && new TextDecoder().decode(value)
+const get = async ({ running }: Node, key: string): Promise<string | undefined> =>
+  text((await running.node.get(key)).record?.value)
+const torusGet = async (address: string, key: string): Promise<string | null> => {
+  const { found, value } = await client.call(address, 'Get', { key }, TIMEOUT_MS)
+  return found ? value.toString() : null
+}
+
+/** Waits until every node, of either kind, names the next one as its successor and the one before as its predecessor. */
+async function closed(nodes: readonly Node[], peers: readonly TestPeer[]): Promise<void> {
+  const places = (): { id: Id; before: Id | undefined; after: Id | undefined }[] =>
+    [
+      ...nodes.map(({ ref, running }) => {
+        const { predecessor, successors } = running.node.beliefs()
+        return { id: ref.id, before: predecessor, after: successors[0] }
+      }),
+      ...peers.map(({ self, predecessor, successor }) => ({
+        id: self.id,
+        before: predecessor?.id,
+        after: successor.id
+      }))
+    ].sort((a, b) => (a.id < b.id ? -1 : 1))
+  await expect
+    .poll(() => places().map(({ before, after }) => [before, after]), WAIT)
+    .toEqual(places().map((_, i, all) => [all.at(i - 1)?.id, all[(i + 1) % all.length]?.id]))
+}
+
+/** Keys of which `count` lie in (start, end]. */
+function keysIn(start: Id, end: Id, count: number): string[] {
+  const found: string[] = []
+  for (let i = 0; found.length < count; i++) if (inArc(start, torusHash(`key${i}`), end)) found.push(`key${i}`)
+  return found
+}
+
+describe('the service of one node', () => {
+  test('answers as Torus does', async () => {
+    const [{ ref }] = await ours(1)
+    const call = client.call.bind(client)
+    expect(await call(ref.address, 'Ping', { message: 'x' }, TIMEOUT_MS)).toMatchObject({ message: 'pong' })
+    expect((await call(ref.address, 'GetPredecessor', {}, TIMEOUT_MS)).predecessor).toBeNull()
+    const { successors } = await call(ref.address, 'GetSuccessorList', {}, TIMEOUT_MS)
+    expect(successors.map(({ id }) => idFromBytes(id))).toEqual([ref.id])
+    await call(ref.address, 'Set', { key: 'user:1', value: Buffer.from('Ada') }, TIMEOUT_MS)
+    expect(await torusGet(ref.address, 'user:1')).toBe('Ada')
+    const path = await call(ref.address, 'LookupPath', { key: 'user:1' }, TIMEOUT_MS)
+    expect(path).toMatchObject({ key: 'user:1', hops: 0, path: [{ host: '127.0.0.1' }] })
+    expect(path.keyHash.toString('hex')).toBe('abc3a47b8ad18b855c687d9ca2c6091ee7312db5')
+    const { node: info } = await call(ref.address, 'GetNodeInfo', {}, TIMEOUT_MS)
+    expect(info).toMatchObject({ keyCount: 1, replicaCount: 0 })
+    const whole = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
+    const { keys, count } = await call(ref.address, 'TransferKeys', whole, TIMEOUT_MS)
+    expect([count, keys[0]?.key]).toEqual([1, 'abc3a47b8ad18b855c687d9ca2c6091ee7312db5'])
+    const { entries } = await call(ref.address, 'GetFingerTable', {}, TIMEOUT_MS)
+    expect(entries.length === 0 || entries.length === 160).toBe(true)
+    await call(ref.address, 'Delete', { key: 'user:1' }, TIMEOUT_MS)
+    await call(ref.address, 'Delete', { key: 'user:1' }, TIMEOUT_MS)
+    expect(await torusGet(ref.address, 'user:1')).toBeNull()
+  })
+
+  test('keeps lives that Torus forgets', async () => {
+    const [{ ref, running }] = await ours(1)
+    const set = { key: 'brief', value: Buffer.from('v'), ttlSeconds: 100 }
+    await client.call(ref.address, 'Set', set, TIMEOUT_MS)
+    const left = ((await running.node.get('brief')).record?.expiresAtMs ?? 0) - Date.now()
+    expect(left).toBeGreaterThan(90_000)
+    const range = { startId: Buffer.alloc(0), endId: Buffer.alloc(0) }
+    const { keys } = await client.call(ref.address, 'TransferKeys', range, TIMEOUT_MS)
+    expect(keys[0]?.ttlSeconds).toBeGreaterThan(90)
+  })
+
+  test('takes copies by padded ids, by short ones and by names', async () => {
+    const [{ ref }] = await ours(1)
+    const id = torusHash('key489')
+    expect(hexOf(id)).toBe('1ecb4c7ad2834d57df415a665c290a8e8d89c1')
+    const found = async (key: string): Promise<boolean> =>
+      (await client.call(ref.address, 'GetReplica', { key }, TIMEOUT_MS)).found
+    await client.call(ref.address, 'SetReplica', { key: hexOf(id), value: Buffer.from('v') }, TIMEOUT_MS)
+    expect([await found(id), await found(hexOf(id))]).toEqual([true, true])
+    await client.call(ref.address, 'DeleteReplica', { key: 'key489' }, TIMEOUT_MS)
+    expect(await found(id)).toBe(false)
+  })
+
+  test('counts, and does not lose, what a stranger says to hold', async () => {
+    const [{ ref }] = await ours(1)
+    for (const key of ['a', 'b']) await client.call(ref.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
+    const range = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
+    const gone = async (): Promise<number> =>
+      (await client.call(ref.address, 'DeleteTransferredKeys', range, TIMEOUT_MS)).count
+    expect(await gone()).toBe(0)
+    await client.call(ref.address, 'TransferKeys', range, TIMEOUT_MS)
+    await client.call(ref.address, 'Set', { key: 'b', value: Buffer.from('newer') }, TIMEOUT_MS)
+    expect(await gone()).toBe(1)
+    expect([await torusGet(ref.address, 'a'), await torusGet(ref.address, 'b')]).toEqual(['a', 'newer'])
+  })
+
+  test.each([
+    ['Get', { key: '' }, 'key cannot be empty'],
+    ['Set', { key: 'k', ttlSeconds: -1 }, 'time to live is negative: -1'],
+    ['FindSuccessor', { id: Buffer.alloc(21, 1) }, 'id does not fit in 160 bits: 21 bytes'],
+    ['SetReplica', { key: 'no id' }, 'key is no id in hex: "no id"'],
+    ['Notify', {}, 'node is missing'],
+    ['Notify', { node: { host: 'unix:/x', port: 1 } }, 'node has no host name: "unix:/x"'],
+    ['Notify', { node: { host: '127.0.0.1', port: 0 } }, 'node has no port: 0'],
+    ['NotifyNodeLeaving', {}, 'leaving_node is missing']
+  ] as const)('%s refuses %j', async (method, request, says) => {
+    const [{ ref }] = await ours(1)
+    await expect(client.call(ref.address, method, request as never, TIMEOUT_MS)).rejects.toThrow(says)
+  })
+
+  test('dials no name that nobody allowed', async () => {
+    const [{ ref }] = await ours(1)
+    const peer = await torus()
+    const node = { ...nodeToWire(peer.self), host: 'localhost' }
+    await expect(client.call(ref.address, 'Notify', { node }, TIMEOUT_MS)).rejects.toThrow(
+      'address is of no network of this ring: localhost:'
+    )
+  })
+
+  test('believes nobody who does not answer as the node that it says it is', async () => {
+    const [{ ref, running }] = await ours(1)
+    const peer = await torus()
+    const liar = { node: { ...nodeToWire(peer.self), id: Buffer.alloc(20, 7) } }
+    await expect(client.call(ref.address, 'Notify', liar, TIMEOUT_MS)).rejects.toThrow('another node lives at')
+    const nobody = { node: nodeToWire({ id: 'f'.repeat(40), address: '127.0.0.1:1' }) }
+    await expect(client.call(ref.address, 'Notify', nobody, TIMEOUT_MS)).rejects.toThrow(
+      'no node answers at: 127.0.0.1:1'
+    )
+    expect(running.node.beliefs().predecessor).toBe(ref.id)
+  })
+
+  test('cannot be used to send one of our own away', async () => {
+    const nodes = await ours(2)
+    const [first, second] = nodes as [Node, Node]
+    await closed(nodes, [])
+    await client.call(first.ref.address, 'NotifyNodeLeaving', { leavingNode: nodeToWire(second.ref) }, TIMEOUT_MS)
+    await client.call(
+      first.ref.address,
+      'NotifyPredecessorLeaving',
+      { newSuccessor: nodeToWire(first.ref) },
+      TIMEOUT_MS
+    )
+    await client.call(
+      first.ref.address,
+      'NotifySuccessorLeaving',
+      { newPredecessor: nodeToWire(first.ref) },
+      TIMEOUT_MS
+    )
+    expect(first.running.node.beliefs().successors).toContain(second.ref.id)
+    await closed(nodes, [])
+  })
+
+  test('wants the token where there is one', async () => {
+    const { ref } = await node([], 'secret')
+    await expect(client.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('missing auth token')
+    const wrong = new TorusClient('wrong')
+    await expect(wrong.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('invalid auth token')
+    const right = new TorusClient('secret')
+    expect((await right.call(ref.address, 'Ping', {}, TIMEOUT_MS)).message).toBe('pong')
+    wrong.close()
+    right.close()
+  })
+})
+
+describe('a node of Torus on our ring', () => {
+  test('gets its keys, more than one message holds, and is read and written through all of us', async () => {
+    const nodes = await ours(3)
+    const [first] = nodes
+    const peer = await torus()
+    const large = new Uint8Array(1024 * 1024).fill(7)
+    const keys = Array.from({ length: 60 }, (_, i) => `key${i}`)
+    for (const key of keys) await first.running.node.put(key, bytes(key), 0)
+    // Before it: who its predecessor will be is known from the ids.
+    const ids = nodes.map(({ ref }) => ref.id).sort()
+    const before = ids.filter((id) => id < peer.self.id).at(-1) ?? (ids.at(-1) as Id)
+    const heavy = keysIn(before, peer.self.id, 6)
+    for (const key of heavy) await first.running.node.put(key, large, 0)
+    await peer.join(first.ref.address)
+    await closed(nodes, [peer])
+    const mine = [...new Set([...keys, ...heavy])].filter((key) => inArc(before, torusHash(key), peer.self.id))
+    await expect.poll(() => mine.filter((key) => !peer.keys.has(torusHash(key))), WAIT).toEqual([])
+    for (const one of nodes) {
+      for (const key of keys) if (!heavy.includes(key)) expect(await get(one, key)).toBe(key)
+    }
+    for (const key of keys) if (!heavy.includes(key)) expect(await torusGet(peer.self.address, key)).toBe(key)
+    const [key] = heavy as [string]
+    await first.running.node.put(key, bytes('through us'), 0)
+    expect(peer.keys.get(torusHash(key))?.toString()).toBe('through us')
+    expect(await torusGet(nodes.at(-1)?.ref.address as string, key)).toBe('through us')
+    await first.running.node.delete(key)
+    expect([peer.keys.has(torusHash(key)), await get(first, key)]).toEqual([false, undefined])
+  })
+
+  test('has the copies of what we write there renewed at all nodes behind it, as it does itself', async () => {
+    const nodes = await ours(5)
+    const peer = await torus()
+    await peer.join(nodes[0].ref.address)
+    await closed(nodes, [peer])
+    await expect.poll(() => peer.successors.length, WAIT).toBe(5)
+    const [key] = keysIn(peer.predecessor?.id as Id, peer.self.id, 1) as [string]
+    const last = (peer.successors.at(-1) as NodeRef).address
+    const copy = { key: hexOf(torusHash(key)) }
+    await expect.poll(() => nodes[0].running.node.put(key, bytes('old'), 0), WAIT).toMatchObject({ owner: peer.self })
+    await client.call(last, 'SetReplica', { ...copy, value: Buffer.from('old') }, TIMEOUT_MS)
+    await nodes[0].running.node.put(key, bytes('new'), 0)
+    expect((await client.call(last, 'GetReplica', copy, TIMEOUT_MS)).value.toString()).toBe('new')
+  })
+
+  test('forgets at their time the keys that we lent it', async () => {
+    const nodes = await ours(1)
+    const [first] = nodes
+    const peer = await torus()
+    await peer.join(first.ref.address)
+    await closed(nodes, [peer])
+    const [key] = keysIn(first.ref.id, peer.self.id, 1) as [string]
+    await expect
+      .poll(async () => {
+        await first.running.node.put(key, bytes('brief'), 1500)
+        return peer.keys.has(torusHash(key))
+      }, WAIT)
+      .toBe(true)
+    await expect.poll(() => peer.keys.has(torusHash(key)), WAIT).toBe(false)
+    expect(await get(first, key)).toBeUndefined()
+  })
+
+  test('that crashes leaves a ring that closes again', async () => {
+    const nodes = await ours(3)
+    const peer = await torus()
+    await peer.join(nodes[0].ref.address)
+    await closed(nodes, [peer])
+    peer.crash()
+    await closed(nodes, [])
+    await nodes[0].running.node.put('after', bytes('v'), 0)
+    for (const one of nodes) expect(await get(one, 'after')).toBe('v')
+  })
+})
+
+describe('our nodes on a ring of Torus', () => {
+  /** Two nodes of Torus with `count` keys. */
+  async function torusRing(count: number): Promise<{ peers: [TestPeer, TestPeer]; keys: string[] }> {
+    const peers: [TestPeer, TestPeer] = [await torus(), await torus()]
+    await peers[1].join(peers[0].self.address)
+    await closed([], peers)
+    const keys = Array.from({ length: count }, (_, i) => `key${i}`)
+    for (const key of keys) {
+      await client.call(peers[0].self.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
+    }
+    return { peers, keys }
+  }
+
+  test('take their range over, answer for it, and give it back when they leave', async () => {
+    const { peers, keys } = await torusRing(60)
+    const first = await node([peers[0].self])
+    await closed([first], peers)
+    const second = await node([first.ref, peers[1].self])
+    const nodes = [first, second]
+    await closed(nodes, peers)
+    const own = (one: Node): string[] => {
+      const { servedFrom } = one.running.node.beliefs()
+      return keys.filter((key) => servedFrom !== null && inArc(servedFrom, torusHash(key), one.ref.id))
+    }
+    await expect.poll(() => own(first).length + own(second).length, WAIT).toBeGreaterThan(0)
+    for (const key of keys) {
+      for (const one of nodes) expect(await get(one, key), key).toBe(key)
+      for (const { self } of peers) expect(await torusGet(self.address, key), key).toBe(key)
+    }
+    const [mine = ''] = own(first).length > 0 ? own(first) : own(second)
+    await client.call(peers[1].self.address, 'Set', { key: mine, value: Buffer.from('newer') }, TIMEOUT_MS)
+    expect(await get(second, mine)).toBe('newer')
+    await client.call(peers[0].self.address, 'Delete', { key: mine }, TIMEOUT_MS)
+    for (const { self } of peers) expect(await torusGet(self.address, mine)).toBeNull()
+
+    for (const one of [second, first]) {
+      const outcome = await one.running.node.leave(TIMEOUT_MS)
+      expect(outcome).toEqual(expect.objectContaining({ complete: true, stays: false }))
+      await one.running.close(50)
+    }
+    await closed([], peers)
+    for (const key of keys) {
+      for (const { self } of peers) expect(await torusGet(self.address, key)).toBe(key === mine ? null : key)
+    }
+  })
+
+  test.each([
+    ['the copies that they serve for a dead node', 'SetReplica', 10],
+    ['more keys without names than one message holds', 'BulkStore', 1024 * 1024]
+  ])('hand over %s when they leave', async (_, how, size) => {
+    const { peers } = await torusRing(0)
+    const one = await node([peers[0].self])
+    await closed([one], peers)
+    const ids = keysIn(one.running.node.beliefs().predecessor, one.ref.id, 6).map(torusHash)
+    const value = Buffer.alloc(size, 7)
+    for (const key of ids.map(hexOf)) {
+      if (how === 'SetReplica') await client.call(one.ref.address, how, { key, value }, TIMEOUT_MS)
+      else await client.call(one.ref.address, 'BulkStore', { items: { [key]: value } }, TIMEOUT_MS)
+    }
+    expect(await one.running.node.leave(TIMEOUT_MS)).toMatchObject({ complete: true })
+    expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
+  })
+
+  test('lose no key without a name when they leave to each other, or stay while nobody takes it', async () => {
+    const [leaver, heir] = (await ours(2)) as [Node, Node]
+    await closed([leaver, heir], [])
+    const [key] = keysIn(heir.ref.id, leaver.ref.id, 1) as [string]
+    const items = { [hexOf(torusHash(key))]: Buffer.from('v') }
+    await client.call(leaver.ref.address, 'BulkStore', { items }, TIMEOUT_MS)
+    const full = vi.spyOn(Shelf.prototype, 'put').mockImplementation(() => {
+      throw new Error('no room')
+    })
+    cleanups.push(() => full.mockRestore())
+    expect(await leaver.running.node.leave(300)).toMatchObject({ stays: true })
+    full.mockRestore()
+    expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
+    expect(await get(heir, key)).toBe('v')
+  })
+
+  test('keep what a node of Torus hands over when it leaves, and its copies when it dies', async () => {
+    const { peers, keys } = await torusRing(60)
+    const nodes = [await node([peers[0].self])]
+    nodes.push(await node([nodes[0]?.ref as NodeRef]))
+    await closed(nodes, peers)
+    await peers[0].leave()
+    await closed(nodes, [peers[1]])
+    for (const key of keys) for (const one of nodes) await expect.poll(() => get(one, key), WAIT).toBe(key)
+    await peers[1].leave()
+    await closed(nodes, [])
+    for (const key of keys) for (const one of nodes) await expect.poll(() => get(one, key), WAIT).toBe(key)
+  })
+})

@@ -1,0 +1,124 @@
+/** What clients do through a node: what they put comes back byte for byte, under its own key, for its time. */
+import { SPACE_160 } from '../../../shared/ids'
+import { MAX_VALUE_BYTES } from '../../../shared/limits'
+import { hashId } from '../../rpc/wire/hash'
+import type { Session } from './session'
+import { BINARY, HOUR_MS, holdValue, samples } from './samples'
+
+/** How far the clock of the node may be from ours: it may run on another machine, ms. */
+const CLOCK_MS = HOUR_MS / 4
+const consistency = 'quorum' as const
+
+export async function checkKeys(session: Session): Promise<void> {
+  const stem = `check-node ${session.mark}`
+  const stored = samples(stem)
+  const largest: [string, Buffer] = [`${stem} largest`, Buffer.alloc(MAX_VALUE_BYTES, BINARY)]
+  if (!(await checkStored(session, stored))) return
+  const key = `${stem} Key`
+  await checkOwners(session, key)
+  await checkReplaced(session, key)
+  await checkDeleted(session, key, `${stem} never put`)
+  await checkLifetime(session, `${stem} lifetime`)
+  await checkStored(session, [largest])
+  for (const [one] of [...stored, largest]) await session.ask('delete', { key: one, consistency })
+}
+
+/** All are put before the first is read: keys that a node takes for one have lost a value by then. */
+async function checkStored(session: Session, stored: readonly [string, Buffer][]): Promise<boolean> {
+  for (const [key, value] of stored) {
+    const refuses = `does not put a value of ${value.length} bytes under a key of ${Buffer.byteLength(key)}`
+    if ((await session.need('put', { key, value, ttlMs: 0, consistency }, refuses)) === null) return false
+  }
+  for (const [key, value] of stored) {
+    const got = await session.need('get', { key, consistency })
+    if (got === null) return false
+    const isOther = ([one, its]: [string, Buffer]) => one !== key && its.length > 0 && its.equals(got.value)
+    const other = stored.find(isOther)?.[0]
+    const merges = 'takes two keys for one'
+    if (!session.hold(other === undefined, 'get', 'key', JSON.stringify(key), JSON.stringify(other), merges))
+      return false
+    const says = 'does not give back what was put'
+    if (!session.hold(got.found, 'get', 'found', true, got.found, says)) return false
+    if (!holdValue(session, ['get', 'value'], value, got.value, says)) return false
+    const ends = 'gives a key that was put for ever an end'
+    if (!session.hold(got.expiresAtMs === 0, 'get', 'expires_at_ms', 0, got.expiresAtMs, ends)) return false
+  }
+  return true
+}
+
+/** Whoever answers a client names the owner of the key, as Lookup does. */
+async function checkOwners(session: Session, key: string): Promise<void> {
+  const id = hashId(SPACE_160, key)
+  if ((await session.need('lookup', { id })) === null) return
+  const asks = {
+    put: () => session.ask('put', { key, value: BINARY, ttlMs: 0, consistency }),
+    get: () => session.ask('get', { key, consistency }),
+    delete: () => session.ask('delete', { key, consistency })
+  }
+  for (const method of ['delete', 'put', 'get'] as const) {
+    const look = async () => {
+      const found = (await session.ask('lookup', { id })).reply?.owner
+      return { found, named: (await asks[method]()).reply?.owner }
+    }
+    // The ring may change between the two answers.
+    await session.within(look, ({ found, named }) => found?.id === named?.id && found?.address === named?.address, {
+      method,
+      field: 'owner',
+      expected: 'the owner that Lookup names',
+      says: 'names another owner than Lookup'
+    })
+  }
+}
+
+async function checkReplaced(session: Session, key: string): Promise<void> {
+  for (const text of ['a second value', '2nd']) {
+    await session.need('put', { key, value: Buffer.from(text), ttlMs: 0, consistency })
+    const got = await session.need('get', { key, consistency })
+    const says = 'does not replace a value by a later one'
+    if (!holdValue(session, ['get', 'value'], Buffer.from(text), got?.found === true ? got.value : null, says)) return
+  }
+}
+
+async function checkDeleted(session: Session, key: string, never: string): Promise<void> {
+  const existed = async (which: string, expected: boolean, says: string): Promise<void> => {
+    const reply = await session.need('delete', { key: which, consistency })
+    if (reply !== null) session.hold(reply.existed === expected, 'delete', 'existed', expected, reply.existed, says)
+  }
+  const found = async (expected: boolean, says: string): Promise<void> => {
+    const reply = await session.need('get', { key, consistency })
+    if (reply !== null) session.hold(reply.found === expected, 'get', 'found', expected, reply.found, says)
+  }
+  await existed(never, false, 'says that a key was there that never was')
+  await existed(key, true, 'does not say that the deleted key was there')
+  await found(false, 'gives back a deleted key')
+  await existed(key, false, 'says that a key was there that was deleted before')
+  await session.need('put', { key, value: Buffer.from('again'), ttlMs: 0, consistency })
+  await found(true, 'does not take a deleted key again')
+}
+
+async function checkLifetime(session: Session, key: string): Promise<void> {
+  const value = Buffer.from('for a time')
+  await session.need('put', { key, value, ttlMs: HOUR_MS, consistency })
+  const got = await session.need('get', { key, consistency })
+  if (got === null) return
+  const end = Date.now() + HOUR_MS
+  const says = 'does not say when a key ends, in milliseconds since 1970 as uint64'
+  const isNear = Math.abs(got.expiresAtMs - end) < CLOCK_MS
+  session.hold(isNear, 'get', 'expires_at_ms', `about ${end}`, got.expiresAtMs, says)
+  await session.need('put', { key, value, ttlMs: 50, consistency })
+  const isGone = await session.within(
+    async () => (await session.ask('get', { key, consistency })).reply?.found,
+    (found) => found === false,
+    {
+      method: 'get',
+      field: 'found',
+      expected: 'false 50 ms after a put with ttl_ms 50',
+      says: 'ignores the time to live'
+    },
+    2000
+  )
+  if (!isGone) return
+  const reply = await session.need('delete', { key, consistency })
+  const wrong = 'says that a key was there whose time was over'
+  session.hold(reply?.existed === false, 'delete', 'existed', false, reply?.existed, wrong)
+}

@@ -1,0 +1,74 @@
+/** What a node does for clients whose keys are its neighbour's, and what it must not let others do to it meanwhile. */
+import { randomBytes } from 'node:crypto'
+import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
+import type { Session } from './session'
+import type { Partner } from './scripted-peer'
+import { BINARY, HOUR_MS, holdValue, keyWithin } from './samples'
+
+const EIGHTH = 1n << 157n
+const consistency = 'quorum' as const
+
+/** `held` is a key that the partner has from the node. */
+export async function checkThrough(session: Session, partner: Partner, held: string): Promise<void> {
+  const key = keyWithin(session.id, partner.self.id, `Through ${session.mark} é`) as string
+  if (await checkPutThrough(session, partner, key)) await checkDeleteThrough(session, partner, key)
+  // What comes back is newer than what the node may still have of it.
+  await session.need('put', { key: held, value: Buffer.from('changed while away'), ttlMs: 0, consistency })
+  await checkFarther(session, partner)
+  await checkMisplaced(session, partner)
+}
+
+async function checkPutThrough(session: Session, partner: Partner, key: string): Promise<boolean> {
+  const request = { key, value: BINARY, ttlMs: HOUR_MS, consistency }
+  const put = await session.need('put', request, 'does not bring a value to the owner of its key')
+  if (put === null) return false
+  const { id } = partner.self
+  session.hold(put.owner?.id === id, 'put', 'owner', id, put.owner?.id, 'does not name the owner that it asked')
+  const came = partner.records.get(key)
+  const says = 'does not bring a value to the owner of its key as it was put'
+  if (!holdValue(session, ['put', 'value'], BINARY, came?.value, says) || came === undefined) return false
+  const got = await session.need('get', { key, consistency })
+  if (got === null) return false
+  const gives = 'does not give back what the owner of a key has'
+  holdValue(session, ['get', 'value'], BINARY, got.found ? got.value : null, gives)
+  return session.hold(
+    got.expiresAtMs === came.expiresAtMs,
+    'get',
+    'expires_at_ms',
+    came.expiresAtMs,
+    got.expiresAtMs,
+    gives
+  )
+}
+
+async function checkDeleteThrough(session: Session, partner: Partner, key: string): Promise<void> {
+  for (const existed of [true, false]) {
+    const reply = await session.need('delete', { key, consistency })
+    if (reply === null) return
+    const says = 'says something else of a deleted key than its owner'
+    session.hold(reply.existed === existed, 'delete', 'existed', existed, reply.existed, says)
+  }
+  const isDeleted = partner.records.get(key)?.deleted === true
+  session.hold(isDeleted, 'delete', 'deleted', true, isDeleted, 'does not have the owner of a key delete it')
+}
+
+/** Another node notifies, which stands behind the partner: that one lives, and stays the predecessor. */
+async function checkFarther(session: Session, partner: Partner): Promise<void> {
+  const node = { id: addToId(SPACE_160, session.id, EIGHTH), address: partner.self.address }
+  await session.ask('notify', { ...partner.introduction, node, life: randomBytes(16).toString('hex') })
+  const place = await session.need('neighbours', {})
+  const { id } = partner.self
+  const says = 'takes a predecessor that is farther away than the one that it has'
+  session.hold(place?.predecessor.id === id, 'notify', 'predecessor', id, place?.predecessor.id, says)
+}
+
+/** A range in the middle of the partner's, which no node can give to this one. */
+async function checkMisplaced(session: Session, partner: Partner): Promise<void> {
+  const [start, end] = [1n, 2n].map((n) => addToId(SPACE_160, session.id, n * EIGHTH)) as [Id, Id]
+  const from = { id: partner.self.id, life: partner.life }
+  await session.ask('bringHome', { from, records: [], range: { start, end, whole: true } })
+  // Whether it refuses or takes it for one that it serves already, it goes on with its own.
+  const served = (await session.need('neighbours', {}))?.servedFrom
+  const says = 'serves from a range on that does not lie beside its own'
+  session.hold(served === partner.self.id, 'bringHome', 'served_from', partner.self.id, served, says)
+}

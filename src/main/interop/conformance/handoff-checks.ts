@@ -1,0 +1,164 @@
+/** How a node that is alone takes a neighbour in, gives it a range, and takes the range back: a partner plays the neighbour. */
+import type { Id } from '../../../shared/ids'
+import { type Arc, covered } from '../../chord/arcs'
+import type { StoredRecord } from '../../chord/messages'
+import type { Session } from './session'
+import { recordOf, written } from './owner-checks'
+import { Partner } from './scripted-peer'
+import { checkPair } from './position-checks'
+import { BINARY, HOUR_MS, holdRecord, keyWithin, readOf, writeOf } from './samples'
+import { checkTakeBack } from './take-back-checks'
+import { checkThrough } from './forwarding-checks'
+
+/** How long a write may take while the partner keeps the node waiting for its answer to the last part of a range, ms. */
+const HELD_MS = 1000
+const MOST_BYTES = 2 << 20
+/** Three of them are more than one call may bring. */
+const LARGE = Buffer.alloc(MOST_BYTES / 3 + 1, BINARY)
+/** Values in the arc that goes to the partner and back. */
+const VALUES = [
+  BINARY,
+  Buffer.alloc(0),
+  Buffer.from('text'),
+  Buffer.from('\0 \0'),
+  Buffer.from('é'),
+  LARGE,
+  LARGE,
+  LARGE
+]
+
+export async function checkNeighbour(session: Session): Promise<void> {
+  const partner = await Partner.start(session.node)
+  try {
+    const stored = await storeArc(session, partner.self.id)
+    if (stored === null) return
+    if (!(await checkNotify(session, partner))) return
+    if (!(await checkGive(session, partner, stored))) return
+    await checkPair(session, partner.self)
+    await checkThrough(session, partner, stored[2]?.key as string)
+    await checkTakeBack(session, partner)
+  } finally {
+    partner.close()
+  }
+}
+
+/** Records of every kind in the arc up to `end`; null when the node does not write them. */
+async function storeArc(session: Session, end: Id): Promise<StoredRecord[] | null> {
+  const stored: StoredRecord[] = []
+  for (const [i, value] of VALUES.entries()) {
+    const key = keyWithin(session.id, end, `Arc ${i} ${session.mark} é`) as string
+    // What is large does not stay for ever.
+    const request = writeOf(key, value, `e${i}`, { expiresAtMs: i === 0 ? 0 : Date.now() + HOUR_MS })
+    const reply = await written(session, request)
+    if (reply === null) return null
+    stored.push(recordOf(request, reply.version))
+  }
+  return stored
+}
+
+/** Whether the node takes the partner as its neighbour, on both sides. */
+async function checkNotify(session: Session, partner: Partner): Promise<boolean> {
+  const { id } = partner.self
+  if ((await session.need('notify', partner.introduction)) === null) return false
+  const place = async () => (await session.ask('neighbours', {})).reply
+  const isTaken = await session.within(
+    async () => {
+      await session.ask('notify', partner.introduction)
+      return (await place())?.predecessor.id
+    },
+    (got) => got === id,
+    {
+      method: 'notify',
+      field: 'predecessor',
+      expected: id,
+      says: 'answers notify but never takes a predecessor'
+    }
+  )
+  if (!isTaken) return false
+  const isNext = await session.within(
+    async () => (await place())?.successors[0]?.id,
+    (got) => got === id,
+    {
+      method: 'neighbours',
+      field: 'successors[0]',
+      expected: id,
+      says: 'is alone and never takes its predecessor as successor'
+    }
+  )
+  if (!isNext) return false
+  const isNotified = await session.within(() => partner.isNotified, Boolean, {
+    method: 'notify',
+    field: 'caller',
+    expected: 'a call at its successor',
+    says: 'never notifies its successor'
+  })
+  return isNotified !== null
+}
+
+/** The node has a predecessor within what it serves: everything up to that one's id is to go there. */
+async function checkGive(session: Session, partner: Partner, stored: readonly StoredRecord[]): Promise<boolean> {
+  const { id } = partner.self
+  const other = (): Arc | undefined => partner.given.find((part) => !covered(part, [partner.range]))
+  const given = async (): Promise<boolean> => {
+    await session.ask('notify', partner.introduction)
+    return partner.hasAll || other() !== undefined || partner.refused !== null
+  }
+  const isGiven = await session.within(given, Boolean, {
+    method: 'bringHome',
+    field: 'caller',
+    expected: 'a call at its predecessor with range.whole',
+    says: 'never gives its predecessor the range that is its own'
+  })
+  if (partner.refused !== null) {
+    const { method, message } = partner.refused
+    const says = 'asks its neighbour for what no node can take'
+    return session.hold(false, method, 'request', 'as own-node.proto has it', message, says)
+  }
+  if (!isGiven) return false
+  const differs = 'gives another range than that of its predecessor'
+  session.hold(other() === undefined, 'bringHome', 'range.end', id, other()?.end, differs)
+  holdGiven(session, partner, stored)
+  const key = stored[0]?.key as string
+  await checkUnderWay(session, key)
+  partner.accept()
+  await session.within(
+    async () => (await session.ask('neighbours', {})).reply?.servedFrom,
+    (from) => from === id,
+    {
+      method: 'neighbours',
+      field: 'served_from',
+      expected: id,
+      says: 'goes on serving a range that it gave away'
+    }
+  )
+  const read = await session.need('read', readOf(key))
+  const moved = 'answers for a range that it gave away'
+  return session.hold(read?.kind === 'moved', 'read', 'outcome', 'moved', read?.kind, moved)
+}
+
+/** What came is what was stored: all of it, byte for byte. */
+function holdGiven(session: Session, partner: Partner, stored: readonly StoredRecord[]): void {
+  const came = stored.filter(({ key }) => partner.records.has(key))
+  const lacks = 'leaves records out of a range that it gives away'
+  const all = `${stored.length} keys`
+  session.hold(came.length === stored.length, 'bringHome', 'records', all, `${came.length} keys`, lacks)
+  const changes = 'changes records of a range that it gives away'
+  came.every((record) => holdRecord(session, 'bringHome', record, partner.records.get(record.key), changes))
+  const most = 'brings more than 2 MiB of records in one call'
+  const bytes = partner.mostBytes
+  session.hold(bytes <= MOST_BYTES, 'bringHome', 'records', `at most ${MOST_BYTES} bytes`, `${bytes} bytes`, most)
+  const givers = [...partner.givers].join()
+  session.hold(givers === session.id, 'bringHome', 'from.id', session.id, givers, 'does not say who brings records')
+}
+
+/** Uses a key of the range while the last part of it is not answered: the other node may serve it already. */
+async function checkUnderWay(session: Session, key: string): Promise<void> {
+  const [write, read] = await Promise.all([
+    session.ask('write', writeOf(key, 'late', 'f9'), HELD_MS),
+    session.ask('read', readOf(key), HELD_MS)
+  ])
+  const says = 'acknowledges a write of a range on its way that the other node does not get'
+  session.hold(write.reply?.kind !== 'written', 'write', 'outcome', 'moved', write.reply?.kind, says)
+  const reads = 'reads from a range on its way that the other node may serve already'
+  session.hold(read.reply?.kind !== 'found', 'read', 'outcome', 'moved', read.reply?.kind, reads)
+}

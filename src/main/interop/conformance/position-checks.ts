@@ -1,0 +1,52 @@
+/** Where a node says that it is, and whom it names as owner: alone, and with the partner as its one neighbour. */
+import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import type { Neighbours } from '../../chord/messages'
+import { checkRoute } from './identity-checks'
+import type { Session } from './session'
+
+const QUARTER = 1n << 158n
+
+/** Alone, a node serves everything, and says so of every id. */
+export async function checkRoutes(session: Session, place: Neighbours): Promise<void> {
+  await checkRoute(session, place)
+  const { node } = session
+  if (place.successors[0]?.id !== node.id) return
+  // Its predecessor may have left a moment ago.
+  await session.within(
+    async () => (await session.ask('neighbours', {})).reply?.servedFrom,
+    (from) => from === node.id,
+    { method: 'neighbours', field: 'served_from', expected: node.id, says: 'is alone and does not serve all ids' }
+  )
+  for (const steps of [1n, QUARTER, 3n * QUARTER, SPACE_160.size - 1n])
+    // One that has left stays its predecessor until somebody else notifies.
+    if (!(await holdOwner(session, addToId(SPACE_160, node.id, steps), node, [node.id, place.predecessor.id]))) return
+}
+
+/** With one neighbour: its own arc and that one's, at both ends. */
+export async function checkPair(session: Session, partner: NodeRef): Promise<void> {
+  const { node } = session
+  const rows: [Id, NodeRef, Id][] = [
+    [addToId(SPACE_160, node.id, 1n), partner, node.id],
+    [partner.id, partner, node.id],
+    [addToId(SPACE_160, partner.id, 1n), node, partner.id],
+    [node.id, node, partner.id]
+  ]
+  for (const [id, owner, predecessor] of rows) {
+    if (!(await holdOwner(session, id, owner, [predecessor]))) return
+    const found = await session.need('lookup', { id })
+    if (found === null) return
+    const says = 'finds another owner than the node at or after the id'
+    if (!session.hold(isSame(found.owner, owner), 'lookup', 'owner', owner, found.owner, says)) return
+  }
+}
+
+async function holdOwner(session: Session, id: Id, owner: NodeRef, before: readonly Id[]): Promise<boolean> {
+  const reply = await session.need('route', { id, avoid: [], near: false })
+  if (reply === null) return false
+  const isRight = reply.kind === 'owner' && isSame(reply.owner, owner) && before.includes(reply.predecessor)
+  const says = 'does not name the node at or after an id as its owner, with the one before it'
+  return session.hold(isRight, 'route', 'owner', { owner, predecessor: before[0] }, reply, says)
+}
+
+const isSame = (a: NodeRef, b: NodeRef): boolean => a.id === b.id && a.address === b.address

@@ -1,0 +1,79 @@
+/** The partner leaves: the node gets its range back, with what the partner changed. */
+import type { Id } from '../../../shared/ids'
+import { isVisible } from '../../chord/records/records'
+import type { StoredRecord } from '../../chord/messages'
+import type { Session } from './session'
+import type { Partner } from './scripted-peer'
+import { holdRecord, readOf } from './samples'
+
+export async function checkTakeBack(session: Session, partner: Partner): Promise<void> {
+  const records = [...partner.records.values()]
+  if (!(await bringBack(session, partner, records))) return
+  partner.close()
+  const servedFrom = async (): Promise<Id | null | undefined> => (await session.ask('neighbours', {})).reply?.servedFrom
+  const isServed = await session.within(servedFrom, (start) => start === session.id, {
+    method: 'neighbours',
+    field: 'served_from',
+    expected: session.id,
+    says: 'does not serve the range that it was given'
+  })
+  if (!isServed) return
+  await checkKept(session, records)
+  const list = async (): Promise<Id[] | undefined> =>
+    (await session.ask('neighbours', {})).reply?.successors.map((ref) => ref.id)
+  await session.within(list, (ids) => ids?.includes(partner.self.id) === false, {
+    method: 'neighbours',
+    field: 'successors',
+    expected: `without ${partner.self.id}`,
+    says: 'keeps a node in its list that is gone'
+  })
+}
+
+/** One record a call, the last of them with the word that this is all. */
+async function bringBack(session: Session, partner: Partner, records: readonly StoredRecord[]): Promise<boolean> {
+  for (const [i, record] of records.entries()) {
+    const whole = i === records.length - 1
+    const isTaken = await session.within(
+      async () => (await session.ask('bringHome', partOf(session, partner, [record], whole))).code,
+      (code) => code === 'OK',
+      {
+        method: 'bringHome',
+        field: 'status',
+        expected: 'OK',
+        says: 'never takes the range of a predecessor that leaves'
+      }
+    )
+    if (!isTaken) return false
+  }
+  return true
+}
+
+const partOf = (session: Session, partner: Partner, records: StoredRecord[], whole: boolean) => ({
+  from: { id: partner.self.id, life: partner.life },
+  records,
+  range: { start: session.id, end: partner.self.id, whole }
+})
+
+async function checkKept(session: Session, records: readonly StoredRecord[]): Promise<void> {
+  for (const record of records) {
+    // It may find out only now that its predecessor has left, to which it would have to give the range.
+    const read = await session.within(
+      async () => (await session.ask('read', readOf(record.key))).reply,
+      (got) => got?.kind === 'found',
+      {
+        method: 'read',
+        field: 'outcome',
+        expected: 'found',
+        says: 'does not answer for a range that it was given'
+      }
+    )
+    const reply = read?.got
+    if (reply?.kind !== 'found') return
+    const changes = 'loses or changes records of a range that it was given'
+    const revives = 'gives back a key that was deleted elsewhere'
+    const isRight = isVisible(record, Date.now())
+      ? holdRecord(session, 'read', record, reply.record, changes)
+      : session.hold(reply.record === null, 'read', 'found.record', null, reply.record?.key, revives)
+    if (!isRight) return
+  }
+}

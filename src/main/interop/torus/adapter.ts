@@ -1,0 +1,233 @@
+/**
+ * How nodes of Torus are asked: in Torus's words, and what Torus has no word for is answered here in their name. Who is one
+ * shows when it does not know our service.
+ */
+import { between, type Id, inArc } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { ChordError } from '../../chord/errors'
+import type { Method, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
+import type { Transport } from '../../chord/ports'
+import type { TorusClient } from './client'
+import type { OtherPeers } from '../../rpc/link/foreign-peers'
+import { SERVICE_OF, type ServiceMethod } from '../../chord/services/methods'
+import { PlainCopies } from '../../rpc/link/foreign-replicas'
+import { TORUS_TIMEOUT_MS } from './deps'
+import { lifeOf, nodeToWire } from './ids'
+import type { TorusPeer, TorusPlace } from './peer'
+import type { Strangers } from './detection'
+import type { Taking } from './range-import'
+
+export interface TranslatorDeps {
+  readonly self: NodeRef
+  /** The way to our own nodes. */
+  readonly links: Pick<Transport, 'call'>
+  readonly client: TorusClient
+  readonly peer: TorusPeer
+  readonly strangers: Strangers
+  readonly taking: Taking
+  /** r, the length of the successor list. */
+  readonly successors: number
+}
+
+type Answers = {
+  [M in Exclude<Method, ServiceMethod>]: (
+    to: NodeRef,
+    request: RequestOf<M>,
+    timeoutMs: number
+  ) => Promise<ResponseOf<M>> | ResponseOf<M>
+}
+
+export class Translator implements OtherPeers {
+  readonly #deps: TranslatorDeps
+  readonly #answers: Answers
+  #serial = 0
+
+  constructor(deps: TranslatorDeps) {
+    this.#deps = deps
+    const { peer, taking } = deps
+    const copies = new PlainCopies({
+      placeOf: (to, timeoutMs) => this.#neighbours(to, timeoutMs),
+      bring: async (to, records) => {
+        await taking.stopTaking(to)
+        await peer.storeAll(to.address, records, TORUS_TIMEOUT_MS)
+        for (const record of records) taking.lent(to.address, record)
+      }
+    })
+    this.#answers = { ...this.#ringAnswers(), ...this.#dataAnswers(copies), ...copies.answers }
+  }
+
+  knows(address: string): boolean {
+    return this.#deps.strangers.isTorus(address)
+  }
+
+  async meet(to: NodeRef): Promise<void> {
+    const { kind, id } = await this.#deps.strangers.meet(to.address)
+    if (kind !== 'torus' || id !== to.id) throw new ChordError('off-ring', `node is not ${to.id}: ${id}`)
+  }
+
+  async call<M extends Method>(
+    to: NodeRef,
+    method: M,
+    request: RequestOf<M>,
+    timeoutMs: number
+  ): Promise<ResponseOf<M>> {
+    if (method in SERVICE_OF) throw new ChordError('refused', `node is of another program: ${to.id}`)
+    const answer = this.#answers[method as keyof Answers] as unknown as (...asked: unknown[]) => Promise<ResponseOf<M>>
+    return await answer(to, request, timeoutMs)
+  }
+
+  forget(address: string): void {
+    this.#deps.strangers.forget(address)
+  }
+
+  #ringAnswers(): Pick<
+    Answers,
+    'ping' | 'neighbours' | 'notify' | 'changed' | 'nudge' | 'route' | 'resolve' | 'fingers' | 'leaving' | 'lookup'
+  > {
+    const { self, client, peer, taking } = this.#deps
+    return {
+      ping: async (to, _, timeoutMs) => {
+        await client.call(to.address, 'Ping', { message: 'health_check' }, timeoutMs)
+        return { node: to, life: lifeOf(to.address) }
+      },
+      neighbours: (to, _, timeoutMs) => this.#neighbours(to, timeoutMs),
+      notify: async (to, { node }, timeoutMs) => {
+        await client.call(to.address, 'Notify', { node: nodeToWire(node) }, timeoutMs)
+        taking.takeFrom(to)
+        return {}
+      },
+      // Hints that Torus does not know: it asks in its own time.
+      changed: () => ({}),
+      nudge: () => ({}),
+      route: (to, request, timeoutMs) => this.#route(to, request, timeoutMs),
+      resolve: async (to, { id }, timeoutMs) => ({ owner: await peer.findOwner(to.address, id, timeoutMs) }),
+      fingers: async (to, _, timeoutMs) => ({ nodes: await peer.fingers(to.address, timeoutMs) }),
+      lookup: async (to, { id }, timeoutMs) => ({ owner: await peer.findOwner(to.address, id, timeoutMs), path: [to] }),
+      leaving: async (to, { predecessor, successors }, timeoutMs) => {
+        const next = successors.find((ref) => ref.id !== self.id && ref.address !== '')
+        if (to.id === predecessor.id && next !== undefined) {
+          await client.call(to.address, 'NotifyPredecessorLeaving', { newSuccessor: nodeToWire(next) }, timeoutMs)
+        }
+        if (to.id === next?.id) {
+          await client.call(
+            to.address,
+            'NotifySuccessorLeaving',
+            { newPredecessor: nodeToWire(predecessor) },
+            timeoutMs
+          )
+        }
+        await client.call(to.address, 'NotifyNodeLeaving', { leavingNode: nodeToWire(self) }, timeoutMs)
+        return {}
+      }
+    }
+  }
+
+  #dataAnswers(copies: PlainCopies): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
+    const { peer, taking, client } = this.#deps
+    return {
+      read: async (to, { keyId }, timeoutMs) => {
+        const [moved, item] = await Promise.all([
+          this.#movedFrom(to, keyId, timeoutMs),
+          peer.read(to.address, keyId, timeoutMs)
+        ])
+        if (moved !== null) return moved
+        return { kind: 'found', record: item === null ? null : taking.recordOf(item, to.id) }
+      },
+      write: async (to, request, timeoutMs) => {
+        const { ageMs: _, consistency: __, ...write } = request
+        const [moved, before] = await Promise.all([
+          this.#movedFrom(to, request.keyId, timeoutMs),
+          peer.read(to.address, request.keyId, timeoutMs)
+        ])
+        if (moved !== null) return moved
+        const record: StoredRecord = { ...write, version: taking.newVersion(), existed: before !== null, partedMs: 0 }
+        await peer.store(to.address, record, timeoutMs)
+        taking.lent(to.address, record)
+        return { kind: 'written', version: record.version, existed: before !== null, copies: 0, members: 0 }
+      },
+      put: async (to, { key, value, ttlMs }, timeoutMs) => {
+        const request = { key, value: Buffer.from(value), ttlSeconds: Math.ceil(ttlMs / 1000) }
+        await client.call(to.address, 'Set', request, timeoutMs)
+        return { owner: to, path: [to], version: '' }
+      },
+      get: async (to, { key }, timeoutMs) => {
+        const { found, value } = await client.call(to.address, 'Get', { key }, timeoutMs)
+        return { found, value: new Uint8Array(value), expiresAtMs: 0, owner: to, path: [to] }
+      },
+      delete: async (to, { key }, timeoutMs) => {
+        const { found } = await client.call(to.address, 'Get', { key }, timeoutMs)
+        await client.call(to.address, 'Delete', { key }, timeoutMs)
+        return { existed: found, owner: to, path: [to] }
+      },
+      bringHome: async (to, { records, range }, timeoutMs) => {
+        // It need not hear that a range is whole: it took its place by its own rules.
+        if (range !== null) copies.forget(to.id)
+        for (const record of records) {
+          // Without versions it cannot tell which is the newer one.
+          if ((await peer.read(to.address, record.keyId, timeoutMs)) !== null) continue
+          await peer.store(to.address, record, timeoutMs)
+          taking.lent(to.address, record)
+        }
+        return { refused: [] }
+      }
+    }
+  }
+
+  /** It answers for keys that are its predecessor's by now as if it still owned them: so that one is asked first. */
+  async #movedFrom(to: NodeRef, keyId: Id, timeoutMs: number): Promise<{ kind: 'moved'; hint: NodeRef } | null> {
+    const { self, peer, taking } = this.#deps
+    const predecessor = await peer.predecessor(to.address, timeoutMs)
+    if (predecessor === null || inArc(predecessor.id, keyId, to.id)) return null
+    // Our own range may still be on its way from there.
+    if (predecessor.id === self.id && !taking.hasTakenFrom(to)) return null
+    return { kind: 'moved', hint: predecessor }
+  }
+
+  async #neighbours(to: NodeRef, timeoutMs: number): Promise<ResponseOf<'neighbours'>> {
+    const { self, peer, taking } = this.#deps
+    const place = await peer.place(to.address, timeoutMs)
+    const successors = await this.#longEnough(to, place, timeoutMs)
+    const predecessor = place.predecessor ?? to
+    const isAlone = place.predecessor === null && successors.every(({ id }) => id === to.id)
+    let servedFrom: Id | null = isAlone ? to.id : (place.predecessor?.id ?? null)
+    // It believes in us at our first word; what it holds of our range is still to be fetched.
+    if (servedFrom === self.id && !taking.hasTakenFrom(to)) servedFrom = taking.startBefore(to)
+    const life = lifeOf(to.address)
+    return { node: to, predecessor, successors, life, servedFrom, serial: ++this.#serial, copies: 0, copiesChanges: 0 }
+  }
+
+  /** Its list grows by one entry in three seconds; the first in it knows the rest at once. */
+  async #longEnough(to: NodeRef, { successors }: TorusPlace, timeoutMs: number): Promise<NodeRef[]> {
+    const { self, successors: r, strangers, peer, links } = this.#deps
+    const [first = to] = successors
+    if (successors.length !== 1 || first.id === to.id || first.id === self.id) return [first, ...successors.slice(1, r)]
+    try {
+      const more = strangers.isTorus(first.address)
+        ? await peer.place(first.address, timeoutMs)
+        : await links.call(first, 'neighbours', {}, timeoutMs)
+      return [first, ...more.successors].slice(0, r)
+    } catch {
+      return [first]
+    }
+  }
+
+  async #route(to: NodeRef, { id, avoid }: RequestOf<'route'>, timeoutMs: number): Promise<ResponseOf<'route'>> {
+    const { peer } = this.#deps
+    const { predecessor, successors } = await peer.place(to.address, timeoutMs)
+    if (predecessor !== null && inArc(predecessor.id, id, to.id)) {
+      return { kind: 'owner', owner: to, predecessor: predecessor.id, via: 'owner' }
+    }
+    const next = successors.find((ref) => !avoid.includes(ref.id)) ?? to
+    if (inArc(to.id, id, next.id)) return { kind: 'owner', owner: next, predecessor: to.id, via: 'successor' }
+    const closest = await peer.closestPreceding(to.address, id, timeoutMs)
+    const nodes = [closest, ...[...successors].reverse()].filter(
+      (ref, i, all) =>
+        !avoid.includes(ref.id) && between(to.id, ref.id, id) && all.findIndex((one) => one.id === ref.id) === i
+    )
+    return {
+      kind: 'closer',
+      nodes: nodes.length === 0 ? [next] : nodes,
+      exponents: nodes.length === 0 ? [-1] : nodes.map(() => -1)
+    }
+  }
+}

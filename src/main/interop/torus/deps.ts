@@ -1,0 +1,31 @@
+/** What the facade works with. */
+import type { Id } from '../../../shared/ids'
+import type { FingerSpan, NodeRef } from '../../../shared/model'
+import type { Handler, Store } from '../../chord/ports'
+import type { HandedOut } from './range-export'
+import type { Shelf } from './unnamed-values'
+import type { Strangers } from './detection'
+import type { Taking } from './range-import'
+
+export interface FacadeDeps {
+  readonly self: NodeRef
+  /** The node, as its own server asks it. */
+  readonly handler: Handler
+  readonly store: Pick<Store, 'range'>
+  readonly strangers: Strangers
+  readonly shelf: Shelf
+  readonly handedOut: HandedOut
+  readonly taking: Taking
+  hash(text: string): Id
+  /** Milliseconds since 1970. */
+  wall(): number
+  fingers(): readonly FingerSpan[]
+  /** Live keys that the node owns, and those that it holds for others. */
+  keyCount(): number
+  copyCount(): number
+  /** Where the node answers by HTTP; 0 for nowhere. */
+  httpPort(): number
+}
+
+/** Calls of Torus's nodes have this deadline, ms. */
+export const TORUS_TIMEOUT_MS = 5000

@@ -1,0 +1,149 @@
+/** The methods of Torus's service that speak of keys. */
+import { type Id, inArc } from '../../../shared/ids'
+import { MAX_VALUE_BYTES } from '../../../shared/limits'
+import { idBefore } from '../../chord/arcs'
+import { ChordError } from '../../chord/errors'
+import { isVisible } from '../../chord/records/records'
+import type { StoredRecord } from '../../chord/messages'
+import type { TorusMethods } from '../../rpc/server/torus-service'
+import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
+import { hexOf, idFromBytes, idFromHex } from './ids'
+
+type KeyMethod =
+  | 'Get'
+  | 'Set'
+  | 'Delete'
+  | 'SetReplica'
+  | 'GetReplica'
+  | 'DeleteReplica'
+  | 'TransferKeys'
+  | 'DeleteTransferredKeys'
+  | 'BulkStore'
+
+/** What one answer carries at most: 4 MiB with room for the frame, which is what a Torus node takes. */
+const MAX_ANSWER_BYTES = 4 * 1024 * 1024 - 64 * 1024
+/** What an item takes beside its value. */
+const ITEM_BYTES = 64
+const NO_BYTES = Buffer.alloc(0)
+
+export function keyMethods(deps: FacadeDeps): Pick<TorusMethods, KeyMethod> {
+  return { ...requests(deps), ...replicas(deps), ...ranges(deps) }
+}
+
+function requests(deps: FacadeDeps): Pick<TorusMethods, 'Get' | 'Set' | 'Delete'> {
+  const { handler } = deps
+  return {
+    async Get({ key }, timeoutMs) {
+      if (key === '') throw new ChordError('invalid', 'key cannot be empty')
+      const { found, value } = await handler.handle('get', { key, consistency: 'quorum' }, timeoutMs)
+      return { found, value: Buffer.from(value) }
+    },
+    async Set({ key, value, ttlSeconds }, timeoutMs) {
+      if (key === '') throw new ChordError('invalid', 'key cannot be empty')
+      if (ttlSeconds < 0) throw new ChordError('invalid', `time to live is negative: ${ttlSeconds}`)
+      if (value.length > MAX_VALUE_BYTES) {
+        throw new ChordError('invalid', `value is longer than ${MAX_VALUE_BYTES} bytes: ${value.length}`)
+      }
+      const ttlMs = ttlSeconds * 1000
+      await handler.handle('put', { key, value: new Uint8Array(value), ttlMs, consistency: 'quorum' }, timeoutMs)
+      return { success: true }
+    },
+    async Delete({ key }, timeoutMs) {
+      if (key === '') throw new ChordError('invalid', 'key cannot be empty')
+      await handler.handle('delete', { key, consistency: 'quorum' }, timeoutMs)
+      return { success: true }
+    }
+  }
+}
+
+function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetReplica' | 'DeleteReplica'> {
+  const { shelf, hash, wall } = deps
+  return {
+    SetReplica({ key, value, ttlSeconds }) {
+      if (ttlSeconds < 0) throw new ChordError('invalid', `time to live is negative: ${ttlSeconds}`)
+      const expiresAtMs = ttlSeconds === 0 ? 0 : wall() + ttlSeconds * 1000
+      shelf.put({ keyId: storedKey(key), value: new Uint8Array(value), expiresAtMs, owned: false, atMs: wall() })
+      return { success: true }
+    },
+    GetReplica({ key }) {
+      const keyId = storedKey(key)
+      const value = shelf.get(keyId)?.value ?? liveAt(deps, keyId)?.value
+      return value === undefined ? { found: false, value: NO_BYTES } : { found: true, value: Buffer.from(value) }
+    },
+    DeleteReplica({ key }) {
+      if (key === '') throw new ChordError('invalid', 'key cannot be empty')
+      const asId = idFromHex(key)
+      if (asId !== null) shelf.delete(asId)
+      // Torus names the key where it should name its id.
+      shelf.delete(hash(key))
+      return { success: true }
+    }
+  }
+}
+
+function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTransferredKeys' | 'BulkStore'> {
+  const { taking, handedOut, wall } = deps
+  return {
+    async TransferKeys({ startId, endId }) {
+      const [start, end] = [idFromBytes(startId), idFromBytes(endId)]
+      const keys: { key: string; value: Buffer; ttlSeconds: number }[] = []
+      let bytes = 0
+      for (const record of await held(deps, start, end)) {
+        bytes += record.value.length + ITEM_BYTES
+        if (bytes > MAX_ANSWER_BYTES) break
+        const ttlSeconds = record.expiresAtMs === 0 ? 0 : Math.max(1, Math.ceil((record.expiresAtMs - wall()) / 1000))
+        keys.push({ key: hexOf(record.keyId), value: Buffer.from(record.value), ttlSeconds })
+        handedOut.add(record)
+      }
+      return { keys, count: keys.length }
+    },
+    async DeleteTransferredKeys({ startId, endId }) {
+      const [start, end] = [idFromBytes(startId), idFromBytes(endId)]
+      const count = handedOut.count(await held(deps, start, end))
+      return { success: true, count }
+    },
+    BulkStore({ items }) {
+      let count = 0
+      let error = ''
+      for (const [key, value] of Object.entries(items)) {
+        try {
+          const keyId = storedKey(key)
+          // What was written here, a deletion as well, is newer than what comes without a version.
+          if (!isKnown(deps, keyId)) taking.shelve({ keyId, value: new Uint8Array(value), ttlSeconds: 0 })
+          count++
+        } catch (cause) {
+          if (error === '') error = ChordError.from(cause).message
+        }
+      }
+      return { success: count > 0 || error === '', count, error }
+    }
+  }
+}
+
+/** The live records of (start, end] that the node serves. */
+async function held({ self, handler, store, wall }: FacadeDeps, start: Id, end: Id): Promise<StoredRecord[]> {
+  const { servedFrom } = await handler.handle('neighbours', {}, TORUS_TIMEOUT_MS)
+  if (servedFrom === null) return []
+  const now = wall()
+  return [...store.range(start, end)].filter(
+    (record) => isVisible(record, now) && inArc(servedFrom, record.keyId, self.id)
+  )
+}
+
+function isKnown({ store }: FacadeDeps, keyId: Id): boolean {
+  for (const _ of store.range(idBefore(keyId), keyId)) return true
+  return false
+}
+
+function liveAt({ store, wall }: FacadeDeps, keyId: Id): StoredRecord | undefined {
+  const now = wall()
+  // An arc that starts where it ends is the whole circle, and begins right behind the key.
+  for (const record of store.range(idBefore(keyId), keyId)) if (isVisible(record, now)) return record
+  return undefined
+}
+
+function storedKey(key: string): Id {
+  const id = idFromHex(key)
+  if (id === null) throw new ChordError('invalid', `key is no id in hex: ${JSON.stringify(key.slice(0, 60))}`)
+  return id
+}

@@ -1,0 +1,168 @@
+/** A node of Torus as this one speaks to it: its place, and its store by ids, without a lookup on the other side. */
+import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { idBefore } from '../../chord/arcs'
+import { ChordError } from '../../chord/errors'
+import type { StoredRecord } from '../../chord/messages'
+import { isVisible } from '../../chord/records/records'
+import { TOO_LARGE } from '../../rpc/wire/status'
+import type { TorusClient } from './client'
+import { hexOf, idFromHex, idToRequest, nodeFromWire } from './ids'
+
+/** Torus ends the call with a panic when an id of DeleteTransferredKeys has fewer hex digits than this. */
+const LEAST_DELETE_DIGITS = 8
+/** What one BulkStore carries at most, well below the 4 MiB that Torus takes; and what an item takes beside its value. */
+const MAX_STORE_BYTES = 2 * 1024 * 1024
+const ITEM_BYTES = 64
+
+/** A key as Torus stores it. */
+export interface StoredItem {
+  readonly keyId: Id
+  readonly value: Uint8Array
+  /** Seconds; 0 for ever. */
+  readonly ttlSeconds: number
+}
+
+export interface TorusPlace {
+  /** Null when it does not know. */
+  readonly predecessor: NodeRef | null
+  readonly successors: readonly NodeRef[]
+}
+
+export class TorusPeer {
+  readonly #client: TorusClient
+  readonly #wall: () => number
+
+  constructor(client: TorusClient, wall: () => number) {
+    this.#client = client
+    this.#wall = wall
+  }
+
+  async place(address: string, timeoutMs: number): Promise<TorusPlace> {
+    const [predecessor, after] = await Promise.all([
+      this.predecessor(address, timeoutMs),
+      this.#client.call(address, 'GetSuccessorList', {}, timeoutMs)
+    ])
+    return { predecessor, successors: after.successors.map((node) => nodeFromWire(node, 'successor')) }
+  }
+
+  /** Null when it does not know. */
+  async predecessor(address: string, timeoutMs: number): Promise<NodeRef | null> {
+    const { predecessor } = await this.#client.call(address, 'GetPredecessor', {}, timeoutMs)
+    return predecessor === null ? null : nodeFromWire(predecessor, 'predecessor')
+  }
+
+  /** What it holds of (start, end]. An arc that is too large for one message comes in halves. */
+  async range(address: string, start: Id, end: Id, timeoutMs: number): Promise<StoredItem[]> {
+    try {
+      return await this.#transfer(address, start, end, timeoutMs)
+    } catch (cause) {
+      const middle = halfway(start, end)
+      if (!TOO_LARGE.test(ChordError.from(cause).message) || middle === start) throw cause
+      const first = await this.range(address, start, middle, timeoutMs)
+      return first.concat(await this.range(address, middle, end, timeoutMs))
+    }
+  }
+
+  async #transfer(address: string, start: Id, end: Id, timeoutMs: number): Promise<StoredItem[]> {
+    const request = { startId: idToRequest(start), endId: idToRequest(end) }
+    const { keys } = await this.#client.call(address, 'TransferKeys', request, timeoutMs)
+    return keys.flatMap(({ key, value, ttlSeconds }) => {
+      const keyId = idFromHex(key)
+      return keyId === null || !inArc(start, keyId, end) ? [] : [{ keyId, value: new Uint8Array(value), ttlSeconds }]
+    })
+  }
+
+  /** One key; null when it has none. */
+  async read(address: string, keyId: Id, timeoutMs: number): Promise<StoredItem | null> {
+    const items = await this.range(address, idBefore(keyId), keyId, timeoutMs)
+    return items.find((item) => item.keyId === keyId) ?? null
+  }
+
+  /**
+   * Brings one record: a value, or a deletion. Those who keep copies hear of it as they would from the owner itself: else old
+   * values and deleted keys came back with them when it goes.
+   */
+  async store(address: string, record: StoredRecord, timeoutMs: number): Promise<void> {
+    const isLive = isVisible(record, this.#wall())
+    if (isLive) await this.storeAll(address, [record], timeoutMs)
+    else await this.delete(address, record, timeoutMs)
+    const { successors } = await this.#client.call(address, 'GetSuccessorList', {}, timeoutMs)
+    const behind = successors.map((node) => nodeFromWire(node, 'successor')).filter((one) => one.address !== address)
+    const key = hexOf(record.keyId)
+    const tell = (to: string): Promise<unknown> =>
+      isLive
+        ? this.#client.call(to, 'SetReplica', { key, value: Buffer.from(record.value), ttlSeconds: 0 }, timeoutMs)
+        : this.#client.call(to, 'DeleteReplica', { key }, timeoutMs)
+    await Promise.allSettled(behind.map((one) => tell(one.address)))
+  }
+
+  /** Brings the values among `records`; deletions have nothing to bring where nothing is. */
+  async storeAll(address: string, records: readonly StoredRecord[], timeoutMs: number): Promise<void> {
+    const live = records.filter((record) => isVisible(record, this.#wall()))
+    await this.storeItems(address, live, timeoutMs)
+  }
+
+  /** Brings values by their ids. `onAnswer` is told of each message that was taken. */
+  async storeItems(
+    address: string,
+    live: readonly Pick<StoredItem, 'keyId' | 'value'>[],
+    timeoutMs: number,
+    onAnswer = () => {}
+  ): Promise<void> {
+    if (live.length === 0) return
+    if (live.length > 1 && live.reduce((sum, { value }) => sum + value.length + ITEM_BYTES, 0) > MAX_STORE_BYTES) {
+      const half = live.length >> 1
+      await this.storeItems(address, live.slice(0, half), timeoutMs, onAnswer)
+      return this.storeItems(address, live.slice(half), timeoutMs, onAnswer)
+    }
+    const items = Object.fromEntries(live.map(({ keyId, value }) => [hexOf(keyId), Buffer.from(value)]))
+    const { count, error } = await this.#client.call(address, 'BulkStore', { items }, timeoutMs)
+    if (count !== live.length) throw new Error(`node took ${count} of ${live.length} keys: ${address} ${error}`)
+    onAnswer()
+  }
+
+  /** Deletes one key, by its id where Torus can and by its name where it cannot. */
+  async delete(address: string, { keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>, timeoutMs: number): Promise<void> {
+    const start = idBefore(keyId)
+    if (isSafe(start) && isSafe(keyId)) await this.deleteRange(address, start, keyId, timeoutMs)
+    else await this.#client.call(address, 'Delete', { key }, timeoutMs)
+  }
+
+  /** Deletes (start, end] where Torus survives it; what is left elsewhere is nothing that anybody asks it for. */
+  async deleteRange(address: string, start: Id, end: Id, timeoutMs: number): Promise<boolean> {
+    if (!isSafe(start) || !isSafe(end)) return false
+    const request = { startId: idToRequest(start), endId: idToRequest(end) }
+    await this.#client.call(address, 'DeleteTransferredKeys', request, timeoutMs)
+    return true
+  }
+
+  /** The owner of an id by its routing. */
+  async findOwner(address: string, id: Id, timeoutMs: number): Promise<NodeRef> {
+    // It resolves the id after the one it is asked for.
+    const request = { id: idToRequest(idBefore(id)) }
+    const { successor } = await this.#client.call(address, 'FindSuccessor', request, timeoutMs)
+    return nodeFromWire(successor, 'successor')
+  }
+
+  async closestPreceding(address: string, id: Id, timeoutMs: number): Promise<NodeRef> {
+    const { node } = await this.#client.call(address, 'ClosestPrecedingFinger', { id: idToRequest(id) }, timeoutMs)
+    return nodeFromWire(node, 'node')
+  }
+
+  async fingers(address: string, timeoutMs: number): Promise<NodeRef[]> {
+    const { entries } = await this.#client.call(address, 'GetFingerTable', {}, timeoutMs)
+    const refs = entries.flatMap(({ node }) => (node === null ? [] : [nodeFromWire(node, 'finger')]))
+    return [...new Map(refs.map((ref) => [ref.id, ref])).values()]
+  }
+}
+
+function halfway(start: Id, end: Id): Id {
+  const size = 1n << 160n
+  const length = (BigInt(`0x${end}`) - BigInt(`0x${start}`) + size) % size || size
+  return addToId(SPACE_160, start, length / 2n)
+}
+
+function isSafe(id: Id): boolean {
+  return hexOf(id).length >= LEAST_DELETE_DIGITS
+}

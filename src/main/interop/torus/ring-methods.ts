@@ -1,0 +1,175 @@
+/** The methods of Torus's service that speak of the ring. */
+import { between, distance, fingerStart, type Id, nextId, SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { ChordError } from '../../chord/errors'
+import type { Neighbours } from '../../chord/messages'
+import type { TorusMethods } from '../../rpc/server/torus-service'
+import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
+import { idFromBytes, idToBytes, lifeOf, nodeFromWire, nodeToWire } from './ids'
+
+type RingMethod =
+  | 'FindSuccessor'
+  | 'FindSuccessorWithPath'
+  | 'GetPredecessor'
+  | 'GetSuccessorList'
+  | 'Notify'
+  | 'Ping'
+  | 'GetNodeInfo'
+  | 'ClosestPrecedingFinger'
+  | 'LookupPath'
+  | 'GetFingerTable'
+  | 'NotifyPredecessorLeaving'
+  | 'NotifySuccessorLeaving'
+  | 'NotifyNodeLeaving'
+
+export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
+  const { self, handler, shelf, wall } = deps
+  return {
+    ...lookups(deps),
+    ...leaving(deps),
+    async GetPredecessor() {
+      const { predecessor } = await neighbours(deps)
+      return predecessor.id === self.id || predecessor.address === '' ? {} : { predecessor: nodeToWire(predecessor) }
+    },
+    async GetSuccessorList() {
+      const { successors } = await neighbours(deps)
+      return { successors: successors.filter(({ address }) => address !== '').map(nodeToWire) }
+    },
+    Notify: ({ node }) => notify(deps, nodeFromWire(node, 'node')),
+    async Ping() {
+      // A node that hangs answers nothing, this neither.
+      await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
+      return { message: 'pong', timestamp: Math.floor(wall() / 1000) }
+    },
+    async GetNodeInfo() {
+      await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
+      const counts = { keyCount: deps.keyCount(), replicaCount: deps.copyCount() + shelf.size }
+      return { node: { ...nodeToWire(self), httpPort: deps.httpPort(), ...counts } }
+    },
+    async GetFingerTable() {
+      await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
+      const refs = await knownRefs(deps)
+      const entries = deps.fingers().flatMap(({ from, to, node }) => {
+        const wire = nodeToWire(refs.get(node) ?? { id: node, address: '' })
+        return Array.from({ length: to - from + 1 }, (_, i) => ({
+          start: idToBytes(fingerStart(SPACE_160, self.id, from + i)),
+          node: wire,
+          index: from + i
+        }))
+      })
+      return { entries: entries.filter(({ node }) => node.host !== '') }
+    }
+  }
+}
+
+type Lookups = Pick<TorusMethods, 'FindSuccessor' | 'FindSuccessorWithPath' | 'ClosestPrecedingFinger' | 'LookupPath'>
+
+function lookups(deps: FacadeDeps): Lookups {
+  const { self, handler, hash } = deps
+  const find = async (id: Id, timeoutMs: number): Promise<{ owner: NodeRef; path: NodeRef[] }> => {
+    const found = await handler.handle('lookup', { id }, timeoutMs)
+    // Torus asks for its own id when it comes back, and must not be told of itself: it would become its own ring.
+    return found.owner.id === id ? handler.handle('lookup', { id: nextId(SPACE_160, id) }, timeoutMs) : found
+  }
+  return {
+    async FindSuccessor({ id }, timeoutMs) {
+      return { successor: nodeToWire((await find(idFromBytes(id), timeoutMs)).owner) }
+    },
+    async FindSuccessorWithPath({ id }, timeoutMs) {
+      const { owner, path } = await find(idFromBytes(id), timeoutMs)
+      return { successor: nodeToWire(owner), path: path.map(nodeToWire) }
+    },
+    async ClosestPrecedingFinger({ id: bytes }) {
+      const id = idFromBytes(bytes)
+      const refs = [...(await knownRefs(deps)).values()].filter((ref) => between(self.id, ref.id, id))
+      const far = (ref: NodeRef): bigint => distance(SPACE_160, self.id, ref.id)
+      const best = refs.reduce((a, b) => (far(a) < far(b) ? b : a), self)
+      return { node: nodeToWire(best) }
+    },
+    async LookupPath({ key }, timeoutMs) {
+      if (key === '') throw new ChordError('invalid', 'key cannot be empty')
+      const id = hash(key)
+      const { owner, path } = await handler.handle('lookup', { id }, timeoutMs)
+      return {
+        key,
+        keyHash: idToBytes(id),
+        responsibleNode: nodeToWire(owner),
+        path: path.map(nodeToWire),
+        hops: Math.max(0, path.length - 1)
+      }
+    }
+  }
+}
+
+type Leaving = Pick<TorusMethods, 'NotifyPredecessorLeaving' | 'NotifySuccessorLeaving' | 'NotifyNodeLeaving'>
+
+/** A leaver may speak for itself alone: a node of ours says goodbye in our own words, and is not sent away in these. */
+function leaving(deps: FacadeDeps): Leaving {
+  return {
+    async NotifyPredecessorLeaving({ newSuccessor }) {
+      const next = nodeFromWire(newSuccessor, 'new_successor')
+      const { successors } = await neighbours(deps)
+      const leaver = successors[0]
+      if (leaver !== undefined && leaver.id !== next.id) await left(deps, leaver)
+      return { success: true }
+    },
+    async NotifySuccessorLeaving({ newPredecessor }) {
+      const next = nodeFromWire(newPredecessor, 'new_predecessor')
+      const { predecessor } = await neighbours(deps)
+      if (predecessor.id !== next.id) {
+        await inherit(deps, predecessor, next.id)
+        await left(deps, predecessor)
+      }
+      return { success: true }
+    },
+    async NotifyNodeLeaving({ leavingNode }) {
+      await left(deps, nodeFromWire(leavingNode, 'leaving_node'))
+      return { success: true }
+    }
+  }
+}
+
+/** Its keys are on the shelf by then, so that its range is whole here. */
+async function inherit({ handler, strangers }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
+  if (!strangers.isTorus(leaver.address)) return
+  const from = { id: leaver.id, life: lifeOf(leaver.address) }
+  const range = { start, end: leaver.id, whole: true }
+  await Promise.resolve(handler.handle('bringHome', { from, records: [], range }, TORUS_TIMEOUT_MS)).catch(
+    () => undefined
+  )
+}
+
+async function left({ self, handler, strangers }: FacadeDeps, leaver: NodeRef): Promise<void> {
+  if (!strangers.isTorus(leaver.address) || leaver.id === self.id) return
+  strangers.forget(leaver.address)
+  await handler.handle('leaving', { node: leaver, predecessor: self, successors: [] }, TORUS_TIMEOUT_MS)
+}
+
+/** Believes a node only after it answered at its address as itself. */
+async function notify(
+  { self, handler, strangers, handedOut }: FacadeDeps,
+  node: NodeRef
+): Promise<{ success: boolean }> {
+  if (node.id === self.id || node.address === self.address)
+    throw new ChordError('invalid', `node is this one: ${node.address}`)
+  const { kind, id } = await strangers.meet(node.address)
+  if (id !== node.id) throw new ChordError('invalid', `another node lives at ${node.address}: ${id}`)
+  // A node of ours would have said so itself, in our words and with its life.
+  if (kind === 'own') return { success: true }
+  const request = { node, life: lifeOf(node.address), copies: 0 }
+  await handler.handle('notify', request, TORUS_TIMEOUT_MS)
+  handedOut.clear()
+  return { success: true }
+}
+
+function neighbours({ handler }: FacadeDeps): Promise<Neighbours> {
+  return Promise.resolve(handler.handle('neighbours', {}, TORUS_TIMEOUT_MS))
+}
+
+/** Everybody whose address the node knows from its own tables. */
+async function knownRefs(deps: FacadeDeps): Promise<Map<Id, NodeRef>> {
+  const { nodes } = await deps.handler.handle('fingers', {}, TORUS_TIMEOUT_MS)
+  const { predecessor, successors } = await neighbours(deps)
+  const refs = [deps.self, ...nodes, predecessor, ...successors].filter(({ address }) => address !== '')
+  return new Map(refs.map((ref) => [ref.id, ref]))
+}

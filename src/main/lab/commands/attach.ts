@@ -1,0 +1,47 @@
+/** The command that shows the ring of other processes. */
+import { plural } from '../../../shared/util/words'
+import { readCertificate } from '../../rpc/security/certificate-folder'
+import { LabFailure } from '../../host/failure'
+import type { TlsMaterial } from '../../rpc/security/ring-tls'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+
+/** One name for this machine: nodes compare addresses as text. */
+const ADDRESS = /^(?:\[[0-9a-f:.]+\]|[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?):\d{1,5}$/
+
+/** Throws LabFailure that names the folder. */
+function certificateIn(folder: string): TlsMaterial {
+  try {
+    return readCertificate(folder)
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause)
+    throw new LabFailure('invalid', `certificate cannot be read: ${folder}: ${why}`)
+  }
+}
+
+export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
+  const { model } = lab
+  return {
+    'ring.attach': ({ address: typed, token, tls: folder }) => {
+      const address = typed
+        .trim()
+        .toLowerCase()
+        .replace(/^localhost:/, '127.0.0.1:')
+      if (!ADDRESS.test(address)) throw new LabFailure('invalid', `address is not host:port: ${typed}`)
+      if (model.nodes.size > 0)
+        throw new LabFailure(
+          'conflict',
+          `lab has a ring of its own: ${plural(model.nodes.size, 'node')} (reset it first)`
+        )
+      const tls = folder.trim() === '' ? undefined : certificateIn(folder.trim())
+      const work = async () => {
+        const { nodes, settings } = await lab.ask('attach', { address, token, tls })
+        model.setSettings(settings)
+        const outside = nodes.filter((node) => node.outside === true)
+        return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
+      }
+      const act = () => lab.act('ring.attach', `attach to the ring of ${address}`, [], work)
+      return lab.alone(`attaching to ${address}`, act, 'yields')
+    }
+  }
+}

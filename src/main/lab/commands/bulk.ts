@@ -1,0 +1,140 @@
+/** Commands on several nodes at once: all of them, or none. */
+import type { BulkAct, BulkResponses } from '../../../shared/api/bulk'
+import { type FaultView, presetFaults } from '../../../shared/api/fault'
+import type { NodeState, NodeView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
+import { failureOf, LabFailure } from '../../host/failure'
+import { DEAD_STATES } from '../../host/protocol'
+import type { CommandTable } from './types'
+import type { LabContext } from '../lab-context'
+import { findNodes, notIn } from '../node-lookup'
+
+/** States in which a node suits an act. */
+const UP: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung']
+const SUITS: Record<BulkAct, readonly NodeState[]> = {
+  crash: UP,
+  hang: ['joining', 'running'],
+  leave: ['running'],
+  cut: UP,
+  restart: DEAD_STATES,
+  resume: ['hung']
+}
+
+type Outcome = BulkResponses['node.bulk']
+
+export function bulkCommandsOf(lab: LabContext): Pick<CommandTable, 'node.bulk' | 'node.stake'> {
+  const { model } = lab
+
+  /** Every node that is meant, once. Throws LabFailure that names one that does not suit. */
+  const meant = (act: BulkAct, names: readonly string[]): NodeView[] => {
+    const nodes = new Map<string, NodeView>()
+    for (const text of names) {
+      const named = findNodes(model.nodes, text)
+      // Of a machine some places may be down already.
+      const suit = named.filter(({ state }) => SUITS[act].includes(state))
+      if (suit.length === 0) throw notIn(named[0] as NodeView, text)
+      for (const node of suit) nodes.set(node.id, node)
+    }
+    return [...nodes.values()]
+  }
+
+  const stake = async (act: BulkAct, nodes: readonly NodeView[]) => {
+    const gone = new Set(nodes.map(({ id }) => id))
+    const takes = act === 'crash' || act === 'hang' || act === 'leave'
+    const last = takes && model.live().length > 0 && model.live().every(({ id }) => gone.has(id))
+    // Whoever leaves in order hands its keys to those that stay.
+    const asks = act === 'crash' || act === 'hang' || act === 'cut' || last
+    const { keys } = asks ? await lab.ask('stake', { nodes: [...gone] }) : { keys: 0 }
+    return { keys, last, sentence: sentenceOf(act, nodes.length, keys, last) }
+  }
+
+  return {
+    'node.stake': ({ act, nodes }) => stake(act, meant(act, nodes)),
+    'node.bulk': async ({ act, nodes: names, confirm }) => {
+      const nodes = meant(act, names)
+      if (!confirm) {
+        const { keys, last, sentence } = await stake(act, nodes)
+        if (keys > 0 || last) throw new LabFailure('confirm', sentence)
+      }
+      const ids = nodes.map(({ id }) => id)
+      if (act === 'cut' && othersOf(lab, ids).length === 0)
+        throw new LabFailure('conflict', `no node on the other side: ${plural(ids.length, 'node')}`)
+      return lab.act(`node.${act}`, `${act} ${plural(ids.length, 'node')}`, ids, () => run(lab, act, ids))
+    }
+  }
+}
+
+async function run(lab: LabContext, act: BulkAct, ids: string[]): Promise<Outcome> {
+  const title = `${act} ${plural(ids.length, 'node')}`
+  switch (act) {
+    case 'crash':
+      return { ...allDone(ids), ...(await lab.ask('crashMany', { nodes: ids })) }
+    case 'hang':
+      return allDone(ids, await lab.faults.set({ faults: [{ kind: 'hang', nodes: ids }], title }))
+    case 'cut':
+      // Among themselves they talk as before.
+      return allDone(ids, await lab.faults.set({ faults: presetFaults('split-brain', ids, othersOf(lab, ids)), title }))
+    case 'leave': {
+      const outcome = allDone([])
+      for (const together of leavers(lab, ids))
+        await Promise.all(together.map((node) => note(outcome, node, () => leave(lab, node, together))))
+      return outcome
+    }
+    default: {
+      const outcome = allDone([])
+      await Promise.all(ids.map((node) => note(outcome, node, () => lab.ask(act, { node }))))
+      return outcome
+    }
+  }
+}
+
+const allDone = (done: string[], faults: readonly FaultView[] = []): Outcome => ({
+  done,
+  failed: [],
+  keysLost: 0,
+  keysHandedOver: 0,
+  faults: faults.map(({ fault }) => fault)
+})
+
+const othersOf = (lab: LabContext, ids: readonly string[]): string[] =>
+  [...lab.model.nodes.keys()].filter((id) => !ids.includes(id))
+
+/** Does something to one node and writes down how that went. */
+async function note(outcome: Outcome, node: string, act: () => Promise<unknown>): Promise<void> {
+  try {
+    const keys = await act()
+    outcome.done.push(node)
+    if (typeof keys === 'number') outcome.keysHandedOver += keys
+  } catch (cause) {
+    outcome.failed.push({ node, reason: failureOf(cause).message })
+  }
+}
+
+/**
+ * Who leaves with whom, one after the other against the ring: so each hands over to a node that stays. The places of a machine
+ * go at the same time, unless nobody would be left to take over.
+ */
+function leavers(lab: LabContext, ids: readonly string[]): string[][] {
+  const isEnd = lab.model.live().every(({ id }) => ids.includes(id))
+  const groups = new Map<string, string[]>()
+  for (const id of [...ids].sort().reverse()) {
+    const machine = (isEnd ? undefined : lab.model.nodes.get(id)?.machine) ?? id
+    groups.set(machine, [...(groups.get(machine) ?? []), id])
+  }
+  return [...groups.values()]
+}
+
+/** Resolves to the number of keys that others took over. */
+async function leave(lab: LabContext, node: string, together: string[]): Promise<number> {
+  const abandonKeys = lab.model.live().every(({ id }) => id === node)
+  const { unfinished, keysHandedOver } = await lab.ask('leave', { node, abandonKeys, together })
+  if (unfinished !== undefined) throw new LabFailure('conflict', unfinished.reason)
+  return keysHandedOver
+}
+
+function sentenceOf(act: BulkAct, count: number, keys: number, last: boolean): string {
+  const what = `${act} ${plural(count, 'node')}`
+  const all = last ? `${what}, the last live ones` : what
+  const fate = act === 'hang' || act === 'cut' ? 'out of reach' : 'lost'
+  return keys === 0 ? `${all}; no key would be ${fate}` : `${all}; ${plural(keys, 'key')} would be ${fate}`
+}

@@ -1,0 +1,140 @@
+/** Commands on faults, on messages in hand, and on breaks. */
+import type { Accepted } from '../../../shared/api/contract'
+import { conditionFlaw, renamed, wordsOf } from '../../../shared/formats/condition'
+import {
+  type Fault,
+  type FaultView,
+  FLAPPING,
+  faultsFlaw,
+  type LatencyRule,
+  presetFaults,
+  renamedFault,
+  steadyDelay
+} from '../../../shared/api/fault'
+import { type Id, shortId } from '../../../shared/ids'
+import { MAX_FAULTS } from '../../../shared/limits'
+import { latencyOf } from '../../../shared/formats/snapshot'
+import { plural } from '../../../shared/util/words'
+import type { FaultOrder } from '../../faults/schedule'
+import { LabFailure } from '../../host/failure'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { findNode } from '../node-lookup'
+
+export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' | 'held' | 'break'> {
+  const { model } = lab
+  const idOf = (text: string): string => findNode(model.nodes, text).id
+
+  /** Sets faults off that name nodes as people do; nothing has changed when it throws. */
+  const set = (action: string, faults: readonly Fault[], order: Omit<FaultOrder, 'faults'>) => {
+    const { when } = order
+    const ready: FaultOrder = {
+      ...order,
+      faults: faults.map((fault) => renamedFault(fault, idOf)),
+      when: when === undefined ? undefined : renamed(when, idOf)
+    }
+    check(lab, ready)
+    const text = `${order.title ?? plural(faults.length, 'fault')}${startWords(ready)}`
+    return lab.act(action, text, [], async () => ({ faults: await lab.faults.set(ready) }))
+  }
+
+  return {
+    'fault.set': ({ faults, ...order }) => set('fault.set', faults, order),
+    'fault.preset': ({ preset, nodes, others, flap, ...order }) => {
+      const here = [...new Set(nodes.map(idOf))]
+      const named = others?.map(idOf)
+      // Two sides are lists of nodes: who joins later belongs to neither.
+      const rest = [...model.nodes.keys()].filter((id) => !here.includes(id))
+      const there = named ?? (preset === 'split-brain' ? rest : null)
+      if (there !== null && there.length === 0) throw new LabFailure('conflict', `no node on the other side: ${preset}`)
+      const both = there?.find((id) => here.includes(id))
+      if (both !== undefined) throw new LabFailure('invalid', `node on both sides: ${both}`)
+      const flaps = flap ?? (preset === 'flapping' ? FLAPPING : undefined)
+      return set('fault.preset', presetFaults(preset, here, there), { title: preset, ...order, flap: flaps })
+    },
+    'fault.clear': ({ faults, group }) => {
+      const known = model.faults
+      const missing = faults?.find((name) => !known.some(({ fault }) => fault === name))
+      if (missing !== undefined) throw new LabFailure('not-found', `unknown fault: ${missing}`)
+      if (group !== undefined && !known.some((one) => one.group === group))
+        throw new LabFailure('not-found', `unknown group of faults: ${group}`)
+      const isAll = faults === undefined && group === undefined
+      const text = isAll ? 'take all faults back' : `take back ${faults?.join(', ') ?? group}`
+      return lab.act('fault.clear', text, [], async () => ({
+        cleared: await lab.faults.clear((one) => isAll || one.group === group || (faults?.includes(one.fault) ?? false))
+      }))
+    },
+    'latency.set': (request) => setLatency(lab, request, (...delay) => set('latency.set', delay, { title: 'latency' })),
+    'fault.list': () => ({ seed: lab.faults.seed, faults: model.faults }),
+    'fault.seed': ({ seed }) =>
+      lab.act('fault.seed', `seed of faults ${seed}`, [], async () => {
+        await lab.faults.setSeed(seed)
+        return { seed }
+      }),
+    'fault.measured': (request) => lab.ask('measured', request),
+    'fault.ping': ({ from, to, timeoutMs }) => {
+      const [node, { id, address }] = [idOf(from), findNode(model.nodes, to)]
+      if (node === id) throw new LabFailure('invalid', `ping from a node to itself: ${from}`)
+      return lab.ask('ping', { node, to: { id, address }, timeoutMs })
+    },
+    'held.list': () => ({ held: model.held, breaks: lab.faults.breakViews }),
+    'held.decide': (request) => decide(lab, request),
+    'break.set': ({ when, hold }) => {
+      const condition = renamed(when, idOf)
+      const flaw = conditionFlaw(condition)
+      if (flaw !== null) throw new LabFailure('invalid', flaw)
+      const text = `break when ${wordsOf(condition, shortId)}`
+      return lab.act('break.set', text, [], async () => ({ break: await lab.faults.setBreak(condition, hold) }))
+    },
+    'break.clear': async ({ name }) => {
+      const cleared = await lab.faults.clearBreaks(name)
+      if (name !== undefined && cleared === 0) throw new LabFailure('not-found', `unknown break: ${name}`)
+      return { cleared }
+    }
+  }
+}
+
+function decide(lab: LabContext, { held, decision, ms }: Accepted<'held.decide'>): Promise<{ decided: number }> {
+  const known = lab.model.held
+  const missing = held?.find((name) => !known.some((one) => one.held === name))
+  if (missing !== undefined) throw new LabFailure('not-found', `message is not held: ${missing}`)
+  if ((decision === 'delay') !== (ms !== undefined))
+    throw new LabFailure('invalid', decision === 'delay' ? 'delay without ms: delay' : `ms without a delay: ${ms}`)
+  const text = `${decision} ${plural(held?.length ?? known.length, 'held message')}`
+  return lab.act('held.decide', text, [], () => lab.ask('decide', { held: held ?? null, decision, ms: ms ?? 0 }))
+}
+
+function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {
+  const flaw = faultsFlaw(faults, when)
+  if (flaw !== null) throw new LabFailure('invalid', flaw)
+  const steady = flap === undefined || flap === null ? undefined : faults.find(({ kind }) => STEADY.has(kind))
+  if (steady !== undefined) throw new LabFailure('invalid', `fault cannot flap: ${steady.kind}`)
+  const total = lab.model.faults.length + faults.length
+  if (total > MAX_FAULTS) throw new LabFailure('conflict', `too many faults: ${total} (limit ${MAX_FAULTS})`)
+}
+
+/** What cannot go on and off by itself. */
+const STEADY: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'hang', 'hold', 'clock'])
+
+function startWords({ when, afterMs, forMs }: FaultOrder): string {
+  const start = when === undefined ? '' : ` when ${wordsOf(when, shortId)}`
+  const after = afterMs === undefined ? '' : ` after ${afterMs} ms`
+  return `${start}${after}${forMs === undefined ? '' : ` for ${forMs} ms`}`
+}
+
+/** Short for a steady delay; 0 takes it back. */
+async function setLatency(
+  lab: LabContext,
+  { from, to, ms }: Accepted<'latency.set'>,
+  set: (delay: Fault) => Promise<unknown>
+): Promise<{ latency: LatencyRule[] }> {
+  const { model } = lab
+  const idOf = (text: string | null): Id | null => (text === null ? null : findNode(model.nodes, text).id)
+  const [source, target] = [idOf(from), idOf(to)]
+  if (ms > 0) await set(steadyDelay(source, target, ms))
+  else {
+    const isIt = (one: FaultView) => latencyOf([one]).some((rule) => rule.from === source && rule.to === target)
+    await lab.act('latency.set', 'take latency back', [], () => lab.faults.clear(isIt))
+  }
+  return { latency: latencyOf(model.faults) }
+}

@@ -1,0 +1,29 @@
+/** Takes nodes that are down off the list, one or all. */
+import { type Id, shortId } from '../../../shared/ids'
+import { plural } from '../../../shared/util/words'
+import { DEAD_STATES } from '../../host/protocol'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { unlist } from '../parked-ring'
+import { findNode, notIn } from '../node-lookup'
+
+export function forgetCommands(lab: LabContext): Pick<Commands<'node'>, 'node.forget' | 'node.forgetAll'> {
+  const { nodes } = lab.model
+  const forget = async (down: Id[], erase: boolean): Promise<void> => {
+    for (const node of down) await lab.ask('forget', { node })
+    await unlist(lab, down, erase)
+  }
+  return {
+    'node.forget': async ({ node: text, confirm }) => {
+      const node = findNode(nodes, text)
+      if (!DEAD_STATES.includes(node.state)) throw notIn(node, text)
+      await lab.act('node.forget', `forget ${shortId(node.id)}`, [node.id], () => forget([node.id], confirm))
+      return {}
+    },
+    'node.forgetAll': async () => {
+      const down = [...nodes.values()].filter(({ state }) => DEAD_STATES.includes(state)).map(({ id }) => id)
+      await lab.act('node.forgetAll', `forget ${plural(down.length, 'node')}`, [], () => forget(down, false))
+      return { forgotten: down.length }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/** Commands on forks: a moment run on in the simulator, or as the living ring. */
+import type { Accepted } from '../../../shared/api/contract'
+import { renamedFault } from '../../../shared/api/fault'
+import { type ForkResult, isForkable } from '../../../shared/api/fork'
+import { MAX_FORK_ACTS, MAX_NODES, MAX_RECORD_BATCHES } from '../../../shared/limits'
+import { SERVICES } from '../../../shared/services'
+import { LabFailure } from '../../host/failure'
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import type { Commands } from './types'
+import { actsIn } from '../fork/acts'
+import type { ForkKey } from '../fork/fork'
+import type { LabContext } from '../lab-context'
+import { findNode } from '../node-lookup'
+import { momentAt, recordsAt, sourceOf } from '../history/moments'
+import { planOfLiving } from '../ring-plan'
+import { replaceRing } from '../parked-ring'
+
+export function forkCommands(lab: LabContext): Commands<'fork'> {
+  return {
+    'fork.run': (request) => runFork(lab, request),
+    'fork.restore': async ({ atMs, of }) => {
+      const source = sourceOf(lab, of)
+      const { state } = momentAt(source, atMs)
+      const records = await recordsAt(source, atMs)
+      // Lives go on from then: what had ten seconds left at the moment has ten seconds left now.
+      const plan = planOfLiving(state, records, state.startedAt + atMs)
+      const settings = { ...plan.settings, rpcTimeoutMs: lab.kept.view().kept.rpcTimeoutMs }
+      return lab.alone('starting from a moment', () => replaceRing(lab, { ...plan, settings }))
+    }
+  }
+}
+
+async function runFork(
+  lab: LabContext,
+  { atMs, forMs, seed, settings, acts, faults, again, of }: Accepted<'fork.run'>
+): Promise<ForkResult> {
+  lab.model.flush()
+  const source = sourceOf(lab, of)
+  const { state } = momentAt(source, atMs)
+  const known = new Map(state.nodes.map((node) => [node.id, node]))
+  const stranger = acts.find((act) => act.do !== 'join' && !known.has(act.node))
+  if (stranger !== undefined) throw new LabFailure('not-found', `unknown node: ${stranger.node}`)
+  const wrong = acts.find(({ node }) => node.length * 4 < state.settings.bits)
+  if (wrong !== undefined) throw new LabFailure('invalid', `not an id of ${state.settings.bits} bits: ${wrong.node}`)
+  const unfit = faults.find((fault) => !isForkable(fault))
+  if (unfit !== undefined) throw new LabFailure('invalid', `fault is none of a fork: ${unfit.kind}`)
+  const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
+  const happened = again
+    ? actsIn(source.record.batches(state.atMs, atMs + forMs, MAX_RECORD_BATCHES), state.seq, atMs).slice(
+        0,
+        MAX_FORK_ACTS * 8
+      )
+    : []
+  const joins = [...happened, ...acts].filter((act) => act.do === 'join').length
+  if (known.size + joins > MAX_NODES)
+    throw new LabFailure('invalid', `too many nodes: ${known.size + joins} (limit ${MAX_NODES})`)
+  const keys = (await recordsAt(source, atMs)).map(keyOf)
+  const leftOut = SERVICES.filter((service) => state.nodes.some(({ services }) => services?.[service] !== undefined))
+  const nodes = state.nodes.map((node) => {
+    const bare = { ...node }
+    delete bare.services
+    return bare
+  })
+  const from = { ...state, nodes, atMs }
+  const fork = { state: from, keys, again: happened, settings, acts, faults: named, seed, forMs }
+  const result = await lab.forker.read('fork', fork)
+  return leftOut.length === 0 ? result : { ...result, leftOut }
+}
+
+function keyOf({ key, id, encoding, value, version, expiresAt, deleted, holders }: SnapshotRecord): ForkKey {
+  const size = Buffer.byteLength(value, encoding === 'utf8' ? 'utf8' : 'base64')
+  return { key, id, size, version, expiresAtMs: expiresAt ?? 0, deleted, holders }
+}

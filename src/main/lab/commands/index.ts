@@ -1,0 +1,42 @@
+/** The commands of the contract, one function each. */
+import { attachCommandsOf } from './attach'
+import { bulkCommandsOf } from './bulk'
+import type { CommandTable } from './types'
+import { faultCommandsOf } from './fault'
+import { forkCommands } from './fork'
+import { forgetCommands } from './forget'
+import { keyCommands } from './key'
+import type { StageLab } from '../../scenario/lab-driver'
+import type { LabContext } from '../lab-context'
+import { loadCommandsOf } from './load'
+import { lessonCommands } from './lesson'
+import { lossCommands } from './loss'
+import { nodeCommands } from './node'
+import { orderCommands } from './order'
+import { recordCommands } from './recording'
+import { ringCommands } from './ring'
+import { scenarioCommandsOf } from './scenario'
+import { settingsCommands } from './settings'
+import { snapshotCommands } from './snapshot'
+
+/** Every command, over one lab. */
+export function commandTable(lab: LabContext, own: StageLab): CommandTable {
+  return {
+    ...ringCommands(lab),
+    ...faultCommandsOf(lab),
+    ...bulkCommandsOf(lab),
+    ...attachCommandsOf(lab),
+    ...loadCommandsOf(lab),
+    ...scenarioCommandsOf(lab, own),
+    ...nodeCommands(lab),
+    ...orderCommands(lab),
+    ...forgetCommands(lab),
+    ...keyCommands(lab),
+    ...lossCommands(lab),
+    ...snapshotCommands(lab),
+    ...settingsCommands(lab),
+    ...recordCommands(lab),
+    ...forkCommands(lab),
+    ...lessonCommands()
+  }
+}

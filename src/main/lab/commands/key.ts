@@ -1,0 +1,191 @@
+/** Commands on keys, and the tasks that put many of them. */
+import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
+import { idSpace } from '../../../shared/ids'
+import { MAX_BULK_KEYS, MAX_KEY_BYTES } from '../../../shared/limits'
+import type { NodeView, TaskView } from '../../../shared/model'
+import type { KeptSettings } from '../../../shared/api/settings'
+import { keyText } from '../../../shared/key-text'
+import { plural } from '../../../shared/util/words'
+import { failureOf, LabFailure } from '../../host/failure'
+import { hashId } from '../../rpc/wire/hash'
+import type { BulkRequest, HostRequest, KeyQuery } from '../../host/protocol'
+import { bytesOf, checkKey, excerpt } from '../../host/keys/values'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { pastOf, sourceOf } from '../history/moments'
+import { findNode, findServingNode, readId } from '../node-lookup'
+import { cancelOwn, newTask } from '../tasks'
+
+/** Longest number behind the prefix of a generated key. */
+const NUMBER_DIGITS = 12
+
+type UserRequest = Omit<HostRequest<'request'>, 'from' | 'trace'>
+
+export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
+  const { model } = lab
+  const usual = (): KeptSettings => lab.kept.view().kept
+
+  return {
+    'key.put': async ({ from, key, value, ttlSeconds, consistency = usual().writes }) => {
+      bytesOf(value)
+      const ttlMs = ttlSeconds === undefined ? 0 : Math.max(1, Math.round(ttlSeconds * 1000))
+      return (await ask(lab, 'key.put', from, { op: 'put', key, id: null, value, ttlMs, consistency })).lookup
+    },
+    'key.get': async ({ from, key, consistency = usual().reads }) => {
+      const { lookup, value } = await ask(lab, 'key.get', from, { op: 'get', key, ...NOTHING, consistency })
+      return { ...lookup, value }
+    },
+    'key.delete': async ({ from, key, consistency = usual().writes }) => {
+      return (await ask(lab, 'key.delete', from, { op: 'delete', key, ...NOTHING, consistency })).lookup
+    },
+    'key.lookup': async ({ from, key, id }) => {
+      if ((key === undefined) === (id === undefined))
+        throw new LabFailure('invalid', `lookup needs a key or an id${key === undefined ? '' : ', not both'}`)
+      const target = id === undefined ? null : readId(lab.model.settings, id)
+      const request = { op: 'lookup', key: key ?? null, ...NOTHING, id: target } as const
+      return (await ask(lab, 'key.lookup', from, request)).lookup
+    },
+    'key.list': (request) => listKeys(lab, request),
+    'key.history': ({ key, atMs, limit, of }) => {
+      checkKey(key)
+      const source = sourceOf(lab, of)
+      return source.keys.lifeOf(key, pastOf(source, atMs ?? source.nowMs).past, limit)
+    },
+    'key.generate': (request) => {
+      checkPrefix(request)
+      const { count, prefix } = request
+      const source = { kind: 'generate', count, prefix } as const
+      return {
+        task: startBulk(lab, `Generate ${plural(count, 'key')}`, originOf(lab, request.from), source, count).task
+      }
+    },
+    'key.import': async ({ format, text, from }) => {
+      originOf(lab, from)
+      const { entries, notes } = await lab.reader.read('entries', { format, text })
+      // The node may have gone meanwhile.
+      const start = originOf(lab, from)
+      const title = `Import ${plural(entries.length, 'key')}`
+      return { task: startBulk(lab, title, start, { kind: 'entries', entries }, entries.length).task, notes }
+    },
+    'key.stake': (request) => stakeOf(lab, request),
+    'task.cancel': async ({ task }) => {
+      const view = model.tasks.find((one) => one.task === task)
+      if (view === undefined) throw new LabFailure('not-found', `unknown task: ${task}`)
+      if (view.state !== 'running') throw new LabFailure('conflict', `task is ${view.state}: ${task}`)
+      return cancelOwn(lab, task) ? {} : lab.ask('cancel', { task })
+    }
+  }
+}
+
+/** The node that a request starts from; null for any. */
+function originOf({ model }: LabContext, text: string | undefined): string | null {
+  if (text !== undefined) return findServingNode(model.nodes, text).id
+  if (![...model.nodes.values()].some((node) => node.state === 'running'))
+    throw new LabFailure('conflict', 'no node is running')
+  return null
+}
+
+/** Has a request done, and tells everybody how it went. Throws LabFailure where the ring gave no answer. */
+function ask(lab: LabContext, command: CommandName, origin: string | undefined, request: UserRequest) {
+  const { op, key, id } = request
+  const { model, requests } = lab
+  if (key !== null) checkKey(key)
+  const from = originOf(lab, origin)
+  const text = `${op} ${key === null ? id : keyText(key)}`
+  return lab.act(command, text, from === null ? [] : [from], async () => {
+    const target = key === null ? (id ?? '') : hashId(idSpace(model.settings.bits), key)
+    const asked = await requests.during({ op, key, target, origin: from }, (trace) =>
+      lab.ask('request', { ...request, from, trace })
+    )
+    const { value, failure } = asked
+    // Each host counts its own, and another one that follows it begins anew.
+    const lookup = requests.whole({ ...asked.lookup, lookup: String(++lab.lookups) })
+    model.tell({ type: 'lookup', lookup })
+    if (failure !== null) throw new LabFailure(failure.code, failure.message)
+    return { lookup, value }
+  })
+}
+
+async function stakeOf(lab: LabContext, text: Accepted<'key.stake'>): Promise<Responses['key.stake']> {
+  const { entries, notes } = await lab.reader.read('entries', text)
+  return { keys: entries.length, replaced: await countHeld(lab, new Set(entries.map(({ key }) => key))), notes }
+}
+
+const HELD_PAGE = 20_000
+
+/** How many of these keys the ring has. */
+async function countHeld(lab: LabContext, keys: ReadonlySet<string>): Promise<number> {
+  if (lab.model.live().length === 0) return 0
+  let held = 0
+  for (let offset = 0; ; offset += HELD_PAGE) {
+    const page = { search: '', node: null, offset, limit: HELD_PAGE, sort: 'key', descending: false } as const
+    const { total, rows } = await lab.ask('keys', page)
+    held += rows.filter(({ key }) => keys.has(key)).length
+    if (rows.length === 0 || offset + rows.length >= total) return held
+  }
+}
+
+/** One page of the keys, of now or of a moment. */
+async function listKeys(
+  lab: LabContext,
+  { node, within, atMs, of, ...query }: Accepted<'key.list'>
+): Promise<Responses['key.list']> {
+  // An opened record may have another circle than the living ring.
+  const arc =
+    of === undefined && within !== undefined
+      ? { after: readId(lab.model.settings, within.after), upTo: readId(lab.model.settings, within.upTo) }
+      : within
+  const queryOf = (nodes: ReadonlyMap<string, NodeView>): Omit<KeyQuery, 'past'> => ({
+    ...query,
+    within: arc,
+    node: node === undefined ? null : findNode(nodes, node).id
+  })
+  if (atMs === undefined && of === undefined) return lab.ask('keys', queryOf(lab.model.nodes))
+  const source = sourceOf(lab, of)
+  const { past, nodes } = pastOf(source, atMs ?? source.nowMs)
+  // There may have been no host to know of keys.
+  return past.live.length === 0 ? { total: 0, rows: [] } : source.keys.page(queryOf(nodes), past)
+}
+
+const NOTHING = { id: null, value: null, ttlMs: 0 } as const
+
+function checkPrefix({ count, prefix }: Accepted<'key.generate'>): void {
+  checkKey(`${prefix}0`)
+  if (Buffer.byteLength(prefix) + NUMBER_DIGITS > MAX_KEY_BYTES)
+    throw new LabFailure('invalid', `prefix too long: ${excerpt(prefix)}`)
+  if (count > MAX_BULK_KEYS) throw new LabFailure('invalid', `too many keys: ${count} (limit ${MAX_BULK_KEYS})`)
+}
+
+/** Begins a task; `ended` resolves with its last view. */
+export function startBulk(
+  lab: LabContext,
+  title: string,
+  from: string | null,
+  source: BulkRequest['source'],
+  total: number
+): { task: TaskView; ended: Promise<TaskView> } {
+  const task = newTask()
+  const { model } = lab
+  const view: TaskView = { task, title, done: 0, total, state: 'running', startedAtMs: model.atMs() }
+  model.setTask(view)
+  const action = source.kind === 'generate' ? 'key.generate' : 'key.import'
+  const nodes = from === null ? [] : [from]
+  const ended = lab
+    .act(action, title.toLowerCase(), nodes, () => lab.ask('bulk', { task, title, from, source }))
+    .then(
+      (answer) => answer.task,
+      (cause: unknown) => ({ ...view, state: 'failed' as const, reason: failureOf(cause).message })
+    )
+    .then((last) => {
+      model.setTask(last)
+      if (last.done > 0) model.tell({ type: 'keys-put', keys: last.done, copies: model.settings.replicas ?? 1 })
+      return last
+    })
+  return { task: view, ended }
+}
+
+/** Fails with the task's reason. */
+export function checkDone(task: TaskView): void {
+  if (task.state !== 'done')
+    throw new LabFailure('unavailable', `${task.title.toLowerCase()}: ${task.reason ?? task.state} (${task.done} done)`)
+}

@@ -1,0 +1,85 @@
+/** Commands that load the ring. */
+import type { Consistency } from '../../../shared/consistency'
+import type { RaftAnswer } from '../../../shared/services/raft'
+import { plural } from '../../../shared/util/words'
+import { performance } from 'node:perf_hooks'
+import { failureOf, LabFailure } from '../../host/failure'
+import { GroupLoad, groupRefusal } from '../../scenario/load/raft-load'
+import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { findServingNode } from '../node-lookup'
+
+export function loadCommandsOf(lab: LabContext): Commands<'load'> {
+  const { model } = lab
+  let running: LoadRun | null = null
+  let count = 0
+
+  return {
+    'load.start': (request) => {
+      if (running !== null) throw new LabFailure('conflict', 'load is running already')
+      const { get, put, delete: remove } = request.mix
+      if (get + put + remove === 0) throw new LabFailure('invalid', 'mix of nothing: 0')
+      const from = (request.from ?? []).map((text) => findServingNode(model.nodes, text).id)
+      if (!model.live().some(({ state }) => state === 'running')) throw new LabFailure('conflict', 'no node is running')
+      const asksGroup = request.asks === 'group'
+      const refusal = asksGroup ? groupRefusal(model.live(), request) : null
+      if (refusal !== null) throw new LabFailure('conflict', refusal)
+      const text = `load on ${plural(request.keys, asksGroup ? 'setting' : 'key')}, ${request.inFlight} in flight`
+      return lab.act('load.start', text, from, () => {
+        const place = { number: ++count, startedAtMs: model.atMs() }
+        const group = asksGroup ? groupOf(lab) : null
+        const run = new LoadRun(worldOf(lab, group, request.consistency), { ...request, from }, place, (view) =>
+          model.setWorkload(view)
+        )
+        running = run
+        void run.ended.finally(() => {
+          running = null
+          // Whoever cannot forget them now has none to lose.
+          group?.clear().catch(() => undefined)
+        })
+        model.setWorkload(run.view())
+        return Promise.resolve({ workload: run.view() })
+      })
+    },
+    'load.stop': () => {
+      const run = running
+      if (run === null) throw new LabFailure('not-found', 'no load is running')
+      return lab.act('load.stop', 'stop the load', [], async () => {
+        run.stop()
+        await run.ended
+        return { workload: model.workload ?? run.view('stopped') }
+      })
+    }
+  }
+}
+
+function groupOf(lab: LabContext): GroupLoad {
+  return new GroupLoad(
+    () => lab.model.live(),
+    async (node, order) => {
+      const { answer } = await lab.ask('order', { node, order: { service: 'raft', order } })
+      return answer as RaftAnswer
+    }
+  )
+}
+
+/** Real nodes and real time; with `group` its settings are asked for in place of keys. */
+function worldOf(lab: LabContext, group: GroupLoad | null, wanted?: Consistency): LoadWorld {
+  const { writes, reads } = lab.kept.view().kept
+  return {
+    now: () => performance.now(),
+    pause: (ms) => new Promise((resolve) => (ms <= 0 ? setImmediate(resolve) : setTimeout(resolve, ms))),
+    request: async (from, op, key, data) => {
+      const value = data === null ? null : ({ encoding: 'utf8', data } as const)
+      const consistency = wanted ?? (op === 'get' ? reads : writes)
+      try {
+        if (group !== null) return { code: null, value: await group.request(from, op, key, data) }
+        const asked = await lab.ask('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
+        return { code: asked.failure?.code ?? null, value: asked.value?.data ?? null }
+      } catch (cause) {
+        return { code: failureOf(cause).code, value: null }
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+/** Commands on single nodes. */
+import type { NodeDetail } from '../../../shared/api/responses'
+import { arcShare, idSpace, shortId } from '../../../shared/ids'
+import { MAX_NODES } from '../../../shared/limits'
+import type { NodeView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
+import { LabFailure } from '../../host/failure'
+import { DEAD_STATES, type HostResponse } from '../../host/protocol'
+import { placesFlaw } from '../../scenario/names'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { machineWords, nodesOf, startOf } from '../virtual-nodes'
+import { findNode, notIn, readId } from '../node-lookup'
+import { startNodes } from '../ring-start'
+
+/** Throws LabFailure when `count` more nodes would be too many. */
+export function checkRoom(lab: LabContext, count: number): void {
+  const total = lab.model.nodes.size + count
+  if (total > MAX_NODES) throw new LabFailure('conflict', `too many nodes: ${total} (limit ${MAX_NODES})`)
+  const flaw = placesFlaw(lab.model.settings.bits, lab.model.nodes.size, count)
+  if (flaw !== null) throw new LabFailure('conflict', flaw)
+}
+
+export function nodeCommands(
+  lab: LabContext
+): Omit<Commands<'node'>, 'node.bulk' | 'node.stake' | 'node.forget' | 'node.forgetAll' | 'node.order'> {
+  const { model } = lab
+  const find = (text: string): NodeView => findNode(model.nodes, text)
+  const act = <T>(verb: string, node: NodeView, work: () => Promise<T>): Promise<T> =>
+    lab.act(`node.${verb}`, `${verb} ${shortId(node.id)}`, [node.id], work)
+
+  return {
+    'node.add': ({ id: text, port = 0, process }) => {
+      checkRoom(lab, 1)
+      const id = text === undefined ? null : readId(lab.model.settings, text)
+      if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
+      checkPort(lab, port)
+      const nodes = id === null ? [] : [id]
+      const what = process ? 'add 1 in a process of its own' : 'add 1'
+      return lab.act('node.add', what, nodes, () => lab.ask('add', { id, port, process }))
+    },
+    'node.addMany': (machines) => {
+      checkRoom(lab, nodesOf(machines))
+      const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
+      const work = () => lab.act('node.addMany', `add ${machineWords(machines)}`, [], start)
+      return lab.alone(`adding ${machineWords(machines)}`, work, 'yields')
+    },
+    'node.crash': ({ node: text, confirm }) => {
+      const node = find(text)
+      if (DEAD_STATES.includes(node.state)) throw notIn(node, text)
+      askFirst(lab, node, text, confirm)
+      return act('crash', node, () => lab.ask('crash', { node: node.id }))
+    },
+    'node.leave': ({ node: text, confirm, abandonKeys }) => {
+      const node = find(text)
+      if (node.state !== 'running') throw notIn(node, text)
+      askFirst(lab, node, text, confirm)
+      // Whoever confirms that the last node goes has agreed to what goes with it.
+      return act('leave', node, () => leave(lab, node.id, abandonKeys || !hasOthers(lab, node)))
+    },
+    'node.restart': ({ node: name }) => {
+      const node = find(name)
+      if (!DEAD_STATES.includes(node.state)) throw notIn(node, name)
+      // It has no place on the ring before maintenance gives it one.
+      const waits = model.clock.paused ? ': it joins when the clock runs again' : ''
+      const text = `restart ${shortId(node.id)}${waits}`
+      return lab.act('node.restart', text, [node.id], () => lab.ask('restart', { node: node.id }))
+    },
+    'node.hang': ({ node: text }) => {
+      const node = find(text)
+      if (node.state !== 'running' && node.state !== 'joining') throw notIn(node, text)
+      return act('hang', node, async () => {
+        await lab.faults.set({ faults: [{ kind: 'hang', nodes: node.id }], title: 'hang' })
+        const hung = find(node.id)
+        if (hung.state !== 'hung') throw notIn(hung, text)
+        return { node: hung }
+      })
+    },
+    'node.resume': ({ node: text }) => {
+      const node = find(text)
+      if (node.state !== 'hung') throw notIn(node, text)
+      return act('resume', node, () => lab.ask('resume', { node: node.id }))
+    },
+    'node.declareGone': ({ node: text, confirm }) => {
+      const node = find(text)
+      checkSilent([...model.nodes.values()], node, text, confirm)
+      return act('declareGone', node, () =>
+        lab.ask('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
+      )
+    },
+    'node.detail': async ({ node: text }) => {
+      const { rows, use } = await lab.ask('rpcs', { node: find(text).id })
+      return { ...beside(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
+    }
+  }
+}
+
+/** Only who does not answer can be declared gone, and what it alone holds is lost by that: so that is asked first. */
+function checkSilent(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
+  if (!all.some(({ state, outside }) => state === 'running' && outside !== true))
+    throw new LabFailure('conflict', `no running node takes commands, so none can be told: ${text}`)
+  if (node.state !== 'hung') throw notIn(node, text)
+  const held = plural(node.keys, 'key')
+  if (!confirm)
+    throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost but for copies elsewhere`)
+}
+
+/** Lets a node leave; that it stays, and why, is told to everyone. */
+async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<HostResponse<'leave'>> {
+  const answer = await lab.ask('leave', { node, abandonKeys })
+  const { unfinished } = answer
+  if (unfinished !== undefined) {
+    const held = plural(unfinished.keys, 'key')
+    const text = `${shortId(node)} stays with ${held} that nobody else holds: ${unfinished.reason}`
+    lab.model.tell({ type: 'error', text, nodes: [node] })
+  }
+  return answer
+}
+
+/** A node's view beside what is true. */
+function beside(lab: LabContext, view: NodeView): Omit<NodeDetail, 'recentRpcs' | 'process'> {
+  const { truth, settings } = lab.model
+  const predecessor = truth.predecessorOf(view.id)
+  const live = truth.isLive(view.id)
+  // A hung node still has beliefs, which are held against what it would see if it looked.
+  const fingers = live || view.state === 'hung' ? truth.fingersOf(view.id) : []
+  return {
+    view,
+    truth: { predecessor, successors: truth.successorsOf(view.id), fingers },
+    owns: { from: predecessor, share: live ? arcShare(idSpace(settings.bits), predecessor, view.id) : 0 }
+  }
+}
+
+function checkPort(lab: LabContext, port: number): void {
+  const other = port === 0 ? undefined : [...lab.model.nodes.values()].find((node) => node.port === port)
+  if (other !== undefined) throw new LabFailure('conflict', `port in use by ${shortId(other.id)}: ${port}`)
+}
+
+/** The last node takes every key with it, so that is asked first. */
+function askFirst(lab: LabContext, node: NodeView, text: string, confirm: boolean): void {
+  if (confirm || hasOthers(lab, node)) return
+  throw new LabFailure('confirm', `last live node: ${text}; ${plural(lab.model.keys, 'key')} would be lost`)
+}
+
+/** Whether another node is live. */
+function hasOthers(lab: LabContext, { id }: NodeView): boolean {
+  return lab.model.live().some((other) => other.id !== id)
+}

@@ -1,0 +1,39 @@
+/** What nodes are asked for that a protocol beside the ring does. */
+import { type Id, shortId } from '../../../shared/ids'
+import { LIVE_STATES, type NodeRef, type NodeView } from '../../../shared/model'
+import { partsOf, placed, SERVICE_WORDS, type ServiceOrder } from '../../../shared/services'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { LabFailure } from '../../host/failure'
+import { findNode, notIn } from '../node-lookup'
+
+export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.order'> {
+  const { nodes } = lab.model
+  /** One that can answer. */
+  const find = (text: string): NodeRef => {
+    const isStranger = lab.model.state().health.strangers?.some(({ id }) => id.startsWith(text)) === true
+    if (isStranger)
+      throw new LabFailure('conflict', `node of another program, which runs nothing beside the ring: ${text}`)
+    const node = findNode(nodes, text)
+    if (!LIVE_STATES.includes(node.state)) throw notIn(node, text)
+    return { id: node.id, address: node.address }
+  }
+  /** One that leaves a group need not answer: the dead are who people remove first, and some are off the list by then. */
+  const findMember = (text: string, at: Id): NodeRef => {
+    const members = nodes.get(at)?.services?.raft?.members ?? []
+    const unlisted = members.filter(({ id }) => !nodes.has(id)).map(({ id }) => ({ id, address: '' }) as NodeView)
+    const { id, address } = findNode(new Map([...nodes.values(), ...unlisted].map((one) => [one.id, one])), text)
+    return { id, address }
+  }
+  return {
+    'node.order': async ({ node: text, order: asked }) => {
+      const { id } = find(text)
+      const { service, order } = partsOf(asked)
+      const findNamed = order.do === 'remove' ? (name: string) => findMember(name, id) : find
+      const request = { node: id, order: { service, order: placed(order, findNamed) } as ServiceOrder }
+      const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${shortId(id)}`
+      const { answer } = await lab.act('node.order', title, [id], () => lab.ask('order', request))
+      return { node: findNode(nodes, id), answer }
+    }
+  }
+}

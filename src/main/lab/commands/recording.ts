@@ -1,0 +1,85 @@
+/** Commands on the record: how far it reaches, moments of it, why things happened, and what can be made of it. */
+import type { Accepted } from '../../../shared/api/contract'
+import { compareRecords } from '../../../shared/recording/compare'
+import type { Moment } from '../../../shared/recording/types'
+import { LabFailure } from '../../host/failure'
+import { turn } from '../../util/pace'
+import { withSum } from '../../recorder/checksum'
+import type { Record } from '../../recorder/recording'
+import { lookupIn } from '../../recorder/find-lookup'
+import { historyIn, traceIn } from '../../recorder/traces'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { momentAt, type RecordSource, sourceOf } from '../history/moments'
+import { documentAt, exportSpan } from '../history/export'
+
+export function recordCommands(lab: LabContext): Commands<'record'> {
+  const { model } = lab
+  /** As `sourceOf`, and the living record is whole up to now. */
+  const source = (of: string | undefined): RecordSource => {
+    if (of === undefined) model.flush()
+    return sourceOf(lab, of)
+  }
+  const recordOf = (of: string | undefined): Record => source(of).record
+
+  return {
+    'record.info': ({ of }) => recordOf(of).info,
+    'record.tape': ({ of, events }) => recordOf(of).tape(events),
+    'record.kept': () => lab.shelf.view(),
+    'record.open': async ({ run }) => {
+      const read = await lab.shelf.read(run, lab.reader)
+      const record = lab.opened.add(read)
+      if (record === null) throw new LabFailure('invalid', `record cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
+      await turn()
+      const { snapshot, state } = await documentAt(source(record.of), record.toMs)
+      return { snapshot: await withSum(snapshot), state, record }
+    },
+    'record.moment': (request) => {
+      const from = source(request.of)
+      const moment = momentOf(from, request)
+      const events = request.events === 0 ? [] : from.record.page(moment.state.seq + 1, request.events).events
+      return { ...moment, events }
+    },
+    'record.trace': async (request) => {
+      const { trace, rpc, seq, of } = request
+      const [named, ...others] = [trace, rpc, seq].filter((one) => one !== undefined)
+      if (named === undefined || others.length > 0)
+        throw new LabFailure('invalid', 'record.trace needs trace, rpc or seq, and only one of them')
+      const found = await traceIn(recordOf(of).searched, request)
+      if (found !== null) return found
+      const what = trace !== undefined ? 'trace' : rpc !== undefined ? 'call' : 'event'
+      throw new LabFailure('not-found', `${what} not in the record: ${named}`)
+    },
+    'record.lookup': async ({ lookup, of }) => {
+      const found = await lookupIn(recordOf(of).searched, lookup)
+      if (found !== null) return of === undefined ? { ...found, asked: lab.requests.asked(found) } : found
+      throw new LabFailure('not-found', `lookup not in the record: ${lookup}`)
+    },
+    'record.history': ({ node, rpc, fromMs, toMs, limit, of }) => {
+      if ((node === undefined) === (rpc === undefined))
+        throw new LabFailure('invalid', 'record.history needs node or rpc, and not both')
+      return historyIn(recordOf(of).searched, { node, rpc, fromMs, toMs: toMs ?? Infinity, limit })
+    },
+    'record.export': (request) => exportSpan(lab, source(request.of), request),
+    'record.compare': ({ a, b }) => compareRecords(recordOf(a).compared, recordOf(b).compared),
+    'record.batches': ({ afterMs, toMs, limit, of }) => {
+      if (toMs < afterMs) throw new LabFailure('invalid', `record ends before it begins: ${toMs} (after ${afterMs})`)
+      const batches = recordOf(of).batches(afterMs, toMs, limit + 1)
+      return { batches: batches.slice(0, limit), more: batches.length > limit }
+    }
+  }
+}
+
+/** Refuses a moment that the record does not reach, and says what there is. */
+function momentOf(source: RecordSource, { atMs, seq }: Accepted<'record.moment'>): Moment {
+  const { record } = source
+  const { fromSeq, toSeq } = record.info
+  if ((atMs === undefined) === (seq === undefined))
+    throw new LabFailure('invalid', 'record.moment needs atMs or seq, and not both')
+  if (seq !== undefined) {
+    if (seq < fromSeq || seq > toSeq)
+      throw new LabFailure('not-found', `event not in the record: ${seq} (it has ${fromSeq} to ${toSeq})`)
+    return record.atSeq(seq)
+  }
+  return momentAt(source, atMs as number)
+}

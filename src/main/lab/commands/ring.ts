@@ -1,0 +1,100 @@
+/** Commands on the whole lab: start, reset, clock, log. */
+import type { Id } from '../../../shared/ids'
+import type { ClockView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
+import { LabFailure } from '../../host/failure'
+import type { Commands } from './types'
+import { checkDone, startBulk } from './key'
+import type { LabContext } from '../lab-context'
+import { sourceOf } from '../history/moments'
+import { machineWords, nodesOf, startOf } from '../virtual-nodes'
+import { checkRoom } from './node'
+import { bringBack, reopen, setAside, unlist } from '../parked-ring'
+import { readId } from '../node-lookup'
+import { startNodes } from '../ring-start'
+
+const SAMPLE_PREFIX = 'user:'
+
+export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'events'> {
+  const { model } = lab
+
+  return {
+    'lab.state': () => model.state(),
+    'lab.alive': () => ({ atMs: model.atMs() }),
+    'lab.start': ({ ids: texts, sampleKeys, ...machines }) => {
+      checkRoom(lab, nodesOf(machines))
+      const ids = readIds(lab, texts, nodesOf(machines))
+      const keys = sampleKeys === 0 ? '' : ` with ${plural(sampleKeys, 'sample key')}`
+      const work = async () => {
+        const { nodes } = await startNodes(lab, startOf(lab, machines, ids))
+        if (sampleKeys > 0) await sample(lab, sampleKeys)
+        return { nodes }
+      }
+      const text = `start ${machineWords(machines)}${keys}`
+      return lab.alone(`starting ${machineWords(machines)}`, () => lab.act('lab.start', text, [], work), 'yields')
+    },
+    'lab.reopen': async () => {
+      const { aside, scenario } = model
+      if (aside === null) {
+        if (model.nodes.size > 0) throw new LabFailure('conflict', `lab has nodes already: ${model.nodes.size}`)
+        return lab.alone('opening what was kept', () => reopen(lab), 'yields')
+      }
+      // Its steps are meant for the ring that it has now.
+      if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
+      return lab.alone('bringing the ring back', () => bringBack(lab, aside), 'reset')
+    },
+    'lab.reset': ({ replicas = lab.kept.view().kept.replicas, aside }) => {
+      const work = async () => {
+        const own = model.aside?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
+        const settings = { ...own.settings, replicas }
+        if (aside) await setAside(lab, settings)
+        else {
+          const ids = own.nodes.map(({ id }) => id)
+          await lab.ask('reset', { settings })
+          lab.restart(settings)
+          await unlist(lab, ids, true)
+        }
+        model.tell({ type: 'user', action: 'lab.reset', text: aside ? 'set the ring aside' : 'reset', nodes: [] })
+        return {}
+      }
+      return lab.alone('resetting', work, 'reset')
+    },
+    'clock.set': async (request) => {
+      const clock: ClockView = { ...model.clock, ...defined(request) }
+      await lab.act('clock.set', words(clock), [], () => lab.setClock(clock))
+      return clock
+    },
+    'clock.step': () =>
+      lab.act('clock.step', 'step one round', [], async () => {
+        if (!model.clock.paused) await lab.setClock({ ...model.clock, paused: true })
+        return lab.ask('step', {})
+      }),
+    'events.page': ({ beforeSeq = Infinity, limit, of }) => {
+      if (of === undefined) model.flush()
+      return sourceOf(lab, of).record.page(beforeSeq, limit)
+    }
+  }
+}
+
+async function sample(lab: LabContext, count: number): Promise<void> {
+  const source = { kind: 'generate', count, prefix: SAMPLE_PREFIX } as const
+  checkDone(await startBulk(lab, `Insert ${plural(count, 'sample key')}`, null, source, count).ended)
+}
+
+function defined({ rate, paused }: { rate?: number | undefined; paused?: boolean | undefined }): Partial<ClockView> {
+  return { ...(rate === undefined ? {} : { rate }), ...(paused === undefined ? {} : { paused }) }
+}
+
+function words({ rate, paused }: ClockView): string {
+  if (paused) return 'pause'
+  return rate === 1 ? 'run' : `run at ${rate} of real time`
+}
+
+/** The ids of nodes that are to start. Throws LabFailure that names one that is none, is there, or comes twice. */
+function readIds(lab: LabContext, texts: readonly string[], count: number): Id[] {
+  if (texts.length > count) throw new LabFailure('invalid', `more ids than nodes: ${texts.length} for ${count}`)
+  const ids = texts.map((text) => readId(lab.model.settings, text))
+  const twice = ids.find((id, i) => lab.model.nodes.has(id) || ids.indexOf(id) < i)
+  if (twice !== undefined) throw new LabFailure('conflict', `duplicate id: ${twice}`)
+  return ids
+}

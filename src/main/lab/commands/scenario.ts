@@ -1,0 +1,120 @@
+/** Commands on scenarios: which there are, whether a text can be played, playing it, and writing one down. */
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { MAX_SCENARIO_CHARS, type Scenario, type ScenarioView } from '../../../shared/formats/scenario'
+import { TextError } from '../../../shared/util/text'
+import { FlawedText } from '../../util/commented-json'
+import { readTextFile } from '../../util/regular-file'
+import { failureOf, LabFailure } from '../../host/failure'
+import { Engine } from '../../scenario/engine'
+import { LabStage, type StageLab } from '../../scenario/lab-driver'
+import { readScenario } from '../../scenario/read'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { ScenarioRecorder } from '../scenario-recorder'
+
+/** `own` is the same lab as a window sees it: a scenario can do no more than that. */
+export function scenarioCommandsOf(lab: LabContext, own: StageLab): Commands<'scenario'> {
+  const { model } = lab
+  let running: { engine: Engine; ended: Promise<void> } | null = null
+
+  return {
+    'scenario.list': async () => ({ scenarios: await shipped(lab.scenarioDir) }),
+    'scenario.check': ({ text }) => {
+      try {
+        return { name: readScenario(text).name, flaws: [] }
+      } catch (cause) {
+        if (!(cause instanceof TextError)) throw cause
+        const flaws =
+          cause instanceof FlawedText ? cause.flaws : [{ line: 1, column: 1, path: '', message: cause.message }]
+        const words = (path: string, message: string): string => (path === '' ? message : `${path}: ${message}`)
+        return {
+          name: null,
+          flaws: flaws.map(({ line, column, path, message }) => ({ line, column, message: words(path, message) }))
+        }
+      }
+    },
+    'scenario.run': ({ text }) => {
+      if (running !== null) throw new LabFailure('conflict', `scenario is running: ${model.scenario?.name ?? ''}`)
+      const scenario = read(text)
+      return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
+        const view = viewOf(scenario, model.atMs())
+        model.setScenario(view)
+        const stage = new LabStage(own)
+        const engine = new Engine(scenario, stage, (progress) => model.setScenario({ ...model.scenario!, ...progress }))
+        const ended = play(lab, engine, stage).finally(() => {
+          running = null
+        })
+        running = { engine, ended }
+        return { scenario: view }
+      })
+    },
+    'scenario.stop': async () => {
+      const now = running
+      if (now === null) throw new LabFailure('not-found', 'no scenario is running')
+      return lab.act('scenario.stop', `stop scenario ${model.scenario?.name ?? ''}`, [], async () => {
+        now.engine.cancel()
+        await now.ended
+        return {}
+      })
+    },
+    'scenario.record': ({ on }) => {
+      const { recorder } = lab
+      if (on) {
+        if (recorder !== null) throw new LabFailure('conflict', 'scenario is being recorded already')
+        const live = model.live().map(({ id }) => id)
+        if (live.length === 0) throw new LabFailure('conflict', 'no ring to begin with: 0 live nodes')
+        lab.recorder = new ScenarioRecorder(model.atMs(), model.settings, live.sort())
+        return { recording: true, text: null }
+      }
+      if (recorder === null) throw new LabFailure('not-found', 'no scenario is being recorded')
+      lab.recorder = null
+      return { recording: false, text: recorder.text() }
+    }
+  }
+}
+
+async function play(lab: LabContext, engine: Engine, stage: LabStage): Promise<void> {
+  const { model } = lab
+  const startedMs = model.atMs()
+  const end = (outcome: Exclude<ScenarioView['state'], 'running'>, failures: readonly string[]): void => {
+    const view = { ...model.scenario!, state: outcome, failures: [...failures], tookMs: model.atMs() - startedMs }
+    model.setScenario(view)
+    const why = failures.length === 0 ? '' : `: ${failures[0]}`
+    model.tell({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })
+  }
+  try {
+    const { outcome, failures } = await engine.run().finally(() => stage.close())
+    end(outcome, failures)
+  } catch (cause) {
+    end('failed', [failureOf(cause).message])
+  }
+}
+
+function read(text: string): Scenario {
+  try {
+    return readScenario(text)
+  } catch (cause) {
+    if (cause instanceof TextError) throw new LabFailure('invalid', cause.message)
+    throw cause
+  }
+}
+
+function viewOf({ name, seed, steps }: Scenario, startedAtMs: number): ScenarioView {
+  const progress = { step: 0, steps: steps.length, caption: '' }
+  return { name, seed, state: 'running', ...progress, failures: [], startedAtMs, tookMs: null }
+}
+
+async function shipped(folder: string | undefined) {
+  if (folder === undefined) return []
+  const files = readdirSync(folder)
+    .filter((file) => file.endsWith('.jsonc'))
+    .sort()
+  return Promise.all(
+    files.map(async (file) => {
+      const text = await readTextFile(join(folder, file), MAX_SCENARIO_CHARS)
+      const { name, about = '' } = readScenario(text)
+      return { file, name, about, text }
+    })
+  )
+}

@@ -1,0 +1,43 @@
+/** Export, read and restore snapshots. */
+import { WrittenJson } from '../../../shared/formats/json-parts'
+import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
+import type { Snapshot } from '../../../shared/formats/snapshot'
+import { LabFailure } from '../../host/failure'
+import { withSum } from '../../recorder/checksum'
+import { buildSnapshot } from '../../recorder/snapshot'
+import type { Commands } from './types'
+import type { LabContext } from '../lab-context'
+import { ringNow } from '../history/moments'
+import { replaceRing } from '../parked-ring'
+
+/** The last events that a snapshot carries. */
+export const SNAPSHOT_EVENTS = 5000
+
+export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
+  return {
+    'snapshot.export': async () => withSum(await snapshotNow(lab)),
+    'snapshot.read': async ({ text }) => {
+      const { record, snapshot, state, ...rest } = await lab.reader.read('written', { text })
+      const read = { ...rest, snapshot: new WrittenJson(snapshot), state: new WrittenJson(state) }
+      const opened = record === null ? null : lab.opened.add(record)
+      if (opened !== null) return { ...read, record: opened }
+      return { ...read, ...(record === null ? {} : { flaws: record.flaws }) }
+    },
+    'snapshot.restore': async ({ text, aside }) => {
+      const plan = await lab.reader.read('plan', { text, nowMs: Date.now() })
+      // How long to wait for an answer is a matter of this machine, not of the ring.
+      const settings = { ...plan.settings, rpcTimeoutMs: lab.kept.view().kept.rpcTimeoutMs }
+      return lab.alone('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
+    }
+  }
+}
+
+/** The document of the living ring. */
+export async function snapshotNow(lab: LabContext): Promise<Snapshot> {
+  const { state, records } = await ringNow(lab)
+  // What could not be read again is no snapshot.
+  if (records.length > MAX_SNAPSHOT_KEYS)
+    throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
+  const { events } = lab.model.record.page(state.seq + 1, SNAPSHOT_EVENTS)
+  return buildSnapshot(state, records, events, new Date().toISOString(), `torus-lab ${state.version}`)
+}

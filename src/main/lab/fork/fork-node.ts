@@ -1,0 +1,53 @@
+/** One node of a fork: its view as a lab shows it, and the life behind it while it is up. */
+import type { Id } from '../../../shared/ids'
+import type { NodeState, NodeView } from '../../../shared/model'
+import type { ChordNode } from '../../chord/node'
+import type { KeyIndex } from '../../host/keys/key-index'
+import type { StoreWatch } from '../../host/keys/store-listener'
+import type { Endpoint } from '../../sim/network'
+
+/** What a node is while it is up. */
+export interface Life {
+  node: ChordNode
+  endpoint: Endpoint
+  records: StoreWatch
+}
+
+export class ForkNode {
+  readonly id: Id
+  readonly address: string
+  readonly machine: string | undefined
+  readonly lives: { count: number } = { count: 0 }
+  life: Life | null = null
+  private view: NodeView
+
+  constructor(view: NodeView) {
+    this.id = view.id
+    this.address = view.address
+    this.machine = view.machine
+    this.view = { ...view, rpcPerSecond: 0 }
+  }
+
+  get state(): NodeState {
+    return this.view.state
+  }
+
+  /** Enters a state; a hung node stays hung whatever goes on in its head. Returns the state before. */
+  enter(state: NodeState, atMs: number, reason?: string): NodeState {
+    const { state: before, reason: _, ...rest } = this.view
+    const startedAtMs = state === 'starting' ? atMs : rest.startedAtMs
+    this.view = { ...rest, state, sinceMs: atMs, startedAtMs, ...(reason === undefined ? {} : { reason }) }
+    return before
+  }
+
+  /** The view with what the node believes now; what it believed last stays visible when it is gone. */
+  look(index: KeyIndex): NodeView {
+    const beliefs = this.life?.node.beliefs() ?? { servedFrom: null }
+    const node = this.life?.node
+    const views = node !== undefined && node.copies > 1 ? node.views() : null
+    const [keys, held] = [index.ownedBy(this.id), index.heldBy(this.id)]
+    const { views: _, copies: __, ...view } = this.view
+    this.view = { ...view, ...beliefs, keys, ...(views === null ? {} : { views, copies: held - keys }) }
+    return this.view
+  }
+}

@@ -1,0 +1,71 @@
+/** Runs a fork: the same ring twice from the same seed, once as it was and once changed. */
+import type { ForkAct, ForkResult } from '../../../shared/api/fork'
+import type { Id } from '../../../shared/ids'
+import { isForkable } from '../../../shared/api/fork'
+import type { Fault } from '../../../shared/api/fault'
+import type { LabSettings, LabState } from '../../../shared/model'
+import type { ActiveFault } from '../../faults/rules'
+import { type ForkRecord, ForkWorld } from './fork-world'
+
+/** A key as the thread of a fork gets it: without its value. */
+export interface ForkKey {
+  key: string
+  id: Id
+  size: number
+  /** `wallMs.counter.writer`. */
+  version: string
+  /** Milliseconds since 1970, 0 for never. */
+  expiresAtMs: number
+  deleted: boolean
+  holders: Id[]
+}
+
+export interface ForkPlan {
+  state: LabState
+  keys: ForkKey[]
+  again: ForkAct[]
+  settings: Partial<LabSettings>
+  acts: ForkAct[]
+  /** With nodes by their whole ids. */
+  faults: Fault[]
+  seed: number
+  forMs: number
+}
+
+/** Both runs of a plan. The same plan gives the same runs. */
+export async function runFork(plan: ForkPlan): Promise<ForkResult> {
+  const { state, keys, again, settings, acts, faults, seed, forMs } = plan
+  const records = keys.map(recordOf)
+  const base = { state, records, seed, forMs }
+  const before = faultsOf(state)
+  const same = await new ForkWorld({ ...base, settings: state.settings, acts: again, faults: before }).run()
+  const changed = await new ForkWorld({
+    ...base,
+    settings: { ...state.settings, ...settings },
+    acts: [...again, ...acts].sort((a, b) => a.afterMs - b.afterMs),
+    faults: [...before, ...faults.map((what, i): ActiveFault => ({ fault: `fork-${i}`, what, flap: null }))]
+  }).run()
+  return { same, changed, again }
+}
+
+/** The faults that were on at the moment. */
+const faultsOf = ({ faults }: LabState): ActiveFault[] =>
+  faults.filter(({ state, what }) => state === 'on' && isForkable(what))
+
+/** Values of one length are one array: nobody looks into them. */
+function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: ForkKey): ForkRecord {
+  const [wallMs = '0', counter = '0', writer = ''] = version.split('.')
+  const stamp = { wallMs: Number(wallMs), counter: Number(counter), writer }
+  const record = {
+    key,
+    keyId: id,
+    value: new Uint8Array(size),
+    version: stamp,
+    expiresAtMs,
+    deleted,
+    operation: '',
+    existed: false,
+    partedMs: 0
+  }
+  return { record, holders }
+}

@@ -1,0 +1,50 @@
+/** Counts the keys that each side of a split can write, for as long as there is one. */
+import type { HealthView } from '../../../shared/model'
+import type { LabContext } from '../lab-context'
+import { nameOfSide } from './monitor'
+import { writableArcs } from './partitions'
+
+/** Time between two counts, ms: what nodes serve changes all the while as each side becomes a ring. */
+const ROUND_MS = 500
+
+export class SideKeys {
+  readonly #lab: Pick<LabContext, 'model' | 'askIfUp'>
+  readonly #stop: () => void
+  #sides: NonNullable<HealthView['sides']> = []
+  #timer: NodeJS.Timeout | null = null
+  #told = ''
+
+  constructor(lab: Pick<LabContext, 'model' | 'askIfUp'>) {
+    this.#lab = lab
+    this.#stop = lab.model.subscribe((update) => {
+      const health = update.kind === 'state' ? update.state.health : update.health
+      if (health === undefined) return
+      this.#sides = health.sides ?? []
+      if (this.#sides.length > 0) this.#timer ??= setTimeout(() => void this.#round(), this.#told === '' ? 0 : ROUND_MS)
+      else this.#told = ''
+    })
+  }
+
+  close(): void {
+    this.#stop()
+    if (this.#timer !== null) clearTimeout(this.#timer)
+  }
+
+  async #round(): Promise<void> {
+    const sides = this.#sides.map(({ nodes }) => nodes)
+    // The host may end in the middle of it: then there is nothing to count.
+    const counts = await Promise.all(sides.map((side) => this.#count(side))).catch(() => null)
+    this.#timer = null
+    const told = String(counts)
+    if (counts === null || told === this.#told || this.#sides.length === 0) return
+    this.#told = told
+    this.#lab.model.setWrites(new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])))
+  }
+
+  async #count(side: readonly string[]): Promise<number> {
+    const { model } = this.#lab
+    const whole = { search: '', node: null, offset: 0, limit: 0, sort: 'id', descending: false } as const
+    const pages = writableArcs(side, model.nodes).map((within) => this.#lab.askIfUp('keys', { ...whole, within }))
+    return (await Promise.all(pages)).reduce((sum, page) => sum + (page?.total ?? 0), 0)
+  }
+}

@@ -1,0 +1,156 @@
+/** The ring's condition in words, exactly as the window says it. */
+import { splitWords } from '../../../shared/caption'
+import { type Id, shortId } from '../../../shared/ids'
+import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../../shared/model'
+import { plural, seconds } from '../../../shared/util/words'
+
+export interface Sentence {
+  sentence: string
+  short: string
+}
+
+/** Nodes on their way in or out. */
+export interface Moving {
+  ids: Id[]
+  verb: 'joining' | 'leaving'
+  forMs: number
+  moved: number
+  total: number
+}
+
+/** A ring that is not Ideal. */
+export interface Healing {
+  forMs: number
+  behind: BehindView[]
+  /** Nodes on the list that are not live. */
+  dead: ReadonlySet<Id>
+  /** Keys that frozen nodes alone hold: no healing brings them within reach. */
+  outOfReach: number
+}
+
+export const NO_NODES: Sentence = { sentence: 'No nodes running', short: 'No nodes' }
+
+export function startingSentence(total: number, up: number): Sentence {
+  return { sentence: `Starting ${plural(total, 'node')}, ${up} up`, short: `Starting · ${up} of ${total} up` }
+}
+
+/** A ring as it should be. */
+export interface Ideal {
+  live: number
+  keys: number
+  /** Of each key; not told where there is one. */
+  copies?: Pick<CopiesView, 'wanted' | 'short'> | undefined
+  /** Fingers only make lookups short; some may still be on their way to what is true. */
+  fingersWrong: number
+  /** Keys that are lost and no news any more. */
+  lost: number
+}
+
+export function idealSentence({ live, keys, copies, fingersWrong, lost }: Ideal): Sentence {
+  const nodes = plural(live, 'node')
+  const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
+  if (fingersWrong === 0)
+    return {
+      sentence: `${nodes} · ring ideal · ${plural(keys, 'key')}${copiesOf(keys, copies)}${end}`,
+      short: `${nodes} · ideal`
+    }
+  const fingers = plural(fingersWrong, 'finger')
+  const short = `${nodes} · ${fingers} settling`
+  return { sentence: `${nodes} · ring ideal · ${fingers} still settling${end}`, short }
+}
+
+function copiesOf(keys: number, copies: Ideal['copies']): string {
+  if (copies === undefined || copies.wanted === 1 || keys === 0) return ''
+  const { wanted, short } = copies
+  return short === 0 ? `, ${wanted} copies each` : `, ${short.toLocaleString('en-US')} with fewer than ${wanted} copies`
+}
+
+/** A ring with nodes of Torus, or with somebody's own nodes: nothing that our nodes promise holds for what those own. */
+export function withStrangers({ sentence, short }: Sentence, count: number): Sentence {
+  const nodes = `${plural(count, 'node')} of another kind`
+  return {
+    sentence: `${sentence} · ${nodes}: no promise for ${count === 1 ? 'its' : 'their'} keys`,
+    short: `${short} · ${nodes}`
+  }
+}
+
+/** Nodes that cuts keep apart, whatever else is wrong: nothing heals before the cuts do. */
+export function splitSentence(sides: readonly (readonly Id[])[]): Sentence {
+  const sizes = sides.map((side) => side.length).sort((a, b) => a - b)
+  return { sentence: `Split: ${splitWords(sides)}`, short: `Split: ${sizes.join(' | ')}` }
+}
+
+/** A ring in which something is wrong on purpose. */
+export function withFaults({ sentence, short }: Sentence, count: number): Sentence {
+  const end = count === 0 ? '' : ` · ${plural(count, 'fault')} on`
+  return { sentence: `${sentence}${end}`, short: `${short}${end}` }
+}
+
+/** What became of the nodes that held the lost keys last: alone, and among others. */
+const FATES: Record<LossCause, [alone: string, among: string]> = {
+  crashed: ['all copies crashed', 'crashed'],
+  hung: ['held by hung nodes alone', 'held by hung nodes'],
+  left: ['their node left without handing them over', 'left with their node'],
+  dropped: ['dropped by the last node that held them', 'dropped'],
+  host: ['their host ended', 'ended with their host']
+}
+
+export function lostSentence(by: LossCounts): Sentence {
+  const causes = (Object.keys(FATES) as LossCause[]).filter((cause) => (by[cause] ?? 0) > 0)
+  const total = causes.reduce((sum, cause) => sum + (by[cause] ?? 0), 0)
+  const short = `${plural(total, 'key')} ${causes.every((cause) => cause === 'hung') ? 'out of reach' : 'lost'}`
+  const [first] = causes
+  if (first === undefined) return { sentence: short, short }
+  if (causes.length === 1) return { sentence: `${short}: ${FATES[first][0]}`, short }
+  const each = causes.map((cause) => `${(by[cause] ?? 0).toLocaleString('en-US')} ${FATES[cause][1]}`)
+  return { sentence: `${short}: ${each.join(', ')}`, short }
+}
+
+export function movingSentence({ ids, verb, forMs, moved, total }: Moving): Sentence {
+  const who = ids.length === 1 ? shortId(ids[0] as Id) : plural(ids.length, 'node')
+  const short = `${who} ${verb} ${seconds(forMs)}`
+  const keys = total === 1 ? 'key' : 'keys'
+  return { sentence: total === 0 ? short : `${short} · ${moved} of ${total} ${keys} moved`, short }
+}
+
+export function healingSentence({ forMs, behind, dead, outOfReach }: Healing): Sentence {
+  const lead = `Healing ${seconds(forMs)}`
+  const nodes = `${plural(behind.filter(isRingBehind).length, 'node')} behind`
+  if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead)}`, short: `${lead} · ${nodes}` }
+  // The keys come first: the top bar cuts off the end of a long sentence.
+  const keys = `${plural(outOfReach, 'key')} out of reach`
+  return { sentence: `${lead}: ${keys} · ${cause(behind, dead)}`, short: `${lead} · ${keys}` }
+}
+
+/**
+ * The most telling of what is wrong: which dead node is still named, who is missing, what else is out of place (a live
+ * node too far away, or padding), or how many predecessors are wrong.
+ */
+function cause(behind: readonly BehindView[], dead: ReadonlySet<Id>): string {
+  const stale = behind.map((one) => one.stale)
+  const named = mostNamed(stale.map((ids) => ids.filter((id) => dead.has(id))))
+  if (named !== null) return stillNames(named)
+  const missing = mostNamed(behind.map((one) => one.missing))
+  if (missing !== null) return `${plural(missing.lists, 'successor list')} ${verb('miss', missing.lists)} ${missing.id}`
+  const other = mostNamed(stale)
+  if (other !== null) return stillNames(other)
+  const wrong = behind.filter((one) => one.predecessorWrong).length
+  return `${plural(wrong, 'predecessor')} out of date`
+}
+
+function stillNames({ id, lists }: { id: string; lists: number }): string {
+  return `${plural(lists, 'successor list')} still ${verb('name', lists)} ${id}`
+}
+
+function verb(word: 'name' | 'miss', subjects: number): string {
+  if (subjects !== 1) return word
+  return word === 'miss' ? 'misses' : 'names'
+}
+
+function mostNamed(lists: readonly Id[][]): { id: string; lists: number } | null {
+  const counts = new Map<Id, number>()
+  for (const list of lists) for (const id of list) counts.set(id, (counts.get(id) ?? 0) + 1)
+  let best: { id: string; lists: number } | null = null
+  for (const [id, count] of counts) if (best === null || count > best.lists) best = { id: shortId(id), lists: count }
+  return best
+}

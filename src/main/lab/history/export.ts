@@ -1,0 +1,82 @@
+/** A span of the record as a text to keep: evidence for others, or a ring to open elsewhere. */
+import type { Accepted } from '../../../shared/api/contract'
+import { jsonParts, LongText } from '../../../shared/formats/json-parts'
+import type { LabState } from '../../../shared/model'
+import { SNAPSHOT_VERSION, type Snapshot, type SnapshotRecord } from '../../../shared/formats/snapshot'
+import { LabFailure } from '../../host/failure'
+import { Pace, paced } from '../../util/pace'
+import type { WrittenPart } from '../../recorder/exports/formats'
+import { withSum } from '../../recorder/checksum'
+import { keysLineOf } from '../../recorder/key-lines'
+import { lineOf, packedParts } from '../../recorder/recording-lines'
+import { buildSnapshot } from '../../recorder/snapshot'
+import type { LabContext } from '../lab-context'
+import { type RecordSource, recordsAt } from './moments'
+import { SNAPSHOT_EVENTS, snapshotNow } from '../commands/snapshot'
+import { asTask } from '../tasks'
+
+/** The ring of a moment as a document, and as the state that windows show. */
+export async function documentAt(source: RecordSource, atMs: number): Promise<{ snapshot: Snapshot; state: LabState }> {
+  const { record } = source
+  // Each of these opens blocks, which takes a while.
+  const pace = new Pace()
+  const { state } = record.at(atMs)
+  await pace.rest()
+  // The ring can be shown where its keys are not known any more, or are too many for a document.
+  const keys = await recordsAt(source, state.atMs).catch((): SnapshotRecord[] => [])
+  await pace.rest()
+  const { events } = record.page(state.seq + 1, SNAPSHOT_EVENTS)
+  const thenAt = new Date(state.startedAt + state.atMs).toISOString()
+  return { snapshot: buildSnapshot(state, keys, events, thenAt, `torus-lab ${state.version}`), state }
+}
+
+/** Writes a span of a record. */
+export async function exportSpan(
+  lab: LabContext,
+  source: RecordSource,
+  { format, fromMs, toMs = Infinity, of }: Accepted<'record.export'>
+): Promise<{ name: string; mime: string; text: LongText }> {
+  const { record } = source
+  if (toMs < fromMs) throw new LabFailure('invalid', `span ends before it begins: ${toMs} (from ${fromMs})`)
+  const { info } = record
+  if (fromMs > info.toMs || toMs < info.fromMs) {
+    const reach = `${Math.floor(info.fromMs)} to ${Math.ceil(info.toMs)} ms`
+    const asked = toMs === Infinity ? `${fromMs} ms and later` : `${fromMs} to ${toMs} ms`
+    throw new LabFailure('not-found', `span not in the record: ${asked} (it has ${reach})`)
+  }
+  if (format === 'snapshot') {
+    const isNow = of === undefined && toMs >= info.toMs
+    const hasKeys = of === undefined || (await lab.opened.get(of)?.keys()) != null
+    const snapshot = isNow ? await snapshotNow(lab) : (await documentAt(source, toMs)).snapshot
+    const document: Snapshot = { ...snapshot, version: SNAPSHOT_VERSION }
+    // Before the task begins: it is none of the record's.
+    const stretches = hasKeys ? await source.keys.stretches(fromMs, toMs) : []
+    const blocks = await record.packed(fromMs, toMs)
+    const lines = [...stretches.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
+    const parts = await asTask(lab, 'Export with the record', async (tell, stop) => {
+      const written: string[] = []
+      for await (const part of paced(jsonParts(await withSum(document)))) written.push(part)
+      let done = 0
+      for await (const line of paced(lines)) {
+        if (stop.aborted) break
+        written.push('\n', ...(await line()))
+        tell(++done, lines.length)
+      }
+      return [...written, '\n']
+    })
+    return { name: 'ring.json', mime: 'application/json', text: new LongText(parts) }
+  }
+  const bounds = { fromMs: Math.max(fromMs, info.fromMs), toMs: Math.min(toMs, info.toMs) }
+  const blocks = (await record.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
+  return asTask(lab, `Export ${NAMES[format]}`, async (tell, stop) => {
+    const parts: string[] = []
+    const hear = (part: WrittenPart): void => {
+      parts.push(part.text)
+      tell(part.done, part.total)
+    }
+    const { mime, ending } = await lab.reader.read('span', { format, blocks, ...bounds }, { tell: hear, stop })
+    return { name: `ring.${ending}`, mime, text: new LongText(parts) }
+  })
+}
+
+const NAMES = { shiviz: 'for ShiViz', otlp: 'as OTLP', csv: 'as CSV', html: 'as a page' } as const

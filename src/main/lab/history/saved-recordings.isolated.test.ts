@@ -1,0 +1,161 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { KeyRow } from '../../../shared/api/responses'
+import type { LabState } from '../../../shared/model'
+import { InlineHost } from '../../host/inline-host'
+import { createLab } from '../create-lab'
+import { RecordShelf } from './saved-recordings'
+import type { Lab } from '../lab'
+import type { LabModel } from '../state/model'
+import { ok, PROTO_DIR, refusal, settled } from '../test/testing'
+
+let folder = ''
+let labs: Lab[] = []
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-record-'))))
+afterEach(async () => {
+  await Promise.all(labs.map((lab) => lab.close()))
+  labs = []
+  rmSync(folder, { recursive: true, force: true })
+})
+
+function labIn(settingsFolder: string): Lab {
+  const lab = createLab({ connect: (options) => new InlineHost(options), protoDir: PROTO_DIR, settingsFolder })
+  labs.push(lab)
+  return lab
+}
+
+const frozen = (state: LabState): unknown => JSON.parse(JSON.stringify({ ...state, atMs: 0 }))
+const runFolder = (of: string): string => join(of, 'record', readdirSync(join(of, 'record'))[0] as string)
+
+/** A run that is kept, and its folder as it lay there when the process might have been killed. */
+async function killed(): Promise<{ crashed: string; before: LabState; after: LabState; keys: KeyRow[] }> {
+  const lab = labIn(join(folder, 'first'))
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 5 })
+  const before = await settled(lab, 3)
+  // What was before the setting is kept too, and a block that ends goes on in another.
+  await ok(lab, 'settings.set', { keepRecord: true })
+  await ok(lab, 'node.crash', { node: before.nodes[1]?.id as string, confirm: true })
+  await settled(lab, 2)
+  await lab.model.record.packed(0, Infinity)
+  await ok(lab, 'key.put', { key: 'last', value: { encoding: 'utf8', data: 'x' } })
+  const after = lab.model.state()
+  const putMs = (await ok(lab, 'key.history', { key: 'last' })).changes[0]?.atMs as number
+  const keys = (await ok(lab, 'key.list', { atMs: after.atMs })).rows
+  const crashed = join(folder, 'crashed')
+  const own = runFolder(join(folder, 'first'))
+  await vi.waitFor(() => {
+    // Both blocks that have ended, and what became of the keys.
+    expect(readFileSync(join(own, '000001.blocks'), 'utf8').split('\n').length).toBeGreaterThanOrEqual(3)
+    const keys = readFileSync(join(own, '000001.keys'), 'utf8').trimEnd().split('\n').at(-1) as string
+    expect((JSON.parse(keys) as { keys: { toMs: number } }).keys.toMs).toBeGreaterThanOrEqual(putMs)
+    const open = readdirSync(own).filter((name) => name.endsWith('.open'))
+    expect(open.map((name) => readFileSync(join(own, name), 'utf8')).join('')).toContain(`"lastSeq":${after.seq},`)
+  })
+  cpSync(join(folder, 'first'), crashed, { recursive: true })
+  return { crashed, before, after, keys }
+}
+
+const opened = async (lab: Lab) => {
+  const { runs } = await ok(lab, 'record.kept', {})
+  return { kept: runs[0], ...(await ok(lab, 'record.open', { run: runs[0]?.run as string })) }
+}
+
+test('a run whose process was killed opens at the next start up to its last batch', async () => {
+  const { crashed, before, after, keys } = await killed()
+  const lab = labIn(crashed)
+  const { kept, record, state, snapshot } = await opened(lab)
+  expect(kept?.isOpen).toBe(true)
+  expect(record.flaws).toEqual([])
+  // The ring went on after that moment.
+  expect(state.seq).toBeGreaterThanOrEqual(after.seq)
+  const last = await ok(lab, 'record.moment', { atMs: after.atMs, events: 0, of: record.of })
+  expect(frozen(last.state)).toEqual(frozen(after))
+  expect(snapshot.nodes).toHaveLength(3)
+  expect(snapshot.keys.find(({ key }) => key === 'last')?.value).toBe('x')
+  // They are known from before the setting on.
+  expect((await ok(lab, 'key.list', { of: record.of, atMs: before.atMs })).total).toBe(before.keys)
+  const list = { of: record.of, atMs: after.atMs }
+  expect((await ok(lab, 'key.list', list)).rows).toEqual(keys)
+  expect((await ok(lab, 'key.history', { key: 'last', ...list })).changes[0]?.did).toBe('took')
+  const then = await ok(lab, 'record.moment', { atMs: before.atMs, events: 0, of: record.of })
+  expect(frozen(then.state)).toEqual(frozen(before))
+  expect((await ok(lab, 'record.history', { node: before.nodes[0]?.id as string, of: record.of })).rpcs).not.toEqual([])
+  // The living lab knows nothing of it.
+  expect(lab.model.state().nodes).toEqual([])
+})
+
+test('damage is named with its file and line, and costs what it hits', async () => {
+  const { crashed, before } = await killed()
+  const run = runFolder(crashed)
+  const file = join(run, readdirSync(run).find((name) => name.endsWith('.open')) as string)
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(file, text.slice(0, text.trimEnd().lastIndexOf('\n') + 30))
+  // The highest bit of a byte: the file is no UTF-8 any more.
+  const blocks = readFileSync(join(run, '000001.blocks'))
+  const at = blocks.indexOf('"body":"', blocks.indexOf('\n')) + 100
+  blocks.writeUInt8(blocks.readUInt8(at) ^ 0x80, at)
+  writeFileSync(join(run, '000001.blocks'), blocks)
+  const { record } = await opened(labIn(crashed))
+  expect(record.flaws[0]).toBe('000001.blocks line 2: block is damaged: its checksum does not fit')
+  expect(record.flaws[1]).toMatch(/^\d{6}\.open line \d+: batch is cut off or damaged$/)
+  expect(record.flaws).toHaveLength(2)
+  expect(record.fromMs).toBeLessThanOrEqual(before.atMs)
+})
+
+test('a run that ended in order leaves nothing open; without the setting nothing is written', async () => {
+  const first = labIn(folder)
+  await ok(first, 'lab.start', { count: 2, sampleKeys: 0 })
+  expect(readdirSync(folder)).toEqual([])
+  await ok(first, 'settings.set', { keepRecord: true })
+  await first.close()
+  expect(readdirSync(runFolder(folder))).toEqual(['000001.blocks', '000001.keys'])
+  const lab = labIn(folder)
+  const { kept, state } = await opened(lab)
+  expect(kept?.isOpen).toBe(false)
+  expect(state.nodes.map((node) => node.state)).toEqual(['running', 'running'])
+  expect((await refusal(lab, 'record.open', { run: '../../etc' })).message).toBe('no such run on disk: "../../etc"')
+})
+
+test('a disk that refuses is told once, and the ring goes on', async () => {
+  writeFileSync(join(folder, 'record'), 'in the way')
+  const lab = labIn(folder)
+  await ok(lab, 'settings.set', { keepRecord: true })
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
+  await settled(lab, 2)
+  const told = async (): Promise<string[]> => {
+    const { events } = await ok(lab, 'events.page', {})
+    return events.filter((event) => event.type === 'error').map(({ text }) => text)
+  }
+  await vi.waitFor(async () => expect(await told()).not.toEqual([]))
+  await ok(lab, 'node.add', {})
+  expect(await told()).toEqual([expect.stringMatching(/^record not kept on disk: E/)])
+})
+
+test('keys are asked for once those asked for before are written', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  try {
+    const listeners: (() => void)[] = []
+    const model = {
+      subscribe: (listener: () => void) => void listeners.push(listener),
+      record: { info: { fromMs: 0 }, keepIn: async () => undefined }
+    }
+    const answers: ((stretch: undefined) => void)[] = []
+    const ask = (): Promise<undefined> => new Promise((resolve) => answers.push(resolve))
+    const shelf = new RecordShelf(folder, model as unknown as LabModel, 0, ask)
+    await shelf.keep(true)
+    const later = async (): Promise<void> => {
+      for (const listener of listeners) listener()
+      await vi.advanceTimersByTimeAsync(5000)
+    }
+    await later()
+    await later()
+    expect(answers).toHaveLength(1)
+    answers[0]?.(undefined)
+    await later()
+    expect(answers).toHaveLength(2)
+  } finally {
+    vi.useRealTimers()
+  }
+})

@@ -1,0 +1,77 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { csvLine } from '../../../shared/formats/csv'
+import { decodeText } from '../../../shared/util/text'
+import { parseEntries } from './entries'
+
+const CLEAN = 'key,value,ttl_seconds\nuser:1,"a, b",60\n0012,x;y,\n'
+const KEYS = parseEntries('csv', CLEAN).entries
+
+/** The clean file as people and spreadsheets save it. */
+const VARIANTS: [what: string, file: string | Uint8Array, notes?: string[]][] = [
+  ['semicolons', 'key;value;ttl_seconds\r\nuser:1;a, b;60\r\n0012;"x;y";\r\n'],
+  ['tabs', 'key\tvalue\tttl_seconds\nuser:1\ta, b\t60\n0012\tx;y\t\n'],
+  ['UTF-16', Buffer.from('\ufeffkey\tvalue\tttl_seconds\r\nuser:1\ta, b\t60\r\n0012\tx;y\t\r\n', 'utf16le')],
+  ['UTF-16, big end first', Buffer.from(`\ufeff${CLEAN}`, 'utf16le').swap16()],
+  ['a byte order mark', `\ufeff${CLEAN}`],
+  ['names in any case', CLEAN.replace('key,value,ttl_seconds', ' Key,VALUE,TTL Seconds')],
+  ['empty rows', CLEAN.replaceAll('\n', '\n,,\n\n')],
+  ['trailing separators', CLEAN.replaceAll('\n', ',,\n')],
+  ['no trailing separators', CLEAN.replace('y,\n', 'y')],
+  ['a title', `"Keys, March",,\n,,\n${CLEAN}`, ['left out above the header: line 1']],
+  ['the separator said', 'sep=;\nkey;value;ttl_seconds\nuser:1;a, b;60\n0012;"x;y";\n'],
+  [
+    'spaces behind separators',
+    'key, value, ttl_seconds\nuser:1, "a, b", 60\n0012, x;y, \n',
+    ['spaces behind separators left out']
+  ],
+  ['a lifetime as spreadsheets shorten it', CLEAN.replace('60', '6.0E+01')],
+  [
+    'further columns',
+    'Owner,key,value,ttl_seconds,Note\nAda,user:1,"a, b",60,\n,0012,x;y,,old\n',
+    ['columns left out: "Owner, Note"']
+  ]
+]
+
+test.each(VARIANTS)('%s: the same keys as in the clean file', (_, file, notes = []) => {
+  const text = typeof file === 'string' ? file : decodeText(file)
+  expect(parseEntries('csv', text)).toEqual({ entries: KEYS, notes })
+})
+
+test.each([
+  ['a,1\nb,2\n', 'commas', 1],
+  ['a;1\nb;2\n', 'semicolons', 1],
+  ['a\t1\n\nb\t2', 'tabs', 1],
+  ['sep=;\na;1\nb;2\n', 'a separator that is said', 2]
+])('%j needs no header', (text, _, line) => {
+  const { entries, notes } = parseEntries('csv', text)
+  expect(entries.map(({ key, data }) => [key, data])).toEqual([
+    ['a', '1'],
+    ['b', '2']
+  ])
+  expect(notes).toEqual([`no header: line ${line} is the first key`])
+})
+
+test.each([
+  ['a;1,5\n', 'line 1: separator is not clear, a header key,value above would tell it: "a;1,5"'],
+  [Buffer.from('key,value\na,1\n', 'utf16le').toString(), 'line 1: not UTF-8, but UTF-16 without its byte order mark?'],
+  ['a,1,2\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "a,1,2"'],
+  ['Keys\n\na,1\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "keys"'],
+  ['Keys,\na,1\n', 'line 1: a title, or a key without a value, a header key,value above would tell it: "Keys,"'],
+  ['Day;1 May\nkey;value\na;1\n', 'line 2: header below a row that is no title: "Day;1 May"'],
+  ['key;value;ttl_seconds\na;1;3.600\n', 'line 2: ttl may be 3.6 or 3600 seconds: "3.600"'],
+  ['Keys\n\nkey;value\na;1\n\nb;2;3\n', 'line 6: 3 cells instead of 2']
+])('%j is refused', (text, message) => {
+  expect(() => parseEntries('csv', text)).toThrow(message)
+})
+
+test('tables that the lab writes come back unchanged', () => {
+  const word = fc.string({ unit: fc.constantFrom(...'a0=+-@\'",;\t\r\n e1.'), minLength: 1, maxLength: 8 })
+  const pairs = fc.uniqueArray(fc.tuple(word, word), { selector: ([key]) => key, minLength: 1, maxLength: 5 })
+  fc.assert(
+    fc.property(pairs, (rows) => {
+      const { entries } = parseEntries('csv', [['key', 'value'], ...rows].map(csvLine).join(''))
+      expect(entries.map(({ key, data }) => [key, data])).toEqual(rows)
+    })
+  )
+})

@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest'
+import { LabFailure } from '../../host/failure'
+import { inlineReader } from './reader'
+import { parseEntries as readEntries } from './entries'
+
+const parseEntries = (format: 'json' | 'csv', text: string) => readEntries(format, text).entries
+
+const utf8 = (key: string, data: string, ttlMs = 0) => ({ key, encoding: 'utf8', data, ttlMs })
+
+test('JSON: a list of entries, or a map of keys', () => {
+  expect(
+    parseEntries('json', '[{"key":"a","value":"1"},{"key":"b","value":"/w==","encoding":"base64","ttlSeconds":1.5}]')
+  ).toEqual([utf8('a', '1'), { key: 'b', encoding: 'base64', data: '/w==', ttlMs: 1500 }])
+  expect(parseEntries('json', '{"a": "1", "__proto__x": "2"}')).toEqual([utf8('a', '1'), utf8('__proto__x', '2')])
+})
+
+test('JSON: keys keep the order and the lines of the text, whatever they look like', () => {
+  const text = '\ufeff{"b": "1",\r\n"10": "2",\r"2": "3",\n"__proto__": "4", "\\u0061": "5"}'
+  expect(parseEntries('json', text).map(({ key, data }) => [key, data])).toEqual([
+    ['b', '1'],
+    ['10', '2'],
+    ['2', '3'],
+    ['__proto__', '4'],
+    ['a', '5']
+  ])
+})
+
+test('CSV: each line ends in its own way', () => {
+  const text = 'key,value\na,1\r\nb,"2\r\n2"\rc,3\n\r\nd,4'
+  expect(parseEntries('csv', text)).toEqual([utf8('a', '1'), utf8('b', '2\r\n2'), utf8('c', '3'), utf8('d', '4')])
+})
+
+test('CSV: columns by name, quotes, several lines in one cell, a byte order mark, empty lines', () => {
+  const text = '\ufeffvalue,key,ttl_seconds\r\n"a, ""b""\nc",k1,60\r\n\r\nx,k2,\r\n'
+  expect(parseEntries('csv', text)).toEqual([utf8('k1', 'a, "b"\nc', 60_000), utf8('k2', 'x')])
+  expect(parseEntries('csv', 'key,value,encoding\nk,AA==,base64\n')).toEqual([
+    { key: 'k', encoding: 'base64', data: 'AA==', ttlMs: 0 }
+  ])
+})
+
+const flaws: [format: 'json' | 'csv', text: string, message: string][] = [
+  ['json', '', 'line 1: not JSON: '],
+  ['json', '[\n  {"key": "a" "value": "1"}\n]', 'line 2: not JSON: '],
+  ['json', '// no\n[]', 'line 1: not JSON: '],
+  ['json', '"text"', 'line 1: not an array or an object: '],
+  ['json', '[]', 'no entries in the JSON text'],
+  ['json', '[\n{"key":"a","value":"1"},\n7]', 'line 3: not an entry: "7"'],
+  ['json', '[\n{"key":"a","value":"1"},\n\n{"value":"1"}]', 'line 4: no key'],
+  ['json', '[{"key":"a"}]', 'line 1: no value'],
+  ['json', '{"a": "1",\n"b": {}}', 'line 2: value is not a text: "{}"'],
+  ['json', '[{"key":"a","value":"1","ttl":5}]', 'line 1: unknown field: ttl'],
+  ['json', '[{"key":"a","value":"1","ttlSeconds":0}]', 'line 1: ttl is not a number of seconds above 0: "0"'],
+  ['json', '[{"key":"a","value":"1","encoding":"hex"}]', 'line 1: unknown encoding: "hex"'],
+  ['json', '[{"key":"a","value":"1"},\n{"key":"a","value":"2"}]', 'line 2: duplicate key, first on line 1: "a"'],
+  ['json', '{"dup": "1",\n"dup": "2"}', 'line 2: duplicate name, first on line 1: "dup"'],
+  ['json', '[{"key":"a",\n"key":"b","value":"1"}]', 'line 2: duplicate name, first on line 1: "key"'],
+  ['json', '{"b": "1",\n"7": "2",\n"1": 3}', 'line 3: value is not a text: "3"'],
+  ['json', '{"b": "1",\n"\\u0062": "2"}', 'line 2: duplicate name, first on line 1: "b"'],
+  ['json', '[\n{"key":"a\ud800","value":"1"}]', 'line 2: not valid Unicode: "\\ud800'],
+  ['json', '[\n{"key":"a","value":"\\udc00"}]', 'line 2: value is not valid Unicode: "\\udc00"'],
+  ['json', '[\n{"key":"\\udc00","value":"1"}]', 'line 2: key is not valid Unicode: "\\udc00"'],
+  ['json', '['.repeat(100_000), 'line 1: nested too deeply: more than 64 levels'],
+  ['json', '[}'.repeat(100_000), 'line 1: nested too deeply: more than 64 levels'],
+  ['json', `[${'[],'.repeat(8_000_000)}[]]`, 'line 1: too many values: more than 8000000'],
+  ['json', `[\n${'[],'.repeat(100_000)}[]]`, 'too many entries: 100001 (limit 100000)'],
+  ['csv', `key,value\n${'k,v\n'.repeat(100_001)}`, 'too many entries: 100001 (limit 100000)'],
+  ['csv', `key,value\n${','.repeat(5_000_000)}x`, 'line 2: '],
+  ['csv', `key,value\nk,${'v'.repeat(3_000_000)}`, 'line 2: not CSV: max record size'],
+  ['csv', 'key,value,value\na,1,2\n', 'line 1: duplicate column: value'],
+  ['csv', 'key,value\na,1\nb,\ud800', 'line 3: not valid Unicode: "\\ud800'],
+  ['csv', 'key,value\r\n"a\r\nb",1\r\nc\r\n', 'line 4: 1 cells instead of 2'],
+  ['csv', 'key,value\n"a\r\nb",1\rc,"1', 'line 4: not CSV: quote not closed'],
+  ['csv', '', 'line 1: header is not key,value[,encoding][,ttl_seconds]: ""'],
+  ['csv', 'key,value\n', 'no entries in the CSV text'],
+  ['csv', 'name,value\na,1\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "name,value"'],
+  ['csv', 'key,value\na,1,2\n', 'line 2: 3 cells instead of 2'],
+  ['csv', 'key,value\n"a\nb",1\nc\n', 'line 4: 1 cells instead of 2'],
+  ['csv', 'key,value\n"a\nb",1\n"a\nb",2\n', 'line 4: duplicate key, first on line 2: "a\\nb"'],
+  ['csv', 'key,value\na,"1\n', 'line 2: not CSV: quote not closed'],
+  ['csv', 'key,value\na"b,1\n', 'line 2: not CSV: invalid opening quote'],
+  ['csv', 'key,value,ttl_seconds\na,1,soon\n', 'line 2: ttl is not a number of seconds above 0: "soon"'],
+  ['csv', `key,value\n${'k'.repeat(1025)},1\n`, 'line 2: key too long: 1025 bytes (limit 1024): ']
+]
+
+// Some texts have millions of letters: a test is named by what is said of them.
+test.each(flaws.map(([format, text, message]) => ({ format, text, message })))(
+  '$format is refused: $message',
+  async ({ format, text, message }) => {
+    const failure: unknown = await inlineReader.read('entries', { format, text }).catch((cause: unknown) => cause)
+    expect(failure).toBeInstanceOf(LabFailure)
+    expect(failure).toMatchObject({ code: 'invalid', message: expect.stringContaining(message) })
+  }
+)

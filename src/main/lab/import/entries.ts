@@ -1,0 +1,116 @@
+/** Entries from a JSON or CSV text. All or nothing: what is malformed is named with its line. */
+import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/limits'
+import { quoted } from '../../../shared/util/text'
+import { readJson } from '../../util/json'
+import { LabFailure } from '../../host/failure'
+import type { BulkEntry } from '../../host/protocol'
+import { bytesOf, checkKey, excerpt } from '../../host/keys/values'
+import { readTable } from './csv-table'
+
+export interface KeyEntries {
+  entries: BulkEntry[]
+  /** What was left out of the text, or taken for granted. */
+  notes: string[]
+}
+
+/** The entries of a text. Throws LabFailure or TextError naming the line. */
+export function parseEntries(format: 'json' | 'csv', text: string): KeyEntries {
+  const read = format === 'json' ? { entries: jsonEntries(text), notes: [] } : csvEntries(text)
+  if (read.entries.length === 0) throw new LabFailure('invalid', `no entries in the ${format.toUpperCase()} text`)
+  return read
+}
+
+function jsonEntries(text: string): BulkEntry[] {
+  const { value, entries, lineOf } = readJson(text)
+  const line = (i: number) => {
+    const entry = entries[i]
+    return entry === undefined ? 1 : lineOf(entry)
+  }
+  if (Array.isArray(value)) return collect(value.length, (i) => rowOf(value[i]), line)
+  if (typeof value !== 'object' || value === null)
+    throw new LabFailure('invalid', `line 1: not an array or an object: ${quoted(value)}`)
+  const pairs = value as Record<string, unknown>
+  const row = (i: number): Row => {
+    const key = entries[i]?.name ?? ''
+    return { key, value: pairs[key] }
+  }
+  return collect(entries.length, row, line)
+}
+
+function csvEntries(text: string): KeyEntries {
+  const table = readTable(text)
+  const row = (i: number): Row => {
+    const { key, value, encoding, ttl_seconds } = table.row(i)
+    const ttl = ttl_seconds?.trim() ?? ''
+    // Where semicolons separate, a point may stand between thousands.
+    if (table.separator === ';' && /^[1-9]\d{0,2}\.\d{3}$/.test(ttl))
+      fail(`ttl may be ${Number(ttl)} or ${ttl.replace('.', '')} seconds: ${show(ttl)}`)
+    return {
+      key,
+      value,
+      encoding: encoding?.trim().toLowerCase() || undefined,
+      ttlSeconds: ttl === '' ? undefined : /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(ttl) ? Number(ttl) : ttl
+    }
+  }
+  return { entries: collect(table.count, row, table.lineOf), notes: table.notes }
+}
+
+/** An entry before it is checked. */
+interface Row {
+  key: unknown
+  value: unknown
+  encoding?: unknown
+  ttlSeconds?: unknown
+}
+
+const FIELDS = new Set(['key', 'value', 'encoding', 'ttlSeconds'])
+
+function rowOf(item: unknown): Row {
+  if (typeof item !== 'object' || item === null || Array.isArray(item)) fail(`not an entry: ${show(item)}`)
+  const unknown = Object.keys(item).find((name) => !FIELDS.has(name))
+  if (unknown !== undefined) fail(`unknown field: ${unknown}`)
+  return item as Row
+}
+
+function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => number): BulkEntry[] {
+  if (count > MAX_BULK_KEYS) throw new LabFailure('invalid', `too many entries: ${count} (limit ${MAX_BULK_KEYS})`)
+  const entries: BulkEntry[] = []
+  const seen = new Map<string, number>()
+  for (let i = 0; i < count; i++) {
+    try {
+      const entry = entryOf(row(i))
+      const first = seen.get(entry.key)
+      if (first !== undefined) fail(`duplicate key, first on line ${lineOf(first)}: ${excerpt(entry.key)}`)
+      seen.set(entry.key, i)
+      entries.push(entry)
+    } catch (cause) {
+      if (!(cause instanceof LabFailure)) throw cause
+      throw new LabFailure('invalid', `line ${lineOf(i)}: ${cause.message}`)
+    }
+  }
+  return entries
+}
+
+function entryOf({ key, value, encoding = 'utf8', ttlSeconds }: Row): BulkEntry {
+  if (typeof key !== 'string') fail(key === undefined ? 'no key' : `key is not a text: ${show(key)}`)
+  checkKey(key)
+  if (typeof value !== 'string') fail(value === undefined ? 'no value' : `value is not a text: ${show(value)}`)
+  if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${show(encoding)}`)
+  bytesOf({ encoding, data: value })
+  return { key, encoding, data: value, ttlMs: ttlMs(ttlSeconds) }
+}
+
+function ttlMs(seconds: unknown): number {
+  if (seconds === undefined || seconds === null) return 0
+  if (typeof seconds !== 'number' || !(seconds > 0) || seconds > MAX_TTL_MS / 1000)
+    fail(`ttl is not a number of seconds above 0: ${show(seconds)}`)
+  return Math.max(1, Math.round(seconds * 1000))
+}
+
+function fail(message: string): never {
+  throw new LabFailure('invalid', message)
+}
+
+function show(value: unknown): string {
+  return typeof value === 'string' ? excerpt(value) : excerpt(quoted(value))
+}

@@ -1,0 +1,85 @@
+/** What the lab makes of texts that come in, and of forks: plain functions, so that a thread of its own can do it. */
+import type { LabState } from '../../../shared/model'
+import type { Snapshot } from '../../../shared/formats/snapshot'
+import { jsonParts } from '../../../shared/formats/json-parts'
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { decodeLines } from '../../../shared/recording/text'
+import { readJson } from '../../util/json'
+import { readTextFile } from '../../util/regular-file'
+import { hashId } from '../../rpc/wire/hash'
+import type { ForkResult } from '../../../shared/api/fork'
+import { type ForkPlan, runFork } from '../fork/fork'
+import { changeOf } from '../../recorder/checksum'
+import { type ReadRecord, readLines, splitRecord } from '../../recorder/recording-lines'
+import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
+import { readRun } from '../../recorder/run-writer'
+import { readSnapshot } from '../../recorder/snapshot'
+import { type RingPlan, planOf } from '../ring-plan'
+import { snapshotState } from '../state/snapshot-state'
+import { type KeyEntries, parseEntries } from './entries'
+
+/** Request and result of everything that is read. */
+export interface Reads {
+  /** Entries to import. */
+  entries: { request: { format: 'json' | 'csv'; text: string }; result: KeyEntries }
+  /** A snapshot to look at. */
+  snapshot: { request: { text: string }; result: SnapshotRead }
+  /** The same for windows: the parts of its JSON, which nobody on the way has to take apart. */
+  written: { request: { text: string }; result: SnapshotWritten }
+  /** The record of an earlier run, in a folder of its own. */
+  run: { request: { folder: string }; result: ReadRecord }
+  /** A fork of a moment to run. */
+  fork: { request: ForkPlan; result: ForkResult }
+  /** A span of a record to write; its text is told in parts. */
+  span: { request: SpanRequest; result: { mime: string; ending: string } }
+  /** A snapshot as a ring to start; `nowMs` is the wall time that lifetimes are counted from. */
+  plan: { request: { text: string; nowMs: number }; result: RingPlan }
+}
+
+export interface SnapshotRead {
+  snapshot: Snapshot
+  state: LabState
+  record: ReadRecord | null
+  /** Says that the document has changed since it was written, where it has. */
+  warning?: string
+}
+
+type SnapshotWritten = Omit<SnapshotRead, 'snapshot' | 'state'> & { snapshot: string[]; state: string[] }
+
+export type ReadKind = keyof Reads
+
+type Awaitable<T> = T | Promise<T>
+
+/** Hears of a text as it is written. */
+export type HearPart = (part: WrittenPart) => void
+
+const READERS: { [K in ReadKind]: (request: Reads[K]['request'], tell: HearPart) => Awaitable<Reads[K]['result']> } = {
+  fork: (plan) => runFork(plan),
+  span: writeSpan,
+  entries: ({ format, text }) => parseEntries(format, text),
+  snapshot: ({ text }) => readWhole(text),
+  written: ({ text }) => {
+    const { snapshot, state, ...rest } = readWhole(text)
+    return { ...rest, snapshot: [...jsonParts(snapshot)], state: [...jsonParts(state)] }
+  },
+  run: ({ folder }) => readRun(folder, (path) => readTextFile(path, MAX_SNAPSHOT_CHARS, decodeLines)),
+  plan: ({ text, nowMs }) => planOf(readSnapshot(readJson(splitRecord(text).document).value, hashId), nowMs)
+}
+
+function readWhole(text: string): SnapshotRead {
+  const { document, record } = splitRecord(text)
+  const { value } = readJson(document)
+  const snapshot = readSnapshot(value, hashId)
+  const read = record === null ? null : readLines(record, snapshot.lab)
+  const warning = changeOf(value)
+  return { snapshot, state: snapshotState(snapshot), record: read, ...(warning === undefined ? {} : { warning }) }
+}
+
+/** Reads or writes a text, or runs a fork. Throws what is wrong with it. */
+export async function read<K extends ReadKind>(
+  kind: K,
+  request: Reads[K]['request'],
+  tell: HearPart = () => undefined
+): Promise<Reads[K]['result']> {
+  return READERS[kind](request, tell)
+}

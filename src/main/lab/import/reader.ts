@@ -1,0 +1,114 @@
+/**
+ * Reads texts and runs forks for the lab. Whoever hands one over decides how long it takes to read, so it is read in a thread of its
+ * own, which has a bound of time and memory and ends with the text: the main thread keeps answering.
+ */
+import { Worker } from 'node:worker_threads'
+import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
+import { LabFailure } from '../../host/failure'
+import { PiecePort } from '../../util/chunked-port'
+import { type HearPart, read, type ReadKind, type Reads } from './read'
+import { readFailure } from './read-failure'
+import type { FromReader, Job } from './worker'
+
+/** Who follows the writing of a text. */
+export interface Watch {
+  readonly tell: HearPart
+  readonly stop: AbortSignal
+}
+
+export interface TextReader {
+  /** Rejects with LabFailure, also when `watch` has it stopped. */
+  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: Watch): Promise<Reads[K]['result']>
+  /** Ends what is being read. */
+  close(): Promise<void>
+}
+
+/** Reads in the thread of its caller: for tests, measurements and the command line. */
+export const inlineReader: TextReader = {
+  read: async (kind, request, watch) => {
+    try {
+      return await read(kind, request, watch?.tell)
+    } catch (cause) {
+      throw readFailure(cause)
+    }
+  },
+  close: async () => undefined
+}
+
+export interface ReaderBounds {
+  mostMs: number
+  memoryMb: number
+}
+
+const STOPPED = 'writing was stopped'
+const BOUNDS: ReaderBounds = { mostMs: MAX_READ_MS, memoryMb: MAX_READER_MEMORY_MB }
+
+class ThreadedReader implements TextReader {
+  private readonly entry: string
+  private readonly bounds: ReaderBounds
+  /** One text at a time: each may take the memory that is allowed. */
+  private turn: Promise<unknown> = Promise.resolve()
+  private worker: Worker | null = null
+  private closed = false
+
+  constructor(entry: string, bounds: ReaderBounds) {
+    this.entry = entry
+    this.bounds = bounds
+  }
+
+  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: Watch): Promise<Reads[K]['result']> {
+    const mine = this.turn.then(() => this.readNow(kind, request, watch))
+    this.turn = mine.catch(() => undefined)
+    return mine
+  }
+
+  async close(): Promise<void> {
+    this.closed = true
+    await this.worker?.terminate()
+  }
+
+  private async readNow<K extends ReadKind>(
+    kind: K,
+    request: Reads[K]['request'],
+    watch: Watch | undefined
+  ): Promise<Reads[K]['result']> {
+    if (this.closed) throw new LabFailure('cancelled', 'lab is closing')
+    if (watch?.stop.aborted === true) throw new LabFailure('cancelled', STOPPED)
+    const { mostMs, memoryMb } = this.bounds
+    const worker = new Worker(this.entry, { resourceLimits: { maxOldGenerationSizeMb: memoryMb } })
+    this.worker = worker
+    let timer: NodeJS.Timeout | undefined
+    try {
+      return await new Promise((resolve, reject) => {
+        const what = kind === 'fork' ? 'fork not run' : 'text not read'
+        const late = (): void => reject(new LabFailure('invalid', `${what} within ${mostMs} ms`))
+        // What the lab writes is its own, and whoever waits for it can cancel it.
+        if (kind !== 'span') timer = setTimeout(late, mostMs)
+        watch?.stop.addEventListener('abort', () => reject(new LabFailure('cancelled', STOPPED)), { once: true })
+        const hear = (answer: FromReader<K>): void => {
+          if ('part' in answer) watch?.tell(answer.part)
+          else if (answer.ok) resolve(answer.value)
+          else reject(new LabFailure(answer.error.code, answer.error.message))
+        }
+        void new PiecePort<Job, FromReader<K>>(worker, hear, true).send({ kind, request })
+        worker.once('error', (cause) => reject(threadFailure(cause, memoryMb)))
+        worker.once('exit', () => reject(new LabFailure('cancelled', 'reading was ended')))
+      })
+    } finally {
+      clearTimeout(timer)
+      await worker.terminate()
+      this.worker = null
+    }
+  }
+}
+
+function threadFailure(cause: unknown, memoryMb: number): LabFailure {
+  const outOfMemory = (cause as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY'
+  if (outOfMemory) return new LabFailure('invalid', `text takes too much memory to read: more than ${memoryMb} MB`)
+  return readFailure(cause)
+}
+
+/** Reads each text in a thread of its own, from `entry`, the bundled src/main/lab/import/worker.ts. */
+export function threadedReader(entry: string, bounds: Partial<ReaderBounds> = {}): TextReader {
+  return new ThreadedReader(entry, { ...BOUNDS, ...bounds })
+}

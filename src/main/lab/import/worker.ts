@@ -1,0 +1,33 @@
+/** Entry of the thread that reads one text, or runs one fork, and ends. */
+import { parentPort } from 'node:worker_threads'
+import type { Failure } from '../../../shared/api/contract'
+import { PiecePort } from '../../util/chunked-port'
+import type { WrittenPart } from '../../recorder/exports/formats'
+import { read, type ReadKind, type Reads } from './read'
+import { readFailure } from './read-failure'
+
+export type FromReader<K extends ReadKind> =
+  | { ok: true; value: Reads[K]['result'] }
+  | { ok: false; error: Failure }
+  | { part: WrittenPart }
+
+/** What is to be read. */
+export interface Job {
+  kind: ReadKind
+  request: Reads[ReadKind]['request']
+}
+
+function main(): void {
+  if (parentPort === null) throw new Error('reader has no parent: it is started by the lab')
+  const lab = new PiecePort<FromReader<ReadKind>, Job>(parentPort, (job) => void answer(job), true)
+  const answer = async ({ kind, request }: Job): Promise<void> => {
+    try {
+      await lab.send({ ok: true, value: await read(kind, request, (part) => void lab.send({ part })) })
+    } catch (cause) {
+      const { code, message } = readFailure(cause)
+      await lab.send({ ok: false, error: { code, message } })
+    }
+  }
+}
+
+main()

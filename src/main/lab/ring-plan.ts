@@ -1,0 +1,63 @@
+/** A ring to be started: what restoring a snapshot takes over, and what it takes to put the ring before it back. */
+import { MAX_TTL_MS } from '../../shared/limits'
+import type { LatencyRule } from '../../shared/api/fault'
+import type { ClockView, LabSettings, LabState } from '../../shared/model'
+import { latencyOf, type Snapshot, type SnapshotNode, type SnapshotRecord } from '../../shared/formats/snapshot'
+import { quoted } from '../../shared/util/text'
+import { LabFailure } from '../host/failure'
+import { type BulkEntry, DEAD_STATES } from '../host/protocol'
+
+/** A ring as it was when it stopped. */
+export interface Ring {
+  state: LabState
+  records: SnapshotRecord[]
+}
+
+/** How large a ring is that waits, for all to see. */
+export function asideOf({ state: { health, keys, nodes } }: Ring): LabState['aside'] {
+  const down = nodes.reduce((sum, { state, kept = 0 }) => (DEAD_STATES.includes(state) ? sum + kept : sum), 0)
+  return { nodes: health.live, keys, ...(down === 0 ? {} : { down }) }
+}
+
+export interface RingPlan {
+  settings: LabSettings
+  clock: ClockView
+  latency: LatencyRule[]
+  nodes: SnapshotNode[]
+  /** The keys to put, with the time that they have left. */
+  entries: BulkEntry[]
+}
+
+/** Whether a node was up, and is to be started. */
+export const isUp = (node: SnapshotNode): boolean => !DEAD_STATES.includes(node.state)
+
+/** The ring of a snapshot. Throws LabFailure for one that cannot be started. */
+export function planOf(snapshot: Snapshot, nowMs: number): RingPlan {
+  const { settings, clock, latency, nodes, keys } = snapshot
+  if (keys.length > 0 && !nodes.some(isUp))
+    throw new LabFailure('invalid', `snapshot has no live node to hold its keys: ${keys.length}`)
+  const tooLong = keys.findIndex(({ expiresAt }) => expiresAt !== null && expiresAt - nowMs > MAX_TTL_MS)
+  if (tooLong !== -1)
+    throw new LabFailure(
+      'invalid',
+      `snapshot keys.${tooLong}.expiresAt: more than ${MAX_TTL_MS} ms from now: ${quoted(keys[tooLong]?.expiresAt)}`
+    )
+  return { settings, clock: { rate: clock.rate, paused: false }, latency, nodes, entries: entriesOf(keys, nowMs) }
+}
+
+/** The living ring as it is. */
+export function planOfLiving(state: LabState, records: SnapshotRecord[], nowMs: number): RingPlan {
+  const { settings, clock, faults, nodes } = state
+  return { settings, clock, latency: latencyOf(faults), nodes, entries: entriesOf(records, nowMs) }
+}
+
+/** Live keys with the time that they have left now. */
+function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] {
+  const alive = keys.filter((record) => !record.deleted && (record.expiresAt === null || record.expiresAt > nowMs))
+  return alive.map(({ key, encoding, value, expiresAt }) => ({
+    key,
+    encoding,
+    data: value,
+    ttlMs: expiresAt === null ? 0 : Math.max(1, Math.round(expiresAt - nowMs))
+  }))
+}

@@ -1,0 +1,115 @@
+/** Writes down what somebody does by hand, as the steps of a scenario. */
+import type { Accepted, CommandName } from '../../shared/api/contract'
+import type { Id } from '../../shared/ids'
+import type { FaultView } from '../../shared/api/fault'
+import type { LabSettings, LabState } from '../../shared/model'
+import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { placesOf } from './virtual-nodes'
+
+type Step = Partial<ScenarioStep>
+/** What commands name that is gone when they are done. */
+type Seen = Pick<LabState, 'faults' | 'held'>
+type Writers = { [C in CommandName]?: (request: Accepted<C>, seen: Seen) => Step | Step[] | null }
+
+/** Steps of one recording, at most. */
+const MAX_STEPS = 500
+
+export class ScenarioRecorder {
+  private readonly startMs: number
+  private readonly settings: LabSettings
+  private readonly nodes: readonly Id[]
+  private readonly steps: Step[] = []
+
+  constructor(nowMs: number, settings: LabSettings, nodes: readonly Id[]) {
+    this.startMs = nowMs
+    this.settings = settings
+    this.nodes = nodes
+  }
+
+  /** The steps that a command stands for, which is about to be done. */
+  stepsOf<C extends CommandName>(command: C, request: Accepted<C>, seen: Seen): readonly Step[] {
+    const write = WRITERS[command] as ((request: Accepted<C>, seen: Seen) => Step | Step[] | null) | undefined
+    const steps = write?.(request, seen) ?? []
+    return Array.isArray(steps) ? steps : [steps]
+  }
+
+  /** Takes in what was done. */
+  add(steps: readonly Step[], nowMs: number): void {
+    const at = Math.round(nowMs - this.startMs)
+    for (const step of steps) if (this.steps.length < MAX_STEPS) this.steps.push({ at, ...step })
+  }
+
+  /** A fault began that had waited for its moment: in the file it comes when it came. */
+  began({ what, flap, sinceMs, endsAtMs }: FaultView, nowMs: number): void {
+    const forMs = endsAtMs === null ? {} : { forMs: endsAtMs - (sinceMs ?? nowMs) }
+    this.add([{ faults: [what], ...forMs, ...(flap === null ? {} : { flap }) }], nowMs)
+  }
+
+  /** The file, which expects in the end that the ring is as it should be. */
+  text(): string {
+    const { bits, successors, stabilizeIntervalMs, replicas = 1 } = this.settings
+    const scenario: Partial<Scenario> = {
+      name: 'Recorded by hand',
+      settings: { bits, successors, stabilizeIntervalMs, replicas },
+      nodes: [...this.nodes],
+      steps: [...(this.steps as ScenarioStep[]), { expect: { ring: 'ideal', withinMs: 30_000 } }]
+    }
+    return `// Recorded by hand; docs/scenarios.md says what can stand here.\n${JSON.stringify(scenario, null, 2)}\n`
+  }
+}
+
+const WRITERS: Writers = {
+  'node.add': ({ id }) => ({ add: id === undefined ? 1 : [id] }),
+  'node.addMany': (machines) => {
+    const places = placesOf(machines)
+    return { add: machines.count, ...(places === 1 ? {} : { places }) }
+  },
+  'node.crash': ({ node }) => ({ crash: node }),
+  'node.leave': ({ node }) => ({ leave: node }),
+  'node.restart': ({ node }) => ({ restart: node }),
+  'node.hang': ({ node }) => ({ hang: node }),
+  'node.resume': ({ node }) => ({ resume: node }),
+  'node.order': ({ node, order }) => ({ order: { nodes: node, order } }),
+  'node.bulk': ({ act, nodes }) => (act === 'cut' ? { preset: { preset: 'split-brain', nodes } } : { [act]: nodes }),
+  // A scenario writes texts.
+  'key.put': ({ key, value, ttlSeconds }) =>
+    value.encoding !== 'utf8'
+      ? null
+      : { put: { [key]: value.data }, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) },
+  'key.delete': ({ key }) => ({ delete: [key] }),
+  'key.generate': ({ count }) => ({ generate: count }),
+  // Those that wait for their moment are written down when it has come.
+  'fault.set': ({ faults, forMs, flap, when, afterMs }) =>
+    when !== undefined || afterMs !== undefined ? null : { faults, ...timingOf(forMs, flap) },
+  'fault.preset': ({ preset, nodes, others, forMs, flap, when, afterMs }) =>
+    when !== undefined || afterMs !== undefined
+      ? null
+      : {
+          preset: { preset, nodes, ...(others === undefined ? {} : { others }) },
+          ...timingOf(forMs, flap)
+        },
+  'fault.clear': ({ faults, group }, seen) => {
+    if (faults === undefined && group === undefined) return { clear: true }
+    const meant = seen.faults.filter((one) => one.group === group || faults?.includes(one.fault))
+    const on = meant.flatMap(({ what, state }) => (state === 'on' ? [what] : []))
+    return on.length === 0 ? null : { clear: on }
+  },
+  'load.start': (load) => ({ load }),
+  'held.decide': ({ decision, held, ms }, seen) => {
+    const order = { decision, ...(ms === undefined ? {} : { ms }) }
+    if (held === undefined) return { held: order }
+    // One after the other: that is their order.
+    return held.flatMap((name) => {
+      const { method, from, to, isAnswer } = seen.held.find((one) => one.held === name) ?? {}
+      if (method === undefined) return []
+      return [{ held: { ...order, method, from, to, answers: isAnswer, count: 1 } }]
+    })
+  },
+  'clock.set': ({ rate, paused }) => ({ clock: paused === true ? 'pause' : (rate ?? 'run') }),
+  'clock.step': () => ({ clock: 'step' })
+}
+
+const timingOf = (forMs: number | undefined, flap: ScenarioStep['flap']): Step => ({
+  ...(forMs === undefined ? {} : { forMs }),
+  ...(flap === undefined ? {} : { flap })
+})

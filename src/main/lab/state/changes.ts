@@ -1,0 +1,39 @@
+/** What changed in the lab's state since the last batch went out. */
+import type { Batch } from '../../../shared/api/contract'
+import { DENSITY_BINS } from '../../../shared/model'
+
+export type Changes = Pick<Batch, 'nodes' | 'removedNodes' | 'transfers' | 'tasks' | 'droppedPulses' | 'rpcs'> &
+  Partial<
+    Pick<
+      Batch,
+      | 'health'
+      | 'clock'
+      | 'faults'
+      | 'latency'
+      | 'held'
+      | 'breaks'
+      | 'scenario'
+      | 'workload'
+      | 'settings'
+      | 'keys'
+      | 'density'
+      | 'copies'
+      | 'load'
+    >
+  >
+
+export function emptyDensity(): number[] {
+  return Array.from({ length: DENSITY_BINS }, () => 0)
+}
+
+export function noChanges(): Changes {
+  return { nodes: [], removedNodes: [], transfers: [], tasks: [], droppedPulses: 0, rpcs: 0 }
+}
+
+export function isEmpty(changes: Changes): boolean {
+  const { nodes, removedNodes, tasks, droppedPulses, rpcs } = changes
+  const lists = nodes.length + removedNodes.length + tasks.length + droppedPulses + rpcs
+  const { clock, faults, held, breaks, scenario, workload, settings, keys, copies, load } = changes
+  const parts = [clock, faults, held, breaks, scenario, workload, settings, keys, copies, load]
+  return lists === 0 && parts.every((change) => change === undefined)
+}

@@ -1,0 +1,133 @@
+import { expect, test } from 'vitest'
+import type { Hop, LookupView, NodeView } from '../../../shared/model'
+import { RpcLog } from '../../../shared/recording/rpc-columns'
+import { RequestStories } from './request-trace'
+import { Truth } from '../../invariants/ideal-ring'
+import { idSpace } from '../../../shared/ids'
+
+const RING = ['10', '30', '50', '70']
+const TRACE = 7
+
+/** Nodes of which 50 owns (30, 50] with copies at 70 and 10. */
+function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) {
+  const members = ['50', '70', '10'].map((id) => ({ id, life: '' }))
+  const views = [{ start: '30', end: '50', epoch: 1, members, state: 'serving' }]
+  const nodes = RING.map((id) => [id, { id, state: states[id] ?? 'running', ...(id === '50' ? { views } : {}) }])
+  const log = new RpcLog()
+  let hear: (calls: unknown) => void = () => {}
+  const model = {
+    nodes: new Map(nodes as [string, NodeView][]),
+    truth: new Truth(idSpace(8), 3, RING),
+    health: { sides: sides?.map((side) => ({ nodes: side })) },
+    requests: new Map(),
+    atMs: () => 0,
+    listenCalls: (listener: typeof hear) => void (hear = listener)
+  }
+  const stories = new RequestStories(model as never)
+  const called = (to: string, error?: string): void => {
+    const call = {
+      type: 'rpc',
+      rpc: 1,
+      trace: TRACE,
+      parent: 0,
+      kind: 'request',
+      from: '50',
+      to,
+      method: 'confirm'
+    } as const
+    const end = { startedMs: 0, tookMs: 2, ok: error === undefined, ...(error === undefined ? {} : { error }) }
+    log.add({ ...call, ...end }, 1, {
+      hop: 0,
+      lamportSent: 0,
+      lamportReceived: 0,
+      thereMs: 0,
+      queueMs: 0,
+      handlerMs: 0
+    })
+    hear(log.take())
+  }
+  return { stories, called }
+}
+
+const hop = (from: string, to: string, via: Hop['via'], facts: Partial<Hop> = {}): Hop => ({
+  from,
+  to,
+  via,
+  tookMs: 1,
+  ok: true,
+  ...facts
+})
+const lookup = (facts: Partial<LookupView>): LookupView =>
+  ({
+    op: 'get',
+    key: 'k',
+    target: '42',
+    origin: '10',
+    owner: '50',
+    path: [],
+    atMs: 0,
+    tookMs: 3,
+    ok: true,
+    result: 'found',
+    trace: TRACE,
+    ...facts
+  }) as LookupView
+
+test('whoever was asked is named with what came of it: on the way, the owner, and the copies that it turned to', () => {
+  const { stories, called } = modelOf({})
+  const path = [hop('10', '30', 'finger'), hop('30', '70', 'owner'), hop('70', '50', 'predecessor')]
+  const rolesOf = (): string[] =>
+    (stories.whole(lookup({ path })).asked ?? []).map(({ node, role, answer }) => `${node} ${role} ${answer}`)
+  const way = ['30 way answered', '70 owner refused', '50 owner answered']
+  expect(rolesOf()).toEqual(way)
+  called('10')
+  expect(rolesOf()).toEqual([...way, '70 copy open', '10 copy answered'])
+  called('70', 'timeout')
+  expect(rolesOf()).toEqual([...way, '70 copy late', '10 copy answered'])
+  const own = stories.whole(lookup({ origin: '50', trace: 8 }))
+  expect(own.asked).toEqual([{ node: '50', by: '50', role: 'owner', answer: 'answered', tookMs: 3 }])
+  expect(own.stopped).toBeUndefined()
+})
+
+test.each([
+  [
+    'a cut',
+    {},
+    [
+      ['50', '70'],
+      ['10', '30']
+    ],
+    'Its owner, 50, is on the other side of the split.'
+  ],
+  ['copies that are gone', { '50': 'crashed', '70': 'crashed' }, undefined, '2 of its 3 copies are out of reach.'],
+  ['a frozen node', { '50': 'hung' }, undefined, '50 is frozen and never answers.'],
+  ['a node that is gone', { '50': 'crashed' }, undefined, '50 is gone, and its place was not taken yet.'],
+  ['a slow one, which lives', {}, undefined, '50 did not answer in time.']
+] as const)('a request that failed says where and why: %s', (_, states, sides, why) => {
+  const { stories } = modelOf(
+    states,
+    sides?.map((side) => [...side])
+  )
+  const path = [hop('10', '30', 'finger'), hop('30', '50', 'owner', { ok: false, end: 'late' })]
+  const { stopped } = stories.whole(lookup({ ok: false, owner: null, path, result: 'owner not reached' }))
+  expect(stopped).toMatchObject({ at: '30', next: '50', why })
+  expect(stopped?.help).not.toBe('')
+  expect(stopped?.copies.map(({ node }) => node)).toEqual(['50', '70', '10'])
+})
+
+test.each([
+  ['with copies', '50', 'Ask again soon: the others take its place.'],
+  ['without copies', '30', 'Wake it, or declare it gone.']
+])('the advice about a frozen owner %s is what helps there', (_, owner, help) => {
+  const { stories } = modelOf({ [owner]: 'hung' })
+  const path = [hop('10', owner, 'owner', { ok: false, end: 'late' })]
+  expect(stories.whole(lookup({ ok: false, owner: null, target: owner, path })).stopped?.help).toBe(help)
+})
+
+test('a request is known by its trace while it is under way', async () => {
+  const requests = new Map()
+  const stories = new RequestStories({ requests, listenCalls: () => undefined } as never)
+  const request = { op: 'get', key: 'k', target: '42', origin: null } as const
+  await stories.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
+  expect(requests.size).toBe(0)
+})

@@ -1,0 +1,63 @@
+/** What a silent node costs the others: it accepts connections and never answers. */
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { shortId } from '../../../shared/ids'
+import type { Lab } from '../lab'
+import { inlineLab, keysSettled, ok, send, settled } from './testing'
+
+let lab: Lab
+
+afterEach(async () => lab.close())
+
+describe('a hung node', () => {
+  test('of four keeps its range: writes there wait for it, and all others go on', async () => {
+    lab = inlineLab()
+    const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
+    await settled(lab, 4)
+    await keysSettled(lab, 40)
+    const hung = [...lab.model.nodes.values()].sort((a, b) => b.keys - a.keys)[0]!.id
+    const held = lab.model.nodes.get(hung)!.keys
+    const from = nodes.filter((id) => id !== hung)
+    await ok(lab, 'node.hang', { node: hung })
+    // On a busy machine it may take longer than a request waits until the others know.
+    await settled(lab, 3)
+    // What only the hung node holds is out of reach until it is back.
+    expect(lab.model.health).toMatchObject({
+      lostBy: { hung: held },
+      sentence: `${held} key${held === 1 ? '' : 's'} out of reach: held by hung nodes alone · 1 fault on`
+    })
+    const written: string[] = []
+    for (let i = 0; i < 60; i++) {
+      const key = `while-hung-${i}`
+      const put = await send(lab, 'key.put', { from: from[i % 3]!, key, value: { encoding: 'utf8', data: key } })
+      if (put.ok) written.push(key)
+      else expect(put.error.message).toContain(`is at ${shortId(hung)}, which does not answer`)
+    }
+    expect(written.length).toBeGreaterThan(0)
+    expect(written.length).toBeLessThan(60)
+    await ok(lab, 'node.resume', { node: hung })
+    await settled(lab, 4)
+    await vi.waitFor(() => expect(lab.model.state().health).toMatchObject({ level: 'ideal', lostKeys: 0 }))
+    expect(lab.model.record.page(Infinity, 5000).events).toContainEqual(
+      expect.objectContaining({ type: 'keys-found', node: hung, cause: 'hung', keys: held })
+    )
+    for (const key of written) expect((await ok(lab, 'key.get', { from: hung, key })).value?.data).toBe(key)
+  })
+
+  test('that is declared gone is replaced, and brings home what it holds when it is back', async () => {
+    lab = inlineLab()
+    const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
+    await settled(lab, 4)
+    // Ids fall at random: not every node has a key.
+    const [row] = (await ok(lab, 'key.list', {})).rows
+    const [gone, own] = [row?.owner as string, row?.key as string]
+    const reader = nodes.find((id) => id !== gone) as string
+    expect((await send(lab, 'node.declareGone', { node: gone, confirm: true })).ok).toBe(false)
+    await ok(lab, 'node.hang', { node: gone })
+    expect((await send(lab, 'node.declareGone', { node: gone })).ok).toBe(false)
+    await ok(lab, 'node.declareGone', { node: gone, confirm: true })
+    const read = async (): Promise<unknown> => (await ok(lab, 'key.get', { from: reader, key: own })).value
+    await vi.waitFor(async () => expect(await read()).toBeNull())
+    await ok(lab, 'node.resume', { node: gone })
+    await vi.waitFor(async () => expect(await read()).not.toBeNull())
+  })
+})

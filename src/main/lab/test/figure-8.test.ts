@@ -1,0 +1,32 @@
+/** The scenario of figure 8 with the fault that it warns of. */
+import { readFileSync } from 'node:fs'
+import { afterEach, expect, test } from 'vitest'
+import { type AnyService, MAKE } from '../../chord/services/registry'
+import { RaftGroup } from '../../chord/services/raft/group'
+import { readScenario } from '../../scenario/read'
+import { playOnLab } from '../../cli/commands/scenario-run'
+import { GROUP_MUTANTS } from '../../model-check/test/mutants/raft-table'
+import { stageLabOf } from '../lab-client'
+import { inlineLab } from './testing'
+
+const FILE = new URL('../../../../resources/scenarios/raft-figure-8.jsonc', import.meta.url)
+const right = MAKE.raft
+const lab = inlineLab()
+
+afterEach(async () => {
+  MAKE.raft = right
+  await lab.close()
+})
+
+test('a leader that counts who has entries of earlier terms breaks R4 on real nodes', async () => {
+  const { countAppend } = GROUP_MUTANTS.get('old-terms-counted')!.rules!
+  MAKE.raft = (seat) => new RaftGroup(seat as never, { countAppend }) as unknown as AnyService
+  const scenario = readScenario(readFileSync(FILE, 'utf8'))
+  // It commits entry 7, which the right one does not: that alone is not to end the run.
+  const isAbout = (expected: unknown): boolean => JSON.stringify(expected ?? '').includes('"role":"leader","commit":6')
+  const steps = scenario.steps.map(({ expect: expected, ...step }) =>
+    expected === undefined || isAbout(expected) ? step : { ...step, expect: expected }
+  )
+  const { failures } = await playOnLab(stageLabOf(lab), { ...scenario, steps }, 'raft-figure-8.jsonc')
+  expect(failures.join()).toContain('R4')
+})

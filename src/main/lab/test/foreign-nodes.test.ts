@@ -1,0 +1,59 @@
+import { afterEach, expect, it } from 'vitest'
+import { TestPeer } from '../../interop/torus/test/test-peer'
+import type { Lab } from '../lab'
+import { inlineLab, ok, settled } from './testing'
+
+const WAIT = { interval: 20 }
+let lab: Lab | null = null
+let peer: TestPeer | null = null
+afterEach(async () => {
+  peer?.crash()
+  await lab?.close()
+})
+
+it('a ring with a node of Torus says so, is judged with it, and without it when it is gone', async () => {
+  lab = inlineLab()
+  const { model } = lab
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
+  const { nodes, health } = await settled(lab, 3)
+  expect(health.strangers).toBeUndefined()
+  peer = await TestPeer.start()
+  await peer.join(nodes[0]?.address ?? '')
+  const said = '1 node of another kind: no promise for its keys'
+  await expect
+    .poll(() => model.state().health, WAIT)
+    .toMatchObject({
+      level: 'ideal',
+      live: 3,
+      broken: [],
+      strangers: [{ ...peer.self, kind: 'torus', flaws: [] }],
+      sentence: expect.stringMatching(new RegExp(`^3 nodes · ring ideal · .*${said}$`))
+    })
+  expect(model.state().nodes.filter((node) => node.strangers !== undefined).length).toBeGreaterThan(0)
+  expect(model.truth.ownerOf(peer.self.id)).toBe(peer.self.id)
+  // It is asked itself, again and again.
+  const { id } = peer.self
+  await expect
+    .poll(() => model.state().health.strangers?.[0], WAIT)
+    .toMatchObject({ predecessor: model.truth.predecessorOf(id), successors: model.truth.successorsOf(id) })
+  peer.crash()
+  await expect.poll(() => model.state().health, WAIT).toMatchObject({ level: 'ideal', live: 3, broken: [] })
+  await expect.poll(() => model.state().health.strangers, WAIT).toBeUndefined()
+  expect(model.state().health.sentence).not.toContain('another kind')
+})
+
+it('a ring with several copies turns a node of Torus away, says why, and goes on', async () => {
+  lab = inlineLab({ replicas: 3 })
+  const { model } = lab
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 20 })
+  const { nodes } = await settled(lab, 3)
+  peer = await TestPeer.start()
+  const reason = `ring keeps 3 copies of each record, the node at ${peer.self.address} one copy: start the ring with --replicas 1 to let it in`
+  await expect(peer.join(nodes[0]?.address ?? '')).rejects.toThrow(reason)
+  await expect
+    .poll(async () => ok(lab as Lab, 'events.page', { limit: 500 }), WAIT)
+    .toMatchObject({ events: expect.arrayContaining([expect.objectContaining({ type: 'call-refused', reason })]) })
+  expect(model.state().health).toMatchObject({ level: 'ideal', live: 3, lostKeys: 0 })
+  expect(model.state().health.strangers).toBeUndefined()
+  expect(model.state().keys).toBe(20)
+})

@@ -1,0 +1,210 @@
+/** Nodes in processes of their own beside those of the lab: a ring under kill -9 and SIGSTOP, and no process that is left behind. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { fileURLToPath } from 'node:url'
+import { build } from 'vite'
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
+import type { OpenedRecord } from '../../../shared/recording/types'
+import { InlineHost } from '../../host/inline-host'
+import { createLab } from '../create-lab'
+import type { Lab } from '../lab'
+import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from './testing'
+
+const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
+let outDir: string
+let lab: Lab
+
+beforeAll(async () => {
+  outDir = await mkdtemp(join(ROOT, 'node_modules', '.cli-test-'))
+  const output = { format: 'cjs', entryFileNames: 'cli.cjs' } as const
+  const ssr = 'src/main/cli/index.ts'
+  await build({
+    root: ROOT,
+    configFile: false,
+    logLevel: 'error',
+    build: { ssr, outDir, target: 'node18', minify: false, rollupOptions: { output } }
+  })
+})
+const commands: ChildProcess[] = []
+afterEach(async () => {
+  for (const command of commands.splice(0)) command.kill('SIGKILL')
+  await lab.close()
+})
+afterAll(() => rm(outDir, { recursive: true, force: true }))
+
+function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3, dataDir?: string): Lab {
+  const program = { command: process.execPath, args }
+  return createLab({
+    connect: (options) => new InlineHost(options),
+    program,
+    protoDir: PROTO_DIR,
+    threads,
+    replicas,
+    dataDir
+  })
+}
+
+const isAlive = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
+
+test('a process joins the ring, takes its keys, stands still, is killed, comes back, and leaves', async () => {
+  lab = processLab()
+  const listener = new Listener(lab)
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 60 })
+  const { node } = await ok(lab, 'node.add', { id: '8'.repeat(40), process: true })
+  const { id } = node
+  const pid = node.process?.pid ?? 0
+  expect([node.state, isAlive(pid), pid === process.pid]).toEqual(['running', true, false])
+  await settled(lab, 4)
+  await keysSettled(lab, 60)
+  expect(lab.model.health.lostKeys).toBe(0)
+  // Its keys are in the list with those of the others, and so are its calls.
+  await vi.waitFor(async () => {
+    const listed = await ok(lab, 'key.list', { limit: 1000 })
+    expect([listed.total, listed.rows.length]).toEqual([60, 60])
+    expect(listed.rows.map(({ holders }) => holders.length)).toEqual(listed.rows.map(() => 3))
+    const { keys, copies = 0 } = nodeOf(lab, id)
+    expect(listed.rows.filter(({ holders }) => holders.includes(id))).toHaveLength(keys + copies)
+  })
+  expect((await ok(lab, 'key.list', { limit: 5 })).total).toBe(60)
+  expect((await ok(lab, 'node.stake', { act: 'crash', nodes: [id] })).keys).toBe(0)
+  const detail = await ok(lab, 'node.detail', { node: id })
+  expect(detail.process).toMatchObject({ pid })
+  expect(detail.process?.rssBytes).toBeGreaterThan(1e6)
+  expect(detail.recentRpcs.length).toBeGreaterThan(0)
+  // So are they in a file.
+  const { text } = await ok(lab, 'record.export', { format: 'snapshot' })
+  const { record } = await ok(lab, 'snapshot.read', { text })
+  const { of, toMs: atMs } = record as OpenedRecord
+  const holders = async (query: { of?: string }) => {
+    const { rows } = await ok(lab, 'key.list', { limit: 1000, atMs, ...query })
+    return rows.map((row) => [row.key, ...[...row.holders].sort()])
+  }
+  expect(await holders({ of })).toEqual(await holders({}))
+
+  await ok(lab, 'node.hang', { node: id })
+  expect(nodeOf(lab, id).state).toBe('hung')
+  await settled(lab, 3)
+  await ok(lab, 'node.resume', { node: id })
+  await settled(lab, 4)
+
+  // Killed by somebody else: the lab sees it all the same.
+  process.kill(pid, 'SIGKILL')
+  await vi.waitFor(() => expect(nodeOf(lab, id).state).toBe('crashed'), { interval: 5 })
+  expect(nodeOf(lab, id).reason).toBe('process ended: SIGKILL')
+  await settled(lab, 3)
+  // Others have copies.
+  await keysSettled(lab, 60)
+  expect(lab.model.health.lostKeys).toBe(0)
+  // What changes while its process starts holds for it too, and it starts once.
+  const [back, again] = await Promise.all([
+    ok(lab, 'node.restart', { node: id }),
+    refusal(lab, 'node.restart', { node: id }),
+    ok(lab, 'settings.set', { replicas: 2 })
+  ])
+  expect(again.code).toBe('conflict')
+  await expect.poll(() => new Set(nodeOf(lab, id).views?.map(({ members }) => members.length))).toEqual(new Set([2]))
+  expect([back.node.id, back.node.port, back.node.process?.pid === pid]).toEqual([id, node.port, false])
+  await settled(lab, 4)
+  await ok(lab, 'node.leave', { node: id })
+  expect(nodeOf(lab, id).state).toBe('left')
+  await settled(lab, 3)
+  await ok(lab, 'node.forget', { node: id })
+  expect(lab.model.nodes.size).toBe(3)
+  expect(listener.gaps()).toEqual([])
+})
+
+test('with one copy, the keys of a process beside several threads are out of reach or lost like any others', async () => {
+  lab = processLab(undefined, 2, 1)
+  const listener = new Listener(lab)
+  await ok(lab, 'lab.start', { count: 4, ids: ['1', '2', '3', '4'].map((id) => id.repeat(40)), sampleKeys: 60 })
+  const { id: node } = (await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })).node
+  await settled(lab, 5)
+  // Generated keys are new ones, wherever they begin.
+  for (const count of [61, 62, 63, 64]) {
+    await ok(lab, 'key.generate', { count: 1, ...(count % 2 === 0 ? { from: node } : {}) })
+    await keysSettled(lab, count)
+  }
+  // Longer than one piece of the line that the lab hears the process by.
+  const value = { encoding: 'utf8', data: 'v'.repeat(1_048_576) } as const
+  await ok(lab, 'key.put', { key: 'large', value })
+  await keysSettled(lab, 65)
+  await ok(lab, 'node.hang', { node })
+  const held = (await ok(lab, 'key.list', { node })).rows.map(({ key }) => key)
+  expect(held).toContain('large')
+  await expect.poll(() => lab.model.health.lostBy).toEqual({ hung: held.length })
+  expect((await ok(lab, 'snapshot.export', {})).keys).toHaveLength(65)
+  expect((await ok(lab, 'node.crash', { node })).keysLost).toBe(held.length)
+  await ok(lab, 'node.forget', { node })
+  expect((await ok(lab, 'losses.list', {})).rows.map(({ key }) => key).sort()).toEqual(held)
+  await keysSettled(lab, 65 - held.length)
+  expect([lab.model.nodes.size, listener.gaps()]).toEqual([4, []])
+})
+
+test('a process has no disk, so it hands its keys over when a lab with a data folder ends', async () => {
+  const open = () => processLab(undefined, 1, 1, join(outDir, 'data'))
+  lab = open()
+  await ok(lab, 'lab.start', { count: 1, ids: ['1'.repeat(40)], sampleKeys: 20 })
+  await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })
+  await lab.close()
+  lab = open()
+  await ok(lab, 'lab.reopen', {})
+  expect((await ok(lab, 'key.list', {})).total).toBe(20)
+})
+
+test('a ring of processes alone answers, and ends with its lab, one that stands still included', async () => {
+  lab = processLab()
+  // All at once: one of them begins the ring.
+  const nodes = await Promise.all([1, 2, 3].map(async () => (await ok(lab, 'node.add', { process: true })).node))
+  await settled(lab, 3)
+  const put = await ok(lab, 'key.put', { key: 'k', value: { encoding: 'utf8', data: 'v' } })
+  expect(put.ok).toBe(true)
+  expect(await ok(lab, 'key.get', { key: 'k' })).toMatchObject({ value: { data: 'v' } })
+  const [first] = nodes
+  await ok(lab, 'node.hang', { node: first!.id })
+  const pids = nodes.map((node) => node.process?.pid ?? 0)
+  await lab.close()
+  expect(pids.filter(isAlive)).toEqual([])
+})
+
+test('a ring of processes ends with its command: killed, one of them that stands still included, or asked to stop', async () => {
+  lab = processLab()
+  const ring = async (): Promise<{ command: ChildProcess; pids: number[] }> => {
+    const command = spawn(process.execPath, [join(outDir, 'cli.cjs'), 'ring', '3', '--json'], { stdio: 'pipe' })
+    commands.push(command)
+    const pids: number[] = []
+    for await (const line of createInterface(command.stdout)) {
+      const told = JSON.parse(line) as { event: string; pid: number }
+      if (told.event === 'running') pids.push(told.pid)
+      if (told.event === 'ring') break
+    }
+    expect([pids.length, pids.every(isAlive)]).toEqual([3, true])
+    return { command, pids }
+  }
+  const gone = (pids: number[]) => vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]))
+  const killed = await ring()
+  process.kill(killed.pids[1]!, 'SIGSTOP')
+  killed.command.kill('SIGKILL')
+  await gone(killed.pids)
+  const asked = await ring()
+  const code = new Promise((resolve) => asked.command.on('exit', resolve))
+  asked.command.kill('SIGTERM')
+  expect(await code).toBe(0)
+  await gone(asked.pids)
+})
+
+test('a process that does not come up says why with its last lines, and leaves no row', async () => {
+  lab = processLab(['-e', 'console.error("no such luck"); process.exit(3)', '--'])
+  expect(await refusal(lab, 'node.add', { process: true })).toEqual({
+    code: 'unavailable',
+    message: 'process ended: exit code 3: no such luck'
+  })
+  expect(lab.model.nodes.size).toBe(0)
+})

@@ -1,0 +1,83 @@
+/** What a released version stored opens, whole: each file in `released/` was written by the commit that its name says. */
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { startRing } from '../../api/start-ring'
+import { InlineHost } from '../../host/inline-host'
+import { createLab, type CreateLabOptions } from '../create-lab'
+import type { Lab } from '../lab'
+import { ok, PROTO_DIR, settled } from './testing'
+
+const RELEASED = join(import.meta.dirname, 'released')
+const parent = mkdtempSync(join(tmpdir(), 'torus-lab-released-'))
+let lab: Lab
+afterEach(() => lab.close())
+afterAll(() => rmSync(parent, { recursive: true, force: true }))
+
+function labOf(options: Partial<CreateLabOptions>): void {
+  lab = createLab({ connect: (host) => new InlineHost(host), protoDir: PROTO_DIR, ...options })
+}
+
+/** A copy of what was stored, for the lab to go on with. */
+function copyOf(name: string): string {
+  const copy = join(parent, name)
+  cpSync(join(RELEASED, name), copy, { recursive: true })
+  return copy
+}
+
+test.each([
+  { name: 'snapshot-07bffec.torus.json', version: 1, nodes: 3, keys: 12, hasRecord: false },
+  { name: 'snapshot-b89f95e.torus.json', version: 2, nodes: 2, keys: 5, hasRecord: true }
+])('$name is read and restored', async ({ name, version, nodes, keys, hasRecord }) => {
+  labOf({})
+  const text = readFileSync(join(RELEASED, name), 'utf8')
+  const read = await ok(lab, 'snapshot.read', { text })
+  expect(read).toMatchObject({ snapshot: { version, keys: { length: keys } }, state: { nodes: { length: nodes } } })
+  expect([read.warning, read.flaws, read.record?.flaws]).toEqual([undefined, undefined, hasRecord ? [] : undefined])
+  expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(nodes)
+  await vi.waitFor(() => expect(lab.model.keys).toBe(keys))
+  for (const { key, value } of read.snapshot.keys) expect((await ok(lab, 'key.get', { key })).value?.data).toBe(value)
+})
+
+test('settings and the record of a run', async () => {
+  labOf({ settingsFolder: copyOf('settings-b89f95e') })
+  const { kept, problem } = await ok(lab, 'settings.get', {})
+  expect(problem).toBeNull()
+  expect(kept).toMatchObject({ nodes: 5, sampleKeys: 7, keepData: false, keepRecord: true, replicas: 2 })
+  const { runs } = await ok(lab, 'record.kept', {})
+  const run = runs.map((one) => one.run).find((name) => name.startsWith('2026-12-21T06'))
+  const { snapshot, record } = await ok(lab, 'record.open', { run: run ?? '' })
+  expect(record.flaws).toEqual([])
+  expect(snapshot.nodes).toHaveLength(3)
+  const { value } = await ok(lab, 'key.history', { key: 'colour', atMs: record.toMs, of: record.of })
+  expect(value?.data).toBe('blue')
+})
+
+test('a data folder', async () => {
+  labOf({ dataDir: copyOf('data-b89f95e') })
+  expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with what they kept.')
+  const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
+  for (let i = 0; i < 59; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
+  expect(await valueOf('key-59')).toBeUndefined()
+  expect(lab.model.keys).toBe(59)
+})
+
+test('a data folder with Raft state and virtual nodes', async () => {
+  labOf({ dataDir: copyOf('data-d537b15') })
+  await startRing(lab, { nodes: 0, sampleKeys: 0 })
+  const { nodes } = await settled(lab, 6)
+  const machines = Object.fromEntries(nodes.map(({ id, machine }) => [id.slice(0, 4), machine]))
+  expect(machines).toEqual({ '1fcb': 'm1', e6d3: 'm1', e87c: 'm2', f229: 'm2', '0efa': 'm3', '1d1f': 'm3' })
+
+  const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
+  for (let i = 0; i < 19; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
+  expect(await valueOf('key-19')).toBeUndefined()
+
+  const setting = async (name: string) =>
+    (await ok(lab, 'node.order', { node: '1fcb', order: { raft: { do: 'get', name } } })).answer.found
+  await vi.waitFor(async () => expect(await setting('config/colour')).toMatchObject([{ value: 'red' }]))
+  expect(await setting('config/size')).toMatchObject([{ value: '7' }])
+  const members = lab.model.state().nodes.filter(({ services }) => services?.raft !== undefined)
+  expect(members.map(({ id }) => id.slice(0, 4)).sort()).toEqual(['0efa', '1fcb', 'e87c'])
+})

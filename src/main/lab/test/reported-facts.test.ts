@@ -1,0 +1,58 @@
+/** What a ring of real nodes tells of itself beside its state: who was asked, what is held for whom, what moved and why. */
+import { afterEach, expect, test, vi } from 'vitest'
+import type { Lab } from '../lab'
+import { inlineLab, ok, settled } from './testing'
+
+const PATIENCE = { timeout: 20_000, interval: 5 }
+
+let lab: Lab
+afterEach(() => lab.close())
+
+test('transfers, requests, held messages and faults say what the window has to know', async () => {
+  // Copies that a busy machine keeps waiting would count as late.
+  lab = inlineLab({ replicas: 3, rpcTimeoutMs: 10_000 })
+  await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
+  await settled(lab, 4)
+  const { node } = await ok(lab, 'node.add', {})
+  await settled(lab, 5)
+  await vi.waitFor(() => {
+    const gained = lab.model.state().transfers.filter(({ to, cause }) => to === node.id && cause === 'join')
+    expect(gained.map(({ brings, end }) => [brings, end])).toContainEqual(['ownership', node.id])
+  })
+
+  const put = await ok(lab, 'key.put', { key: 'apple', value: { encoding: 'utf8', data: 'red' } })
+  // A read that meets a question of the new views shares it, and has none of its own to tell of.
+  const reads: string[] = []
+  await vi.waitFor(async () => {
+    reads.push((await ok(lab, 'key.get', { key: 'apple', from: node.id })).lookup)
+    const told = await Promise.all(reads.map((lookup) => ok(lab, 'record.lookup', { lookup })))
+    const copies = told.map(({ asked = [], owner }) =>
+      asked.filter(({ role }) => role === 'copy').map(({ by, answer }) => [by === owner, answer])
+    )
+    expect(copies).toContainEqual([
+      [true, 'answered'],
+      [true, 'answered']
+    ])
+  }, PATIENCE)
+
+  await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request', count: 1 }] })
+  // Whoever owns the key may have heard of its copies a moment ago, and asks nobody.
+  const asker = lab.model.live().find(({ id }) => id !== put.owner)?.id ?? ''
+  const got = ok(lab, 'key.get', { key: 'apple', from: asker })
+  await vi.waitFor(() => expect(lab.model.held).toHaveLength(1), PATIENCE)
+  const [held] = lab.model.held
+  expect(held?.request).toEqual({ op: 'get', key: 'apple', target: put.target, origin: asker })
+  await ok(lab, 'held.decide', { decision: 'deliver' })
+  expect((await got).trace).toBe(held?.trace?.trace)
+
+  await ok(lab, 'fault.set', { faults: [{ kind: 'duplicate', from: null, to: null, percent: 50 }] })
+  await vi.waitFor(() => {
+    const { messages = 0, of = 0 } = lab.model.faults[0]?.touched ?? {}
+    expect([messages > 0, messages < of]).toEqual([true, true])
+  }, PATIENCE)
+  await ok(lab, 'fault.clear', {})
+
+  await ok(lab, 'node.crash', { node: node.id })
+  expect(await ok(lab, 'node.forgetAll', {})).toEqual({ forgotten: 1 })
+  expect(lab.model.state().nodes).toHaveLength(4)
+})

@@ -1,0 +1,329 @@
+/**
+ * Whatever fails or takes the lab's place, what its nodes keep on disk is there afterwards: 300 keys in the folders of four
+ * nodes, with one copy of each and with three.
+ */
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ClassicLevel } from 'classic-level'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { startRing } from '../../api/start-ring'
+import { startLessonRing } from '../../../shared/formats/lesson-run'
+import { expectAll, expectKept, idsIn, KeptRings, missingIn } from './data-folder-testing'
+import type { Lab } from '../lab'
+import { shippedLessons } from '../lessons/shipped'
+import { FailingHost, ok, refusal, send } from './testing'
+
+const rings = new KeptRings(startRing)
+/** A snapshot of another ring, with two nodes and 20 keys. */
+let otherRing = ''
+
+/** A node that is down: the lab has its keys on disk alone. Returns what brings it back. */
+async function withOneDown(lab: Lab): Promise<() => Promise<void>> {
+  const node = [...lab.model.nodes.values()].reduce((most, one) => (one.keys > most.keys ? one : most)).id
+  expect((await ok(lab, 'node.crash', { node })).node.kept).toBeGreaterThan(0)
+  return async () => {
+    await ok(lab, 'node.restart', { node })
+    await expectAll(lab)
+  }
+}
+
+beforeAll(async () => {
+  for (const replicas of [1, 3]) await rings.make(replicas)
+  const lab = rings.lab(join(rings.parent, 'other'), 1)
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 20 })
+  otherRing = JSON.stringify(await ok(lab, 'snapshot.export', {}))
+  await rings.close()
+})
+afterEach(async () => {
+  FailingHost.next = []
+  await rings.close()
+})
+afterAll(() => rings.end())
+
+describe.each([1, 3])('with copies: %i', (replicas) => {
+  test.each(['gone', 'nonsense'])(
+    'the first file of a folder is %s: it is mended, and set aside as it was',
+    async (how) => {
+      const folder = rings.folder(replicas)
+      const [node = ''] = idsIn(folder)
+      const place = join(folder, 'nodes', node)
+      if (how === 'gone') rmSync(join(place, 'CURRENT'))
+      else writeFileSync(join(place, 'CURRENT'), how)
+      const lab = rings.lab(folder, replicas)
+      const said = await rings.open(lab)
+      expect(said).toContain('4 nodes are back with what they kept.')
+      expect(said).toContain(`set aside as ${place}.damaged-1; what can be read of it goes on.`)
+      await expectAll(lab)
+      await expectKept(rings, folder, replicas)
+    }
+  )
+
+  test('a folder of which nothing can be read: the node begins empty, and it is told what is missing', async () => {
+    const folder = rings.folder(replicas)
+    const [node = ''] = idsIn(folder)
+    const place = join(folder, 'nodes', node)
+    for (const name of readdirSync(place)) writeFileSync(join(place, name), 'nonsense')
+    const lab = rings.lab(folder, replicas)
+    expect(await rings.open(lab)).toContain(
+      `set aside as ${place}.damaged-1; nothing of it can be read; how many keys are there alone cannot be said.`
+    )
+    if (replicas === 3) return expectAll(lab)
+    await vi.waitFor(async () => expect((await missingIn(lab)).length).toBeLessThan(300))
+  })
+
+  test('records that a disk lost are told, and come back from copies where there are any', async () => {
+    const folder = rings.folder(replicas)
+    const [node = ''] = idsIn(folder)
+    const place = join(folder, 'nodes', node)
+    const log = readdirSync(place).find((name) => name.endsWith('.log')) ?? ''
+    const bytes = readFileSync(join(place, log))
+    const middle = Math.floor(bytes.length / 2)
+    writeFileSync(join(place, log), bytes.fill(0x55, middle, middle + 100))
+    const lab = rings.lab(folder, replicas)
+    const said = await rings.open(lab)
+    expect(said).toContain(`Node ${node.slice(0, 4)}: records missing on disk: `)
+    if (replicas === 1) {
+      const missing = Number(/missing on disk: (\d+) of/.exec(said)?.[1])
+      return vi.waitFor(async () => expect(await missingIn(lab)).toHaveLength(missing))
+    }
+    await expectAll(lab)
+    await vi.waitFor(() => expect(lab.model.state().copies).toMatchObject({ wanted: 3, short: 0 }))
+    await expectKept(rings, folder, replicas)
+  })
+
+  test('a folder that another program has open comes back when it is free, in the same run', async () => {
+    const folder = rings.folder(replicas)
+    const [, node = ''] = idsIn(folder)
+    const program = new ClassicLevel(join(folder, 'nodes', node))
+    await program.open()
+    const lab = rings.lab(folder, replicas)
+    const said = await rings.open(lab)
+    expect(said).toContain(`is left out: data folder is in use: ${join(folder, 'nodes', node)}; `)
+    const missing = Number(/ (\d+) keys are there alone, and out of reach\./.exec(said)?.[1])
+    // Those of the others are read once their ranges are served again.
+    if (replicas === 1) await vi.waitFor(async () => expect(await missingIn(lab)).toHaveLength(missing))
+    else {
+      expect(said).toContain('the other nodes have all its keys.')
+      await expectAll(lab)
+    }
+    expect(lab.model.nodes.get(node)).toMatchObject({
+      state: 'failed',
+      kept: replicas === 1 ? missing : expect.any(Number)
+    })
+    expect(await refusal(lab, 'node.restart', { node })).toMatchObject({ code: 'conflict' })
+    await program.close()
+    await ok(lab, 'node.restart', { node })
+    await expectAll(lab)
+    await expectKept(rings, folder, replicas)
+  })
+
+  test('a start that fails for all, and one that the end of the lab cuts short, leave everything', async () => {
+    const folder = rings.folder(replicas)
+    const others = idsIn(folder).map((node) => new ClassicLevel(join(folder, 'nodes', node)))
+    await Promise.all(others.map((other) => other.open()))
+    const lab = rings.lab(folder, replicas)
+    expect(await rings.open(lab)).toContain('The ring did not start: data folder is in use')
+    expect(lab.model.nodes.size).toBe(0)
+    await Promise.all(others.map((other) => other.close()))
+    for (const afterMs of [0, 5, 20, 50, 100]) {
+      const cut = rings.lab(folder, replicas)
+      const opening = rings.open(cut)
+      await new Promise((resolve) => setTimeout(resolve, afterMs))
+      await cut.close()
+      await opening
+    }
+    await expectKept(rings, folder, replicas)
+  })
+
+  test('more nodes that cannot start take nobody along', async () => {
+    const folder = rings.folder(replicas)
+    const lab = rings.lab(folder, replicas)
+    await rings.open(lab)
+    const [taken = ''] = idsIn(folder)
+    await refusal(lab, 'lab.start', { count: 3, ids: ['1'.repeat(40), taken] })
+    const { port } = lab.model.nodes.get(taken) ?? {}
+    await refusal(lab, 'node.add', { id: '2'.repeat(40), port })
+    await expectAll(lab)
+    await expectKept(rings, folder, replicas)
+  })
+
+  test('a lesson runs beside what is kept, whether it is closed or cut short', async () => {
+    const folder = rings.folder(replicas)
+    const lab = rings.lab(folder, replicas)
+    await rings.open(lab)
+    const bringUp = await withOneDown(lab)
+    const [lesson] = shippedLessons()
+    const io = {
+      ask: send.bind(null, lab) as never,
+      sleep: (ms: number) => new Promise<void>((r) => setTimeout(r, ms))
+    }
+    await startLessonRing(io, lesson!)
+    expect(lab.model.state().aside).toMatchObject({ nodes: 3, down: expect.any(Number) })
+    await ok(lab, 'node.add', {})
+    expect(idsIn(folder)).toHaveLength(4)
+    expect(await ok(lab, 'lab.reopen', {})).toMatchObject({ nodes: { length: 3 }, down: 1 })
+    expect(lab.model.state().aside).toBeUndefined()
+    expect([...lab.model.nodes.keys()].sort()).toEqual(idsIn(folder))
+    await bringUp()
+    await startLessonRing(io, lesson!)
+    await expectKept(rings, folder, replicas)
+  })
+
+  test('a scenario runs beside what is kept, and that comes back', async () => {
+    const folder = rings.folder(replicas)
+    const lab = rings.lab(folder, replicas)
+    await rings.open(lab)
+    const play = async (steps: object[]) => {
+      await ok(lab, 'scenario.run', { text: JSON.stringify({ name: 'mine', nodes: 3, steps }), confirm: true })
+      await vi.waitFor(() => expect(lab.model.scenario?.state).not.toBe('running'))
+      return lab.model.scenario?.state
+    }
+    const [down = ''] = idsIn(folder)
+    const { kept } = (await ok(lab, 'node.crash', { node: down })).node
+    expect(await play([{ crash: 'n0' }, { expect: { live: 2 } }])).toBe('passed')
+    expect(await play([{ expect: { live: 7, withinMs: 100 } }])).toBe('failed')
+    expect(lab.model.state().aside).toMatchObject({ nodes: 3, down: kept })
+    await ok(lab, 'lab.reopen', {})
+    expect(lab.model.nodes.get(down)).toMatchObject({ state: 'crashed', kept })
+    await ok(lab, 'node.restart', { node: down })
+    await expectAll(lab)
+    await play([{ crash: 'n0' }])
+    await expectKept(rings, folder, replicas)
+  })
+})
+
+test('with nodes in several threads it is the same', async () => {
+  const folder = rings.folder(1)
+  const [node = ''] = idsIn(folder)
+  const program = new ClassicLevel(join(folder, 'nodes', node))
+  await program.open()
+  const lab = rings.lab(folder, 1, { threads: 2 })
+  expect(await rings.open(lab)).toContain('is left out: data folder is in use')
+  await program.close()
+  await ok(lab, 'node.restart', { node })
+  await ok(lab, 'lab.reset', { confirm: true, aside: true })
+  await ok(lab, 'lab.start', { count: 6, sampleKeys: 10 })
+  await ok(lab, 'lab.reopen', {})
+  await expectAll(lab)
+  FailingHost.next = ['bulk']
+  await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })
+  await expectAll(lab)
+  await expectKept(rings, folder, 1)
+})
+
+test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
+  'a restore that fails at %s brings everything back',
+  async (step) => {
+    const folder = rings.folder(1)
+    const lab = rings.lab(folder, 1)
+    await rings.open(lab)
+    const bringUp = await withOneDown(lab)
+    FailingHost.next = [step]
+    expect((await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })).message).toMatch(
+      /failed on purpose.*; the ring of before is back: 3 nodes, \d+ keys$/
+    )
+    expect([...lab.model.nodes.keys()].sort()).toEqual(idsIn(folder))
+    await bringUp()
+    await expectKept(rings, folder, 1)
+  }
+)
+
+test('a restore that finds the remains of an older one is refused, and everything is there', async () => {
+  const folder = rings.folder(1)
+  mkdirSync(join(folder, 'nodes.before', 'a1'), { recursive: true })
+  const lab = rings.lab(folder, 1)
+  await rings.open(lab)
+  const bringUp = await withOneDown(lab)
+  expect((await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })).message).toContain(
+    `folder is in the way: ${join(folder, 'nodes.before')}; the ring of before is back: 3 nodes`
+  )
+  await bringUp()
+  await expectKept(rings, folder, 1)
+})
+
+test('a restore that the end of the lab cuts short leaves one of both rings whole', async () => {
+  for (const afterMs of [5, 50, 150, 400]) {
+    const folder = rings.folder(1)
+    const lab = rings.lab(folder, 1)
+    await rings.open(lab)
+    const restoring = send(lab, 'snapshot.restore', { text: otherRing, confirm: true })
+    await new Promise((resolve) => setTimeout(resolve, afterMs))
+    await lab.close()
+    const { ok: isRestored } = await restoring
+    if (!isRestored) {
+      await expectKept(rings, folder, 1)
+      continue
+    }
+    const next = rings.lab(folder, 1)
+    expect(await rings.open(next)).toBe('2 nodes are back with what they kept.')
+    await vi.waitFor(() => expect(next.model.keys).toBe(20))
+  }
+})
+
+test('a ring that was restored takes the place of the old one, and what lay beside that stays', async () => {
+  const folder = rings.folder(1)
+  const before = idsIn(folder)
+  cpSync(join(folder, 'nodes', before[0]!), join(folder, 'nodes', `${before[0]}.damaged-1`), { recursive: true })
+  const lab = rings.lab(folder, 1)
+  await rings.open(lab)
+  const { nodes } = await ok(lab, 'snapshot.restore', { text: otherRing, confirm: true })
+  expect(readdirSync(join(folder, 'nodes')).sort()).toEqual([...nodes, `${before[0]}.damaged-1`].sort())
+  expect(existsSync(join(folder, 'nodes.before'))).toBe(false)
+  await lab.close()
+  const next = rings.lab(folder, 1)
+  expect(await rings.open(next)).toBe('2 nodes are back with what they kept.')
+  await vi.waitFor(() => expect(next.model.keys).toBe(20))
+})
+
+test('a restore deletes no ring that the lab has not shown', async () => {
+  const folder = rings.folder(1)
+  const unseen = idsIn(folder).map((id) => `${id}.forgotten-1`)
+  await ok(rings.lab(folder, 1), 'snapshot.restore', { text: otherRing, confirm: true })
+  expect(readdirSync(join(folder, 'nodes'))).toEqual(expect.arrayContaining(unseen))
+})
+
+test('what is left of a scenario is not done to the ring that took its place', async () => {
+  const lab = rings.lab(rings.folder(1), 1)
+  await rings.open(lab)
+  // The wait ends when another ring comes.
+  const steps = [{ after: 600_000, delete: ['user:0001'] }]
+  await ok(lab, 'scenario.run', { text: JSON.stringify({ name: 'mine', nodes: 3, steps }), confirm: true })
+  await vi.waitFor(() => expect(lab.model.state()).toMatchObject({ aside: { nodes: 4 }, health: { live: 3 } }))
+  // The lab is busy with the scenario's ring for a moment longer.
+  await vi.waitFor(() => ok(lab, 'snapshot.restore', { text: otherRing, confirm: true }))
+  await vi.waitFor(() => expect(lab.model.scenario?.state).toBe('failed'))
+  expect(lab.model.scenario?.failures.join()).toContain('another ring has taken the place')
+  expect(lab.model.keys).toBe(20)
+})
+
+test('forgetting a node deletes its keys on a word alone', async () => {
+  const folder = rings.folder(1)
+  const lab = rings.lab(folder, 1)
+  await rings.open(lab)
+  const [one = '', other = ''] = idsIn(folder)
+  for (const node of [one, other]) {
+    await ok(lab, 'node.crash', { node })
+    expect(lab.model.nodes.get(node)?.kept).toBeGreaterThan(0)
+  }
+  await ok(lab, 'node.forget', { node: one })
+  await ok(lab, 'node.forget', { node: other, confirm: true })
+  expect(readdirSync(join(folder, 'nodes')).filter((name) => name.startsWith(one))).toEqual([`${one}.forgotten-1`])
+  expect(existsSync(join(folder, 'nodes', other))).toBe(false)
+  const told = lab.model.record
+    .page(Infinity, 1000)
+    .events.flatMap((event) => (event.type === 'error' ? event.text : []))
+  expect(told).toContain(`records of ${one} stay on disk: ${join(folder, 'nodes', one)}.forgotten-1`)
+})
+
+test('a reset deletes what its ring keeps, and nothing that another program has open', async () => {
+  const folder = rings.folder(1)
+  const [node = ''] = idsIn(folder)
+  const program = new ClassicLevel(join(folder, 'nodes', node))
+  await program.open()
+  const lab = rings.lab(folder, 1)
+  await rings.open(lab)
+  await ok(lab, 'lab.reset', { confirm: true })
+  await program.close()
+  expect(readdirSync(join(folder, 'nodes'))).toEqual([node])
+  expect(await ok(lab, 'lab.reopen', {})).toEqual({ nodes: [], down: 0 })
+})

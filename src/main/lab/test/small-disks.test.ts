@@ -1,0 +1,117 @@
+/**
+ * Disks that are full, or take no files: what lies there stays, whoever writes hears why it cannot be, and with room again
+ * everything goes on. On file systems of their own, which only root may mount.
+ */
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { startRing } from '../../api/start-ring'
+import { openDiskStore } from '../../store/disk-store'
+import { clear, fill, SmallDisks } from '../../store/test/small-disks-testing'
+import { expectAll, expectKept, idsIn, KeptRings } from './data-folder-testing'
+import { ok, refusal } from './testing'
+
+const rings = new KeptRings(startRing)
+const disks = new SmallDisks()
+const smallDisk = (options: string): string => disks.make(options)
+
+function useUpFiles(disk: string): void {
+  mkdirSync(join(disk, 'files'))
+  expect(() => {
+    for (let i = 0; ; i++) writeFileSync(join(disk, 'files', String(i)), '')
+  }).toThrow('ENOSPC')
+}
+
+const remount = (disk: string, how: 'ro' | 'rw'): void => void execFileSync('mount', ['-o', `remount,${how}`, disk])
+
+/** Each with what brings it about, what ends it, and what the sentence says. */
+const TROUBLES: [string, (disk: string) => void, (disk: string) => void, RegExp][] = [
+  ['full', fill, clear, /No space left on device \(make room there/],
+  ['nearly full', (disk) => fill(disk, 24_576), clear, /No space left on device \(make room there/],
+  [
+    'out of files',
+    useUpFiles,
+    (disk) => rmSync(join(disk, 'files'), { recursive: true }),
+    /No space left on device \(make room there/
+  ],
+  [
+    'read-only',
+    (disk) => remount(disk, 'ro'),
+    (disk) => remount(disk, 'rw'),
+    /Read-only file system \(make it writable\)/
+  ]
+]
+
+describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody may mount one)', () => {
+  beforeAll(async () => {
+    for (const replicas of [1, 3]) await rings.make(replicas)
+  })
+  afterEach(() => rings.close())
+  afterAll(async () => {
+    await rings.close()
+    disks.end()
+    await rings.end()
+  })
+
+  describe.each([1, 3])('with copies: %i', (replicas) => {
+    test.each(TROUBLES)('a start on a disk that is %s leaves all for the next one', async (_, begin, end, why) => {
+      const disk = smallDisk('size=4m,nr_inodes=400')
+      const folder = rings.folder(replicas, join(disk, 'data'))
+      const nodes = readdirSync(join(folder, 'nodes'))
+      begin(disk)
+      for (const _again of [1, 2]) {
+        expect(await rings.open(rings.lab(folder, replicas))).toMatch(why)
+        await rings.close()
+        expect(readdirSync(join(folder, 'nodes'))).toEqual(nodes)
+      }
+      end(disk)
+      await expectKept(rings, folder, replicas)
+    })
+
+    test('a ring whose disk fills up answers that it is unavailable, and why; then it goes on', async () => {
+      const disk = smallDisk('size=4m')
+      const folder = rings.folder(replicas, join(disk, 'data'))
+      const lab = rings.lab(folder, replicas)
+      await rings.open(lab)
+      await expectAll(lab)
+      fill(disk)
+      const value = { encoding: 'utf8' as const, data: 'x'.repeat(20_000) }
+      const refused = await refusal(lab, 'key.put', { key: 'large', value })
+      expect(refused).toMatchObject({
+        code: 'unavailable',
+        message: expect.stringMatching(/^disk takes no writes: .*make room/)
+      })
+      await expectAll(lab)
+      clear(disk)
+      await vi.waitFor(() => ok(lab, 'key.put', { key: 'large', value }), { interval: 100 })
+      await expectKept(rings, folder, replicas)
+    })
+  })
+
+  test('a folder that was begun on a full disk is no obstacle later', async () => {
+    const disk = smallDisk('size=1m')
+    const openOne = (name: string) => openDiskStore(join(disk, name), 'a1', { onTrouble: () => undefined })
+    const begun = new Set<string>()
+    for (let leftBytes = 0; leftBytes <= 12_288; leftBytes += 4096) {
+      const name = `node-${leftBytes}`
+      fill(disk, leftBytes)
+      await expect(openOne(name)).rejects.toMatchObject({ why: 'trouble' })
+      begun.add(readdirSync(join(disk, name)).sort().join())
+      clear(disk)
+      await (await openOne(name)).store.end()
+    }
+    // It was given up at different steps.
+    expect(begun.size).toBeGreaterThan(1)
+  })
+
+  test('a lab without room begins nothing, and with room all of it', async () => {
+    const disk = smallDisk('size=1m')
+    const folder = join(disk, 'data')
+    fill(disk)
+    const lab = rings.lab(folder, 1)
+    expect(await refusal(lab, 'lab.start', { count: 4, sampleKeys: 20 })).toMatchObject({ code: 'unavailable' })
+    clear(disk)
+    expect((await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })).nodes.sort()).toEqual(idsIn(folder))
+  })
+})

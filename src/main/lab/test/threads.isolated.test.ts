@@ -1,0 +1,205 @@
+/** One ring over several threads does what it does in one: its keys, losses and past are those of the whole ring. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, expect, test, vi } from 'vitest'
+import type { LabEvent } from '../../../shared/events'
+import { LabFailure } from '../../host/failure'
+import { InlineHost } from '../../host/inline-host'
+import type { FoundingStep, HostConnection, HostOptions } from '../../host/protocol'
+import { threadsFor } from '../../host/pool/thread-count'
+import { createLab } from '../create-lab'
+import type { Lab } from '../lab'
+import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from './testing'
+
+/** A host whose end can be brought about. */
+class MortalHost extends InlineHost {
+  private readonly onEnd: ((reason: string) => void)[] = []
+
+  override onExit(listener?: (reason: string) => void): void {
+    if (listener !== undefined) this.onEnd.push(listener)
+  }
+
+  async die(): Promise<void> {
+    await this.close()
+    for (const listener of this.onEnd) listener('out of memory')
+  }
+}
+
+/** What a host does where a test puts nothing in its way. */
+const callInline = InlineHost.prototype.call
+
+const isJoining = (event: LabEvent): boolean => event.type === 'node-state' && event.after === 'joining'
+
+const closing: (() => Promise<unknown>)[] = []
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close()
+})
+
+function labOver(
+  threads: number,
+  more: { replicas?: number; dataDir?: string } = {}
+): { lab: Lab; hosts: MortalHost[] } {
+  const hosts: MortalHost[] = []
+  const connect = (options: HostOptions): HostConnection => {
+    const host = new MortalHost(options)
+    hosts.push(host)
+    return host
+  }
+  const { replicas = 1, dataDir } = more
+  const settings = { stabilizeIntervalMs: 300, replicas }
+  const lab = createLab({ connect, protoDir: PROTO_DIR, threads, settings, dataDir })
+  closing.push(() => lab.close())
+  return { lab, hosts }
+}
+
+test('a small ring has one thread, a large one as many as there are processors, and never two nodes the same place', () => {
+  expect(threadsFor('auto', 64, 160)).toBe(1)
+  expect(threadsFor(3, 2, 160)).toBe(2)
+  expect(threadsFor(3, 100, 16)).toBe(1)
+  expect(threadsFor(undefined, 1000, 160)).toBe(1)
+})
+
+test('keys that move between threads are lost nowhere, and counted once', async () => {
+  const { lab, hosts } = labOver(2)
+  const listener = new Listener(lab)
+  const { nodes } = await ok(lab, 'lab.start', { count: 6, sampleKeys: 80 })
+  expect([nodes.length, hosts.length]).toEqual([6, 2])
+  await settled(lab, 6)
+  await keysSettled(lab, 80)
+  const { node } = await ok(lab, 'node.add', {})
+  await settled(lab, 7)
+  await ok(lab, 'node.leave', { node: nodes[0]! })
+  await settled(lab, 6)
+  await keysSettled(lab, 80)
+  expect((await ok(lab, 'key.list', { limit: 1000 })).rows).toHaveLength(80)
+  expect(lab.model.health.lostKeys).toBe(0)
+
+  // What a crash costs is lost until somebody writes it again, in whichever thread it lies then.
+  const held = await ok(lab, 'key.list', { node: node.id, limit: 1000 })
+  const { keysLost } = await ok(lab, 'node.crash', { node: node.id })
+  expect(keysLost).toBe(held.total)
+  await settled(lab, 5)
+  expect(lab.model.health.lostKeys).toBe(keysLost)
+  for (const { key } of held.rows) await ok(lab, 'key.put', { key, value: { encoding: 'utf8', data: 'again' } })
+  await vi.waitFor(() => expect(lab.model.state().health.lostKeys).toBe(0), { interval: 5 })
+  await keysSettled(lab, 80)
+  expect(listener.gaps()).toEqual([])
+})
+
+test('a ring that begins with many nodes is founded by those of all threads together, and nobody joins it', async () => {
+  const { lab, hosts } = labOver(2, { replicas: 3 })
+  const listener = new Listener(lab)
+  const { nodes } = await ok(lab, 'lab.start', { count: 66, sampleKeys: 0 })
+  expect([nodes.length, hosts.length]).toEqual([66, 2])
+  await settled(lab, 66)
+  expect(listener.batches.flatMap(({ events }) => events.filter(isJoining))).toEqual([])
+  expect(lab.model.state().health.lostKeys).toBe(0)
+})
+
+test('where one thread cannot give its founders their places, none of any thread is left', async () => {
+  const { lab, hosts } = labOver(2)
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
+  await ok(lab, 'lab.reset', { confirm: true })
+  const call = vi.spyOn(MortalHost.prototype, 'call').mockImplementation(function (this: MortalHost, op, request) {
+    const isMet = op === 'found' && (request as FoundingStep).step === 'place' && this !== hosts[0]
+    if (isMet) return Promise.reject(new LabFailure('unavailable', 'thread has no room'))
+    return callInline.call(this, op, request) as Promise<never>
+  })
+  expect((await refusal(lab, 'lab.start', { count: 66, sampleKeys: 0 })).message).toBe('thread has no room')
+  call.mockRestore()
+  expect([...lab.model.nodes.keys()]).toEqual([])
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
+  await settled(lab, 3)
+})
+
+test('with several copies each key counts once, and none is lost while one of them is left', async () => {
+  const { lab } = labOver(2, { replicas: 3 })
+  const { nodes } = await ok(lab, 'lab.start', { count: 5, sampleKeys: 40 })
+  await settled(lab, 5)
+  await keysSettled(lab, 40)
+  expect((await ok(lab, 'node.crash', { node: nodes[1]! })).keysLost).toBe(0)
+  await settled(lab, 4)
+  await vi.waitFor(() => expect(lab.model.state().copies?.short).toBe(0), { interval: 10 })
+  expect([lab.model.keys, lab.model.health.lostKeys]).toEqual([40, 0])
+})
+
+test('a thread that ends takes its own nodes with it, and they can come back', async () => {
+  const { lab, hosts } = labOver(2)
+  await ok(lab, 'lab.start', { count: 6, sampleKeys: 60 })
+  await settled(lab, 6)
+  await keysSettled(lab, 60)
+  await hosts[1]!.die()
+  await settled(lab, 3)
+  const down = [...lab.model.nodes.values()].filter(({ state }) => state === 'crashed')
+  expect(down.map(({ reason }) => reason)).toEqual(Array(3).fill('host ended: out of memory'))
+  expect(lab.model.keys + lab.model.health.lostKeys).toBe(60)
+  const put = await ok(lab, 'key.put', { key: 'still', value: { encoding: 'utf8', data: 'here' } })
+  expect(put.ok).toBe(true)
+  await Promise.all(down.map(({ id }) => ok(lab, 'node.restart', { node: id })))
+  await settled(lab, 6)
+  expect([hosts.length, nodeOf(lab, down[0]!.id).port]).toEqual([3, down[0]!.port])
+})
+
+test('a reset leaves one thread that works, whichever of them ended before, and nobody joins by who is gone', async () => {
+  const { lab, hosts } = labOver(2)
+  await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
+  await ok(lab, 'node.add', {})
+  await settled(lab, 5)
+  await hosts[0]!.die()
+  await ok(lab, 'lab.reset', { confirm: true })
+  expect((await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })).nodes).toHaveLength(1)
+  await settled(lab, 1)
+  await keysSettled(lab, 5)
+})
+
+test('keys of the time before there were several threads go with the first one, and whoever asks is told why', async () => {
+  const { lab, hosts } = labOver(2)
+  const { nodes } = await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })
+  await keysSettled(lab, 5)
+  const atMs = lab.model.atMs()
+  await ok(lab, 'node.add', {})
+  await settled(lab, 2)
+  expect([hosts.length, (await ok(lab, 'key.list', { atMs })).total]).toEqual([2, 5])
+  await hosts[0]!.die()
+  await settled(lab, 1)
+  const isGone = async (): Promise<void> =>
+    expect((await refusal(lab, 'key.list', { atMs })).message).toMatch(/ms on; host ended: out of memory\)$/)
+  await isGone()
+  // The thread that takes its place knows as little.
+  await ok(lab, 'node.restart', { node: nodes[0]! })
+  await settled(lab, 2)
+  await isGone()
+})
+
+test('nodes and keys of all threads are there again in the next run, in whichever thread', async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'threads-'))
+  closing.push(() => rm(dataDir, { recursive: true, force: true }))
+  const { lab } = labOver(2, { dataDir })
+  const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 30 })
+  await settled(lab, 4)
+  await ok(lab, 'node.crash', { node: nodes[3]! })
+  await ok(lab, 'node.forget', { node: nodes[3]! })
+  await settled(lab, 3)
+  const { keys } = lab.model
+  await lab.close()
+  const { lab: next } = labOver(1, { dataDir })
+  const again = await ok(next, 'lab.reopen', {})
+  expect([...again.nodes].sort()).toEqual(nodes.slice(0, 3).sort())
+  await settled(next, 3)
+  await keysSettled(next, keys)
+})
+
+test('a task of several threads is one task, and an id is taken in all of them', async () => {
+  const { lab } = labOver(3)
+  const { nodes } = await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
+  const { task } = await ok(lab, 'key.generate', { count: 301, prefix: 'k' })
+  const isDone = (): string | undefined => lab.model.tasks.find((one) => one.task === task.task)?.state
+  await vi.waitFor(() => expect(isDone()).toBe('done'), { interval: 5 })
+  expect(lab.model.tasks.at(-1)).toMatchObject({ done: 301, total: 301 })
+  const { rows } = await ok(lab, 'key.list', { limit: 1000, sort: 'key' })
+  expect(rows.map(({ key }) => key)).toEqual(
+    Array.from({ length: 301 }, (_, i) => `k${String(i + 1).padStart(4, '0')}`)
+  )
+  expect(await refusal(lab, 'node.add', { id: nodes[2]! })).toMatchObject({ code: 'conflict' })
+})

@@ -1,0 +1,65 @@
+/** A data folder without its list of nodes, and folders that hold something else. */
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { startRing } from '../../api/start-ring'
+import { expectAll, expectKept, idsIn, KeptRings } from './data-folder-testing'
+import { ok } from './testing'
+
+const rings = new KeptRings(startRing)
+beforeAll(async () => {
+  for (const replicas of [1, 3]) await rings.make(replicas)
+})
+afterEach(() => rings.close())
+afterAll(() => rings.end())
+
+test.each([
+  [1, 'gone'],
+  [3, 'gone'],
+  [1, 'damaged']
+])('with copies: %i, and its list of nodes %s, a ring is back with all keys, and says so', async (replicas, how) => {
+  const folder = rings.folder(replicas)
+  if (how === 'gone') rmSync(join(folder, 'lab'), { recursive: true })
+  else writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
+  const lab = rings.lab(folder, replicas)
+  const said = await rings.open(lab)
+  expect(said).toContain(
+    '4 nodes are back with what they kept. List of nodes is missing, with the settings of their ring: '
+  )
+  expect(said).toContain(`made anew by the folders of 4 nodes in ${join(folder, 'nodes')}.`)
+  expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
+  await expectAll(lab)
+  await expectKept(rings, folder, replicas)
+})
+
+test('the width of a small circle is found by its keys', async () => {
+  const folder = join(rings.parent, 'small')
+  const small = rings.lab(folder, 1, { settings: { bits: 10 } })
+  await ok(small, 'lab.start', { count: 3, sampleKeys: 20 })
+  await small.close()
+  rmSync(join(folder, 'lab'), { recursive: true })
+  const lab = rings.lab(folder, 1)
+  expect(await rings.open(lab)).toContain('3 nodes are back')
+  expect(lab.model.settings.bits).toBe(10)
+  expect(lab.model.keys).toBe(20)
+})
+
+test('a folder that holds something else is refused, and left as it is', async () => {
+  const folder = join(rings.parent, 'thesis')
+  mkdirSync(join(folder, 'chapters'), { recursive: true })
+  writeFileSync(join(folder, 'thesis.tex'), 'dear')
+  const lab = rings.lab(folder, 1)
+  const why = `folder holds something else: ${folder}: chapters and 1 more (name an empty one, or one that is still to be made)`
+  expect(await rings.open(lab)).toBe(`The ring did not start: ${why}`)
+  expect(readdirSync(folder)).toEqual(['chapters', 'thesis.tex'])
+})
+
+test('notes beside a ring are no obstacle, nor is what a system puts into each disk', async () => {
+  const folder = rings.folder(1)
+  writeFileSync(join(folder, 'notes.txt'), 'mine')
+  await expectKept(rings, folder, 1)
+  const disk = join(rings.parent, 'disk')
+  mkdirSync(join(disk, 'lost+found'), { recursive: true })
+  const { nodes } = await ok(rings.lab(disk, 1), 'lab.start', { count: 2, sampleKeys: 0 })
+  expect(idsIn(disk)).toEqual(nodes.sort())
+})

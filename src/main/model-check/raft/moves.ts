@@ -1,0 +1,226 @@
+/**
+ * Everything that may happen next to a group: the pure steps of `src/main/chord/services/raft`, one question with its answer at a
+ * time, as driver.ts asks them. A request or an answer may be late, which is the same as lost when it never comes. Whoever wants to
+ * stands for election, and everybody listens: what pre-votes and leases keep from happening may happen here.
+ */
+import { answerVote, countVote, stand, voteRequest } from '../../chord/services/raft/election-steps'
+import { type Member, membersOf } from '../../chord/services/raft/log'
+import {
+  answerAppend,
+  answerSnapshot,
+  change,
+  compact,
+  countAppend,
+  type Message,
+  messageTo,
+  propose
+} from '../../chord/services/raft/log-steps'
+import { EMPTY_LOG } from '../../chord/services/raft/log'
+import { type Kept, type Raft, restart } from '../../chord/services/raft/state'
+import { brokenBy, remember } from '../../chord/services/raft/invariants'
+import type { Move as MoveOf } from '../explore'
+import { Names } from '../names'
+import { type Budget, type Late, type Node, seen, type World } from './world'
+
+/** The steps that are checked; mutants change one of them. */
+export interface GroupRules {
+  readonly stand: typeof stand
+  readonly answerVote: typeof answerVote
+  readonly countVote: typeof countVote
+  readonly answerAppend: typeof answerAppend
+  readonly countAppend: typeof countAppend
+  readonly change: typeof change
+  /** What is on the disk when an answer leaves. */
+  keep(before: Kept, raft: Raft): Kept
+}
+
+export const RULES: GroupRules = {
+  stand,
+  answerVote,
+  countVote,
+  answerAppend,
+  countAppend,
+  change,
+  keep: (_before, { group, cell, term, vote, log }) => ({ group, cell, term, vote, log })
+}
+
+type Move = MoveOf<World>
+
+const spend = (world: World, what: keyof Budget): World => ({
+  ...world,
+  left: { ...world.left, [what]: world.left[what] - 1 }
+})
+
+export class Moves {
+  readonly #rules: GroupRules
+  readonly #names = new Names()
+
+  constructor(rules: GroupRules) {
+    this.#rules = rules
+  }
+
+  from(world: World): Move[] {
+    if (world.broken !== '') return []
+    return [...world.nodes.flatMap((node) => this.#of(world, node)), ...this.#comeLate(world)]
+  }
+
+  #of(world: World, node: Node): Move[] {
+    const { id, raft, kept } = node
+    const { left } = world
+    const moves: Move[] = []
+    const may = (what: keyof Budget, name: string, next: Raft): void => {
+      if (left[what] > 0 && next !== raft)
+        moves.push({ name: `${id} ${name}`, world: this.#put(spend(world, what), node, next) })
+    }
+    may('terms', 'stands', this.#rules.stand(raft))
+    may('crashes', 'crashes', restart(kept))
+    may('wipes', 'loses its disk', restart({ ...kept, cell: `${id}2`, term: 0, vote: '', log: EMPTY_LOG }))
+    may('compactions', 'compacts', compact(raft))
+    if (raft.role === 'candidate') moves.push(...this.#asks(world, node))
+    if (raft.role !== 'leader') return moves
+    may('entries', 'writes', propose(raft, { kind: 'set', name: 'config/x', value: String(left.entries), ttlMs: 0 }))
+    for (const next of this.#changes(world, raft)) may('changes', `changes to ${namesOf(membersOf(next.log))}`, next)
+    return [...moves, ...this.#brings(world, node)]
+  }
+
+  #asks(world: World, { id, raft }: Node): Move[] {
+    return membersOf(raft.log).flatMap(({ cell }) => {
+      if (raft.granted.includes(cell)) return []
+      const request = voteRequest(raft, cell, true)
+      return this.#exchange(world, `${id} asks ${cell[0]} for its vote`, request.to, {
+        late: { type: 'vote request', request },
+        ask: (to) => this.#rules.answerVote(to, request),
+        answered: (answer) => ({ type: 'vote answer', request, answer })
+      })
+    })
+  }
+
+  #brings(world: World, { id, raft }: Node): Move[] {
+    return raft.others.flatMap((progress) => {
+      const again = { ...progress, next: progress.match + 1 }
+      return [
+        ...this.#bring(world, `${id} brings ${progress.member.id}`, messageTo(raft, progress)),
+        ...(world.left.again > 0 && again.next < progress.next
+          ? this.#bring(spend(world, 'again'), `${id} brings ${progress.member.id} again`, messageTo(raft, again))
+          : [])
+      ]
+    })
+  }
+
+  #bring(world: World, name: string, message: Message): Move[] {
+    const { request } = message
+    const what = 'entries' in request ? request.entries.map((one) => one.term).join(' ') || 'nothing' : 'a base'
+    return this.#exchange(world, `${name} ${what}`, request.to, {
+      late: { type: 'log request', message },
+      ask: (to) => this.#take(to, message),
+      answered: (answer) => ({ type: 'log answer', message, answer })
+    })
+  }
+
+  #take(to: Raft, message: Message): ReturnType<typeof answerAppend> {
+    return message.method === 'raftAppend'
+      ? this.#rules.answerAppend(to, message.request)
+      : answerSnapshot(to, message.request)
+  }
+
+  /** A request that is answered in time; one whose answer is lost, or late; and one that is late itself. */
+  #exchange<A>(
+    world: World,
+    name: string,
+    cell: string,
+    way: { late: Late; ask(to: Raft): { raft: Raft; answer: A | null }; answered(answer: A): Late }
+  ): Move[] {
+    const to = world.nodes.find((one) => one.id === cell[0]) as Node
+    const { raft, answer } = way.ask(to.raft)
+    if (answer === null) return []
+    const asked = this.#put(world, to, raft)
+    const answered = way.answered(answer)
+    const moves = [{ name, world: this.#hear(asked, answered) }]
+    if (world.left.lost > 0) moves.push({ name: `${name}, the answer is lost`, world: spend(asked, 'lost') })
+    if (world.left.late === 0) return moves
+    const afterwards = spend(asked, 'late')
+    const later = spend(world, 'late')
+    return [
+      ...moves,
+      { name: `${name}, the answer is late`, world: { ...afterwards, late: [...afterwards.late, answered] } },
+      { name: `${name}, the request is late`, world: { ...later, late: [...later.late, way.late] } }
+    ]
+  }
+
+  #comeLate(world: World): Move[] {
+    return world.late.map((one, at) => {
+      const rest = { ...world, late: world.late.filter((_, i) => i !== at) }
+      return { name: `late ${one.type} comes`, world: this.#hear(rest, one) }
+    })
+  }
+
+  /** A message comes. The answer to a late request finds nobody who waits for it. */
+  #hear(world: World, message: Late): World {
+    const request = 'message' in message ? message.message.request : message.request
+    const isAnswer = message.type === 'vote answer' || message.type === 'log answer'
+    const cell = isAnswer ? request.from : request.to
+    const node = world.nodes.find((one) => one.id === cell[0]) as Node
+    if (isAnswer && node.raft.cell !== cell) return world
+    return this.#put(world, node, this.#heard(node.raft, message))
+  }
+
+  #heard(raft: Raft, one: Late): Raft {
+    switch (one.type) {
+      case 'vote request':
+        return this.#rules.answerVote(raft, one.request).raft
+      case 'vote answer':
+        return this.#rules.countVote(raft, one.request, one.answer)
+      case 'log request':
+        return this.#take(raft, one.message).raft
+      case 'log answer':
+        return this.#rules.countAppend(raft, one.message, one.answer)
+    }
+  }
+
+  /** One voter more or less. */
+  #changes({ nodes }: World, raft: Raft): Raft[] {
+    const members = membersOf(raft.log)
+    return nodes.map(({ id, raft: { cell } }) => {
+      const others = members.filter((one) => one.id !== id)
+      const isMember = others.length < members.length
+      return this.#rules.change(raft, isMember ? others : [...others, { id, address: id, cell, isLearner: false }])
+    })
+  }
+
+  /** The world with one node after a step, and what that breaks. */
+  #put(world: World, node: Node, next: Raft): World {
+    if (next === node.raft) return world
+    const raft = this.#names.first(plain(next))
+    const kept = this.#names.first(this.#rules.keep(node.kept, raft))
+    if (raft === node.raft && kept === node.kept) return world
+    const after = this.#names.first<Node>({ ...node, raft, kept })
+    const nodes = world.nodes.map((one) => (one.id === node.id ? after : one))
+    const views = viewsOf(nodes)
+    const history = remember(world.history, views)
+    const [broken] = brokenBy(history, views, viewsOf(world.nodes))
+    return {
+      ...world,
+      nodes,
+      history,
+      broken: broken === undefined ? '' : `${broken.predicate} ${broken.nodes.join(' ')}`
+    }
+  }
+}
+
+/** Without what only guards against needless elections. */
+function plain(raft: Raft): Raft {
+  const granted = raft.role === 'leader' ? [] : [...raft.granted].sort()
+  const others = raft.others.map((one) => ({ ...one, round: 0, isHeard: true }))
+  return { ...raft, leader: '', isLed: false, isOut: false, tried: '', round: 0, granted, others }
+}
+
+function viewsOf(nodes: readonly Node[]) {
+  return new Map(
+    nodes.flatMap(({ id, raft }) => {
+      const view = seen(raft)
+      return view === null ? [] : [[id, view] as const]
+    })
+  )
+}
+
+const namesOf = (members: readonly Member[]): string => members.map((one) => one.id).join(' ')

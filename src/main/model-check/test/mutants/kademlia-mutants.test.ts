@@ -1,0 +1,15 @@
+import { createHash } from 'node:crypto'
+import { expect, test } from 'vitest'
+import { KademliaRing } from '../../../verify/paper/kademlia-ring'
+import { KADEMLIA_MUTANTS } from './kademlia-table'
+
+const idOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 40)
+
+test.each([...KADEMLIA_MUTANTS])('%s is caught', async (_name, { steps, breaks }) => {
+  const ring = new KademliaRing(steps)
+  ring.add(...Array.from({ length: 48 }, (_, i) => idOf(`node ${i}`)))
+  await ring.settle()
+  for (let i = 0; i < 100; i++) await ring.find(ring.ids[i % 48] as string, idOf(`key ${i}`))
+  ring.look()
+  expect([...ring.broken]).toEqual([breaks])
+})

@@ -1,0 +1,65 @@
+/** Deliberate faults of Kademlia, each a small change of one step, with the predicate that it breaks. */
+import { type Id, toNumber } from '../../../../shared/ids'
+import { KADEMLIA_STEPS } from '../../../chord/services/kademlia/kademlia'
+
+export interface KademliaMutant {
+  /** What is wrong with it, in a line. */
+  readonly fault: string
+  readonly breaks: 'B1' | 'B2' | 'B3'
+  readonly steps: typeof KADEMLIA_STEPS
+}
+
+const { begin, heard, ended, isOver } = KADEMLIA_STEPS
+
+const mutant = (
+  name: string,
+  breaks: KademliaMutant['breaks'],
+  fault: string,
+  steps: Partial<typeof KADEMLIA_STEPS>
+): [string, KademliaMutant] => [name, { fault, breaks, steps: { ...KADEMLIA_STEPS, ...steps } }]
+
+function difference(a: Id, b: Id): bigint {
+  const less = toNumber(a) - toNumber(b)
+  return less < 0n ? -less : less
+}
+
+export const KADEMLIA_MUTANTS: ReadonlyMap<string, KademliaMutant> = new Map([
+  mutant('difference', 'B3', 'the distance of two ids is their difference', {
+    nearestTo: (target) => (a, b) => (difference(a, target) < difference(b, target) ? -1 : 1)
+  }),
+  mutant('early-end', 'B3', 'a search ends when a round brings nobody nearer', {
+    isOver: (query) => {
+      const nearest = query.seen[0]?.node.id
+      const hasAnswered = query.questions.some(({ node, answer }) => node.id === nearest && answer === 'answered')
+      return hasAnswered || isOver(query)
+    }
+  }),
+  mutant('nearer-only', 'B3', 'whoever is no nearer than who named it is not asked', {
+    begin: (self, contacts, size, order) => {
+      return begin(
+        self,
+        contacts.filter(({ id }) => order(id, self.id) < 0),
+        size,
+        order
+      )
+    },
+    ended: (query, node, end, nodes = []) => {
+      return ended(
+        query,
+        node,
+        end,
+        nodes.filter(({ id }) => query.order(id, node) < 0)
+      )
+    }
+  }),
+  mutant('old-dropped', 'B2', 'an old contact makes room unasked', {
+    heard: (bucket, node, size) => {
+      const [, ...others] = bucket.contacts
+      const isNew = bucket.contacts.length === size && !bucket.contacts.some(({ id }) => id === node.id)
+      return heard(isNew ? { ...bucket, contacts: others } : bucket, node, size)
+    }
+  }),
+  mutant('one-too-many', 'B1', 'a bucket takes one contact more than it may', {
+    heard: (bucket, node, size) => heard(bucket, node, size + 1)
+  })
+])

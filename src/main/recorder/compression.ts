@@ -1,0 +1,84 @@
+/**
+ * Blocks of the record as bytes: gzip around JSON and around columns. A gzip ends with a checksum of what it holds, so a
+ * flipped bit is found when a block is opened, and the blocks beside it are not harmed.
+ */
+import { Readable } from 'node:stream'
+import { promisify } from 'node:util'
+import { constants, createGzip, gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib'
+import { RPC_COLUMN_NAMES, RPC_COLUMNS, type RpcColumns } from '../../shared/recording/rpc-columns'
+import { paced } from '../util/pace'
+
+const gzipLater = promisify(gzip)
+const gunzipLater = promisify(gunzip)
+/**
+ * Speed matters more than the last tenth of size: a block is made while the ring runs. Each chunk of the output costs a way to a
+ * thread and back, so a block has few of them.
+ */
+const OPTIONS = { level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024 }
+/** A block is never larger than this when it is opened, bytes: what claims more is damaged or hostile. */
+const MAX_OPENED_BYTES = 512 * 1024 * 1024
+
+/** Packs bytes beside the event loop. */
+export function pack(bytes: Uint8Array): Promise<Buffer> {
+  return gzipLater(bytes, OPTIONS)
+}
+
+/** The same at once, for a thread that has nothing else to do. */
+export function packNow(text: string): Buffer {
+  return gzipSync(text, { level: OPTIONS.level })
+}
+
+/** Packs a text that is written part by part. */
+export async function packParts(parts: Iterable<string>): Promise<Buffer> {
+  const packed: Buffer[] = []
+  for await (const chunk of Readable.from(paced(parts)).pipe(createGzip(OPTIONS))) packed.push(chunk as Buffer)
+  return Buffer.concat(packed)
+}
+
+/** The bytes that were packed. Throws when they are damaged. */
+export function unpack(packed: Uint8Array): Buffer {
+  return gunzipSync(packed, { maxOutputLength: MAX_OPENED_BYTES })
+}
+
+/** As `unpack`, beside the event loop. */
+export function unpackLater(packed: Uint8Array): Promise<Buffer> {
+  return gunzipLater(packed, { maxOutputLength: MAX_OPENED_BYTES })
+}
+
+/** Columns as bytes: the length of a JSON head, the head, and each column padded to eight bytes. */
+export function columnsToBytes(columns: RpcColumns): Buffer {
+  const { first, nodes, methods, outcomes, atMs } = columns
+  const head = Buffer.from(JSON.stringify({ first, nodes, methods, outcomes, count: atMs.length }))
+  const size = Buffer.alloc(4)
+  size.writeUInt32LE(head.length)
+  const parts: Uint8Array[] = [size, head, padding(4 + head.length)]
+  for (const name of RPC_COLUMN_NAMES) {
+    const { buffer, byteOffset, byteLength } = columns[name]
+    parts.push(new Uint8Array(buffer, byteOffset, byteLength), padding(byteLength))
+  }
+  return Buffer.concat(parts)
+}
+
+/** Columns that were made into bytes. Throws when the bytes are too few. */
+export function columnsFromBytes(bytes: Buffer): RpcColumns {
+  const headEnd = 4 + bytes.readUInt32LE(0)
+  const head = JSON.parse(bytes.toString('utf8', 4, headEnd)) as Omit<RpcColumns, keyof typeof RPC_COLUMNS> & {
+    count: number
+  }
+  let at = padded(headEnd)
+  const column = (name: keyof typeof RPC_COLUMNS): RpcColumns[typeof name] => {
+    const Column = RPC_COLUMNS[name]
+    const byteLength = head.count * Column.BYTES_PER_ELEMENT
+    if (at + byteLength > bytes.length) throw new Error(`column is cut off: ${name}`)
+    // A copy: typed arrays must begin at a multiple of their element's size.
+    const values = new Column(Uint8Array.prototype.slice.call(bytes, at, at + byteLength).buffer)
+    at = padded(at + byteLength)
+    return values
+  }
+  const columns = Object.fromEntries(RPC_COLUMN_NAMES.map((name) => [name, column(name)]))
+  const { first, nodes, methods, outcomes } = head
+  return { first, nodes, methods, outcomes, ...columns } as unknown as RpcColumns
+}
+
+const padded = (length: number): number => Math.ceil(length / 8) * 8
+const padding = (length: number): Uint8Array => new Uint8Array(padded(length) - length)

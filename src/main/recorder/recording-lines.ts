@@ -1,0 +1,202 @@
+/**
+ * Blocks of a record as lines of text, one a line, each with a checksum of its own: so a file that was cut off is whole up to
+ * its last line, and a flipped bit costs one block. A snapshot of version 2 has these lines behind its document.
+ */
+import { createHash } from 'node:crypto'
+import type { Tape } from '../../shared/recording/types'
+import { BLOCK_START, KEYS_START } from '../../shared/recording/text'
+import { quoted } from '../../shared/util/text'
+import { Block, type Bounds, type Detail } from './block'
+import { type PackedKeys, packedKeysOf } from './key-lines'
+import { tapeOf } from './timeline'
+
+/** What a reader takes in at most, bytes of packed blocks: the rest is left out, and said so. */
+const MAX_READ_BYTES = 128 * 1024 * 1024
+const DETAILS: readonly Detail[] = ['whole', 'quiet', 'coarse']
+const LINE_VERSION = 1
+/** Flaws that are told one by one; the others are counted. */
+const TOLD_FLAWS = 5
+/** A document may be written so much later than the last batch of its record, ms. */
+const DOCUMENT_LATER_MS = 1000
+
+/** A block as it travels: its bounds and its packed bytes. */
+export interface BlockParts {
+  bounds: Bounds
+  detail: Detail
+  body: Uint8Array
+  calls: Uint8Array | null
+  /** How many calls there are, and what was done when: counted where the block is read, for that takes its time. */
+  rpcs: number
+  tape: Tape
+}
+
+/** A packed block as it travels to whoever only looks for what is in it. */
+export function packedParts({ bounds, detail, parts }: Block): BlockParts {
+  return { bounds, detail, ...parts, rpcs: 0, tape: { seconds: [], lags: [], events: [] } }
+}
+
+/** Blocks as far as they are whole, oldest first, and a sentence for each that is not. */
+export interface ReadRecord {
+  blocks: BlockParts[]
+  /** Stretches of the keys, oldest first. */
+  keys: PackedKeys[]
+  flaws: string[]
+}
+
+interface Line {
+  block: Bounds & { detail: Detail; version: number }
+  body: string
+  calls: string | null
+  sum: string
+}
+
+/** The line of a block that has been packed, without its end. */
+export function lineOf(block: Block): string {
+  const { body, calls } = block.parts
+  const { fromMs, toMs, afterSeq, lastSeq } = block.bounds
+  const line = {
+    block: { version: LINE_VERSION, fromMs, toMs, afterSeq, lastSeq, detail: block.detail },
+    body: body.toString('base64'),
+    calls: calls?.toString('base64') ?? null
+  }
+  return JSON.stringify({ ...line, sum: sumOf(line) })
+}
+
+function sumOf({ block, body, calls }: Omit<Line, 'sum'>): string {
+  const { version, fromMs, toMs, afterSeq, lastSeq, detail } = block
+  const head = JSON.stringify([version, fromMs, toMs, afterSeq, lastSeq, detail])
+  const hash = createHash('sha256').update(head).update(`\n${body}\n`)
+  return hash.update(calls ?? '').digest('hex')
+}
+
+/** The document of a snapshot text, and the lines of its record with the number of the first; null where there is none. */
+export function splitRecord(text: string): { document: string; record: { lines: string; firstLine: number } | null } {
+  const starts = [KEYS_START, BLOCK_START].map((start) => text.indexOf(`\n${start}`)).filter((start) => start !== -1)
+  if (starts.length === 0) return { document: text, record: null }
+  // The document is the first line; one that is written over several lines ends where the record begins.
+  const end = text.indexOf('\n')
+  const at = text.startsWith('{"') && text[end - 1] === '}' ? end : Math.min(...starts)
+  let firstLine = 2
+  for (let end = text.indexOf('\n'); end !== -1 && end < at; end = text.indexOf('\n', end + 1)) firstLine++
+  return { document: text.slice(0, at), record: { lines: text.slice(at + 1), firstLine } }
+}
+
+/** Reads the lines of a record; `end` is the moment of the document before them. */
+export function readLines(
+  { lines, firstLine }: { lines: string; firstLine: number },
+  end: { atMs: number; seq: number }
+): ReadRecord {
+  const reader = new LineReader()
+  reader.take(lines, { firstLine })
+  const { blocks, flaws } = reader.read
+  const last = blocks.at(-1)?.bounds
+  // A file that was cut off between two lines has no flaw in any of them.
+  if (flaws.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
+    reader.flaw(`record is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
+  return reader.read
+}
+
+/** Takes blocks in, text by text, until there are more than a reader holds. */
+export class LineReader {
+  readonly read: ReadRecord = { blocks: [], keys: [], flaws: [] }
+  private bytes = 0
+  private lastSeq = -1
+  private isFull = false
+  /** Flaws that are counted and no more. */
+  private untold = 0
+
+  /** Takes the lines of a text in; `place` is how flaws call it. */
+  take(text: string, { firstLine = 1, place = '' }: { firstLine?: number; place?: string } = {}): void {
+    let number = firstLine
+    for (const line of eachLine(text)) {
+      if (this.isFull) return
+      if (line.startsWith(KEYS_START)) this.try(`${place}line ${number}`, () => this.addKeys(packedKeysOf(line)))
+      else if (line.trim() !== '') this.try(`${place}line ${number}`, () => this.add(partsOf(line)))
+      number++
+    }
+  }
+
+  /** Takes something in, or what is wrong with it. */
+  try(place: string, take: () => void): void {
+    try {
+      take()
+    } catch (cause) {
+      this.flaw(`${place}: ${(cause as Error).message}`)
+    }
+  }
+
+  /** Tells what could not be opened. A file may be made of flaws. */
+  flaw(sentence: string): void {
+    const { flaws } = this.read
+    if (flaws.length < TOLD_FLAWS) return void flaws.push(sentence)
+    if (this.untold++ > 0) flaws.pop()
+    flaws.push(`and ${this.untold} more`)
+  }
+
+  private addKeys(packed: PackedKeys): void {
+    if (this.hasRoom(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
+    else this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
+  }
+
+  private hasRoom(bytes: number): boolean {
+    this.bytes += bytes
+    this.isFull = this.bytes > MAX_READ_BYTES
+    return !this.isFull
+  }
+
+  /** Takes one block in. Throws when it is out of its place. */
+  add(parts: BlockParts): void {
+    const { fromMs, afterSeq, lastSeq } = parts.bounds
+    const { blocks } = this.read
+    if (!this.hasRoom(parts.body.length + (parts.calls?.length ?? 0))) {
+      this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
+      return
+    }
+    if (afterSeq < this.lastSeq) throw new Error(`block begins before the one before it ended: event ${afterSeq}`)
+    this.lastSeq = lastSeq
+    blocks.push(parts)
+  }
+}
+
+function* eachLine(text: string): Iterable<string> {
+  for (let from = 0; from < text.length;) {
+    const end = text.indexOf('\n', from)
+    yield text.slice(from, end === -1 ? undefined : end)
+    from = end === -1 ? text.length : end + 1
+  }
+}
+
+/** The block of a line. Throws Error that says what is wrong with it. */
+function partsOf(text: string): BlockParts {
+  let line: unknown
+  try {
+    line = JSON.parse(text)
+  } catch {
+    throw new Error('block is cut off or damaged: not JSON')
+  }
+  // A newer line may have other fields.
+  const given = (line as { block?: { version?: unknown } } | null)?.block?.version
+  if (typeof given === 'number' && given > LINE_VERSION)
+    throw new Error(`block version not supported: ${given} (this lab reads up to ${LINE_VERSION})`)
+  if (!isLine(line)) throw new Error(`not a block: ${quoted(text.slice(0, 40))}`)
+  const { fromMs, toMs, afterSeq, lastSeq, detail } = line.block
+  if (line.sum !== sumOf(line)) throw new Error('block is damaged: its checksum does not fit')
+  const bounds = { fromMs, toMs, afterSeq, lastSeq }
+  const body = Buffer.from(line.body, 'base64')
+  const calls = line.calls === null ? null : Buffer.from(line.calls, 'base64')
+  try {
+    const { rpcs, checkpoint, batches } = Block.ofPacked(bounds, detail, body, calls).open()
+    return { bounds, detail, body, calls, rpcs: rpcs?.atMs.length ?? 0, tape: tapeOf(checkpoint.load, batches) }
+  } catch (cause) {
+    throw new Error(`block cannot be opened: ${(cause as Error).message}`)
+  }
+}
+
+function isLine(line: unknown): line is Line {
+  if (typeof line !== 'object' || line === null) return false
+  const { block, sum, body, calls } = line as Partial<Line>
+  if (typeof block !== 'object' || block === null || !DETAILS.includes(block.detail)) return false
+  const numbers = [block.version, block.fromMs, block.toMs, block.afterSeq, block.lastSeq]
+  if (!numbers.every((one) => typeof one === 'number' && one >= 0)) return false
+  return typeof sum === 'string' && typeof body === 'string' && (calls === null || typeof calls === 'string')
+}

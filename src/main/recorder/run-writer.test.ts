@@ -1,0 +1,51 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { Batch } from '../../shared/api/contract'
+import type { LabState } from '../../shared/model'
+import { KeptRun, keptRuns, readRun, runName } from './run-writer'
+import { Record } from './recording'
+
+let folder = ''
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-run-'))))
+afterEach(() => rmSync(folder, { recursive: true, force: true }))
+
+const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
+
+/** Batch `n`, with text that does not get smaller by packing. */
+const batch = (n: number): Batch => ({
+  ...{ kind: 'batch', firstSeq: n, lastSeq: n, atMs: n * 100, nodes: [], removedNodes: [], transfers: [], tasks: [] },
+  events: [{ type: 'user', action: 'x', text: noise(n), nodes: [], seq: n, atMs: n * 100 }],
+  ...{ droppedPulses: 0, rpcs: 0, keys: n }
+})
+const noise = (n: number): string => Array.from({ length: 40 }, (_, i) => Math.sin(n * 100 + i).toString(36)).join('')
+
+async function keep(run: string, count: number): Promise<void> {
+  const record = new Record(EMPTY, { blockMs: 500 })
+  const refuse = (reason: string): never => {
+    throw new Error(reason)
+  }
+  await record.keepIn(new KeptRun(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, refuse))
+  for (let n = 1; n <= count; n++) record.append(batch(n))
+  await record.keepIn(null)
+}
+
+test('runs stay within their room: the oldest files go, and whoever opens what is left is told', async () => {
+  const [old, other] = [runName(1e12, 1), runName(1e12 + 5, 2)]
+  await keep(old, 20)
+  expect((await keptRuns(folder)).map(({ run }) => run)).toEqual([old])
+  await keep(other, 400)
+  const runs = await keptRuns(folder)
+  expect(runs.map(({ run, startedAt, isOpen }) => ({ run, startedAt, isOpen }))).toEqual([
+    { run: other, startedAt: 1e12 + 5, isOpen: false }
+  ])
+  const names = readdirSync(join(folder, other))
+  const bytes = names.reduce((sum, name) => sum + statSync(join(folder, other, name)).size, 0)
+  expect(bytes).toBe(runs[0]?.bytes)
+  expect(bytes).toBeLessThanOrEqual(60_000)
+  expect(bytes).toBeGreaterThan(40_000)
+  const { blocks, flaws } = await readRun(join(folder, other), async (path) => readFileSync(path, 'utf8'))
+  expect(flaws).toEqual([expect.stringMatching(/^what was older made room for newer records: \d+ files$/)])
+  expect(Record.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 400, seq: 400 })
+})

@@ -1,0 +1,294 @@
+/**
+ * The record of a run in a folder: finished blocks line by line, in files that go one by one when there is no more room, and
+ * beside them the batches of the block that is being written. So whatever ends the process costs the last moment at most.
+ */
+import { createHash } from 'node:crypto'
+import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Batch } from '../../shared/api/contract'
+import type { LabState } from '../../shared/model'
+import type { KeptRunInfo } from '../../shared/recording/types'
+import type { RpcColumns } from '../../shared/recording/rpc-columns'
+import { BlockWriter } from './block'
+import { columnsFromBytes, columnsToBytes } from './compression'
+import { type BlockParts, LineReader, type ReadRecord } from './recording-lines'
+import { tapeOf } from './timeline'
+
+/** What a record tells whoever keeps a copy of it. */
+export interface RecordSink {
+  /** A block begins, with this state as text. Returns its number. */
+  begin(state: string): number
+  /** The next batch of that block, as text, and its calls. */
+  add(batch: string, calls: readonly RpcColumns[]): void
+  /** A block is finished, and this is its line; `begun` is its number, or null where it was not begun here. */
+  end(begun: number | null, line: string): Promise<void>
+}
+
+export interface KeptBounds {
+  /** All runs of the folder together, bytes: beyond it the oldest files go. */
+  mostBytes: number
+  /** A file is followed by another at this size, bytes. */
+  fileBytes: number
+}
+
+const BLOCKS = /^(\d{6,})\.blocks$/
+const OPEN = /^\d{6,}\.open$/
+const KEYS = /^\d{6,}\.keys$/
+
+const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
+  `${String(number).padStart(6, '0')}.${ending}`
+
+/** Writes one run. Nothing here throws: `onTrouble` hears of what a disk refuses, once until it takes something again. */
+export class KeptRun implements RecordSink {
+  private readonly parent: string
+  private readonly folder: string
+  private readonly bounds: KeptBounds
+  private readonly onTrouble: (reason: string) => void
+  private file = 1
+  private fileBytes = 0
+  private isTroubled = false
+  /** The block that is being written, and lines of it that no write has taken yet. */
+  private open = 0
+  private waiting: string[] = []
+  /** The file of keys that is being written: what it begins with, and all of it, bytes. */
+  private keysFile = 0
+  private heldBytes = 0
+  private keysBytes = 0
+  private writing: Promise<void> = Promise.resolve()
+
+  constructor(parent: string, run: string, bounds: KeptBounds, onTrouble: (reason: string) => void) {
+    this.parent = parent
+    this.folder = join(parent, run)
+    this.bounds = bounds
+    this.onTrouble = onTrouble
+  }
+
+  begin(state: string): number {
+    this.flush()
+    this.open++
+    this.write(`{"state":${state},"sum":"${sumOf(state, [])}"}`)
+    return this.open
+  }
+
+  add(batch: string, calls: readonly RpcColumns[]): void {
+    const packed = calls.map((columns) => columnsToBytes(columns).toString('base64'))
+    this.write(`{"batch":${batch},"calls":${JSON.stringify(packed)},"sum":"${sumOf(batch, packed)}"}`)
+  }
+
+  end(begun: number | null, line: string): Promise<void> {
+    this.flush()
+    return this.inTurn(async () => {
+      const text = `${line}\n`
+      if (this.fileBytes > 0 && this.fileBytes + text.length > this.bounds.fileBytes) {
+        this.file++
+        this.fileBytes = 0
+      }
+      await this.append(fileName(this.file, 'blocks'), text)
+      this.fileBytes += text.length
+      if (begun !== null) await rm(join(this.folder, fileName(begun, 'open')), { force: true })
+      await makeRoom(this.parent, this.bounds.mostBytes)
+    })
+  }
+
+  /** Whether the next stretch of keys has to begin with the copies that there are: a file of keys stands by itself. */
+  get wantsHeld(): boolean {
+    return this.keysBytes === 0 || this.keysBytes - this.heldBytes > Math.max(this.bounds.fileBytes, this.heldBytes)
+  }
+
+  /** Writes a stretch of the keys, as the parts of its line. */
+  addKeys(line: readonly string[], isHeld: boolean): Promise<void> {
+    return this.inTurn(async () => {
+      const bytes = line.reduce((sum, part) => sum + part.length, 1)
+      if (isHeld) {
+        this.keysFile++
+        this.heldBytes = bytes
+        this.keysBytes = 0
+      }
+      await this.append(fileName(this.keysFile, 'keys'), [...line, '\n'])
+      this.keysBytes += bytes
+      await makeRoom(this.parent, this.bounds.mostBytes)
+    })
+  }
+
+  /** Lines that come while others are written go together. */
+  private write(line: string): void {
+    this.waiting.push(line)
+    if (this.waiting.length === 1) void this.inTurn(() => this.appendWaiting(this.open))
+  }
+
+  /** What waits belongs to the block that is open now. */
+  private flush(): void {
+    const { open } = this
+    const lines = this.take()
+    if (lines !== '') void this.inTurn(() => this.append(fileName(open, 'open'), lines))
+  }
+
+  private async appendWaiting(open: number): Promise<void> {
+    const lines = this.take()
+    if (lines !== '') await this.append(fileName(open, 'open'), lines)
+  }
+
+  private take(): string {
+    const lines = this.waiting.map((line) => `${line}\n`).join('')
+    this.waiting = []
+    return lines
+  }
+
+  private async append(name: string, text: string | readonly string[]): Promise<void> {
+    // Another lab may have made room for its own record meanwhile.
+    await mkdir(this.folder, { recursive: true })
+    await writeFile(join(this.folder, name), text, { flag: 'a', mode: 0o600 })
+  }
+
+  private inTurn(work: () => Promise<void>): Promise<void> {
+    this.writing = this.writing.then(work).then(
+      () => void (this.isTroubled = false),
+      (cause: unknown) => {
+        // What was written in part must not spoil what follows.
+        this.file++
+        this.fileBytes = this.keysBytes = 0
+        if (!this.isTroubled) this.onTrouble(cause instanceof Error ? cause.message : String(cause))
+        this.isTroubled = true
+      }
+    )
+    return this.writing
+  }
+}
+
+function sumOf(text: string, calls: readonly string[]): string {
+  const hash = createHash('sha256').update(text)
+  for (const one of calls) hash.update(`\n${one}`)
+  return hash.digest('hex').slice(0, 16)
+}
+
+interface KeptFile {
+  path: string
+  run: string
+  name: string
+  bytes: number
+  /** When it was last written to, milliseconds since 1970. */
+  atMs: number
+}
+
+/** Every file of every run, the oldest run first, and of each run what was written to longest ago. */
+async function filesIn(parent: string): Promise<KeptFile[]> {
+  const files: KeptFile[] = []
+  for (const run of (await namesIn(parent)).filter(isRun)) {
+    const own: KeptFile[] = []
+    for (const name of await namesIn(join(parent, run))) {
+      if (![BLOCKS, OPEN, KEYS].some((kind) => kind.test(name))) continue
+      const path = join(parent, run, name)
+      const stats = await stat(path).catch(() => null)
+      if (stats !== null) own.push({ path, run, name, bytes: stats.size, atMs: stats.mtimeMs })
+    }
+    // The last keys hold for all that came after them.
+    const keys = own.filter(({ name }) => KEYS.test(name)).at(-1)
+    if (keys !== undefined) keys.atMs = Math.max(...own.map(({ atMs }) => atMs))
+    files.push(...own.sort((a, b) => a.atMs - b.atMs))
+  }
+  return files
+}
+
+/** Names in a folder, in their order; none where there is no such folder. */
+async function namesIn(folder: string): Promise<string[]> {
+  try {
+    return (await readdir(folder)).sort()
+  } catch (cause) {
+    if (['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')) return []
+    throw cause
+  }
+}
+
+async function makeRoom(parent: string, mostBytes: number): Promise<void> {
+  const files = await filesIn(parent)
+  let bytes = files.reduce((sum, file) => sum + file.bytes, 0)
+  for (const [i, file] of files.entries()) {
+    if (bytes <= mostBytes) return
+    await rm(file.path, { force: true })
+    bytes -= file.bytes
+    // The last file of a run takes its folder along.
+    if (files[i + 1]?.run !== file.run) await rmdir(join(parent, file.run)).catch(() => undefined)
+  }
+}
+
+const RUN = /^(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\d\.\d{3}Z)-\d+$/
+
+/** The name of the folder of a run: when it started, and the process, so that two labs do not meet. */
+export const runName = (startedAt: number, process: number): string =>
+  `${new Date(startedAt).toISOString().replaceAll(':', '-')}-${process}`
+
+/** Whether a name is that of a run: nothing else is looked into. */
+export const isRun = (name: string): boolean => RUN.test(name)
+
+const startOf = (run: string): number => Date.parse(run.replace(RUN, '$1$2:$3:$4'))
+
+/** The runs of a folder, newest first. */
+export async function keptRuns(parent: string): Promise<KeptRunInfo[]> {
+  const runs = new Map<string, KeptRunInfo>()
+  for (const { run, name, bytes, atMs } of await filesIn(parent)) {
+    const before = runs.get(run) ?? { run, startedAt: startOf(run), endedAt: 0, bytes: 0, isOpen: false }
+    const isOpen = before.isOpen || OPEN.test(name)
+    runs.set(run, { ...before, endedAt: Math.max(before.endedAt, atMs), bytes: before.bytes + bytes, isOpen })
+  }
+  return [...runs.values()].reverse()
+}
+
+/** Reads a run as far as it is whole. `readText` reads a file. */
+export async function readRun(folder: string, readText: (path: string) => Promise<string>): Promise<ReadRecord> {
+  const reader = new LineReader()
+  const names = await namesIn(folder)
+  const blocks = names.filter((name) => BLOCKS.test(name))
+  for (const name of [...names.filter((one) => KEYS.test(one)), ...blocks]) {
+    const text = await readText(join(folder, name)).catch((cause: Error) => cause)
+    if (text instanceof Error) reader.flaw(`${name}: ${text.message}`)
+    else reader.take(text, { place: `${name} ` })
+  }
+  const first = Number(BLOCKS.exec(blocks[0] ?? '')?.[1] ?? 1)
+  if (first > 1) reader.read.flaws.unshift(`what was older made room for newer records: ${first - 1} files`)
+  for (const name of names.filter((one) => OPEN.test(one))) {
+    const read = await readText(join(folder, name))
+      .then(openBlock)
+      .catch((cause: Error) => cause)
+    if (read instanceof Error) reader.flaw(`${name} ${read.message}`)
+    // Its block was finished, and the process ended before this was cleared away.
+    else if (read.parts.bounds.fromMs >= (reader.read.blocks.at(-1)?.bounds.toMs ?? 0)) {
+      reader.try(name, () => reader.add(read.parts))
+      if (read.flaw !== null) reader.flaw(`${name} ${read.flaw}`)
+    }
+  }
+  return reader.read
+}
+
+/** A block that nobody finished, up to its last whole batch. Throws where not even its beginning is whole. */
+async function openBlock(text: string): Promise<{ parts: BlockParts; flaw: string | null }> {
+  const lines = text.split('\n')
+  const head = lineIn<{ state: LabState }>(lines[0] as string, 'state')
+  if (head === null) throw new Error('line 1: beginning is cut off or damaged')
+  const writer = new BlockWriter(head.state)
+  let flaw: string | null = null
+  for (let at = 1; at < lines.length && flaw === null; at++) {
+    if (lines[at] === '') continue
+    const line = lineIn<{ batch: Batch; calls: string[] }>(lines[at] as string, 'batch')
+    if (line === null) flaw = `line ${at + 1}: batch is cut off or damaged`
+    else
+      writer.append(
+        line.batch,
+        line.calls.map((one) => columnsFromBytes(Buffer.from(one, 'base64')))
+      )
+  }
+  const rpcs = writer.calls()?.atMs.length ?? 0
+  const tape = tapeOf(head.state.load, writer.open().batches)
+  const block = writer.close()
+  await block.packed
+  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, flaw }
+}
+
+/** A line with a checksum that fits, or null. */
+function lineIn<T>(text: string, field: 'state' | 'batch'): T | null {
+  try {
+    const line = JSON.parse(text) as T & { [of in typeof field]: unknown } & { calls?: string[]; sum: string }
+    return line.sum === sumOf(JSON.stringify(line[field]), line.calls ?? []) ? line : null
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,94 @@
+/** A client outside the ring: unary calls to one node, for the command line, tests and benchmarks. */
+import type { Client, ServiceError } from '@grpc/grpc-js'
+import type { Id, IdSpace } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ids'
+import type { Consistency } from '../../../shared/consistency'
+import { ChordError } from '../../chord/errors'
+import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
+import { readAsClient } from '../security/address'
+import { clientTo } from './channel'
+import { decode, encode } from '../wire/codec'
+import type { Credentials } from '../security/credentials'
+import { METHODS } from '../wire/messages'
+import { asIs } from '../wire/protos'
+import { errorOf } from '../wire/status'
+
+/** What gRPC says of an address at which nobody listens, or of which no name server knows. */
+const NOBODY = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
+
+/** Calls end with the answer or with a ChordError. Unlike a peer it needs to know nothing but an address. */
+export class RingClient {
+  readonly address: string
+  private readonly client: Client
+  private readonly space: IdSpace
+  private readonly timeoutMs: number
+
+  /** `address` is `host:port`; `timeoutMs` is the deadline of each call unless it names its own, `credentials` what the node is shown. */
+  constructor(
+    address: string,
+    options: { space?: IdSpace; timeoutMs?: number; credentials?: Credentials | undefined } = {}
+  ) {
+    this.address = address
+    this.space = options.space ?? SPACE_160
+    this.timeoutMs = options.timeoutMs ?? 5000
+    this.client = clientTo(address, options.credentials)
+  }
+
+  ping(): Promise<ResponseOf<'ping'>> {
+    return this.call('ping', {})
+  }
+
+  neighbours(): Promise<ResponseOf<'neighbours'>> {
+    return this.call('neighbours', {})
+  }
+
+  route(id: Id, avoid: Id[] = []): Promise<ResponseOf<'route'>> {
+    return this.call('route', { id, avoid, near: false })
+  }
+
+  /** `ttlMs` 0 keeps the key for ever. */
+  put(key: string, value: Uint8Array, ttlMs = 0, consistency: Consistency = 'quorum'): Promise<ResponseOf<'put'>> {
+    return this.call('put', { key, value, ttlMs, consistency })
+  }
+
+  get(key: string, consistency: Consistency = 'quorum'): Promise<ResponseOf<'get'>> {
+    return this.call('get', { key, consistency })
+  }
+
+  delete(key: string, consistency: Consistency = 'quorum'): Promise<ResponseOf<'delete'>> {
+    return this.call('delete', { key, consistency })
+  }
+
+  lookup(id: Id): Promise<ResponseOf<'lookup'>> {
+    return this.call('lookup', { id })
+  }
+
+  /** Any unary method by its name. */
+  call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.timeoutMs): Promise<ResponseOf<M>> {
+    const spec = METHODS[method]
+    return new Promise((resolve, reject) => {
+      const bytes = encode(this.space, spec.request, request)
+      const deadline = timeoutMs === Infinity ? Infinity : Date.now() + timeoutMs
+      this.client.makeUnaryRequest(spec.path, asIs, asIs, bytes, { deadline }, (error, reply) => {
+        if (error !== null) return reject(this.failure(error))
+        try {
+          resolve(readAsClient(() => decode(this.space, spec.response, reply!)))
+        } catch (cause) {
+          reject(ChordError.from(cause))
+        }
+      })
+    })
+  }
+
+  close(): void {
+    this.client.close()
+  }
+
+  private failure(error: ServiceError): ChordError {
+    const { code, message } = errorOf(error.code, error.details)
+    if (NOBODY.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
+    // Only an answer has headers. A node that says "unavailable" speaks of others.
+    const isUnreached = code === 'unavailable' && error.metadata.get('content-type').length === 0
+    return new ChordError(code, isUnreached ? `node unreachable: ${this.address}: ${message}` : message)
+  }
+}

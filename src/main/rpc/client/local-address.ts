@@ -1,0 +1,29 @@
+/** How this machine reaches another node. */
+import { connect } from 'node:net'
+import { ChordError } from '../../chord/errors'
+import { parseAddress } from '../security/address'
+
+/** Hosts of the two ends of a connection, as addresses. */
+export interface Route {
+  own: string
+  other: string
+}
+
+/** Connects to `address` for as long as it takes to see how. Rejects with ChordError where nobody answers in time. */
+export function routeTo(address: string, timeoutMs: number): Promise<Route> {
+  const { host, port } = parseAddress(address) ?? { host: '', port: 0 }
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host, port, timeout: timeoutMs })
+    const fail = (why: string): void => {
+      socket.destroy()
+      reject(new ChordError('unavailable', why))
+    }
+    socket.on('connect', () => {
+      const { localAddress = '', remoteAddress = '' } = socket
+      socket.destroy()
+      resolve({ own: localAddress, other: remoteAddress })
+    })
+    socket.on('error', (cause) => fail(cause.message))
+    socket.on('timeout', () => fail('no answer'))
+  })
+}

@@ -1,0 +1,292 @@
+/**
+ * Members of the ring that do not speak over links: somebody's own node, which answers the unary methods of
+ * proto/own-node.proto and knows no more. What it is asked goes out as unary calls; what it need not know is done without.
+ */
+import { status } from '@grpc/grpc-js'
+import { type Id, type IdSpace, inArc } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import type { Answers } from '../../chord/handlers'
+import { ChordError } from '../../chord/errors'
+import type { Method, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
+import type { CallTrace } from '../../chord/tracing'
+import { sharedClientTo, type SharedClient } from '../client/channel'
+import { decode, encode } from '../wire/codec'
+import type { Credentials } from '../security/credentials'
+import { METHODS } from '../wire/messages'
+import { PlainCopies } from './foreign-replicas'
+import { asIs } from '../wire/protos'
+import { errorOf } from '../wire/status'
+import { traceMetadata } from '../wire/trace-metadata'
+
+/** How long a node may take to say who it is, ms. */
+const MEET_MS = 2000
+/** Own nodes that one node speaks to at once. */
+const MAX_PLAIN = 256
+/** How long a small node may take for a part of a range, ms. */
+const BRING_MS = 5000
+/** The pause between looks whether a giver has heard the answer to its last call, ms. */
+const HEARD_MS = 10
+
+/** The end of a link that the other side does not know at all. */
+export class NoLinks extends ChordError {
+  constructor(message: string) {
+    super('unavailable', message)
+    this.name = 'NoLinks'
+  }
+}
+
+/** A method that the node at the other end does not have. */
+class Unimplemented extends ChordError {
+  constructor(message: string) {
+    super('refused', message)
+    this.name = 'Unimplemented'
+  }
+}
+
+/** A member that speaks unary calls alone. */
+interface Known {
+  readonly node: NodeRef
+  readonly client: SharedClient
+  /** The life that it spoke of last. */
+  life: string
+  /** Methods that it does not have. */
+  readonly lacks: Set<string>
+  /** The end of the range that it gave last, and until when it may still be about to drop its records, ms. */
+  given: { readonly end: Id; readonly untilMs: number } | null
+}
+
+type Instead = {
+  [M in Method]?: (to: NodeRef, request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
+}
+
+/** Those that one node has met, by address. */
+export class PlainPeers {
+  readonly #space: IdSpace
+  readonly #credentials: Credentials
+  readonly #copies: PlainCopies
+  readonly #known = new Map<string, Known>()
+  readonly #meeting = new Map<string, Promise<void>>()
+  readonly #instead: Instead
+  #onChange: () => void = () => {}
+
+  /** Those that the node `self` speaks to. */
+  constructor(space: IdSpace, credentials: Credentials, self: NodeRef) {
+    this.#space = space
+    this.#credentials = credentials
+    this.#copies = new PlainCopies({
+      placeOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
+      bring: async (to, records, arc) => {
+        const from = { id: self.id, life: '' }
+        await this.call(to, 'bringHome', { from, records, range: { ...arc, whole: false } }, BRING_MS)
+      }
+    })
+    const { answers } = this.#copies
+    this.#instead = {
+      ...this.#ringAnswers(),
+      ...answers,
+      branches: (to, request, timeoutMs) => this.#letGo(to).then(() => answers.branches(to, request, timeoutMs))
+    }
+  }
+
+  /** A giver drops its records when it has the answer to its last call: what is brought back before that goes with them. */
+  async #letGo(to: NodeRef): Promise<void> {
+    const peer = this.#known.get(to.address)
+    while (peer?.given && performance.now() < peer.given.untilMs) {
+      const { given } = peer
+      const { servedFrom } = await this.call(to, 'neighbours', {}, BRING_MS)
+      if (servedFrom !== null && inArc(servedFrom, given.end, to.id))
+        await new Promise((resolve) => setTimeout(resolve, HEARD_MS))
+      else if (peer.given === given) peer.given = null
+    }
+  }
+
+  #ringAnswers(): Instead {
+    return {
+      // Hints: it looks around in its own time.
+      changed: () => ({}),
+      nudge: () => ({}),
+      leaving: () => ({}),
+      fingers: () => ({ nodes: [] }),
+      resolve: async (to, { id }, timeoutMs) => ({ owner: (await this.call(to, 'lookup', { id }, timeoutMs)).owner })
+    }
+  }
+
+  /** What plain nodes make of the answers of this one. */
+  around(answers: Answers): Pick<Answers, 'bringHome'> {
+    return {
+      bringHome: async (request, timeoutMs) => {
+        const { from, range } = request
+        const answer = await answers.bringHome(request, timeoutMs)
+        if (range?.whole !== true) return answer
+        this.#copies.forget(from.id)
+        for (const peer of this.#known.values())
+          if (peer.node.id === from.id) peer.given = { end: range.end, untilMs: performance.now() + BRING_MS }
+        return answer
+      }
+    }
+  }
+
+  /** Strays: what such a node does not serve stays here. */
+  async #bringStrays(
+    to: NodeRef,
+    request: RequestOf<'bringHome'>,
+    timeoutMs: number
+  ): Promise<ResponseOf<'bringHome'>> {
+    await this.#callOrDoWithout(to, 'bringHome', request, timeoutMs)
+    const { servedFrom } = await this.call(to, 'neighbours', {}, timeoutMs)
+    const isTheirs = ({ keyId }: StoredRecord): boolean => servedFrom !== null && inArc(servedFrom, keyId, to.id)
+    return { refused: request.records.flatMap((record, i) => (isTheirs(record) ? [] : [i])) }
+  }
+
+  /** `listener` is told when a node is met or forgotten. */
+  onChange(listener: () => void): void {
+    this.#onChange = listener
+  }
+
+  knows(address: string): boolean {
+    return this.#known.has(address)
+  }
+
+  all(): NodeRef[] {
+    return [...this.#known.values()].map(({ node }) => node)
+  }
+
+  /**
+   * Asks who lives at the address of `to`, where nobody knows links. Rejects with ChordError: with the words of a node that
+   * does not know our services either, or `off-ring` when another node lives there.
+   */
+  meet(to: NodeRef): Promise<void> {
+    let meeting = this.#meeting.get(to.address)
+    if (meeting === undefined) {
+      meeting = this.#meet(to).finally(() => this.#meeting.delete(to.address))
+      this.#meeting.set(to.address, meeting)
+    }
+    return meeting
+  }
+
+  async #meet(to: NodeRef): Promise<void> {
+    if (this.#known.has(to.address)) return
+    if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
+    const client = sharedClientTo(to.address, this.#credentials)
+    // It is never asked about views.
+    const peer: Known = {
+      node: to,
+      client,
+      life: '',
+      lacks: new Set(Object.keys(this.#copies.answers)),
+      given: null
+    }
+    try {
+      await this.#ask(peer, 'ping', {}, MEET_MS)
+    } catch (cause) {
+      peer.client.release()
+      throw cause
+    }
+    this.#known.set(to.address, peer)
+    this.#onChange()
+  }
+
+  /** Nobody lives there any more; whoever does next is met anew. */
+  forget(address: string): void {
+    const peer = this.#known.get(address)
+    if (peer === undefined) return
+    this.#known.delete(address)
+    this.#copies.forget(peer.node.id)
+    peer.client.release()
+    this.#onChange()
+  }
+
+  /** Asks a node that was met, or does without what it does not know. Rejects with ChordError. */
+  call<M extends Method>(
+    to: NodeRef,
+    method: M,
+    request: RequestOf<M>,
+    timeoutMs: number,
+    trace?: CallTrace
+  ): Promise<ResponseOf<M>> {
+    const range = method === 'bringHome' ? (request as RequestOf<'bringHome'>).range : undefined
+    if (range?.whole === true) this.#copies.forget(to.id)
+    return range === null
+      ? (this.#bringStrays(to, request as RequestOf<'bringHome'>, timeoutMs) as Promise<ResponseOf<M>>)
+      : this.#callOrDoWithout(to, method, request, timeoutMs, trace)
+  }
+
+  async #callOrDoWithout<M extends Method>(
+    to: NodeRef,
+    method: M,
+    request: RequestOf<M>,
+    timeoutMs: number,
+    trace?: CallTrace
+  ): Promise<ResponseOf<M>> {
+    const peer = this.#known.get(to.address)
+    if (peer === undefined) throw new ChordError('unavailable', `node is gone: ${to.address}`)
+    if (peer.node.id !== to.id) {
+      throw new ChordError('off-ring', `node is not ${to.id}: ${peer.node.id}`)
+    }
+    const instead = this.#instead[method] as Instead[M]
+    if (instead !== undefined && peer.lacks.has(method)) return instead(to, request, timeoutMs)
+    try {
+      return await this.#ask(peer, method, request, timeoutMs, trace)
+    } catch (cause) {
+      const error = ChordError.from(cause)
+      if (error.code === 'off-ring' && isAnother(method)) this.forget(to.address)
+      if (!(error instanceof Unimplemented)) throw error
+      peer.lacks.add(method)
+      if (instead === undefined) throw error
+      return instead(to, request, timeoutMs)
+    }
+  }
+
+  close(): void {
+    for (const address of [...this.#known.keys()]) this.forget(address)
+  }
+
+  async #ask<M extends Method>(
+    peer: Known,
+    method: M,
+    request: RequestOf<M>,
+    timeoutMs: number,
+    trace?: CallTrace
+  ): Promise<ResponseOf<M>> {
+    const { node, client } = peer
+    const spec = METHODS[method]
+    const bytes = encode(this.#space, spec.request, request)
+    const deadline = timeoutMs === Infinity ? Infinity : Date.now() + Math.max(1, timeoutMs)
+    const reply = await new Promise<Buffer>((resolve, reject) => {
+      client.client.makeUnaryRequest(
+        spec.path,
+        asIs,
+        asIs,
+        bytes,
+        traceMetadata(trace),
+        { deadline },
+        (error, answer) => {
+          if (error === null && answer !== undefined) resolve(answer)
+          else reject(failure(error?.code ?? status.INTERNAL, error?.details ?? 'no answer', method, node))
+        }
+      )
+    })
+    const answer = decode(this.#space, spec.response, reply)
+    if (isAnother(method)) this.#heard(peer, answer as ResponseOf<'ping'>)
+    return answer
+  }
+
+  /** Another id at the same address means that the node that was meant is gone; another life, that its records are. */
+  #heard(peer: Known, { node, life }: ResponseOf<'ping'>): void {
+    if (node.id !== peer.node.id) throw new ChordError('off-ring', `node is not ${peer.node.id}: ${node.id}`)
+    if (life !== peer.life) this.#copies.forget(node.id)
+    peer.life = life
+  }
+}
+
+/** Answers that name the node that speaks. */
+function isAnother(method: Method): boolean {
+  return method === 'ping' || method === 'neighbours'
+}
+
+function failure(code: status, details: string, method: Method, { address }: NodeRef): ChordError {
+  if (code === status.UNIMPLEMENTED) return new Unimplemented(`method unknown to ${address}: ${method} (${details})`)
+  // Nobody here gave up: the other end broke off.
+  if (code === status.CANCELLED) return new ChordError('unavailable', `call lost: ${method} at ${address}`)
+  return errorOf(code, details)
+}

@@ -1,0 +1,106 @@
+/** Whether a link is of the node that it names: asked at that node's own address, where nobody else can answer. */
+import { randomBytes } from 'node:crypto'
+import { type ServiceError, status } from '@grpc/grpc-js'
+import type { IdSpace } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { ChordError } from '../../chord/errors'
+import type { Clock } from '../../chord/ports'
+import { sharedClientTo } from '../client/channel'
+import type { Credentials } from '../security/credentials'
+import { FrameReader, FrameWriter, KIND } from '../wire/frames'
+import type { Hello } from '../wire/messages'
+import { asIs, LINK_PATH } from '../wire/protos'
+import { checkRelease } from './version-check'
+import { errorOf } from '../wire/status'
+import { idWidth } from '../wire/protobuf'
+
+/** How long the node is waited for, ms. */
+const PROOF_TIMEOUT_MS = 2000
+const NONCE_BYTES = 16
+
+/** A name for a link that nobody guesses. */
+export function newNonce(): string {
+  return randomBytes(NONCE_BYTES).toString('base64url')
+}
+
+/** Who asks, and what it shows. */
+interface Asker {
+  readonly self: NodeRef
+  readonly space: IdSpace
+  readonly credentials: Credentials
+}
+
+/** Asks the node at the address that `link` names. Resolves with false when it denies, or cannot be asked. */
+export function askWhetherDialled(
+  asker: Asker,
+  { peer, nonce }: { peer: NodeRef | null; nonce: string },
+  clock: Pick<Clock, 'deadline'>
+): Promise<boolean> {
+  if (peer === null || peer.address === '' || nonce === '') return Promise.resolve(false)
+  return greet(asker, peer, nonce, clock).then(
+    ({ node, vouched }) => node.id === peer.id && vouched,
+    () => false
+  )
+}
+
+/**
+ * What `peer` has against a link of the asker, such as an address that it would not dial; null when nothing, or when it did
+ * not answer. Neither end keeps anything of the question.
+ */
+export async function objectionOf(asker: Asker, peer: NodeRef): Promise<string | null> {
+  const deadline = (ms: number, late: () => void): (() => void) => {
+    const timer = setTimeout(late, ms)
+    return () => clearTimeout(timer)
+  }
+  try {
+    checkRelease(asker.self, await greet(asker, peer, newNonce(), { deadline }), false)
+    return null
+  } catch (cause) {
+    const { code, message } = ChordError.from(cause)
+    return code === 'invalid' || code === 'refused' ? message : null
+  }
+}
+
+/** Says hello over a link that is for one question alone. Rejects with ChordError. */
+function greet(
+  { self, space, credentials }: Asker,
+  peer: NodeRef,
+  nonce: string,
+  clock: Pick<Clock, 'deadline'>
+): Promise<Hello> {
+  const width = idWidth(space)
+  const question = new FrameWriter(width)
+  question.hello(self, peer.id, { vouch: nonce })
+  const reader = new FrameReader(width)
+  return new Promise<Hello>((resolve, reject) => {
+    const { client, release } = sharedClientTo(peer.address, credentials)
+    const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)
+    let done = false
+    const finish = (settle: () => void): void => {
+      if (done) return
+      done = true
+      cancel()
+      stream.cancel()
+      release()
+      settle()
+    }
+    const fail = (error: ChordError): void => finish(() => reject(error))
+    const cancel = clock.deadline(PROOF_TIMEOUT_MS, () => fail(new ChordError('timeout', 'no hello in time')))
+    stream.on('error', ({ code, details }: ServiceError) => {
+      // A node of another kind, which is called by unary methods alone.
+      const isPlain = code === status.UNIMPLEMENTED
+      fail(isPlain ? new ChordError('unavailable', `peer knows no links: ${peer.address}`) : errorOf(code, details))
+    })
+    stream.on('end', () => fail(new ChordError('unavailable', 'link ended without a hello')))
+    stream.on('data', (message: Buffer) => {
+      try {
+        reader.each(message, ({ kind, hello }) => {
+          if (kind === KIND.hello && hello !== null) finish(() => resolve(hello))
+        })
+      } catch (cause) {
+        fail(ChordError.from(cause))
+      }
+    })
+    stream.write(question.take())
+  })
+}

@@ -1,0 +1,27 @@
+/** Whether anybody listens: a plain TCP connection, so that the back-off of gRPC has no say in the answer. */
+import { connect } from 'node:net'
+import type { Clock } from '../../chord/ports'
+import { parseAddress } from '../security/address'
+
+/** `refused` is proof that nobody listens at `address`; `silent` proves nothing. */
+export function probeAddress(
+  address: string,
+  timeoutMs: number,
+  clock: Clock
+): Promise<'alive' | 'refused' | 'silent'> {
+  const parts = parseAddress(address)
+  if (parts === null) return Promise.resolve('refused')
+  const { host, port } = parts
+  return new Promise((resolve) => {
+    const socket = connect({ host, port })
+    const finish = (outcome: 'alive' | 'refused' | 'silent'): void => {
+      cancel()
+      socket.destroy()
+      resolve(outcome)
+    }
+    const cancel = clock.deadline(timeoutMs, () => finish('silent'))
+    // A dial to a free port of the ephemeral range can meet itself.
+    socket.once('connect', () => finish(socket.localPort === port ? 'refused' : 'alive'))
+    socket.once('error', (error: NodeJS.ErrnoException) => finish(error.code === 'ECONNREFUSED' ? 'refused' : 'silent'))
+  })
+}

@@ -1,0 +1,47 @@
+/** A folder with the certificate of one program or node, as PEM, beside that of the authority that made it. */
+import { X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
+import { readTextFileSync } from '../../util/regular-file'
+
+export const AUTHORITY_FILE = 'authority.pem'
+export const OWN_FILES = ['certificate.pem', 'key.pem'] as const
+/** One serial number a line. */
+export const REVOKED_FILE = 'revoked.txt'
+
+/** What the folder holds. Throws where something is missing, or does not hold at the moment. */
+export function readCertificate(folder: string): {
+  authority: string
+  certificate: string
+  key: string
+  revoked: ReadonlySet<string>
+} {
+  const read = (name: string): string => readTextFileSync(join(folder, name), MAX_SETTINGS_BYTES)
+  const [certificate, key] = OWN_FILES
+  const held = { authority: read(AUTHORITY_FILE), certificate: read(certificate), key: read(key) }
+  checkTime(AUTHORITY_FILE, held.authority)
+  checkTime(certificate, held.certificate)
+  return { ...held, revoked: revokedIn(folder) }
+}
+
+/** Nodes only hang up on whoever shows an expired certificate: its holder can say more. */
+function checkTime(name: string, text: string): void {
+  let times: { validFrom: string; validTo: string }
+  try {
+    times = new X509Certificate(text)
+  } catch {
+    throw new Error(`no certificate: ${name}`)
+  }
+  const [from, to] = [new Date(times.validFrom), new Date(times.validTo)]
+  const now = Date.now()
+  if (now > to.getTime()) throw new Error(`${name} expired: ${to.toISOString()}`)
+  if (now < from.getTime()) throw new Error(`${name} does not hold yet: from ${from.toISOString()} on`)
+}
+
+/** Serial numbers that hold no more. */
+export function revokedIn(folder: string): ReadonlySet<string> {
+  const file = join(folder, REVOKED_FILE)
+  if (!existsSync(file)) return new Set()
+  return new Set(readTextFileSync(file, MAX_SETTINGS_BYTES).split(/\s+/).filter(Boolean))
+}

@@ -1,0 +1,98 @@
+/** Who gets an answer from a node whose ring asks for tokens, over every way to ask: methods, links and streams. */
+import { afterEach, expect, test } from 'vitest'
+import type { Refused } from '../server/admission'
+import { RingClient } from '../client/client'
+import { Credentials } from './credentials'
+import { mintToken, ringName } from './ring-token'
+import type { Role } from './roles'
+import { pingHandler, type TestNode, testNode } from '../test/test-nodes'
+
+const SECRET = 'the secret of this ring'
+const ID = { a: 'a'.repeat(40), b: 'b'.repeat(40) }
+const closing: (() => Promise<void> | void)[] = []
+
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close()
+})
+
+async function member(id: string, credentials: Credentials | undefined, refused: Refused[] = []): Promise<TestNode> {
+  const handler = pingHandler(() => self.ref)
+  const self: TestNode = await testNode(id, handler, {
+    ...(credentials === undefined ? {} : { credentials }),
+    onRefused: (one) => refused.push(one)
+  })
+  closing.push(() => self.close())
+  return self
+}
+
+function client({ ref }: TestNode, token: string): RingClient {
+  const one = new RingClient(ref.address, { credentials: Credentials.showing(token) })
+  closing.push(() => one.close())
+  return one
+}
+
+test('a token that is missing, malformed, foreign, forged or expired is named, and the call counted', async () => {
+  const refused: Refused[] = []
+  const node = await member(ID.a, Credentials.ofRing(SECRET), refused)
+  const good = mintToken(SECRET, 'client')
+  const cases: [token: string, says: string | RegExp][] = [
+    ['', `token is missing: ring ${ringName(SECRET)}`],
+    ['letmein', 'token is malformed'],
+    [
+      mintToken('another secret', 'admin'),
+      `token is of another ring: ${ringName('another secret')}, not ${ringName(SECRET)}`
+    ],
+    [good.replace('.client.', '.admin.'), 'token is forged'],
+    [`${good.slice(0, -4)}AAAA`, 'token is forged'],
+    [mintToken(SECRET, 'admin', Date.UTC(2020, 0, 1)), 'token expired: 2020-01-01T00:00:00.000Z']
+  ]
+  for (const [token, message] of cases) {
+    await expect(client(node, token).ping(), token).rejects.toMatchObject({ code: 'refused', message })
+  }
+  expect(refused.map(({ details }) => details)).toEqual(cases.map(([, says]) => says))
+  expect(refused[0]).toMatchObject({ path: '/toruslab.Ring/Ping', peer: expect.stringContaining('127.0.0.1:') })
+  expect((await client(node, good).ping()).node.id).toBe(ID.a)
+  expect((await client(node, mintToken(SECRET, 'client', Date.now() + 60_000)).ping()).node.id).toBe(ID.a)
+})
+
+test('each role may do its own and no more', async () => {
+  const node = await member(ID.a, Credentials.ofRing(SECRET))
+  const asks = {
+    look: (one: RingClient) => one.ping(),
+    write: (one: RingClient) => one.delete('key'),
+    belong: (one: RingClient) => one.call('leaving', { node: node.ref, predecessor: node.ref, successors: [] } as never)
+  }
+  const may: Record<Role, (keyof typeof asks)[]> = {
+    observer: ['look'],
+    client: ['look', 'write'],
+    peer: ['look', 'write', 'belong'],
+    admin: ['look', 'write', 'belong']
+  }
+  for (const [role, allowed] of Object.entries(may)) {
+    const one = client(node, mintToken(SECRET, role as Role))
+    for (const [name, ask] of Object.entries(asks)) {
+      const message = await ask(one).then(
+        () => '',
+        (error: Error) => error.message
+      )
+      // What the handler makes of a call is its own affair: here it counts who gets that far.
+      expect(message.startsWith('role may not call '), `${role} ${name}`).toBe(!allowed.includes(name as never))
+    }
+  }
+})
+
+test('links are for members with the same secret', async () => {
+  const refused: Refused[] = []
+  const a = await member(ID.a, Credentials.ofRing(SECRET), refused)
+  const b = await member(ID.b, Credentials.ofRing(SECRET))
+  expect(await b.links.call(a.ref, 'ping', {}, 2000)).toMatchObject({ node: a.ref })
+  expect(await a.links.call(b.ref, 'ping', {}, 2000)).toMatchObject({ node: b.ref })
+  expect(refused).toEqual([])
+
+  for (const credentials of [undefined, Credentials.ofRing('another secret')]) {
+    const stranger = await member('c'.repeat(40), credentials)
+    // Not `off-ring`: a node that turns this one away is alive, and must not be taken for dead.
+    await expect(stranger.links.call(a.ref, 'ping', {}, 2000)).rejects.toMatchObject({ code: 'unavailable' })
+  }
+  expect(refused.map(({ path }) => path)).toEqual(['/toruslab.Ring/Link', '/toruslab.Ring/Link'])
+})

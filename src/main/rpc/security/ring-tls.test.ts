@@ -1,0 +1,121 @@
+/** Nodes that know each other by certificates of their ring's own authority. */
+import { afterEach, beforeAll, expect, test } from 'vitest'
+import { status } from '@grpc/grpc-js'
+import type { Refused } from '../server/admission'
+import { issue, newAuthority, type Pair, serialOf } from './authority'
+import { RingClient } from '../client/client'
+import { Credentials } from './credentials'
+import { LabClock } from '../../host/system-clock'
+import { probeAddress } from '../link/probe'
+import { type Named, RingTls, type TlsMaterial } from './ring-tls'
+import { pingHandler, type TestNode, testNode } from '../test/test-nodes'
+
+const HOUR_MS = 3_600_000
+const ID = { a: 'a'.repeat(40), b: 'b'.repeat(40), c: 'c'.repeat(40) }
+const closing: (() => Promise<void> | void)[] = []
+let authority: Pair
+
+beforeAll(async () => {
+  authority = await newAuthority()
+})
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close()
+})
+
+async function material(named: Named, by = authority, forMs = HOUR_MS): Promise<TlsMaterial> {
+  return { authority: authority.certificate, ...(await issue(by, named, forMs)), revoked: new Set() }
+}
+
+interface Member extends TestNode {
+  tls: RingTls
+  material: TlsMaterial
+  refused: Refused[]
+}
+
+/** A member of the ring; its certificate is for `address` where that is not its own. */
+async function member(id: string, address?: string): Promise<Member> {
+  const refused: Refused[] = []
+  let own: { tls: RingTls; material: TlsMaterial } | undefined
+  const credentials = Credentials.ofRing(null, async (bound) => {
+    const made = await material({ role: 'peer', address: address ?? bound })
+    own = { tls: new RingTls(made), material: made }
+    return own.tls
+  })
+  const handler = pingHandler(() => node.ref)
+  const node: TestNode = await testNode(id, handler, { credentials, onRefused: (one) => refused.push(one) })
+  closing.push(() => node.close())
+  return { ...node, ...own!, refused }
+}
+
+function client({ ref }: TestNode, tls: RingTls | null): RingClient {
+  const one = new RingClient(ref.address, { credentials: Credentials.showing('', tls), timeoutMs: 3000 })
+  closing.push(() => one.close())
+  return one
+}
+
+test('members ask each other both ways, and programs within the role of their certificate', async () => {
+  const [a, b] = [await member(ID.a), await member(ID.b)]
+  // Whoever only looks whether a node listens is told of to nobody.
+  expect(await probeAddress(a.ref.address, 3000, new LabClock())).toBe('alive')
+  expect(await a.links.call(b.ref, 'ping', {}, 3000)).toMatchObject({ node: b.ref })
+  expect(await b.links.call(a.ref, 'ping', {}, 3000)).toMatchObject({ node: a.ref })
+  const observer = client(a, new RingTls(await material({ role: 'observer', address: null })))
+  expect((await observer.ping()).node).toEqual(a.ref)
+  const message = 'role may not call /toruslab.Storage/Delete: observer'
+  await expect(observer.delete('key')).rejects.toMatchObject({ code: 'refused', message })
+  expect([...a.refused, ...b.refused]).toMatchObject([{ code: status.PERMISSION_DENIED, details: message }])
+})
+
+test('a certificate that is missing, foreign, expired or revoked is no way in', async () => {
+  const node = await member(ID.a)
+  const named: Named = { role: 'client', address: null }
+  const good = await material(named)
+  const revoked = await material(named)
+  node.tls.renew({ ...node.material, revoked: new Set([serialOf(revoked.certificate)]) })
+  const cases: [RingTls | null, string][] = [
+    [null, 'no TLS: wrong version number'],
+    [new RingTls(await material(named, await newAuthority())), 'certificate is of another ring'],
+    [new RingTls(await material(named, authority, -1000)), 'certificate expired: 2'],
+    [new RingTls(revoked), `certificate is revoked: ${serialOf(revoked.certificate)}`]
+  ]
+  for (const [tls, why] of cases) {
+    const told = node.refused.length
+    await expect(client(node, tls).ping(), why).rejects.toMatchObject({ code: 'unavailable' })
+    // Those of the cases before go on dialling.
+    const reasons = node.refused.slice(told).map(({ details }) => details)
+    expect(reasons, why).toContainEqual(expect.stringContaining(why))
+  }
+  expect((await client(node, new RingTls(good)).ping()).node).toEqual(node.ref)
+  // The other way round: what a client sees whose clock is ahead of the node's.
+  node.tls.renew(await material({ role: 'peer', address: node.ref.address }, authority, -1000))
+  await expect(client(node, new RingTls(good)).ping()).rejects.toThrow(
+    'certificate of the node has expired by the clock of this machine'
+  )
+})
+
+test('nobody says hello for another node, and nobody stands in at its address', async () => {
+  const a = await member(ID.a)
+  const b = await member(ID.b)
+  // It lives at its own address, and its certificate is of another one.
+  const liar = await member(ID.c, b.ref.address)
+  await expect(liar.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({
+    code: 'unavailable',
+    message: expect.stringContaining(`certificate is of ${b.ref.address}, hello of ${liar.ref.address}`)
+  })
+  await expect(a.links.call(liar.ref, 'ping', {}, 3000)).rejects.toMatchObject({
+    code: 'unavailable',
+    message: expect.stringContaining(`certificate is of another node: ${b.ref.address}, not ${liar.ref.address}`)
+  })
+})
+
+test('certificates are renewed while the ring goes on, and a revoked member is cut off', async () => {
+  const [a, b] = [await member(ID.a), await member(ID.b)]
+  await b.links.call(a.ref, 'ping', {}, 3000)
+  const next = await material({ role: 'peer', address: b.ref.address })
+  b.tls.renew(next)
+  expect(await b.links.call(a.ref, 'ping', {}, 3000)).toMatchObject({ node: a.ref })
+  const lost = new Promise((resolve) => b.links.onLinkLost(resolve))
+  a.tls.renew({ ...a.material, revoked: new Set([serialOf(b.material.certificate), serialOf(next.certificate)]) })
+  await lost
+  await expect(b.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({ code: 'unavailable' })
+})

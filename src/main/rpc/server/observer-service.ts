@@ -1,0 +1,109 @@
+/** The observer's service on a node's port: who may come in, and the pace of whoever listens. */
+import { type Metadata, status, type UntypedServiceImplementation } from '@grpc/grpc-js'
+import type { ServerErrorResponse, ServiceDefinition } from '@grpc/grpc-js'
+import { ChordError } from '../../chord/errors'
+import type { Credentials } from '../security/credentials'
+import type { Answer } from '../generated/toruslab/Answer'
+import type { AskRequest__Output } from '../generated/toruslab/AskRequest'
+import type { ObserverDefinition, ObserverHandlers } from '../generated/toruslab/Observer'
+import type { ObserveRequest__Output } from '../generated/toruslab/ObserveRequest'
+import type { Told } from '../generated/toruslab/Told'
+import { protos } from '../wire/protos'
+import type { Named } from '../security/ring-tls'
+import type { Role } from '../security/roles'
+
+/** Who tells observers, and does what they ask. */
+export interface Watched {
+  /** What callers must show. */
+  readonly credentials: Credentials
+  /** `wake` is called when there is something to take again. */
+  watch(from: ObserveRequest__Output, wake: () => void): Watching
+  /** `roles` are those that the caller's token and certificate give it: all of them must allow what it asks. */
+  ask(request: AskRequest__Output, roles: readonly Role[]): Promise<Answer>
+}
+
+/** One observer's place in what is told. */
+export interface Watching {
+  /** The next batch, or null while there is none. */
+  next(): Told | null
+  end(): void
+}
+
+/** The service as proto-loader reads it. */
+export function observerDefinition(): ObserverDefinition {
+  return protos()['toruslab.Observer'] as unknown as ObserverDefinition & ServiceDefinition
+}
+
+/**
+ * Answers observers; `watched` gives null where nobody may observe, `named` what the certificate of a peer (`host:port`) says,
+ * and undefined without TLS.
+ */
+export function observerImplementation(
+  watched: () => Watched | null,
+  named: (peer: string) => Named | null | undefined
+): UntypedServiceImplementation {
+  const admit = (call: Caller): { watched: Watched; roles: Role[] } => {
+    const found = watched()
+    if (found === null) throw new Refused(status.PERMISSION_DENIED, 'node was started without a secret for observers')
+    const refusal = found.credentials.refusal(call.getPath(), call.metadata)
+    if (refusal !== null) throw new Refused(refusal.code, refusal.details)
+    const roles = [found.credentials.roleOf(call.metadata), named(call.getPeer())?.role].filter((role) => role != null)
+    if (roles.length === 0) throw new Refused(status.UNAUTHENTICATED, 'token is missing')
+    return { watched: found, roles }
+  }
+  const handlers: ObserverHandlers = {
+    Observe: (call) => {
+      try {
+        const watching = admit(call).watched.watch(call.request, () => pump())
+        let hasRoom = true
+        const pump = (): void => {
+          while (hasRoom && !call.cancelled) {
+            const told = watching.next()
+            if (told === null) return
+            hasRoom = call.write(told)
+          }
+        }
+        call.on('drain', () => {
+          hasRoom = true
+          pump()
+        })
+        call.on('cancelled', () => watching.end())
+        pump()
+      } catch (cause) {
+        call.emit('error', refusal(cause))
+      }
+    },
+    Ask: async (call, callback) => {
+      let answer: Answer
+      try {
+        const admitted = admit(call)
+        answer = await admitted.watched.ask(call.request, admitted.roles)
+      } catch (cause) {
+        callback(refusal(cause))
+        return
+      }
+      callback(null, answer)
+    }
+  }
+  return handlers
+}
+
+interface Caller {
+  readonly metadata: Metadata
+  getPath(): string
+  getPeer(): string
+}
+
+class Refused extends Error {
+  readonly code: status
+
+  constructor(code: status, message: string) {
+    super(message)
+    this.code = code
+  }
+}
+
+function refusal(cause: unknown): Partial<ServerErrorResponse> {
+  const code = cause instanceof Refused ? cause.code : status.INTERNAL
+  return { code, details: ChordError.from(cause).message }
+}

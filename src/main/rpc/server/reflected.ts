@@ -1,0 +1,85 @@
+/** The answers to reflection, by the package that knows them. Loaded when a tool asks (`reflection.ts`). */
+import { ReflectionService } from '@grpc/reflection'
+import type { MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js'
+import type { PackageDefinition } from '@grpc/proto-loader'
+import descriptor from 'protobufjs/ext/descriptor'
+import type { IDescriptorProto, IFileDescriptorProto } from 'protobufjs/ext/descriptor'
+import { protos } from '../wire/protos'
+import { statusObject } from '../wire/status'
+
+type Added = Parameters<Server['addService']>
+type Method = MethodDefinition<object, object>
+
+/** A call as the package takes it. */
+interface Talk {
+  on(event: string, listener: (message?: object) => void): void
+  write(answer: object): void
+  end(): void
+}
+
+/** How the package answers a method, by its path. */
+const answers = new Map<string, { method: Method; answer: (talk: Talk) => void }>()
+
+/** The package reads its .proto files anew for each server that it is added to: it gets one that only collects. */
+function load(): void {
+  const addService = (...[service, implementation]: Added): void => {
+    for (const [name, method] of Object.entries(service))
+      answers.set(method.path, { method: method as Method, answer: implementation[name] as (talk: Talk) => void })
+  }
+  new ReflectionService(mended(protos())).addToServer({ addService } as unknown as Server)
+}
+
+/** Answers a tool that calls the method at `path`. */
+export function reflect(path: string, call: ServerDuplexStream<Buffer, Buffer>): void {
+  if (answers.size === 0) load()
+  const { method, answer } = answers.get(path)!
+  const read = (bytes: Buffer, listener: (message: object) => void): void => {
+    try {
+      listener(method.requestDeserialize(bytes))
+    } catch (cause) {
+      call.emit('error', statusObject(cause))
+    }
+  }
+  answer({
+    on: (event, listener) => call.on(event, event === 'data' ? (bytes: Buffer) => read(bytes, listener) : listener),
+    write: (message) => call.write(method.responseSerialize(message)),
+    end: () => call.end()
+  })
+}
+
+/**
+ * Two things that protobufjs writes otherwise than protobuf demands, for which the clients of Go refuse the whole file: the
+ * entry message of a map is named after its field alone (`Statuses`, not `StatusesEntry`), and the end of a reserved range is
+ * its last number, not the one behind it.
+ */
+function mended(definition: PackageDefinition): PackageDefinition {
+  const files = new Map<Buffer, Buffer>()
+  const entries = Object.entries(definition).map(([name, one]) => {
+    if (!('fileDescriptorProtos' in one)) return [name, one] as const
+    const fileDescriptorProtos = (one.fileDescriptorProtos as Buffer[]).map((bytes) => {
+      const known = files.get(bytes) ?? mend(bytes)
+      files.set(bytes, known)
+      return known
+    })
+    return [name, { ...one, fileDescriptorProtos }] as const
+  })
+  return Object.fromEntries(entries) as PackageDefinition
+}
+
+function mend(bytes: Buffer): Buffer {
+  const file = descriptor.FileDescriptorProto.decode(bytes) as IFileDescriptorProto
+  for (const message of file.messageType ?? []) mendMessage(message)
+  return Buffer.from(descriptor.FileDescriptorProto.encode(file).finish())
+}
+
+function mendMessage(message: IDescriptorProto): void {
+  for (const range of message.reservedRange ?? []) if (range.end !== undefined) range.end++
+  for (const nested of message.nestedType ?? []) {
+    mendMessage(nested)
+    const { name } = nested
+    if (nested.options?.mapEntry !== true || name === undefined || name.endsWith('Entry')) continue
+    nested.name = `${name}Entry`
+    for (const field of message.field ?? [])
+      if (field.typeName === name || field.typeName?.endsWith(`.${name}`) === true) field.typeName += 'Entry'
+  }
+}

@@ -1,0 +1,283 @@
+/** The server of a real node: unary methods for everyone, links for peers, reflection and health for tools. */
+import { logVerbosity, Server, ServerCredentials, setLogVerbosity, status } from '@grpc/grpc-js'
+import type {
+  handleUnaryCall,
+  sendUnaryData,
+  ServerDuplexStream,
+  ServerUnaryCall,
+  UntypedServiceImplementation
+} from '@grpc/grpc-js'
+import { HealthImplementation } from 'grpc-health-check'
+import type { Socket } from 'node:net'
+import type { IdSpace } from '../../../shared/ids'
+import { ChordError } from '../../chord/errors'
+import type { Method } from '../../chord/messages'
+import type { Handler } from '../../chord/ports'
+import { MAX_STREAMS_PER_CONNECTION } from '../../../shared/limits'
+import { addressOf, allowNetworkOf } from '../security/address'
+import { Admission, type Refused } from './admission'
+import { MAX_MESSAGE_BYTES } from '../client/channel'
+import { decode, encode } from '../wire/codec'
+import { Connections } from './connections'
+import type { Guard, Patience } from './connections'
+import type { Credentials } from '../security/credentials'
+import type { LinkTransport } from '../link/link-transport'
+import { MEMBERS_ONLY, METHODS } from '../wire/messages'
+import type { MethodSpec } from '../wire/messages'
+import { observerDefinition, observerImplementation, type Watched } from './observer-service'
+import { type OwnService, rawService } from '../wire/protos'
+import { reflectionServices } from './reflection'
+import { statusObject } from '../wire/status'
+import { traceOf } from '../wire/trace-metadata'
+import { rawTorusService, torusImplementation, type TorusMethods } from './torus-service'
+
+const LOOPBACK = '127.0.0.1'
+/** A connection without a call is closed after so long, ms. */
+const IDLE_CONNECTION_MS = 300_000
+const HEALTH_NAMES = [
+  '',
+  'toruslab.Ring',
+  'toruslab.Storage',
+  'toruslab.Replicas',
+  'toruslab.Services',
+  'protogen.ChordService'
+]
+/** Of health: whether the node is on its ring, which it is some time after it answers. */
+const READY = 'ready'
+
+export interface RingServerOptions {
+  space: IdSpace
+  /** An address of this machine, as other nodes are told of it; 127.0.0.1 unless told otherwise. */
+  host?: string
+  /** 0 for any free port. */
+  port: number
+  patience?: Patience
+  /** What callers of Torus's service must show; nothing when it is empty. */
+  torusToken?: string
+  /** What callers of any method have to show; nothing when left out. */
+  credentials?: Credentials | undefined
+}
+
+/** Methods whose answer carries a value: a peer that does not read is not given many. */
+const LARGE_ANSWERS: ReadonlySet<Method> = new Set<Method>(['get', 'read', 'fetch'])
+
+// Every failure reaches a caller as an error; grpc-js would print some of them once more.
+setLogVerbosity(logVerbosity.NONE)
+
+/**
+ * Binds first, so that the node's id can follow from its port, and serves once it is given the node: until then it
+ * answers `unavailable`.
+ */
+export class RingServer {
+  readonly port: number
+  /** `host:port`. */
+  readonly address: string
+  /** What callers have to show, and the node that it serves shows itself. */
+  readonly credentials: Credentials | undefined
+
+  private readonly server: Server
+  private readonly connections: Connections
+  private readonly admission: Admission
+  private readonly space: IdSpace
+  private readonly health: HealthImplementation
+  private handler: Handler | null = null
+  private links: LinkTransport | null = null
+  private readonly inject: (socket: Socket) => void
+  private torus: TorusMethods | null = null
+  private watched: Watched | null = null
+  private crashed = false
+  /** Told of each call or connection that was turned away for what it showed. */
+  onRefused: (refused: Refused) => void = () => undefined
+
+  /** Binds a server. Throws ChordError 'refused' when the port is in use or the address not one of this machine. */
+  static async bind(options: RingServerOptions): Promise<RingServer> {
+    const { port, host = LOOPBACK, patience = {} } = options
+    if (!Number.isInteger(port) || port < 0 || port > 65_535)
+      throw new ChordError('invalid', `port not in 0..65535: ${port}`)
+    const certify = async (bound: number): Promise<Guard | null> => {
+      const tls = (await options.credentials?.listenAt(addressOf({ host, port: bound }))) ?? null
+      const onRefused = (details: string, peer: string): void =>
+        server.onRefused({ code: status.UNAUTHENTICATED, details, peer, path: '' })
+      return tls === null ? null : { tls, onRefused }
+    }
+    const connections = await Connections.listen(host, port, patience, certify).catch((cause: unknown) => {
+      // Not every error is the system's: getting a certificate has its own.
+      if (!(cause instanceof Error && 'syscall' in cause)) throw cause
+      throw new ChordError('refused', whyNotBound(cause as NodeJS.ErrnoException, host, port))
+    })
+    if (host !== LOOPBACK) allowNetworkOf(host)
+    const server = new RingServer(connections, options)
+    return server
+  }
+
+  private constructor(connections: Connections, options: RingServerOptions) {
+    const { space, host = LOOPBACK, patience, torusToken = '', credentials } = options
+    this.connections = connections
+    this.credentials = credentials
+    this.admission = new Admission({
+      ...patience,
+      credentials,
+      onRefused: (refused) => this.onRefused(refused),
+      named: (peer) => connections.of(peer)?.named,
+      hasObservers: () => this.watched !== null && this.watched.credentials !== credentials
+    })
+    // Channelz stays on for servers: without it grpc-js does not know its sessions, and could not end them at once.
+    const server = new Server({
+      'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+      'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
+      'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
+      // Whoever connects and asks nothing makes room for others.
+      'grpc.max_connection_idle_ms': IDLE_CONNECTION_MS,
+      interceptors: [this.admission.interceptor]
+    })
+    this.server = server
+    this.space = space
+    this.port = connections.port
+    this.address = addressOf({ host, port: this.port })
+    const injector = server.createConnectionInjector(ServerCredentials.createInsecure())
+    this.inject = (socket) => injector.injectConnection(socket)
+    connections.handTo(this.inject)
+    this.health = new HealthImplementation(
+      Object.fromEntries([...HEALTH_NAMES, READY].map((name) => [name, 'NOT_SERVING']))
+    )
+    server.addService(rawService('Ring'), this.implementation('Ring'))
+    server.addService(rawService('Storage'), this.implementation('Storage'))
+    server.addService(rawService('Replicas'), this.implementation('Replicas'))
+    server.addService(rawService('Services'), this.implementation('Services'))
+    const torus = torusImplementation({
+      methods: () => this.torus,
+      gone: () => this.crashed,
+      room: (call) => this.room(call),
+      token: torusToken
+    })
+    server.addService(rawTorusService(), torus)
+    server.addService(
+      observerDefinition(),
+      observerImplementation(
+        () => this.watched,
+        (peer) => connections.of(peer)?.named
+      )
+    )
+    this.health.addToServer(server)
+    for (const service of reflectionServices()) server.addService(...service)
+  }
+
+  /** Answers from now on: requests go to `handler`, links to `links`. */
+  serve(handler: Handler, links: LinkTransport): void {
+    this.handler = handler
+    this.links = links
+    links.serve(handler)
+    for (const name of HEALTH_NAMES) this.health.setStatus(name, 'SERVING')
+  }
+
+  /** Whether health says that others may count on the node. */
+  set ready(ready: boolean) {
+    this.health.setStatus(READY, ready ? 'SERVING' : 'NOT_SERVING')
+  }
+
+  /** Answers Torus's service from now on; until then it says that the node is starting. */
+  serveTorus(methods: TorusMethods): void {
+    this.torus = methods
+  }
+
+  /** Tells observers from now on, and does what they ask; until then it refuses them. */
+  serveObservers(watched: Watched): void {
+    this.watched = watched
+  }
+
+  /** Answers nothing and nobody while it hangs, as a stuck process: neither its own methods nor health nor reflection. */
+  set hung(hung: boolean) {
+    this.admission.hung = hung
+    this.connections.handTo(hung ? null : this.inject)
+  }
+
+  /** Stops answering at once, as a process that dies does: connections break, and new ones are refused. */
+  crash(): void {
+    this.crashed = true
+    this.connections.shut()
+    this.server.forceShutdown()
+    this.connections.destroy()
+  }
+
+  /** Takes no new calls, lets those under way end for at most `boundMs`, then breaks what is left. */
+  async close(boundMs: number): Promise<void> {
+    for (const name of HEALTH_NAMES) this.health.setStatus(name, 'NOT_SERVING')
+    this.connections.shut()
+    let timer: NodeJS.Timeout | undefined
+    await Promise.race([
+      new Promise<void>((resolve) => this.server.tryShutdown(() => resolve())),
+      new Promise<void>((resolve) => (timer = setTimeout(resolve, boundMs)))
+    ])
+    clearTimeout(timer)
+    this.server.forceShutdown()
+    this.connections.destroy()
+  }
+
+  private implementation(service: OwnService): UntypedServiceImplementation {
+    const methods: UntypedServiceImplementation = {}
+    for (const spec of Object.values(METHODS) as MethodSpec[]) {
+      const [, owner, method] = spec.path.split(/[/.]/).slice(1) as [string, string, string]
+      if (owner === service) methods[method] = this.unaryMethod(spec)
+    }
+    if (service === 'Ring') methods.Link = (stream: ServerDuplexStream<Buffer, Buffer>) => this.link(stream)
+    return methods
+  }
+
+  private unaryMethod(spec: MethodSpec): handleUnaryCall<Buffer, Buffer> {
+    return (call, callback) => void this.unary(spec, call, callback)
+  }
+
+  private async unary(
+    spec: MethodSpec,
+    call: ServerUnaryCall<Buffer, Buffer>,
+    callback: sendUnaryData<Buffer>
+  ): Promise<void> {
+    try {
+      // A call by itself says nothing of its caller.
+      if (MEMBERS_ONLY.has(spec.name)) throw new ChordError('refused', `asked over links alone: ${spec.path}`)
+      const request = decode(this.space, spec.request, call.request)
+      if (LARGE_ANSWERS.has(spec.name)) await this.room(call)
+      const reply = await this.serving().handle(spec.name, request, timeLeftMs(call), traceOf(call.metadata))
+      if (!this.crashed) callback(null, encode(this.space, spec.response, reply))
+    } catch (cause) {
+      if (!this.crashed) callback(statusObject(cause))
+    }
+  }
+
+  /** Waits until the caller has read enough of its earlier answers. */
+  private async room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
+    const end = await this.connections.of(call.getPeer())?.room()
+    if (end === undefined) return
+    // Told once the answer has left for good, or the call has ended some other way.
+    call.once('cancelled', end)
+    if (!call.cancelled) return
+    end()
+    throw new ChordError('cancelled', `caller gave up: ${call.getPath()}`)
+  }
+
+  private link(stream: ServerDuplexStream<Buffer, Buffer>): void {
+    if (this.links === null) stream.emit('error', statusObject(this.starting()))
+    else this.links.accept(stream, this.connections.of(stream.getPeer())?.named)
+  }
+
+  private serving(): Handler {
+    if (this.handler === null) throw this.starting()
+    return this.handler
+  }
+
+  private starting(): ChordError {
+    return new ChordError('unavailable', `node is starting: ${this.address}`)
+  }
+}
+
+function whyNotBound({ code, message }: NodeJS.ErrnoException, host: string, port: number): string {
+  if (code === 'EADDRINUSE') return `port in use: ${port}`
+  if (code === 'EADDRNOTAVAIL') return `address not of this machine: ${host}`
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return `name not known: ${host}`
+  return `port cannot be bound: ${port} (${message})`
+}
+
+function timeLeftMs(call: ServerUnaryCall<Buffer, Buffer>): number {
+  const deadline = call.getDeadline()
+  return deadline === Infinity ? Infinity : Math.max(1, Number(deadline) - Date.now())
+}

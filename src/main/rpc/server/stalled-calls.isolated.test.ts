@@ -1,0 +1,97 @@
+/** Whoever reads nothing of what a node sends is let go of, and what waited for it is given back. */
+import { type ClientHttp2Stream, connect } from 'node:http2'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { Server, ServerCredentials } from '@grpc/grpc-js'
+import { afterEach, expect, test } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
+import type { Handler } from '../../chord/ports'
+import { FrameWriter } from '../wire/frames'
+import { METHODS } from '../wire/messages'
+import { LINK_PATH, rawService } from '../wire/protos'
+import { testNode, type TestNode } from '../test/test-nodes'
+import { idWidth } from '../wire/protobuf'
+
+const LOW = '1'.repeat(40)
+const HIGH = '9'.repeat(40)
+const MIB = 1024 * 1024
+const READ_MS = 200
+
+const cleanups: (() => unknown)[] = []
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
+})
+
+/** A node that has a new value of 1 MiB for everyone who asks. */
+async function giver(): Promise<TestNode> {
+  const owner = { id: HIGH, address: '127.0.0.1:1' }
+  const value = (): Uint8Array => new Uint8Array(MIB)
+  const handler: Handler = {
+    handle: () => ({ found: true, value: value(), expiresAtMs: 0, owner, path: [] }) as never
+  }
+  const made = await testNode(HIGH, handler, { patience: { readMs: READ_MS } })
+  cleanups.push(() => made.close())
+  return made
+}
+
+/** Calls a method of the node over a connection of its own, and never reads. */
+function deaf(
+  to: TestNode,
+  path: string,
+  messages: readonly Buffer[]
+): { stream: ClientHttp2Stream; over: () => boolean } {
+  const session = connect(`http://${to.ref.address}`, { settings: { initialWindowSize: 2 * MIB } })
+  session.on('error', () => undefined)
+  cleanups.push(() => session.destroy())
+  const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' }
+  const stream = session.request(headers)
+  stream.on('error', () => undefined)
+  let closed = false
+  stream.once('close', () => (closed = true))
+  for (const message of messages) {
+    const head = Buffer.alloc(5)
+    head.writeUInt32BE(message.length, 1)
+    stream.write(Buffer.concat([head, message]))
+  }
+  return { stream, over: () => closed }
+}
+
+function asking(times: number): Buffer[] {
+  const frames = new FrameWriter(idWidth(SPACE_160))
+  frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH)
+  for (let id = 1; id <= times; id++) frames.request(id, METHODS.get, 60_000, { key: 'k', consistency: 'quorum' })
+  return [frames.take()]
+}
+
+const bytesInUse = (): number => {
+  setFlagsFromString('--expose_gc')
+  ;(runInNewContext('gc') as () => void)()
+  return process.memoryUsage().arrayBuffers
+}
+
+test.each([5, 60])('a link whose peer leaves %i values unread ends, and gives their memory back', async (values) => {
+  const node = await giver()
+  const before = bytesInUse()
+  const { over } = deaf(node, LINK_PATH, asking(values))
+  await expect.poll(() => node.links.linkCount).toBe(1)
+  await expect.poll(over).toBe(true)
+  expect(node.links.linkCount).toBe(0)
+  await expect.poll(() => bytesInUse() - before).toBeLessThan(4 * MIB)
+})
+
+test('a link that the node dialled ends when its peer reads nothing', async () => {
+  const server = new Server()
+  server.addService(rawService('Ring'), { Link: () => undefined })
+  cleanups.push(() => server.forceShutdown())
+  const port = await new Promise<number>((resolve) =>
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_error, bound) => resolve(bound))
+  )
+  const peer = { id: HIGH, address: `127.0.0.1:${port}` }
+  const node = await testNode(LOW, { handle: () => ({}) as never }, { readMs: READ_MS })
+  cleanups.push(() => node.close())
+  const put = { key: 'k', value: new Uint8Array(MIB), ttlMs: 0, consistency: 'quorum', operation: 'o' } as never
+  await expect(Promise.all([1, 2, 3].map(() => node.links.call(peer, 'put', put, 60_000)))).rejects.toMatchObject({
+    message: `peer does not read: ${peer.address}`
+  })
+  expect(node.links.linkCount).toBe(0)
+})

@@ -1,0 +1,292 @@
+/** Arbitrary requests and responses of every method, for property tests of the wire form. */
+import fc from 'fast-check'
+import type { Id } from '../../../shared/ids'
+import { CONSISTENCIES } from '../../../shared/consistency'
+import type { NodeRef } from '../../../shared/model'
+import type { DataReply, Method, Methods, RouteReply, StoredRecord, Version } from '../../chord/messages'
+import type { RaftMethods } from '../../chord/services/raft/messages'
+
+type Arbitraries = {
+  [M in Method]: {
+    request: fc.Arbitrary<Methods[M]['request']>
+    response: fc.Arbitrary<Methods[M]['response']>
+  }
+}
+
+const hexDigit = fc.constantFrom(...'0123456789abcdef')
+const id: fc.Arbitrary<Id> = fc.array(hexDigit, { minLength: 40, maxLength: 40 }).map((digits) => digits.join(''))
+const uint = fc.oneof(fc.maxSafeNat(), fc.nat(300), fc.constantFrom(2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1))
+const text = fc.string({ unit: 'binary', maxLength: 60 })
+const key = fc.oneof(fc.string({ unit: 'binary', minLength: 1, maxLength: 200 }), fc.constant('é'.repeat(512)))
+const value = fc.oneof(
+  fc.uint8Array({ maxLength: 300 }),
+  fc.constantFrom(127, 128, 20_000).map((size) => new Uint8Array(size).fill(7))
+)
+const node: fc.Arbitrary<NodeRef> = fc.record({
+  id,
+  address: fc.oneof(
+    fc.integer({ min: 1, max: 65_535 }).map((port) => `127.0.0.1:${port}`),
+    fc.constantFrom('', '[::1]:7000', '127.255.0.9:1')
+  )
+})
+const nodes = fc.array(node, { maxLength: 10 })
+const version: fc.Arbitrary<Version> = fc.record({ wallMs: uint, counter: uint, writer: id })
+const record: fc.Arbitrary<StoredRecord> = fc.record({
+  keyId: id,
+  key,
+  value,
+  version,
+  expiresAtMs: uint,
+  deleted: fc.boolean(),
+  operation: text,
+  existed: fc.boolean(),
+  partedMs: uint
+})
+const party = fc.record({ id, life: text })
+
+const kind = <K extends string>(name: K) => fc.constant(name)
+const member = fc.record({ id, address: fc.constant('127.0.0.1:1'), cell: text, isLearner: fc.boolean() })
+const members = fc.array(member, { maxLength: 7 })
+const setting = { name: text, value: text, ttlMs: uint }
+const item = fc.record({ ...setting, setAt: uint })
+const envelope = { group: text, from: text, to: text, term: uint }
+const entry = fc.record({
+  term: uint,
+  content: fc.oneof(
+    fc.record({ kind: kind('begin') }),
+    fc.record({ kind: kind('members'), members }),
+    fc.record({ kind: kind('set'), ...setting }),
+    fc.record({ kind: kind('delete'), name: text, setAt: uint })
+  ),
+  operation: text
+})
+const wish = fc.oneof(
+  fc.record({ kind: kind('get'), name: text }),
+  fc.record({ kind: kind('set'), ...setting }),
+  fc.record({ kind: kind('delete'), name: text }),
+  fc.record({ kind: fc.constantFrom('add' as const, 'remove' as const), nodes })
+)
+const appended = fc.record({ term: uint, isTaken: fc.boolean(), hintIndex: uint, hintTerm: uint })
+const raft: Pick<Arbitraries, keyof RaftMethods> = {
+  raftVote: {
+    request: fc.record({
+      ...envelope,
+      isTrial: fc.boolean(),
+      isForced: fc.boolean(),
+      lastIndex: uint,
+      lastTerm: uint
+    }),
+    response: fc.record({ term: uint, isGranted: fc.boolean(), isOut: fc.boolean() })
+  },
+  raftAppend: {
+    request: fc.record({
+      ...envelope,
+      previousIndex: uint,
+      previousTerm: uint,
+      entries: fc.array(entry, { maxLength: 5 }),
+      commit: uint,
+      round: uint
+    }),
+    response: appended
+  },
+  raftSnapshot: {
+    request: fc.record({
+      ...envelope,
+      base: fc.record({
+        index: uint,
+        term: uint,
+        members,
+        registry: fc.array(item, { maxLength: 5 }),
+        operations: fc.array(text, { maxLength: 5 })
+      }),
+      round: uint
+    }),
+    response: appended
+  },
+  raftInvite: { request: fc.record({ group: text, isTrial: fc.boolean() }), response: fc.record({ cell: text }) },
+  raftAsk: {
+    request: fc.record({ group: text, wish, operation: text, since: uint }),
+    response: fc.record({ index: uint, found: fc.array(item, { maxLength: 5 }) })
+  }
+}
+
+const consistency = fc.constantFrom(...CONSISTENCIES)
+const nothing = fc.constant({})
+const dataReply: fc.Arbitrary<DataReply> = fc.oneof(
+  fc.record({ kind: fc.constant('found' as const), record: fc.option(record) }),
+  fc.record({
+    kind: fc.constant('written' as const),
+    version,
+    existed: fc.boolean(),
+    copies: fc.nat(8),
+    members: fc.nat(8)
+  }),
+  fc.record({ kind: fc.constant('moved' as const), hint: fc.option(node), wasStored: fc.boolean() }),
+  fc.record({ kind: fc.constant('absent' as const), holder: id }),
+  fc.record({ kind: fc.constant('doubtful' as const) }),
+  fc.record({ kind: fc.constant('unreachable' as const), start: id, end: id, reached: uint, copies: uint })
+)
+const routeReply: fc.Arbitrary<RouteReply> = fc.oneof(
+  fc.record({
+    kind: fc.constant('owner' as const),
+    owner: node,
+    predecessor: id,
+    via: fc.constantFrom('owner' as const, 'successor' as const)
+  }),
+  fc.record({
+    kind: fc.constant('closer' as const),
+    nodes,
+    exponents: fc.array(fc.integer({ min: -1, max: 159 }), { maxLength: 10 })
+  })
+)
+const ownerAndPath = fc.record({ owner: node, path: nodes })
+
+const neighbours = fc.record({
+  node,
+  predecessor: node,
+  successors: nodes,
+  servedFrom: fc.option(id),
+  serial: uint,
+  copies: uint,
+  copiesChanges: uint,
+  life: text
+})
+
+const replacedWrite = fc.record({ operation: text, keyId: id, version, existed: fc.boolean(), by: fc.option(version) })
+const replacedWrites = fc.array(replacedWrite, {
+  maxLength: 3
+})
+
+const viewName = fc.record({ start: id, end: id, epoch: uint })
+const view = fc.record({
+  start: id,
+  end: id,
+  epoch: uint,
+  members: fc.array(
+    node.chain(({ id: nodeId, address }) =>
+      fc.record({ id: fc.constant(nodeId), life: text, address: fc.constant(address) })
+    ),
+    { maxLength: 8 }
+  ),
+  floorMs: uint,
+  lossy: fc.boolean(),
+  forgottenMs: uint,
+  lostMs: uint,
+  partedMs: uint
+})
+const views = fc.array(view, { maxLength: 3 })
+const ballot = fc.record({ round: uint, proposer: text })
+const viewAnswer = fc.record({
+  verdict: fc.constantFrom('unknown', 'granted', 'fenced', 'outbid', 'superseded', 'stranger'),
+  promised: fc.option(ballot),
+  newer: views,
+  life: text
+})
+const records = fc.array(record, { maxLength: 3 })
+const lifeOnly = fc.record({ life: text })
+
+/** One arbitrary per message. */
+export const arbitraryMessages: Arbitraries = {
+  ping: { request: nothing, response: fc.record({ node, life: text }) },
+  neighbours: { request: nothing, response: neighbours },
+  changed: { request: neighbours, response: nothing },
+  resolve: { request: fc.record({ id, hopsLeft: uint }), response: fc.record({ owner: node }) },
+  fingers: { request: nothing, response: fc.record({ nodes }) },
+  notify: {
+    request: fc.record({
+      node,
+      life: text,
+      copies: uint
+    }),
+    response: nothing
+  },
+  nudge: { request: nothing, response: nothing },
+  route: {
+    request: fc.record({ id, avoid: fc.array(id, { maxLength: 8 }), near: fc.boolean() }),
+    response: routeReply
+  },
+  leaving: { request: fc.record({ node, predecessor: node, successors: nodes }), response: nothing },
+  write: {
+    request: fc.record({
+      keyId: id,
+      key,
+      value,
+      expiresAtMs: uint,
+      deleted: fc.boolean(),
+      operation: text,
+      ageMs: uint,
+      consistency
+    }),
+    response: dataReply
+  },
+  read: { request: fc.record({ keyId: id, key, consistency }), response: dataReply },
+  bringHome: {
+    request: fc.record({
+      from: party,
+      records: fc.array(record, { maxLength: 3 }),
+      range: fc.option(fc.record({ start: id, end: id, whole: fc.boolean() }))
+    }),
+    response: fc.record({ refused: fc.array(fc.nat(300), { maxLength: 10 }) })
+  },
+  replicate: {
+    request: fc.record({ view: viewName, from: party, ceilingMs: uint, records, replaced: replacedWrites }),
+    response: viewAnswer
+  },
+  confirm: { request: fc.record({ view: viewName, from: party, ceilingMs: uint }), response: viewAnswer },
+  prepare: {
+    request: fc.record({ view, from: party, ballot }),
+    response: fc.record({
+      answer: viewAnswer,
+      accepted: fc.option(fc.record({ ballot, next: views })),
+      ceilingMs: uint
+    })
+  },
+  accept: { request: fc.record({ view: viewName, from: party, ballot, next: views }), response: viewAnswer },
+  install: { request: fc.record({ views }), response: lifeOnly },
+  push: {
+    request: fc.record({ from: party, start: id, end: id, records, replaced: replacedWrites }),
+    response: lifeOnly
+  },
+  branches: {
+    request: fc.record({
+      start: id,
+      end: id,
+      prefixes: fc.array(fc.record({ prefix: text }), { maxLength: 5 })
+    }),
+    response: fc.record({
+      branches: fc.array(fc.record({ bytes: fc.uint8Array({ maxLength: 300 }) }), { maxLength: 5 })
+    })
+  },
+  fetch: {
+    request: fc.record({ ids: fc.array(id, { maxLength: 8 }), after: fc.option(fc.record({ keyId: id, key })) }),
+    response: fc.record({ records, more: fc.boolean() })
+  },
+  replacedWrites: {
+    request: fc.record({ start: id, end: id, after: fc.option(replacedWrite) }),
+    response: fc.record({ replaced: replacedWrites, more: fc.boolean() })
+  },
+  viewsOf: {
+    request: fc.record({ start: id, end: id }),
+    response: fc.record({ views, hasSilent: fc.boolean(), ceilingMs: uint })
+  },
+  ...raft,
+  time: {
+    request: nothing,
+    response: fc.record({ receivedMs: uint, sentMs: uint, shownMs: uint, follows: fc.oneof(id, fc.constant('')) })
+  },
+  findClosest: { request: fc.record({ id, node }), response: fc.record({ nodes }) },
+  retire: { request: fc.record({ from: party }), response: nothing },
+  put: {
+    request: fc.record({ key, value, ttlMs: uint, consistency }),
+    response: fc.record({ owner: node, path: nodes, version: text })
+  },
+  get: {
+    request: fc.record({ key, consistency }),
+    response: fc.record({ found: fc.boolean(), value, expiresAtMs: uint, owner: node, path: nodes })
+  },
+  delete: {
+    request: fc.record({ key, consistency }),
+    response: fc.record({ existed: fc.boolean(), owner: node, path: nodes })
+  },
+  lookup: { request: fc.record({ id }), response: ownerAndPath }
+}

@@ -1,0 +1,355 @@
+/** Every message of proto/ring.proto, storage.proto and replicas.proto as a table of fields, and every method by name and number. */
+import type { Id } from '../../../shared/ids'
+import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '../../../shared/limits'
+import { CONSISTENCIES, type Consistency } from '../../../shared/consistency'
+import type { NodeRef } from '../../../shared/model'
+import type { Party } from '../../chord/incarnation'
+import { PAGE } from '../../chord/records/dedup-log'
+import {
+  REPLICA_METHODS,
+  type DataReply,
+  type GivenRange,
+  type Method,
+  type Methods,
+  type Neighbours,
+  type Place,
+  type PushRequest,
+  type ReplacedWrite,
+  type ReplicaMethod,
+  type RequestOf,
+  type ResponseOf,
+  type RouteReply,
+  type StoredRecord,
+  type Version,
+  type ViewAnswer
+} from '../../chord/messages'
+import type { Accepted, Ballot } from '../../chord/replication/acceptor-steps'
+import { SERVICE_METHODS, type ServiceMethod } from '../../chord/services/methods'
+import type { Member, View, ViewName } from '../../chord/replication/view'
+import {
+  address,
+  bool,
+  choice,
+  empty,
+  id,
+  idOrEmpty,
+  idOrNull,
+  ids,
+  key,
+  many,
+  message,
+  nodeId,
+  nodeRef,
+  one,
+  oneOf,
+  oneOrNull
+} from './fields'
+import { sints, text, uint, value, valueInPlace } from './fields'
+import type { Shape } from './fields'
+import { services } from './service-messages'
+
+/** How a method stands on the wire. */
+export interface MethodSpec<M extends Method = Method> {
+  readonly name: M
+  /** Its number in a frame. */
+  readonly number: number
+  /** `/package.Service/Method`. */
+  readonly path: string
+  readonly request: Shape<RequestOf<M>>
+  readonly response: Shape<ResponseOf<M>>
+}
+
+const consistency = (number: number) => choice<Consistency>(number, CONSISTENCIES)
+
+/** The order of a write. */
+export const version = message<Version>({
+  wallMs: uint(1),
+  counter: uint(2),
+  writer: nodeId(3)
+})
+
+/** A stored value, as it goes from node to node. */
+export const recordFields = {
+  keyId: id(1),
+  key: key(2, MAX_KEY_BYTES),
+  value: value(3, MAX_VALUE_BYTES),
+  version: one(4, version),
+  expiresAtMs: uint(5),
+  deleted: bool(6),
+  operation: text(7),
+  existed: bool(8),
+  partedMs: uint(9)
+}
+/** A stored value, as it goes from node to node. */
+export const record = message<StoredRecord>(recordFields)
+/** What was read is shown to somebody and kept nowhere. */
+const readRecord = message<StoredRecord>({ ...recordFields, value: valueInPlace(3, MAX_VALUE_BYTES) })
+
+const party = message<Party>({ id: nodeId(1), life: text(2) })
+
+const givenRange = message<GivenRange>({ start: id(1), end: id(2), whole: bool(3) })
+
+const place = message<Place>({ keyId: id(1), key: key(2, MAX_KEY_BYTES) })
+
+const replacedWrite = message<ReplacedWrite>({
+  operation: text(1),
+  keyId: id(2),
+  version: one(3, version),
+  existed: bool(4),
+  by: oneOrNull(5, version)
+})
+
+const routeReply = oneOf<RouteReply>({
+  owner: [
+    1,
+    message(
+      {
+        owner: one(1, nodeRef),
+        predecessor: id(2),
+        via: choice(3, ['owner', 'successor'])
+      },
+      'owner'
+    )
+  ],
+  closer: [2, message({ nodes: many(1, nodeRef), exponents: sints(2) }, 'closer')]
+})
+
+const dataReply = oneOf<DataReply>({
+  found: [1, message({ record: oneOrNull(1, readRecord) }, 'found')],
+  written: [3, message({ version: one(1, version), existed: bool(2), copies: uint(3), members: uint(4) }, 'written')],
+  moved: [2, message({ hint: oneOrNull(1, nodeRef), wasStored: bool(2) }, 'moved')],
+  absent: [4, message({ holder: id(1) }, 'absent')],
+  doubtful: [6, message({}, 'doubtful')],
+  unreachable: [7, message({ start: id(1), end: id(2), reached: uint(3), copies: uint(4) }, 'unreachable')]
+})
+
+/** What the ends of a link say first. */
+export interface Hello {
+  node: NodeRef
+  to: Id
+  /** Names a link by the end that dialled; empty in the other direction. */
+  nonce: string
+  /** Asks whether the node dialled a link of this nonce; empty where a link is meant. */
+  vouch: string
+  /** The answer to `vouch`. */
+  vouched: boolean
+  /** `SPEAKS_AS` of the end that speaks; empty before there was one. */
+  release: string
+}
+
+/** The first frame of each direction of a link. */
+export const helloMessage = message<Hello>({
+  node: one(1, nodeRef),
+  to: idOrEmpty(2),
+  nonce: text(3),
+  vouch: text(4),
+  vouched: bool(5),
+  release: text(6)
+})
+
+const nothing = empty<Record<string, never>>()
+const nodeInLife = message<{ node: NodeRef; life: string }>({ node: one(1, nodeRef), life: text(2) })
+const ownerAndPath = message<{ owner: NodeRef; path: NodeRef[] }>({
+  owner: one(1, nodeRef),
+  path: many(2, nodeRef)
+})
+
+/** Number in a frame, request and response. */
+export type Row<M extends Method> = readonly [number, Shape<Methods[M]['request']>, Shape<Methods[M]['response']>]
+
+const neighbours = message<Neighbours>({
+  node: one(1, nodeRef),
+  predecessor: one(2, nodeRef),
+  successors: many(3, nodeRef),
+  servedFrom: idOrNull(4),
+  serial: uint(5),
+  life: text(6),
+  copies: uint(8),
+  copiesChanges: uint(9)
+})
+
+const ring: {
+  [M in 'ping' | 'neighbours' | 'notify' | 'nudge' | 'route' | 'leaving' | 'changed' | 'fingers' | 'resolve']: Row<M>
+} = {
+  ping: [1, nothing, nodeInLife],
+  neighbours: [2, nothing, neighbours],
+  notify: [3, message({ node: one(1, nodeRef), life: text(2), copies: uint(5) }), nothing],
+  nudge: [4, nothing, nothing],
+  route: [5, message({ id: id(1), avoid: ids(2), near: bool(3) }), routeReply],
+  leaving: [
+    6,
+    message({
+      node: one(1, nodeRef),
+      predecessor: one(2, nodeRef),
+      successors: many(3, nodeRef)
+    }),
+    nothing
+  ],
+  changed: [7, neighbours, nothing],
+  fingers: [8, nothing, message({ nodes: many(1, nodeRef) })],
+  resolve: [9, message({ id: id(1), hopsLeft: uint(2) }), message({ owner: one(1, nodeRef) })]
+}
+
+const viewName = message<ViewName>({ start: nodeId(1), end: nodeId(2), epoch: uint(3) })
+const view = message<View>({
+  start: id(1),
+  end: id(2),
+  epoch: uint(3),
+  members: many(4, message<Member>({ id: id(1), life: text(2), address: address(3) }), MAX_REPLICAS),
+  floorMs: uint(5),
+  lossy: bool(6),
+  forgottenMs: uint(7),
+  lostMs: uint(8),
+  partedMs: uint(9)
+})
+const ballot = message<Ballot>({ round: uint(1), proposer: text(2) })
+const accepted = message<Accepted>({ ballot: one(1, ballot), next: many(2, view) })
+const viewAnswer = message<ViewAnswer>({
+  verdict: choice(1, ['unknown', 'granted', 'fenced', 'outbid', 'superseded', 'stranger']),
+  promised: oneOrNull(2, ballot),
+  newer: many(3, view),
+  life: text(4)
+})
+const lifeOnly = message<{ life: string }>({ life: text(1) })
+
+const replicas: { [M in ReplicaMethod]: Row<M> } = {
+  replicate: [
+    40,
+    message({
+      view: one(1, viewName),
+      from: one(2, party),
+      ceilingMs: uint(3),
+      records: many(4, record),
+      replaced: many(5, replacedWrite, PAGE)
+    }),
+    viewAnswer
+  ],
+  confirm: [41, message({ view: one(1, viewName), from: one(2, party), ceilingMs: uint(3) }), viewAnswer],
+  prepare: [
+    42,
+    message({ view: one(1, view), from: one(2, party), ballot: one(3, ballot) }),
+    message({
+      answer: one(1, viewAnswer),
+      accepted: oneOrNull(2, accepted),
+      ceilingMs: uint(3)
+    })
+  ],
+  accept: [
+    43,
+    message({ view: one(1, viewName), from: one(2, party), ballot: one(3, ballot), next: many(4, view) }),
+    viewAnswer
+  ],
+  install: [44, message({ views: many(1, view) }), lifeOnly],
+  push: [
+    45,
+    message<PushRequest>({
+      from: one(1, party),
+      start: id(2),
+      end: id(3),
+      records: many(4, record),
+      replaced: many(6, replacedWrite, PAGE)
+    }),
+    lifeOnly
+  ],
+  branches: [
+    46,
+    message({ start: id(1), end: id(2), prefixes: many(3, message<{ prefix: string }>({ prefix: text(1) })) }),
+    message({ branches: many(1, message<{ bytes: Uint8Array }>({ bytes: value(1, MAX_BRANCH_BYTES) })) })
+  ],
+  fetch: [
+    47,
+    message({ ids: ids(1), after: oneOrNull(2, place) }),
+    message({ records: many(1, record), more: bool(2) })
+  ],
+  replacedWrites: [
+    50,
+    message({ start: id(1), end: id(2), after: oneOrNull(3, replacedWrite) }),
+    message({ replaced: many(1, replacedWrite, PAGE), more: bool(2) })
+  ],
+  viewsOf: [
+    48,
+    message({ start: id(1), end: id(2) }),
+    message({ views: many(1, view), hasSilent: bool(2), ceilingMs: uint(3) })
+  ],
+  retire: [49, message({ from: one(1, party) }), nothing]
+}
+
+const storage: { [M in Exclude<Method, keyof typeof ring | ReplicaMethod | ServiceMethod>]: Row<M> } = {
+  write: [
+    16,
+    message({
+      keyId: id(1),
+      key: key(2, MAX_KEY_BYTES),
+      value: value(3, MAX_VALUE_BYTES),
+      expiresAtMs: uint(4),
+      deleted: bool(5),
+      operation: text(6),
+      ageMs: uint(7),
+      consistency: consistency(8)
+    }),
+    dataReply
+  ],
+  read: [17, message({ keyId: id(1), key: key(2, MAX_KEY_BYTES), consistency: consistency(3) }), dataReply],
+  bringHome: [
+    27,
+    message({ from: one(1, party), records: many(2, record), range: oneOrNull(3, givenRange) }),
+    message({ refused: sints(1) })
+  ],
+  put: [
+    32,
+    message({
+      key: key(1, MAX_KEY_BYTES),
+      value: value(2, MAX_VALUE_BYTES),
+      ttlMs: uint(3),
+      consistency: consistency(4)
+    }),
+    message({
+      owner: one(1, nodeRef),
+      path: many(2, nodeRef),
+      version: text(3)
+    })
+  ],
+  get: [
+    33,
+    message({ key: key(1, MAX_KEY_BYTES), consistency: consistency(2) }),
+    message({
+      found: bool(1),
+      value: value(2, MAX_VALUE_BYTES),
+      expiresAtMs: uint(3),
+      owner: one(4, nodeRef),
+      path: many(5, nodeRef)
+    })
+  ],
+  delete: [
+    34,
+    message({ key: key(1, MAX_KEY_BYTES), consistency: consistency(2) }),
+    message({ existed: bool(3), owner: one(1, nodeRef), path: many(2, nodeRef) })
+  ],
+  lookup: [35, message({ id: id(1) }), ownerAndPath]
+}
+
+function specs(service: string, rows: Record<string, Row<Method>>): [string, MethodSpec][] {
+  return Object.entries(rows).map(([name, [number, request, response]]) => {
+    const path = `/toruslab.${service}/${name[0]!.toUpperCase()}${name.slice(1)}`
+    return [name, { name: name as Method, number, path, request, response } as MethodSpec]
+  })
+}
+
+/** Every method by its name. */
+export const METHODS = Object.fromEntries([
+  ...specs('Ring', ring as unknown as Record<string, Row<Method>>),
+  ...specs('Storage', storage as unknown as Record<string, Row<Method>>),
+  ...specs('Replicas', replicas as unknown as Record<string, Row<Method>>),
+  ...specs('Services', services as unknown as Record<string, Row<Method>>)
+]) as unknown as { readonly [M in Method]: MethodSpec<M> }
+
+/** What is believed of whoever says it: only members of the ring may, over links on which they proved who they are. */
+export const MEMBERS_ONLY: ReadonlySet<Method> = new Set<Method>([...REPLICA_METHODS, ...SERVICE_METHODS])
+
+/** Every method by its number in a frame. */
+export const METHOD_BY_NUMBER: readonly (MethodSpec | undefined)[] = Object.values(METHODS).reduce<
+  (MethodSpec | undefined)[]
+>((table, spec) => {
+  table[spec.number] = spec as MethodSpec
+  return table
+}, [])

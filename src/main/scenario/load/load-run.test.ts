@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest'
+import { loadSchema } from '../../../shared/api/load'
+import { LoadRun } from './load-run'
+import { readScenario } from '../read'
+import { playSimulated } from '../../cli/commands/scenario-run'
+
+it('finds a ring out that forgets what it acknowledged', async () => {
+  let nowMs = 0
+  const clock = {
+    now: () => (nowMs += 0.1),
+    pause: () => new Promise<void>((resolve) => setImmediate(resolve))
+  }
+  const options = loadSchema.parse({ keys: 2, inFlight: 1, forMs: 200, mix: { get: 50, put: 50, delete: 0 } })
+  const place = { number: 1, startedAtMs: 0 }
+  const run = new LoadRun({ ...clock, request: () => Promise.resolve({ code: null, value: null }) }, options, place)
+  await run.ended
+  const { staleReads, verdict, failed } = run.view('done')
+  expect(staleReads).toBeGreaterThan(10)
+  expect(verdict?.wrongReads).toBeGreaterThanOrEqual(staleReads)
+  expect(failed).toBe(0)
+})
+
+it('loads simulated nodes beside the steps of a scenario', async () => {
+  const steps = [
+    { load: { ratePerSecond: 100, forMs: 60_000 } },
+    { after: 1000, add: 1 },
+    { expect: { load: { linearizable: true, failedAtMost: 0 } } },
+    { load: { mix: { get: 100, put: 0, delete: 0 }, inFlight: 1, from: ['n1'] } },
+    { after: 100, expect: { load: { p99Ms: 0.001 }, withinMs: 10 } }
+  ]
+  const scenario = readScenario(JSON.stringify({ name: 'x', nodes: 4, steps }))
+  const { failures } = await playSimulated(scenario, 'x')
+  expect(failures).toEqual([
+    expect.stringMatching(/^step 5: 99 in 100 requests of the load expected within 0.001 ms: \d+\.\d/)
+  ])
+})

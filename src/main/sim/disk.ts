@@ -1,0 +1,152 @@
+/**
+ * A simulated disk under the store of real nodes (store/disk-store.ts). A write takes a while, and somewhere in between the
+ * medium has it; whoever dies before keeps what was there. It may take no writes for a time, and lose what it has.
+ */
+import type { Id } from '../../shared/ids'
+import { compareVersions } from '../chord/records/records'
+import type { StoredRecord } from '../chord/messages'
+import type { Cancel } from '../chord/ports'
+import type { Disk, DiskWrite } from '../store/disk'
+import { FORGOTTEN, RECORDS } from '../store/disk-store'
+import { MemoryStore } from '../store/memory-store'
+import { decodeJson, decodeRecord, placeOnDisk } from '../store/record-codec'
+import type { Process } from './process'
+import type { SimRandom } from './random'
+
+/** Bounds of how long a write takes until it is on the medium, ms. */
+const LEAST_MS = 0.05
+const MOST_MS = 20
+export const NO_SPACE = 'no space left on device'
+export const IO_ERROR = 'input/output error'
+/** A trouble that fails no write: each waits until it is over. */
+export const STALLED = 'stalled'
+
+/** What is found of a record that was damaged: other bytes, nothing, or what was written there before. */
+const DAMAGES = ['changed', 'gone', 'older'] as const
+
+export class SimDisk implements Disk {
+  sum: string | null = null
+  /** Why it takes no writes, for each fault that is on. */
+  readonly troubles = new Set<{ readonly why: string }>()
+  /** The next write fails, and the one after it does not. */
+  failsOnce = false
+  /** The share of its records that the next process finds damaged. */
+  damage = 0
+  readonly #random: SimRandom
+  readonly #entries = new Map<string, Uint8Array>()
+  /** What was at a place before its newest write. */
+  readonly #older = new Map<string, Uint8Array>()
+  /** Who writes; null while nobody runs there yet, when nothing can come in between. */
+  #process: Process | null = null
+
+  constructor(random: SimRandom) {
+    this.#random = random
+  }
+
+  /** A process has it from now on, or none. */
+  runs(process: Process | null): void {
+    this.#process = process
+  }
+
+  /** Time as the process on it has it. */
+  later(delayMs: number, task: () => void): Cancel {
+    return this.#process?.deadline(delayMs, task) ?? (() => {})
+  }
+
+  write(batch: readonly DiskWrite[], sum?: string): Promise<void> {
+    if (this.#process === null) {
+      this.#keep(batch, sum)
+      return Promise.resolve()
+    }
+    if ([...this.troubles].some(({ why }) => why === STALLED))
+      return new Promise<void>((resolve) => this.later(MOST_MS, resolve)).then(() => this.write(batch, sum))
+    const tookMs = this.#random.magnitude(LEAST_MS, MOST_MS)
+    return new Promise((resolve, reject) => {
+      let why: string | null = null
+      this.later(tookMs * this.#random.next(), () => {
+        why = this.#refusal()
+        // What could not be synced may have come there all the same.
+        if (why === null || (why === IO_ERROR && this.#random.chance(0.5))) this.#keep(batch, sum)
+      })
+      this.later(tookMs, () => (why === null ? resolve() : reject(new Error(why))))
+    })
+  }
+
+  #refusal(): string | null {
+    const trouble = [...this.troubles].find(({ why }) => why !== STALLED)
+    if (trouble !== undefined) return trouble.why
+    if (!this.failsOnce) return null
+    this.failsOnce = false
+    return IO_ERROR
+  }
+
+  #keep(batch: readonly DiskWrite[], sum: string | undefined): void {
+    for (const write of batch) {
+      const before = this.#entries.get(write.key)
+      if (before === undefined) this.#older.delete(write.key)
+      else this.#older.set(write.key, before)
+      if (write.type === 'put') this.#entries.set(write.key, write.value)
+      else this.#entries.delete(write.key)
+    }
+    this.sum = sum ?? this.sum
+  }
+
+  async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
+    for (const key of [...this.#entries.keys()].sort())
+      if (key.startsWith(prefix)) yield [key.slice(prefix.length), this.#entries.get(key) as Uint8Array]
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  /** The records and notes of deletions that lie there, as a next process would find them. */
+  image(): MemoryStore {
+    const image = new MemoryStore()
+    for (const key of this.#entries.keys()) {
+      const record = this.#recordAt(key)
+      if (record !== null) image.set(record)
+    }
+    const notes = this.#entries.get(FORGOTTEN)
+    if (notes !== undefined) image.forgotten = decodeJson(FORGOTTEN, notes) ?? []
+    return image
+  }
+
+  /** The record of a key as it lies there. */
+  get(keyId: Id, key: string): StoredRecord | undefined {
+    return this.#recordAt(RECORDS + placeOnDisk({ keyId, key })) ?? undefined
+  }
+
+  #recordAt(key: string): StoredRecord | null {
+    const bytes = this.#entries.get(key)
+    return key.startsWith(RECORDS) && bytes !== undefined ? decodeRecord(key.slice(RECORDS.length), bytes) : null
+  }
+
+  /** The damage comes true. Returns the records that the next process does not find as new as they were. */
+  spoil(): MemoryStore {
+    const lost = new MemoryStore()
+    if (this.damage === 0) return lost
+    for (const key of [...this.#entries.keys()].sort()) {
+      const record = this.#recordAt(key)
+      if (record === null || !this.#random.chance(this.damage)) continue
+      this.#spoilOne(key)
+      // What was there before is as new where a failed write was repeated, or the record has expired: that costs nothing.
+      const left = this.#recordAt(key)
+      if (left === null || compareVersions(left.version, record.version) !== 0) lost.set(record)
+    }
+    this.damage = 0
+    return lost
+  }
+
+  #spoilOne(key: string): void {
+    const damage = this.#random.pick(DAMAGES)
+    const [now, older] = [this.#entries.get(key), this.#older.get(key)]
+    if (damage === 'changed' && now !== undefined) {
+      const bytes = Uint8Array.from(now)
+      const at = this.#random.int(bytes.length)
+      bytes[at] = (bytes[at] as number) ^ (1 << this.#random.int(8))
+      this.#entries.set(key, bytes)
+    } else if (damage === 'older' && older !== undefined) this.#entries.set(key, older)
+    else this.#entries.delete(key)
+  }
+}

@@ -1,0 +1,207 @@
+/** What a disk does to a folder: a damaged byte costs nothing, whatever else is missing is told, and trouble is no damage. */
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync
+} from 'node:fs'
+import * as files from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { ClassicLevel } from 'classic-level'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import type { StoredRecord } from '../../chord/messages'
+import { openDiskStore } from '../disk-store'
+import { openOrMend } from '../recovery'
+import { recordOf } from './store-contract'
+
+vi.mock('node:fs/promises', { spy: true })
+
+const RECORDS = 300
+const parent = mkdtempSync(join(tmpdir(), 'torus-lab-damage-'))
+const FORGOTTEN = [{ start: '1', end: '5', wallMs: 1_700_000_000_000 }]
+let copies = 0
+
+const recordAt = (i: number): StoredRecord => ({
+  ...recordOf((i % 16).toString(16), i % 256, ` ${i}`),
+  value: Buffer.from(`value of ${i}, `.repeat(1 + (i % 20)))
+})
+
+interface Found {
+  /** Records that are as they were written. */
+  readonly whole: number
+  readonly trouble: string[]
+  readonly forgotten: number
+}
+
+async function found(folder: string): Promise<Found> {
+  const trouble: string[] = []
+  const { store } = await openDiskStore(folder, 'a1', { onTrouble: (text) => trouble.push(text) })
+  const same = (i: number): boolean => {
+    const { keyId, key, value } = recordAt(i)
+    return Buffer.from(value).equals(store.get(keyId, key)?.value ?? Buffer.alloc(0))
+  }
+  const whole = Array.from({ length: RECORDS }, (_, i) => i).filter(same).length
+  const forgotten = store.forgotten.length
+  await store.end()
+  return { whole, trouble, forgotten }
+}
+
+/** A copy of what was made, with the file of a kind that holds the records. */
+function copyOf(made: string, kind: string): { folder: string; file: string } {
+  const folder = join(parent, `copy-${++copies}`)
+  cpSync(join(parent, made), folder, { recursive: true })
+  const names = readdirSync(folder).filter((name) => name.endsWith(kind))
+  const [largest = ''] = names.sort((a, b) => statSync(join(folder, b)).size - statSync(join(folder, a)).size)
+  return { folder, file: join(folder, largest) }
+}
+
+function change(file: string, at: number, byte: (before: number) => number, count = 1): void {
+  const bytes = readFileSync(file)
+  for (let i = at; i < at + count; i++) bytes[i] = byte(bytes[i] as number)
+  writeFileSync(file, bytes)
+}
+
+const ALL: Found = { whole: RECORDS, trouble: [], forgotten: 1 }
+
+beforeAll(async () => {
+  const { store } = await openDiskStore(join(parent, 'log'), 'a1', { onTrouble: () => undefined })
+  for (let i = 0; i < RECORDS; i++) {
+    store.set(recordAt(i))
+    if (i === 100) store.forgotten = FORGOTTEN
+    if (i % 20 === 19) await store.flushed()
+  }
+  await store.end()
+  // A start makes a table of the log.
+  cpSync(join(parent, 'log'), join(parent, 'table'), { recursive: true })
+  expect(await found(join(parent, 'table'))).toEqual(ALL)
+})
+afterEach(() => void vi.restoreAllMocks())
+afterAll(() => rmSync(parent, { recursive: true, force: true }))
+
+describe.each([
+  ['log', '.log'],
+  ['table', '.ldb'],
+  ['log', 'MANIFEST-000002']
+])('in a %s (%s)', (made, kind) => {
+  test('one damaged byte, wherever it is, is put right and told', async () => {
+    const { size } = statSync(copyOf(made, kind).file)
+    // The beginning has all that there is in a header; the rest is gone through in steps.
+    const places = [0, 3, 4, 5, 6, 7, ...Array.from({ length: 12 }, (_, i) => Math.floor((size * (i + 0.5)) / 12))]
+    for (const at of places.filter((one) => one < size - (kind === '.ldb' ? 48 : 0))) {
+      const { folder, file } = copyOf(made, kind)
+      change(file, at, (byte) => byte ^ (1 << (at % 8)))
+      const told = [`damaged places on disk and put right: 1: ${folder}`]
+      expect({ at, ...(await found(folder)) }).toEqual({ at, ...ALL, trouble: told })
+      expect(await found(folder)).toEqual(ALL)
+    }
+  })
+})
+
+describe('what cannot be put right is told, once, and not taken for deleted', () => {
+  const told = (missing: number): Found => ({
+    whole: RECORDS - missing,
+    trouble: [`records missing on disk: ${missing} of ${RECORDS}; what other nodes have copies of comes back`],
+    forgotten: 0
+  })
+
+  test('a stretch of a log that was overwritten', async () => {
+    const { folder, file } = copyOf('log', '.log')
+    change(file, 40_000, () => 0x55, 512)
+    const { whole, ...rest } = await found(folder)
+    expect(whole).toBeLessThan(RECORDS)
+    expect(rest).toEqual({ trouble: told(RECORDS - whole).trouble, forgotten: 0 })
+    expect(await found(folder)).toEqual({ whole, trouble: [], forgotten: 0 })
+  })
+
+  test('the end of a log, and all of it', async () => {
+    const half = copyOf('log', '.log')
+    truncateSync(half.file, Math.floor(statSync(half.file).size / 2))
+    const { whole, trouble } = await found(half.folder)
+    expect(whole).toBeGreaterThan(0)
+    expect(trouble).toEqual(told(RECORDS - whole).trouble)
+    const none = copyOf('log', '.log')
+    rmSync(none.file)
+    expect(await found(none.folder)).toEqual(told(RECORDS))
+  })
+
+  test.each([1, 3])('what came after a write that failed %i times, and was there all the same', async (times) => {
+    const folder = join(parent, `failed-${times}`)
+    const { store } = await openDiskStore(folder, 'a1', { onTrouble: () => undefined })
+    const { batch } = ClassicLevel.prototype
+    const spy = vi.spyOn(ClassicLevel.prototype, 'batch')
+    store.set(recordAt(0))
+    for (let i = 0; i < times; i++) {
+      const isThereAllTheSame = async function (this: ClassicLevel, ...given: unknown[]): Promise<never> {
+        await Reflect.apply(batch, this, given)
+        throw new Error('IO error: 000003.log: Input/output error')
+      }
+      spy.mockImplementationOnce(isThereAllTheSame as never)
+      await expect(store.flushed()).rejects.toMatchObject({ code: 'full' })
+    }
+    // Who ends here has lost nothing.
+    cpSync(folder, `${folder}-crashed`, { recursive: true })
+    expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, trouble: [], forgotten: 0 })
+    store.set(recordAt(1))
+    await store.flushed()
+    await store.end()
+    // What failed lies in a table since the folder was opened anew; the next write alone is in the log.
+    for (const name of readdirSync(folder)) if (name.endsWith('.log')) rmSync(join(folder, name))
+    const trouble = ['records missing on disk: 1 of 2; what other nodes have copies of comes back']
+    expect(await found(folder)).toEqual({ whole: 1, trouble, forgotten: 0 })
+  })
+})
+
+test('an end in the middle of a write raises no alarm', async () => {
+  const { folder, file } = copyOf('log', '.log')
+  // Nobody was told of what begins here: its header speaks of more than there is.
+  writeFileSync(file, Buffer.of(1, 2, 3, 4, 200, 0, 1, 5, 6, 7), { flag: 'a' })
+  expect(await found(folder)).toEqual(ALL)
+  // The one before was written, and the note of it was not.
+  const early = copyOf('log', '.log')
+  rmSync(join(early.folder, 'SUM'))
+  expect(await found(early.folder)).toEqual(ALL)
+})
+
+test.each(['/', '/.', '-link'])('a folder that is named with %s is mended, and kept as it was', async (end) => {
+  const { folder } = copyOf('log', '.log')
+  symlinkSync(folder, `${folder}-link`, 'junction')
+  writeFileSync(join(folder, 'CURRENT'), 'nonsense')
+  await (await openOrMend(folder + end, 'a1', { onTrouble: () => undefined })).store.end()
+  expect(await found(folder + end)).toEqual(ALL)
+  expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
+})
+
+describe('trouble is no damage: the folder stays, the sentence names what would help, and the next start has all', () => {
+  const expectRefused = async (folder: string, help: RegExp): Promise<void> => {
+    await expect(found(folder)).rejects.toMatchObject({ why: 'trouble', message: expect.stringMatching(help) })
+    vi.restoreAllMocks()
+    expect(await found(folder)).toEqual(ALL)
+  }
+
+  test.each([
+    ['EIO: input/output error, read', /look after the disk/],
+    ['EMFILE: too many open files, open', /ulimit -n/],
+    ['EACCES: permission denied, open', /right to write/]
+  ])('as its files are read: %s', async (said, help) => {
+    const { folder } = copyOf('log', '.log')
+    vi.mocked(files.readFile).mockRejectedValueOnce(new Error(said))
+    await expectRefused(folder, help)
+  })
+
+  test.each([
+    ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Too many open files', /ulimit -n/],
+    ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Input/output error', /look after the disk/],
+    ['LEVEL_LOCKED', 'IO error: lock LOCK: No locks available', /No locks available/]
+  ])('as LevelDB opens it: %s, %s', async (code, said, help) => {
+    const { folder } = copyOf('log', '.log')
+    const cause = Object.assign(new Error(said), { code })
+    vi.spyOn(ClassicLevel.prototype, 'open').mockRejectedValueOnce(new Error('Database failed to open', { cause }))
+    await expectRefused(folder, help)
+  })
+})

@@ -1,0 +1,180 @@
+/**
+ * JSON that people write by hand: with comments and trailing commas, checked against a schema. Every flaw is named with its
+ * line, its column, the value there and what was expected.
+ */
+import { createScanner, findNodeAtLocation, type Node, type ParseError, parseTree, visit } from 'jsonc-parser'
+import type { z } from 'zod'
+import { MAX_JSON_DEPTH } from '../../shared/limits'
+import { lineAt, quoted, shortened, TextError, wholeText } from '../../shared/util/text'
+import { jsonFlaw } from './json'
+
+/** Where something stands in a text, both from 1. */
+export interface Place {
+  line: number
+  column: number
+}
+
+/** What is wrong at a place. `path` leads there: `frames.2.ask.kind`; empty for the whole text. */
+export interface Flaw extends Place {
+  path: string
+  message: string
+}
+
+/** A text that is not what its schema says; the message is the first flaw, with its place. */
+export class FlawedText extends TextError {
+  override name = 'FlawedText'
+  readonly flaws: readonly Flaw[]
+
+  constructor(flaws: readonly Flaw[]) {
+    const [first] = flaws
+    super(first === undefined ? 'malformed text' : flawWords(first))
+    this.flaws = flaws
+  }
+}
+
+/** "line 4, column 7: frames.0.title: expected text: 5". */
+export const flawWords = ({ line, column, path, message }: Flaw): string =>
+  `line ${line}, column ${column}: ${path === '' ? '' : `${path}: `}${message}`
+
+/** No text that somebody writes by hand is longer, in characters. */
+export const MAX_COMMENTED_CHARS = 1024 * 1024
+
+/** A text as its values, and where they stand in it. */
+export interface CommentedJson {
+  value: unknown
+  placeOf(path: readonly PropertyKey[]): Place
+}
+
+/** Reads JSON with comments. Throws FlawedText. */
+export function readCommented(given: string): CommentedJson {
+  if (given.length > MAX_COMMENTED_CHARS)
+    throw new TextError(`text is too long: ${given.length} characters (limit ${MAX_COMMENTED_CHARS})`)
+  const text = wholeText(given)
+  const at = (offset: number): Place => placeIn(text, offset)
+  const deep = tooDeep(text)
+  if (deep !== null)
+    throw new FlawedText([{ ...at(deep), path: '', message: `nested too deeply: more than ${MAX_JSON_DEPTH} levels` }])
+  const errors: ParseError[] = []
+  const tree = parseTree(text, errors, { allowTrailingComma: true })
+  if (tree === undefined || errors.length > 0)
+    throw new FlawedText(
+      errors.length === 0
+        ? [{ ...at(text.length), path: '', message: 'not JSON: no value' }]
+        : errors.map(({ error, offset }) => ({
+            ...at(offset),
+            path: '',
+            message: `not JSON: ${jsonFlaw(error)}`
+          }))
+    )
+  const twice = namesTwice(text).map(({ name, offset, first }): Flaw => ({
+    ...at(offset),
+    path: '',
+    message: `duplicate name, first on line ${lineAt(text, first)}: ${quoted(name)}`
+  }))
+  if (twice.length > 0) throw new FlawedText(twice)
+  return { value: valueOf(tree), placeOf: (path) => at(nearest(tree, path).offset) }
+}
+
+/** Reads JSON with comments that a schema describes. Throws FlawedText with all its flaws, in the order of the text. */
+export function readBySchema<T>(schema: z.ZodType<T>, text: string): T {
+  const { value, placeOf } = readCommented(text)
+  const parsed = schema.safeParse(value)
+  if (parsed.success) return parsed.data
+  const flaws = parsed.error.issues
+    .flatMap((issue) => flawsOf(issue, value))
+    .map(({ path, message }): Flaw => ({
+      ...placeOf(path),
+      path: path.map(String).join('.'),
+      message: shortened(message)
+    }))
+  throw new FlawedText(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
+}
+
+interface Flawed {
+  path: PropertyKey[]
+  message: string
+}
+
+/** An unknown name is a flaw where it stands, and not of the object around it. */
+function flawsOf(issue: z.core.$ZodIssue, value: unknown): Flawed[] {
+  if (issue.code === 'unrecognized_keys')
+    return issue.keys.map((name) => ({ path: [...issue.path, name], message: `unknown field: ${quoted(name)}` }))
+  const found = issue.path.reduce<unknown>(
+    (inner, step) =>
+      typeof inner === 'object' && inner !== null ? (inner as Record<PropertyKey, unknown>)[step] : undefined,
+    value
+  )
+  if (found === undefined && issue.code === 'invalid_type')
+    return [{ path: [...issue.path], message: `missing: ${issue.expected} expected` }]
+  const what = issue.code === 'invalid_union' ? expectedBy(issue) : issue.message
+  const message = found === undefined ? what : `${what}: ${quoted(found)}`
+  return [{ path: [...issue.path], message }]
+}
+
+/** What a value may be that fits none of several ways: "number or array expected". */
+function expectedBy({ errors, message }: z.core.$ZodIssueInvalidUnion): string {
+  const kinds = errors.map(([first]) => {
+    if (first?.code !== 'invalid_type' || first.path.length > 0) return null
+    return first.expected === 'int' ? 'whole number' : first.expected
+  })
+  return kinds.length === 0 || kinds.includes(null) ? message : `${[...new Set(kinds)].join(' or ')} expected`
+}
+
+/** The value at a path, or the innermost one around it that is there. */
+function nearest(tree: Node, path: readonly PropertyKey[]): Node {
+  for (let length = path.length; length > 0; length--) {
+    const steps = path.slice(0, length).map((step) => (typeof step === 'symbol' ? String(step) : step))
+    const found = findNodeAtLocation(tree, steps)
+    if (found !== undefined) return length === path.length && isName(found) ? (found.parent ?? found) : found
+  }
+  return tree
+}
+
+/** A value that a name leads to stands where its name begins: that is where a person looks. */
+const isName = (node: Node): boolean => node.parent?.type === 'property'
+
+/** Where a text nests more deeply than allowed, or null. By its tokens: a parser would go as deep itself. */
+function tooDeep(text: string): number | null {
+  const scanner = createScanner(text, true)
+  let depth = 0
+  for (scanner.scan(); scanner.getTokenOffset() < text.length; scanner.scan()) {
+    const sign = text[scanner.getTokenOffset()]
+    if (sign === '{' || sign === '[') depth++
+    if (sign === '}' || sign === ']') depth--
+    if (depth > MAX_JSON_DEPTH) return scanner.getTokenOffset()
+  }
+  return null
+}
+
+/** Names that their object had already: the parser would keep the last of them in silence. */
+function namesTwice(text: string): { name: string; offset: number; first: number }[] {
+  const open: Map<string, number>[] = []
+  const twice: { name: string; offset: number; first: number }[] = []
+  visit(text, {
+    onObjectBegin: () => void open.push(new Map()),
+    onObjectEnd: () => void open.pop(),
+    onObjectProperty: (name, offset) => {
+      const names = open.at(-1)
+      const first = names?.get(name)
+      if (first === undefined) names?.set(name, offset)
+      else twice.push({ name, offset, first })
+    }
+  })
+  return twice
+}
+
+/** The parser's tree as plain values; `__proto__` is a name like any other. */
+function valueOf(node: Node): unknown {
+  if (node.type === 'array') return (node.children ?? []).map(valueOf)
+  if (node.type !== 'object') return node.value
+  const fields = (node.children ?? []).flatMap(({ children: [name, value] = [] }) =>
+    name === undefined || value === undefined ? [] : [[String(name.value), valueOf(value)] as const]
+  )
+  return Object.fromEntries(fields)
+}
+
+function placeIn(text: string, offset: number): Place {
+  const before = text.slice(0, offset)
+  const lineStart = Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1
+  return { line: lineAt(text, offset), column: offset - lineStart + 1 }
+}

@@ -1,0 +1,122 @@
+/** Nodes that run Kademlia and nothing else, over simulated time and network. Each has the neighbours and fingers of a right ring. */
+import { type Id, SPACE_160 } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import type { KademliaView, SearchView } from '../../../shared/services/kademlia'
+import { Kademlia, KADEMLIA_STEPS } from '../../chord/services/kademlia/kademlia'
+import type { KademliaMethods } from '../../chord/services/kademlia/messages'
+import { KademliaWatch } from '../../chord/services/kademlia/invariants'
+import type { Seat } from '../../chord/services/service'
+import { SteeredClock } from '../../chord/disciplined-clock'
+import type { Handler } from '../../chord/ports'
+import { MemoryNetwork } from '../../sim/memory-network'
+import { fingerTargets, firstAtOrAfter, placeAfter } from './placed-ring'
+import { SimClock } from '../../sim/clock'
+import { SimRandom } from '../../sim/random'
+
+const SUCCESSORS = 8
+const LATENCY_MS = 0.1
+const FIND_MS = 10_000
+/** Contacts that died are found within some rounds of each node. */
+const SETTLE_MS = 600_000
+const LOOK_EVERY_MS = 1000
+
+type KademliaSeat = Seat<KademliaMethods, never>
+
+export class KademliaRing {
+  readonly clock = new SimClock()
+  readonly network = new MemoryNetwork(this.clock, LATENCY_MS)
+  /** Names of predicates that were broken. */
+  readonly broken = new Set<string>()
+  readonly #nodes = new Map<Id, Kademlia>()
+  readonly #watch = new KademliaWatch()
+  readonly #steps: typeof KADEMLIA_STEPS
+  /** Who is on the ring, ascending. */
+  ids: readonly Id[] = []
+  readonly #neighbours = new Map<Id, NodeRef[]>()
+
+  constructor(steps = KADEMLIA_STEPS) {
+    this.#steps = steps
+  }
+
+  add(...ids: readonly Id[]): void {
+    this.ids = [...this.ids, ...ids].sort()
+    this.#neighbours.clear()
+    for (const id of ids) {
+      const node = new Kademlia(this.#seat(id), this.#steps)
+      const handle = (_: string, request: KademliaMethods['findClosest']['request']) =>
+        node.answers.findClosest(request)
+      this.network.serve(refOf(id).address, { handle } as unknown as Handler)
+      this.#nodes.set(id, node)
+    }
+  }
+
+  crash(id: Id): void {
+    this.#nodes.get(id)?.halt()
+    this.#nodes.delete(id)
+    this.network.crash(refOf(id).address)
+    this.ids = this.ids.filter((one) => one !== id)
+    this.#neighbours.clear()
+  }
+
+  /** Looks at all nodes, as an observer does now and then. */
+  look(): void {
+    const views = [...this.#nodes].map(([id, node]): [Id, KademliaView] => [id, node.view()])
+    const truth = { live: () => this.ids, clockErrorMs: () => 0 }
+    for (const { predicate } of this.#watch.look(new Map(views), truth)) this.broken.add(predicate)
+  }
+
+  /** Runs until all buckets are full. */
+  async settle(): Promise<void> {
+    for (let ms = 0; ms < SETTLE_MS; ms += LOOK_EVERY_MS) {
+      await this.clock.run(LOOK_EVERY_MS)
+      this.look()
+      if (this.#watch.isSettled) return
+    }
+    throw new Error(`buckets not full after ${SETTLE_MS} ms`)
+  }
+
+  /** Searches from a node. Rejects with ChordError. */
+  async find(from: Id, id: Id): Promise<SearchView> {
+    const node = this.#nodes.get(from)
+    if (node === undefined) throw new Error(`node is not live: ${from}`)
+    let isOver = false
+    const answer = node.order({ do: 'find', id }, FIND_MS).finally(() => (isOver = true))
+    answer.catch(() => {})
+    if (!(await this.clock.run(2 * FIND_MS, () => isOver))) throw new Error(`search unfinished: ${id}`)
+    return answer
+  }
+
+  #seat(id: Id): KademliaSeat {
+    const transport = this.network.transport(refOf(id))
+    return {
+      self: refOf(id),
+      clock: new SteeredClock(this.clock),
+      random: new SimRandom(id),
+      space: SPACE_160,
+      hash: (text) => text,
+      cell: { disk: id, read: () => null, write: () => null },
+      peers: () => this.#neighboursOf(id),
+      call: (to, method, request, timeoutMs) =>
+        transport.call(to, method as never, request as never, timeoutMs) as Promise<never>,
+      keep: () => (work) => work(),
+      tell: (what, facts) => {
+        for (const { predicate } of this.#watch.heard(id, what, facts)) this.broken.add(predicate)
+      },
+      changed: () => {}
+    }
+  }
+
+  #neighboursOf(id: Id): NodeRef[] {
+    const known = this.#neighbours.get(id)
+    if (known !== undefined) return known
+    const place = firstAtOrAfter(this.ids, id)
+    const near = Array.from({ length: SUCCESSORS + 2 }, (_, i) => placeAfter(this.ids, place, i - 1))
+    const refs = [...new Set([...near, ...fingerTargets(this.ids, id)])].filter((one) => one !== id).map(refOf)
+    this.#neighbours.set(id, refs)
+    return refs
+  }
+}
+
+function refOf(id: Id): NodeRef {
+  return { id, address: `node ${id}` }
+}

@@ -1,0 +1,112 @@
+/**
+ * Keys per machine where each has several places (Stoica et al., SIGCOMM 2001 §6.2), on real nodes: what each says that it
+ * serves, over many rings, and who takes the keys that are put into one of them.
+ */
+import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
+import { drawPlaces, newMachines } from '../../../shared/machines'
+import { SimRandom } from '../../sim/random'
+import type { Hash } from './figures'
+import { gammaCdf } from './gamma'
+import { PlacedRing } from './placed-ring'
+
+/** Length of the lab's successor lists. */
+const SUCCESSORS = 8
+
+export interface MachinesOptions {
+  readonly seed: string
+  readonly hash: Hash
+  readonly machines: number
+  /** Places of each machine, and how many rings of them there are. */
+  readonly places: readonly (readonly [places: number, rings: number])[]
+  /** Keys that are put into the first ring. */
+  readonly keys: number
+}
+
+export interface MachinesRow {
+  readonly places: number
+  /** Machines of all rings together. */
+  readonly machines: number
+  /** Of the shares of the circle, in multiples of the mean: measured, and (M − 1) ∕ (Mv + 1). */
+  readonly variance: number
+  readonly expected: number
+  /** The largest distance between the distribution of the shares and Gamma(v, 1/v). */
+  readonly distance: number
+  /** Keys of the emptiest and the fullest machine of the first ring, in multiples of the mean. */
+  readonly least: number
+  readonly most: number
+}
+
+/** One row for each number of places. */
+export async function machinesRows({ places, ...options }: MachinesOptions): Promise<MachinesRow[]> {
+  const rows: MachinesRow[] = []
+  for (const [each, rings] of places) rows.push(await machinesRow(each, rings, options))
+  return rows
+}
+
+async function machinesRow(
+  places: number,
+  rings: number,
+  options: Omit<MachinesOptions, 'places'>
+): Promise<MachinesRow> {
+  const { seed, machines, keys } = options
+  const random = new SimRandom(`${seed}/machines/${places}`)
+  const shares: number[] = []
+  let held: number[] = []
+  for (let i = 0; i < rings; i++) {
+    const drawn = drawPlaces(newMachines([], machines, places), [], {
+      space: SPACE_160,
+      successors: SUCCESSORS,
+      random: () => random.next()
+    })
+    const machineOf = new Map(drawn.map(({ id, machine = '' }) => [id, machine]))
+    const ring = new PlacedRing(machineOf.keys(), SUCCESSORS)
+    const served = [...ring.nodes].map(([id, node]): [Id, number] => {
+      const { servedFrom } = node.beliefs()
+      return [id, servedFrom === null ? 0 : machines * arcShare(SPACE_160, servedFrom, id)]
+    })
+    shares.push(...sums(served, machineOf))
+    if (i === 0) held = sums(await owners(ring, keys, options), machineOf)
+    ring.crash([...ring.nodes.keys()])
+  }
+  const mean = keys / machines
+  return {
+    places,
+    machines: shares.length,
+    variance: shares.reduce((sum, share) => sum + (share - 1) ** 2, 0) / shares.length,
+    expected: (machines - 1) / (machines * places + 1),
+    distance: distanceTo(places, shares),
+    least: Math.min(...held) / mean,
+    most: Math.max(...held) / mean
+  }
+}
+
+/** Puts keys through the nodes in turns; one entry for each, with the node that took it. */
+async function owners(ring: PlacedRing, keys: number, { seed, hash }: Pick<MachinesOptions, 'seed' | 'hash'>) {
+  const origins = [...ring.nodes.values()]
+  const taken: [Id, number][] = []
+  for (let i = 0; i < keys; i++) {
+    const found = origins[i % origins.length]?.lookup(hash(`${seed} key ${i}`), true)
+    if (found !== undefined) taken.push([(await ring.finish(found)).owner.id, 1])
+  }
+  return taken
+}
+
+/** What belongs to each machine together. */
+function sums(parts: readonly (readonly [Id, number])[], machineOf: ReadonlyMap<Id, string>): number[] {
+  const totals = new Map([...machineOf.values()].map((machine) => [machine, 0]))
+  for (const [id, part] of parts) {
+    const machine = machineOf.get(id) ?? ''
+    totals.set(machine, (totals.get(machine) ?? 0) + part)
+  }
+  return [...totals.values()]
+}
+
+/** Of Kolmogorov and Smirnov. */
+function distanceTo(v: number, values: readonly number[]): number {
+  const sorted = [...values].sort((a, b) => a - b)
+  const gaps = sorted.map((value, i) => {
+    const expected = gammaCdf(v, value)
+    return Math.max(Math.abs(expected - i / sorted.length), Math.abs(expected - (i + 1) / sorted.length))
+  })
+  return Math.max(...gaps)
+}

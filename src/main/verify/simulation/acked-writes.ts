@@ -1,0 +1,117 @@
+/**
+ * What the ring owes its clients: the newest acknowledged write of every key. A debt ends only when the last copy that
+ * is as new is destroyed with its disk.
+ */
+import { type Id, inArc } from '../../../shared/ids'
+import type { Version } from '../../chord/messages'
+import type { Store } from '../../chord/ports'
+import { compareVersions } from '../../chord/records/records'
+
+/** A message is under way no longer than this, a hung receiver included, ms. */
+const MESSAGE_LIFE_MS = 10_000
+
+interface Debt {
+  readonly key: string
+  readonly version: Version
+}
+
+/** Versions of a key that nobody holds any more: those above `left`, up to `newest`. */
+interface Destroyed {
+  readonly newest: Version
+  readonly left: Version | undefined
+}
+
+export class Ledger {
+  readonly #debts = new Map<Id, Debt>()
+  /** The acknowledgement of such a version may still be on its way. */
+  readonly #destroyed = new Map<Id, Destroyed>()
+  /** The newest version of each key of which some copy was destroyed, and when. */
+  readonly #copies = new Map<Id, { version: Version; atMs: number }>()
+  /** Acknowledged writes in all, and debts whose last copy was destroyed. */
+  acknowledged = 0
+  forgiven = 0
+
+  get debts(): ReadonlyMap<Id, Debt> {
+    return this.#debts
+  }
+
+  acknowledge(keyId: Id, key: string, version: Version): void {
+    this.acknowledged++
+    const known = this.#debts.get(keyId)
+    if (known !== undefined && compareVersions(known.version, version) >= 0) return
+    if (this.#isGone(keyId, version)) this.forgiven++
+    else this.#debts.set(keyId, { key, version })
+  }
+
+  /** `disk` is destroyed while `others` are not: forgives what nobody holds any more. */
+  destroy(disk: Store, others: readonly Store[], atMs: number): void {
+    for (const { keyId, key, version } of disk.range('', '')) {
+      const known = this.#copies.get(keyId)
+      if (known === undefined || compareVersions(version, known.version) >= 0)
+        this.#copies.set(keyId, { version, atMs })
+      this.#forgive({ keyId, key, version }, others)
+    }
+  }
+
+  /**
+   * A process with a disk was cut off: of what it `held`, what is not `left` anywhere was never on a disk. Nobody has
+   * acknowledged it then, unless by a copy that was destroyed since.
+   */
+  cutOff(held: Store, left: readonly Store[]): void {
+    for (const { keyId, key } of held.range('', '')) {
+      const copy = this.#copies.get(keyId)
+      if (copy !== undefined) this.#forgive({ keyId, key, version: copy.version }, left)
+    }
+  }
+
+  /** A copy is gone. An older write that other `disks` hold is still owed. */
+  #forgive({ keyId, key, version }: Debt & { readonly keyId: Id }, disks: readonly Store[]): void {
+    const left = newestOf(disks.map((one) => one.get(keyId, key)?.version))
+    if (left !== undefined && compareVersions(left, version) >= 0) return
+    this.#destroyed.set(keyId, { newest: newestOf([version, this.#destroyed.get(keyId)?.newest]) ?? version, left })
+    const debt = this.#debts.get(keyId)
+    if (debt === undefined || !this.#isGone(keyId, debt.version)) return
+    this.#debts.delete(keyId)
+    this.forgiven++
+  }
+
+  #isGone(keyId: Id, version: Version): boolean {
+    const gone = this.#destroyed.get(keyId)
+    if (gone === undefined || compareVersions(version, gone.newest) > 0) return false
+    return gone.left === undefined || compareVersions(version, gone.left) > 0
+  }
+
+  /** Whether some copy as new as `version` was destroyed, not long before `atMs`. */
+  wasDestroyed(keyId: Id, version: Version, atMs: number): boolean {
+    const copy = this.#copies.get(keyId)
+    return copy !== undefined && compareVersions(copy.version, version) >= 0 && copy.atMs + MESSAGE_LIFE_MS >= atMs
+  }
+
+  /**
+   * A node dropped a record that another one had confirmed. That one may have been destroyed while its confirmation was on
+   * its way: then the last copy is gone, and nobody did wrong.
+   */
+  drop(keyId: Id, key: string, disks: readonly Store[], atMs: number): void {
+    const copy = this.#copies.get(keyId)
+    if (copy === undefined || copy.atMs + MESSAGE_LIFE_MS < atMs) return
+    this.#forgive({ keyId, key, version: copy.version }, disks)
+  }
+}
+
+function newestOf(versions: readonly (Version | undefined)[]): Version | undefined {
+  return versions
+    .filter((one) => one !== undefined)
+    .sort(compareVersions)
+    .at(-1)
+}
+
+/** Whether a disk has the key at least as new as `version`. */
+export function holds(disk: Pick<Store, 'get'>, keyId: Id, key: string, version: Version): boolean {
+  const record = disk.get(keyId, key)
+  return record !== undefined && compareVersions(record.version, version) >= 0
+}
+
+/** Whether a disk has a note that deletions of this id and age are forgotten: it stands for their tombstones. */
+export function notesDeletion({ forgotten }: Pick<Store, 'forgotten'>, keyId: Id, version: Version): boolean {
+  return forgotten.some(({ start, end, wallMs }) => inArc(start, keyId, end) && version.wallMs <= wallMs)
+}

@@ -1,0 +1,212 @@
+/**
+ * Clients that hurt. They share one to three keys and hardly pause. Whoever hears nothing for a moment tries again at another
+ * node, with the same operation, while the first try may still be under way.
+ */
+import type { Consistency } from '../../../shared/consistency'
+import type { Id } from '../../../shared/ids'
+import type { NodeRef } from '../../../shared/model'
+import { ChordError } from '../../chord/errors'
+import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
+import type { ChordNode } from '../../chord/node'
+import { mayBeStored, type RequestOutcome } from '../../chord/routing/requests'
+import { pause } from '../../chord/timers'
+import { Process } from '../../sim/process'
+import type { BusyProfile } from './profile'
+import { SimRandom } from '../../sim/random'
+import { SimTransport } from '../../sim/transport'
+import type { World } from './world'
+
+const TEXT = new TextEncoder()
+const READ = new TextDecoder()
+const NO_BYTES = new Uint8Array(0)
+/** A request ends after this, ms: in good time before the run's answers are judged. */
+const REQUEST_MS = 5000
+/** Redirections followed in a row before it pauses. */
+const MAX_REDIRECTS = 3
+const READS = 0.4
+const DELETES = 0.1
+
+const keyOf = (index: number): string => `key-${index}`
+
+type Done = Extract<DataReply, { kind: 'found' | 'written' }>
+type Asked = Omit<WriteRequest, 'keyId' | 'ageMs' | 'expiresAtMs'>
+
+export class BusyClients {
+  readonly #world: World
+  readonly #clients: readonly Client[]
+  #stopped = false
+  #writes = 0
+  /** Requests that ended well, and that did not. */
+  done = 0
+  failed = 0
+
+  constructor(world: World, busy: BusyProfile) {
+    this.#world = world
+    this.#clients = Array.from({ length: world.profile.clients }, (_, i) => new Client(world, busy, i))
+  }
+
+  start(): void {
+    for (const client of this.#clients) void this.#run(client)
+  }
+
+  stop(): void {
+    this.#stopped = true
+  }
+
+  /** Reads every key once more, to be judged with all that was seen before. */
+  async readAll(): Promise<void> {
+    const keys = Array.from({ length: this.#world.profile.keys }, (_, i) => keyOf(i))
+    await Promise.all(keys.map((key) => this.#clients[0]?.read(key)))
+  }
+
+  async #run(client: Client): Promise<void> {
+    const { clock, profile } = this.#world
+    for (;;) {
+      await pause(clock, profile.thinkMs * 2 * client.random.next())
+      if (this.#stopped) return
+      const kind = client.random.next()
+      const value = kind < READS + DELETES ? null : `${++this.#writes}`
+      const isDone = kind < READS ? await client.read() : await client.write(value)
+      if (isDone) this.done++
+      else this.failed++
+    }
+  }
+}
+
+class Client {
+  readonly #world: World
+  readonly #busy: BusyProfile
+  readonly #name: string
+  readonly #transport: SimTransport
+  readonly random: SimRandom
+  #operations = 0
+
+  constructor(world: World, busy: BusyProfile, index: number) {
+    const { clock, faults, network, profile } = world
+    this.#world = world
+    this.#busy = busy
+    this.#name = `client-${index}`
+    this.random = new SimRandom(`${profile.seed}/${this.#name}`)
+    const ref = { id: world.hash(this.#name), address: this.#name }
+    const process = new Process({ id: ref.id, clock, faults })
+    this.#transport = new SimTransport(network, ref, process)
+    network.open(ref, process, this.#transport)
+  }
+
+  #key(): string {
+    return keyOf(this.random.int(this.#world.profile.keys))
+  }
+
+  async read(key = this.#key()): Promise<boolean> {
+    const { clock, data } = this.#world
+    const keyId = this.#world.hash(key)
+    const startMs = clock.now()
+    const reply = this.random.chance(this.#busy.throughNodes)
+      ? await this.#through((node) => node.get(key))
+      : await this.#ask(keyId, (to) => this.#call(to, 'read', { keyId, key, consistency: 'quorum' }))
+    if (reply === null) return false
+    const record = 'record' in reply ? reply.record : null
+    const value = record === null || record.deleted ? null : READ.decode(record.value)
+    data.histories.note(key, { kind: 'read', value, startMs, endMs: clock.now() })
+    return true
+  }
+
+  /** Writes a value, or deletes the key where it is null. */
+  async write(value: string | null): Promise<boolean> {
+    const { clock, data, ledger } = this.#world
+    const key = this.#key()
+    const keyId = this.#world.hash(key)
+    const startMs = clock.now()
+    const { ends } = this.#world
+    const consistency: Consistency = this.random.chance(this.#busy.toAll) ? 'all' : 'quorum'
+    const bytes = value === null ? NO_BYTES : TEXT.encode(value)
+    const operation = `${this.#name}.${++this.#operations}`
+    const asked: Asked = { key, value: bytes, deleted: value === null, operation, consistency }
+    const reply = this.random.chance(this.#busy.throughNodes)
+      ? await this.#through((node) =>
+          value === null ? node.delete(key, REQUEST_MS, consistency) : node.put(key, bytes, 0, REQUEST_MS, consistency)
+        )
+      : await this.#ask(keyId, (to, ageMs) => this.#call(to, 'write', { ...asked, keyId, ageMs, expiresAtMs: 0 }))
+    const version = reply !== null && 'version' in reply ? reply.version : null
+    data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
+    if (reply === null || version === null) return false
+    ledger.acknowledge(keyId, key, version)
+    if (this.#world.ends === ends)
+      data.heldBy({ keyId, key, version }, Math.max(1, 'copies' in reply ? reply.copies : 0))
+    return true
+  }
+
+  #call<M extends 'read' | 'write'>(to: NodeRef, method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    return this.#transport.call(to, method, request, this.#busy.patienceMs)
+  }
+
+  /** A node of the ring does it, and tries again by itself; null when it fails, or dies. */
+  #through(ask: (node: ChordNode) => Promise<RequestOutcome>): Promise<RequestOutcome | null> {
+    const slot = this.#anySlot()
+    const node = slot?.node
+    if (slot === undefined || node == null) return Promise.resolve(null)
+    return new Promise((resolve) => {
+      const end = (outcome: RequestOutcome | null): void => {
+        slot.onDeath.delete(died)
+        resolve(outcome)
+      }
+      const died = (): void => end(null)
+      slot.onDeath.add(died)
+      ask(node).then(end, (cause) => {
+        this.#noteBug(ChordError.from(cause))
+        end(null)
+      })
+    })
+  }
+
+  /** Asks one node after the other until one of them did it; null when nobody knows what came of it. */
+  async #ask(keyId: Id, ask: (to: NodeRef, ageMs: number) => Promise<DataReply>): Promise<Done | null> {
+    const { clock } = this.#world
+    const endMs = clock.now() + REQUEST_MS - this.#busy.patienceMs
+    let unknownSinceMs: number | null = null
+    let redirects = 0
+    let to = this.#anySlot()?.ref ?? null
+    while (clock.now() < endMs) {
+      const askedMs = clock.now()
+      try {
+        const ageMs = unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(askedMs - unknownSinceMs))
+        const reply = to === null ? null : await ask(to, ageMs)
+        if (reply?.kind === 'found' || reply?.kind === 'written') return reply
+        if (reply?.kind === 'doubtful' || reply?.kind === 'absent') return null
+        if (reply !== null && mayBeStored(reply)) unknownSinceMs ??= askedMs
+        to = reply?.kind === 'moved' ? reply.hint : null
+        // Two nodes may send it to each other while nobody serves the key.
+        if (++redirects % MAX_REDIRECTS === 0) await pause(clock, this.random.magnitude(1, 30))
+      } catch (cause) {
+        const error = ChordError.from(cause)
+        this.#noteBug(error)
+        if (error.code !== 'refused' && error.code !== 'off-ring') unknownSinceMs ??= askedMs
+        to = null
+        // Some come back late.
+        await pause(clock, this.random.chance(0.1) ? this.random.magnitude(50, 3000) : this.random.magnitude(1, 30))
+      }
+      to ??= await this.#ownerOf(keyId)
+    }
+    return null
+  }
+
+  /** Who owns an id, by the word of any node; any node where that one does not say. */
+  async #ownerOf(id: Id): Promise<NodeRef | null> {
+    const to = this.#anySlot()?.ref
+    if (to === undefined) return null
+    try {
+      return (await this.#transport.call(to, 'lookup', { id }, this.#busy.patienceMs)).owner
+    } catch {
+      return this.#anySlot()?.ref ?? null
+    }
+  }
+
+  #anySlot(): ReturnType<World['members']>[number] | undefined {
+    const members = this.#world.members()
+    return members[this.random.int(members.length)]
+  }
+
+  #noteBug({ code, message }: ChordError): void {
+    if (code === 'internal' || code === 'invalid') this.#world.errors.push(`request failed: ${message}`)
+  }
+}

@@ -1,0 +1,163 @@
+/** Clients of a simulated ring: each puts, gets and deletes at nodes of its choice, one request after the other. */
+import { ChordError } from '../../chord/errors'
+import type { StoredRecord } from '../../chord/messages'
+import type { ChordNode } from '../../chord/node'
+import type { RequestOutcome } from '../../chord/routing/requests'
+import { SimRandom } from '../../sim/random'
+import type { Slot } from './slot'
+import type { World } from './world'
+
+const TEXT = new TextEncoder()
+const READ = new TextDecoder()
+/** Share of the requests that go to keys whose values expire, and how many such keys there are. */
+const EXPIRING_SHARE = 0.15
+const EXPIRING_KEYS = 4
+/** Share of the requests that go to a key of a node that hangs, while one does: what a client asks for is what fails. */
+const AT_RISK_SHARE = 0.5
+
+/** One request: what is asked of a node, and what is made of its answer; null when nobody knows what came of it. */
+interface Job {
+  readonly ask: (node: ChordNode) => Promise<RequestOutcome>
+  readonly end: (outcome: RequestOutcome | null) => void
+}
+
+export class Workload {
+  readonly #world: World
+  readonly #random: SimRandom
+  /** Apart from the others, so that a seed's requests to lasting keys are what they were. */
+  readonly #expiring: SimRandom
+  /** Apart as well. */
+  readonly #atRisk: SimRandom
+  #stopped = false
+  #writes = 0
+  /** Requests that ended well, and that did not. */
+  done = 0
+  failed = 0
+
+  constructor(world: World) {
+    this.#world = world
+    this.#random = world.random.workload
+    this.#expiring = new SimRandom(`${world.profile.seed}/expiring`)
+    this.#atRisk = new SimRandom(`${world.profile.seed}/at-risk`)
+  }
+
+  start(): void {
+    for (let i = 0; i < this.#world.profile.clients; i++) this.#next()
+  }
+
+  stop(): void {
+    this.#stopped = true
+  }
+
+  #next(): void {
+    if (this.#stopped) return
+    const { thinkMs } = this.#world.profile
+    this.#world.clock.deadline(thinkMs * 2 * this.#random.next(), () => this.#ask())
+  }
+
+  #ask(): void {
+    const members = this.#world.members()
+    const anyKey = `key-${this.#random.int(this.#world.profile.keys)}`
+    const key = this.#keyAtRisk() ?? anyKey
+    const kind = this.#random.next()
+    const slot = members[this.#random.int(members.length)]
+    if (slot === undefined) return this.#next()
+    if (this.#expiring.chance(EXPIRING_SHARE)) this.#run(slot, this.#expiringJob(kind))
+    else if (kind < 0.4) this.#run(slot, this.#read(key))
+    else if (kind < 0.9) {
+      const value = `${++this.#writes}`
+      this.#run(
+        slot,
+        this.#write(key, value, (node) => node.put(key, TEXT.encode(value), 0))
+      )
+    } else
+      this.#run(
+        slot,
+        this.#write(key, null, (node) => node.delete(key))
+      )
+  }
+
+  /** A key that a node holds that stands still, now and then; null when none does. */
+  #keyAtRisk(): string | null {
+    const paused = this.#world.slots.filter((slot) => slot.endpoint?.process.isPaused === true)
+    if (paused.length === 0 || !this.#atRisk.chance(AT_RISK_SHARE)) return null
+    const keys = [...this.#atRisk.pick(paused).store.range('', '')].map(({ key }) => key)
+    const lasting = keys.filter((key) => key.startsWith('key-'))
+    return lasting.length === 0 ? null : this.#atRisk.pick(lasting)
+  }
+
+  #read(key: string): Job {
+    const { clock, data } = this.#world
+    const startMs = clock.now()
+    return {
+      ask: (node) => node.get(key),
+      end: (outcome) => {
+        if (outcome === null) return
+        const value = textOf(outcome.record)
+        data.histories.note(key, { kind: 'read', value, startMs, endMs: clock.now() })
+      }
+    }
+  }
+
+  #write(key: string, value: string | null, ask: Job['ask']): Job {
+    const { clock, data, ledger } = this.#world
+    const startMs = clock.now()
+    return {
+      ask,
+      end: (outcome) => {
+        const version = outcome?.version ?? null
+        data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
+        if (outcome !== null && version !== null) ledger.acknowledge(outcome.target, key, version)
+      }
+    }
+  }
+
+  /** Values that expire, replaced by such that expire sooner or are deleted: what is gone must not come back. */
+  #expiringJob(kind: number): Job {
+    const { clock, data } = this.#world
+    const key = `expiring-${this.#expiring.int(EXPIRING_KEYS)}`
+    const newest = data.newestOf(this.#world.hash(key))
+    const sinceMs = clock.wall()
+    if (kind < 0.4)
+      return {
+        ask: (node) => node.get(key),
+        end: (outcome) => {
+          if (outcome !== null) data.readExpiring(outcome.record, newest, sinceMs)
+        }
+      }
+    const ttlMs = Math.ceil(this.#expiring.magnitude(200, 20_000))
+    const value = TEXT.encode(`${++this.#writes}`)
+    return {
+      ask: (node) => (kind < 0.8 ? node.put(key, value, ttlMs) : node.delete(key)),
+      end: (outcome) => {
+        if (outcome?.version != null) data.acknowledged(outcome.target, outcome.version)
+      }
+    }
+  }
+
+  /** Ends with the answer, the error, or the death of the node that works on it. */
+  #run(slot: Slot, job: Job): void {
+    let over = false
+    const end = (outcome: RequestOutcome | null): void => {
+      if (over) return
+      over = true
+      slot.onDeath.delete(died)
+      if (outcome === null) this.failed++
+      else this.done++
+      job.end(outcome)
+      this.#next()
+    }
+    const died = (): void => end(null)
+    slot.onDeath.add(died)
+    job.ask(slot.node as ChordNode).then(end, (cause) => {
+      const error = ChordError.from(cause)
+      if (error.code === 'internal' || error.code === 'invalid')
+        this.#world.errors.push(`request failed: ${error.message}`)
+      end(null)
+    })
+  }
+}
+
+function textOf(record: StoredRecord | null): string | null {
+  return record === null || record.deleted ? null : READ.decode(record.value)
+}

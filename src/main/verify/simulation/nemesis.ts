@@ -1,0 +1,366 @@
+/**
+ * Lets come true what chance has in store for a run, each on whom it meets when it comes: somebody joins or leaves, or faults
+ * are set off, for a while or until they stop.
+ */
+import { type Fault, faultWords } from '../../../shared/api/fault'
+import { addToId, between, type Id, SPACE_160, toId } from '../../../shared/ids'
+import { Blackouts } from './blackouts'
+import { DiskFaults } from './disk-faults'
+import { mayFail } from './fault-budget'
+import { HandoffFaults } from './handoff-faults'
+import { MachineFaults } from './machine-faults'
+import { anyId, type PlannedFault, type PlannedKind } from './profile'
+import { SimFaults } from './fault-interpreter'
+import { SimRandom } from '../../sim/random'
+import { addressOf, name, type Slot } from './slot'
+import type { World } from './world'
+
+type Players = { [K in PlannedKind]: (fault: PlannedFault) => void }
+
+/** Rings grow no further than this. */
+const MAX_NODES = 28
+/** Steps that a crash may fall into: the asker or the answerer dies when the answer is on its way. */
+const STEPS = ['neighbours', 'neighbours', 'notify', 'route', 'prepare', 'accept', 'install', 'write']
+/** What does not end with the faults: whoever is down stays down, and wrong clocks stay wrong. */
+const STAYS: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'clock'])
+const PARTITION = 'partition'
+const MOST_AHEAD_MS = 10_000
+/** A clock that is wrong for a while only. */
+const SET_RIGHT = 'clock set right'
+/** Who waits for a message. */
+const STEP = 'step'
+const HANDOFF = 'hand-off'
+
+export class FaultPlayer {
+  readonly #world: World
+  readonly #faults: SimFaults
+  readonly #due: PlannedFault[]
+  readonly #players: Players
+  readonly #handoff: HandoffFaults
+  readonly #disks: DiskFaults
+  readonly #machines: MachineFaults
+  readonly #blackouts: Blackouts
+  /** The sides of the network, and until when it is split. */
+  #split: { readonly sides: Id[][]; readonly untilMs: number } | null = null
+  played = 0
+  #stopped = false
+
+  constructor(world: World, faults: readonly PlannedFault[]) {
+    this.#world = world
+    this.#faults = new SimFaults(world, () => [])
+    this.#due = [...faults].reverse()
+    this.#handoff = new HandoffFaults(world, {
+      crash: (slot, fault, what) => !this.#stopped && this.#crash(slot, fault, what),
+      set: (some, ms, why) => this.#set(some, ms, why),
+      atMessage: (message, nth, then) => this.#faults.atMessage(HANDOFF, message, nth, then),
+      leave: (slot) => !this.#stopped && this.#leaves(slot)
+    })
+    this.#disks = new DiskFaults(world, {
+      say: (text) => this.#say(text),
+      crash: (slot, fault, what) => !this.#stopped && this.#crash(slot, fault, what),
+      restart: (slot, fault) => !this.#stopped && this.#startAgain(slot, fault)
+    })
+    this.#machines = new MachineFaults(world, this.#faults, (text) => this.#say(text))
+    this.#blackouts = new Blackouts(world, this.#faults, {
+      say: (text) => this.#say(text),
+      freshId: (share) => this.#freshId(share),
+      prepare: (slot) => this.#prepare(slot)
+    })
+    this.#players = this.#all()
+  }
+
+  /** The wall clocks of the nodes that start the ring go wrong. */
+  begin(): void {
+    void this.#misset(this.#world.slots)
+  }
+
+  /** Nothing more will come, and what lasted is over. */
+  async stop(): Promise<void> {
+    this.#stopped = true
+    this.#due.length = 0
+    const { faults } = this.#world
+    for (const name of [STEP, HANDOFF]) faults.unwatch(name)
+    await this.#faults.clear(({ what, title }) => !STAYS.has(what.kind) || title === SET_RIGHT)
+    faults.tray.releaseAll()
+    this.#disks.stop()
+    await this.#blackouts.stop()
+  }
+
+  /** Plays the faults that are due at `event`. */
+  play(event: number): void {
+    for (;;) {
+      const fault = this.#due[this.#due.length - 1]
+      if (fault === undefined || fault.atEvent > event) return
+      this.#due.pop()
+      // As an event of its own, so that the predicates are asked between it and what caused it.
+      this.#world.clock.deadline(0, () => {
+        if (this.#stopped) return
+        this.#world.trace.text(fault.kind)
+        this.#players[fault.kind](fault)
+      })
+    }
+  }
+
+  #say(text: string): void {
+    this.played++
+    this.#world.say(text)
+  }
+
+  /** Sets faults off, for `ms`. */
+  #set(faults: readonly Fault[], ms: number, why = ''): void {
+    if (this.#stopped) return
+    const words = faults.map((fault) => faultWords(fault, (id) => this.#name(id))).join(', ')
+    this.#say(`${words} for ${Math.ceil(ms)} ms${why === '' ? '' : ` ${why}`}`)
+    void this.#faults.set({ faults, forMs: ms })
+  }
+
+  #name(id: Id): string {
+    const slot = this.#world.slots.find((one) => one.id === id)
+    return slot === undefined ? id : name(slot)
+  }
+
+  /** One of the members, chosen by `share`, where clients are busy with few keys one that holds some; undefined when there is none. */
+  #member(share: number): Slot | undefined {
+    const all = this.#world.members()
+    const holders = this.#world.profile.busy === undefined ? [] : all.filter(({ store }) => store.size > 0)
+    const members = holders.length === 0 ? all : holders
+    return members[Math.floor(share * members.length)]
+  }
+
+  #all(): Players {
+    const everywhere = { from: null, to: null }
+    const ofNode = (share: number, faultOf: (nodes: Id) => Fault, ms: number): void => {
+      const slot = this.#member(share)
+      if (slot !== undefined) this.#set([faultOf(slot.id)], ms)
+    }
+    const ofPair = ({ a, b, ms }: PlannedFault, faultsOf: (from: Id, to: Id) => Fault[]): void => {
+      const [from, to] = [this.#member(a), this.#member(b)]
+      if (from !== undefined && to !== undefined && from !== to) this.#set(faultsOf(from.id, to.id), ms)
+    }
+    return {
+      join: (fault) => this.#join(this.#freshId(fault.c), fault),
+      'mass-join': (fault) => this.#massJoin(fault),
+      restart: (fault) => this.#restart(fault),
+      leave: (fault) => void this.#leaves(this.#member(fault.a)),
+      crash: (fault) => this.#crash(this.#member(fault.a), fault, 'crashes'),
+      'crash-in-step': (fault) => this.#crashInStep(fault),
+      'leave-cut-short': (fault) => this.#leaveCutShort(fault),
+      hang: ({ a, ms }) => ofNode(a, (nodes) => ({ kind: 'hang', nodes }), ms),
+      // Some stand still for longer than most records live.
+      pause: ({ a, c, ms }) => ofNode(a, (nodes) => ({ kind: 'pause', nodes }), c < 0.15 ? 10 * ms : ms),
+      'slow-processor': ({ a, b, ms }) => ofNode(a, (nodes) => ({ kind: 'slow', nodes, ms: 1 + b * 60 }), ms),
+      'one-way-cut': (fault) => ofPair(fault, (from, to) => [{ kind: 'cut', from, to }]),
+      partition: (fault) => this.#partition(fault),
+      weather: ({ a, b, ms }) => {
+        const halfMs = b * 400
+        const late: Fault = { kind: 'delay', ...everywhere, ms: halfMs, jitterMs: halfMs, distribution: 'uniform' }
+        this.#set([{ kind: 'drop', ...everywhere, percent: percent(a / 2) }, late], ms)
+      },
+      'lost-answers': ({ a, ms }) =>
+        this.#set([{ kind: 'drop', ...everywhere, percent: percent(a), what: 'answers' }], ms),
+      duplicates: ({ a, b, ms }) => {
+        const overtaken: Fault = { kind: 'reorder', ...everywhere, percent: 50, ms: 1 + b * 100 }
+        this.#set([{ kind: 'duplicate', ...everywhere, percent: percent(a) }, overtaken], ms)
+      },
+      'broken-links': (fault) =>
+        ofPair(fault, (from, to) => [
+          { kind: 'reset', from, to, percent: 50 },
+          { kind: 'reset', from: to, to: from, percent: 50 }
+        ]),
+      'false-refusal': ({ a, b, ms }) => {
+        const lost: Fault = { kind: 'drop', ...everywhere, percent: percent(b / 4) }
+        this.#set([{ kind: 'refuse', ...everywhere, percent: percent(a) }, lost], ms)
+      },
+      'crash-in-handoff': (fault) => this.#handoff.await(fault, 'crash-in-handoff'),
+      'fault-in-handoff': (fault) => this.#handoff.await(fault, 'fault-in-handoff'),
+      'leave-in-doubt': (fault) => this.#handoff.leaveInDoubt(fault, this.#member(fault.a)),
+      'leave-after-pause': (fault) => this.#handoff.leaveAfterPause(fault, this.#member(fault.a)),
+      'crash-behind-pause': (fault) => this.#handoff.crashBehindPause(fault, this.#member(fault.a)),
+      'clock-set-right': (fault) => this.#clockSetRight(fault),
+      'machine-crash': (fault) => this.#machines.play(fault, this.#member(fault.a)),
+      'machine-leave': (fault) => this.#machines.play(fault, this.#member(fault.a)),
+      blackout: (fault) => this.#blackouts.play(fault),
+      'disk-full': (fault) => this.#disks.play(fault),
+      'disk-error': (fault) => this.#disks.play(fault),
+      'disk-damage': (fault) => this.#disks.play(fault)
+    }
+  }
+
+  #freshId(share: number): Id {
+    const random = new SimRandom(`${this.#world.profile.seed}/id/${share}`)
+    for (;;) {
+      const near = this.#member(random.next())
+      const id =
+        near === undefined || random.chance(0.5)
+          ? toId(SPACE_160, anyId(random))
+          : addToId(SPACE_160, near.id, BigInt(random.int(9) - 4))
+      if (!this.#world.has(id)) return id
+    }
+  }
+
+  #join(id: Id, fault: PlannedFault): void {
+    const members = this.#world.members().filter((slot) => !slot.leaving)
+    if (members.length === 0 || this.#world.up().length >= MAX_NODES) return
+    const contacts = [fault.a, fault.b].map((share) => members[Math.floor(share * members.length)] as Slot)
+    const slot = this.#world.addSlot(id)
+    this.#say(`${name(slot)} joins through ${contacts.map(name).join(', ')}`)
+    void this.#enter(slot, contacts)
+  }
+
+  #massJoin(fault: PlannedFault): void {
+    const ids = this.#world
+      .members()
+      .map((slot) => slot.id)
+      .sort()
+    const start = ids[Math.floor(fault.a * ids.length)]
+    if (start === undefined) return
+    const end = ids[(ids.indexOf(start) + 1) % ids.length] as Id
+    const count = 2 + Math.floor(fault.c * 6)
+    let id = start
+    for (let i = 0; i < count; i++) {
+      id = addToId(SPACE_160, id, 1n + BigInt(Math.floor(fault.b * 3)))
+      if (ids.length > 1 && !between(start, id, end)) return
+      if (!this.#world.has(id)) this.#join(id, { ...fault, a: (fault.a + i / count) % 1 })
+    }
+  }
+
+  #restart(fault: PlannedFault): void {
+    const { slots } = this.#world
+    const down = slots.filter((slot) => slot.node === null)
+    const slot = down[Math.floor(fault.a * down.length)]
+    if (slot !== undefined) this.#startAgain(slot, fault)
+  }
+
+  #startAgain(slot: Slot, fault: PlannedFault): void {
+    const members = this.#world.members().filter((one) => !one.leaving)
+    if (members.length === 0) return
+    const contacts = [fault.b, fault.c].map((share) => members[Math.floor(share * members.length)] as Slot)
+    // To those who know its id, a node at another address is a dead node: no reliable detection of failures.
+    if (!this.#world.profile.clean && fault.c < 0.3)
+      slot.ref = { id: slot.id, address: addressOf(slot.index, slot.lives) }
+    const memory = slot.store.size > 0 ? `with ${slot.store.size} records` : 'empty'
+    this.#say(`${name(slot)} restarts ${memory} at ${slot.ref.address} through ${contacts.map(name).join(', ')}`)
+    this.#faults.forget(slot.id, 'crash')
+    void this.#enter(slot, contacts)
+  }
+
+  /** A process starts, with a clock of its own, and during a partition on the side of the one through which it joins. */
+  async #enter(slot: Slot, contacts: readonly Slot[]): Promise<void> {
+    if (await this.#prepare(slot, contacts[0])) this.#world.join(slot, contacts)
+  }
+
+  /** Resolves to whether the process can start. */
+  async #prepare(slot: Slot, contact?: Slot): Promise<boolean> {
+    await this.#misset([slot])
+    if (contact !== undefined) await this.#sideWith(slot, contact)
+    const { disk } = slot
+    const why = disk === null ? null : await this.#world.disks.open(slot, disk)
+    if (why !== null) this.#world.say(`${name(slot)} cannot start: ${why}`)
+    return why === null
+  }
+
+  async #misset(slots: readonly Slot[]): Promise<void> {
+    const { seed, skewMs } = this.#world.profile
+    if (skewMs === 0) return
+    const faults = slots.map(({ id, index, lives }): Fault => {
+      const random = new SimRandom(`${seed}/clock/${index}/${lives}`)
+      return { kind: 'clock', nodes: id, offsetMs: Math.floor(skewMs * (2 * random.next() - 1)), driftPpm: 0 }
+    })
+    await this.#faults.set({ faults })
+  }
+
+  /** A clock runs ahead, and is set right while its node goes on: what it wrote meanwhile is of the future. */
+  #clockSetRight({ a, b, ms }: PlannedFault): void {
+    const slot = this.#member(a)
+    if (slot === undefined) return
+    const offsetMs = Math.ceil(b * MOST_AHEAD_MS)
+    this.#say(`the clock of ${name(slot)} is ${offsetMs} ms ahead for ${Math.ceil(ms)} ms`)
+    const faults: Fault[] = [{ kind: 'clock', nodes: slot.id, offsetMs, driftPpm: 0 }]
+    void this.#faults.set({ faults, forMs: ms, title: SET_RIGHT })
+  }
+
+  #leaves(slot: Slot | undefined): boolean {
+    if (slot === undefined || slot.leaving || slot.node?.state === 'leaving') return false
+    // One at a time where the theorem must hold: what one leaver promises the guard, another could break.
+    if (this.#world.profile.clean && this.#world.slots.some((one) => one.leaving)) return false
+    if (!mayFail(this.#world, 'leave', slot.id)) return false
+    this.#say(`${name(slot)} leaves`)
+    this.#world.leave(slot)
+    return true
+  }
+
+  #crash(slot: Slot | undefined, fault: PlannedFault, what: string): boolean {
+    if (slot === undefined || slot.node === null || !mayFail(this.#world, 'crash', slot.id)) return false
+    const silent = fault.b < 0.3
+    const records = slot.hasDisk ? 'on its disk' : 'gone'
+    this.#say(`${name(slot)} ${what}${silent ? ' with its machine' : ''}, its records ${records}`)
+    void this.#faults.set({ faults: [{ kind: 'crash', nodes: slot.id, silent }] })
+    return true
+  }
+
+  #crashInStep(fault: PlannedFault): void {
+    const message = STEPS[Math.floor(fault.a * STEPS.length)] as string
+    const asks = fault.b < 0.5
+    const nth = 1 + Math.floor(fault.c * 5)
+    this.#faults.atMessage(STEP, { message, answers: true }, nth, ({ from, to }) => {
+      const slot = this.#world.slots.find(({ id }) => id === (asks ? to : from))
+      if (!this.#stopped) this.#crash(slot, fault, `crashes ${asks ? 'after asking' : 'after answering'} ${message}`)
+    })
+  }
+
+  #leaveCutShort(fault: PlannedFault): void {
+    const slot = this.#member(fault.a)
+    if (slot === undefined || slot.leaving || !mayFail(this.#world, 'leave', slot.id)) return
+    this.#say(`${name(slot)} leaves`)
+    this.#world.leave(slot)
+    const { endpoint } = slot
+    const shortMs = this.#world.profile.conditions.mostMs * fault.b * 12
+    this.#world.clock.deadline(shortMs, () => {
+      if (slot.endpoint !== endpoint) return
+      // It does not stand in its own way; if others do, it goes on leaving.
+      const { leaving } = slot
+      slot.leaving = false
+      if (!this.#crash(slot, fault, 'crashes while it leaves')) slot.leaving = leaving
+    })
+  }
+
+  #partition(fault: PlannedFault): void {
+    const { slots, clock, profile } = this.#world
+    if (this.#split !== null && this.#split.untilMs > clock.now()) return
+    const random = new SimRandom(`${profile.seed}/sides/${fault.b}`)
+    const sides: Id[][] = Array.from({ length: 2 + Math.floor(fault.a * 3) }, () => [])
+    const oneAlone = fault.c < 0.2
+    for (const [i, { id }] of slots.entries()) sides[oneAlone ? Number(i === 0) : random.int(sides.length)]?.push(id)
+    const named = sides.map((side) => side.map((id) => this.#name(id)).join(' ')).join(' | ')
+    this.#say(`the network splits for ${Math.ceil(fault.ms)} ms: ${named}`)
+    this.#split = { sides, untilMs: clock.now() + fault.ms }
+    void this.#divide()
+  }
+
+  async #sideWith(slot: Slot, contact: Slot): Promise<void> {
+    const sides = this.#split?.sides ?? []
+    const side = sides.find((ids) => ids.includes(contact.id))
+    if (side === undefined || side.includes(slot.id)) return
+    for (const ids of sides) if (ids.includes(slot.id)) ids.splice(ids.indexOf(slot.id), 1)
+    side.push(slot.id)
+    await this.#divide()
+  }
+
+  /** Cuts the sides off from each other; what was cut before is not mended in between. */
+  async #divide(): Promise<void> {
+    const { sides, untilMs } = this.#split ?? { sides: [], untilMs: 0 }
+    const forMs = untilMs - this.#world.clock.now()
+    const faults = sides.flatMap((side, i): Fault[] => {
+      const others = sides.filter((_, j) => j !== i).flat()
+      return side.length === 0 || others.length === 0 ? [] : [{ kind: 'cut', from: [...side], to: others }]
+    })
+    if (forMs <= 0 || faults.length === 0) return
+    const [view] = await this.#faults.set({ faults, forMs, title: PARTITION })
+    await this.#faults.clear(({ title, group }) => title === PARTITION && group !== view?.group)
+  }
+}
+
+/** A share as faults say it: above 0. */
+function percent(share: number): number {
+  return Math.max(0.1, Math.round(share * 1000) / 10)
+}

@@ -1,0 +1,369 @@
+/**
+ * What a seed stands for: how large the ring is and where its nodes lie, what the network is like on a good day, and
+ * which faults come when. Swarm style: a seed switches whole classes of faults off and others to the extreme, because
+ * a little of everything all the time hides what two faults do together.
+ */
+import { type Id, type IdSpace, SPACE_160, toId } from '../../../shared/ids'
+import { dealPlaces } from '../../../shared/machines'
+import type { Conditions } from '../../sim/network'
+import { SimRandom } from '../../sim/random'
+
+/** Faults under which the theorem's assumptions hold: failures are noticed reliably, and never too many (docs/protocol.md §2). */
+export const CLEAN_KINDS = ['join', 'mass-join', 'restart', 'leave', 'crash', 'crash-in-step'] as const
+const OTHER_KINDS = [
+  'leave-cut-short',
+  'hang',
+  'pause',
+  'slow-processor',
+  'one-way-cut',
+  'partition',
+  'weather',
+  'lost-answers',
+  'duplicates',
+  'broken-links',
+  'false-refusal'
+] as const
+const BASE_KINDS = [...CLEAN_KINDS, ...OTHER_KINDS] as const
+/** Faults in the middle of hand-offs and around leaves (handoff-faults.ts). The first one keeps to the assumptions. */
+export const HANDOFF_KINDS = ['crash-in-handoff', 'fault-in-handoff', 'leave-in-doubt', 'leave-after-pause'] as const
+export type HandoffKind = (typeof HANDOFF_KINDS)[number]
+/** Faults of disks (disk-faults.ts). They keep to the assumptions. A run that has any gives its nodes the store of real ones. */
+export const DISK_KINDS = ['disk-full', 'disk-error', 'disk-damage'] as const
+/** What befalls all places of a machine at once (machine-faults.ts). The first one keeps to the assumptions. */
+export const MACHINE_KINDS = ['machine-crash', 'machine-leave'] as const
+export const PLANNED_KINDS = [
+  ...BASE_KINDS,
+  ...MACHINE_KINDS,
+  ...HANDOFF_KINDS,
+  'crash-behind-pause',
+  'clock-set-right',
+  'blackout',
+  ...DISK_KINDS
+] as const
+export type PlannedKind = (typeof PLANNED_KINDS)[number]
+
+/**
+ * What chance has in store for a run. `a`, `b` and `c` choose whom it meets, and how, among what is there when it comes: then
+ * it becomes a join, a leave, or faults as everybody sets them (shared/api/fault.ts).
+ */
+export interface PlannedFault {
+  readonly atEvent: number
+  readonly kind: PlannedKind
+  readonly a: number
+  readonly b: number
+  readonly c: number
+  /** How long it lasts, where it does. */
+  readonly ms: number
+}
+
+/** Who asks: a few clients now and then, many at few keys, or what each seed says. */
+export const CLIENTS = ['usual', 'busy', 'drawn'] as const
+export type ClientKind = (typeof CLIENTS)[number]
+/** Those that searches ask for unless they are told otherwise. */
+export const DEFAULT_CLIENTS: ClientKind = 'usual'
+
+/** Clients that hurt: they hardly pause, share few keys, and try again elsewhere before the first answer is there. */
+export interface BusyProfile {
+  /** How long a client waits for one answer before it asks another node, ms. */
+  readonly patienceMs: number
+  /** Share of the writes that are to be on all copies. */
+  readonly toAll: number
+  /** Share of the requests that a node of the ring makes for its client. */
+  readonly throughNodes: number
+}
+
+export interface Profile {
+  readonly seed: number
+  /** The circle; 160 bits when it is left out. */
+  readonly space?: IdSpace
+  /** Whether the theorem's assumptions hold throughout, so that every predicate must. */
+  readonly clean: boolean
+  /** r, the length of the successor list. */
+  readonly successors: number
+  /** Ids of the nodes that start the ring. */
+  readonly ids: readonly Id[]
+  /** `placed`: Ideal from the start; `grown`: one after the other by joins, all at once. */
+  readonly start: 'placed' | 'grown'
+  readonly conditions: Conditions
+  /** Largest difference of a wall clock to the true time. */
+  readonly skewMs: number
+  /** The share of processes whose records are on a disk that outlives them. */
+  readonly disks: number
+  readonly clients: number
+  /** Mean pause of a client between two requests. */
+  readonly thinkMs: number
+  readonly keys: number
+  /** How the clients are, where they are those that hurt. */
+  readonly busy?: BusyProfile
+  /** Copies of each record. */
+  readonly replicas: number
+  /** The machines of the nodes that start the ring, where these have several places; left out, each has one. */
+  readonly machines?: ReadonlyMap<Id, string>
+  /** Deadline of one call, ms; 500 where it is left out. */
+  readonly rpcTimeoutMs?: number
+  /** Whether nodes merge any two views. Runs are too short for the number at which they usually begin. */
+  readonly mergesAll?: boolean
+  readonly faults: readonly PlannedFault[]
+}
+
+/** Sizes of rings, most of them of the size that the speed is measured at. */
+const SIZES = [16, 16, 16, 16, 4, 5, 6, 8, 10, 12, 20, 24]
+
+/** Works out what `seed` stands for, with faults spread over `events` events, and so many `places` on each machine. */
+export function profileOf(
+  seed: number,
+  events: number,
+  replicas = 1,
+  clients: ClientKind = 'usual',
+  places = 1,
+  blackouts = true
+): Profile {
+  const usual = usualProfile(seed, events, replicas)
+  const random = new SimRandom(`${seed}/busy`)
+  const isBusy = random.chance(0.5)
+  const asked = clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
+  const profile = blackouts ? withBlackouts(asked, events) : asked
+  return places === 1 ? profile : withMachines(profile, places, events)
+}
+
+/** In a sixth of the seeds that need not keep to the theorem, all nodes stop and start again. Most of them have disks there. */
+function withBlackouts(profile: Profile, events: number): Profile {
+  const random = new SimRandom(`${profile.seed}/blackouts`)
+  if (profile.clean || !random.chance(1 / 6)) return profile
+  const faults = Array.from({ length: 1 + random.int(2) }, (): PlannedFault => ({
+    atEvent: random.int(events),
+    kind: 'blackout',
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(50, 8000)
+  }))
+  const disks = random.pick([1, 1, 0.8])
+  return { ...profile, disks, faults: [...profile.faults, ...faults].sort((a, b) => a.atEvent - b.atEvent) }
+}
+
+/** The same ring on fewer machines, which crash and leave as a whole beside everything else that happens. */
+function withMachines(profile: Profile, places: number, events: number): Profile {
+  const { seed, clean, ids, successors } = profile
+  const random = new SimRandom(`${seed}/machines`)
+  const dealt = dealPlaces([...ids].sort(), places, successors, () => random.next())
+  const kinds = [...(clean ? MACHINE_KINDS.slice(0, 1) : MACHINE_KINDS), 'restart', 'restart'] as const
+  const faults = Array.from({ length: Math.ceil(random.magnitude(2, 24)) }, (): PlannedFault => ({
+    atEvent: random.int(events),
+    kind: random.pick(kinds),
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(5, 8000)
+  }))
+  return {
+    ...profile,
+    machines: new Map(dealt.flatMap(({ id, machine }) => (machine === undefined ? [] : [[id, machine]]))),
+    faults: [...profile.faults, ...faults].sort((a, b) => a.atEvent - b.atEvent)
+  }
+}
+
+/** Places of a machine that a seed may stand for when they are drawn: several in a part of the seeds. */
+const PLACES = [1, 1, 1, 2, 3, 4]
+
+/** How many places each machine has in a seed when that is drawn: apart from everything else. */
+export function placesOf(seed: number): number {
+  return new SimRandom(`${seed}/places`).pick(PLACES)
+}
+
+function usualProfile(seed: number, events: number, replicas: number): Profile {
+  const random = new SimRandom(`${seed}/profile`)
+  const clean = random.chance(0.5)
+  const successors = random.pick([2, 3, 4, 8])
+  const size = Math.max(random.pick(SIZES), successors + 2)
+  const leastMs = random.magnitude(0.05, 20)
+  return {
+    seed,
+    clean,
+    successors,
+    ids: placeIds(size, new SimRandom(`${seed}/ids`)),
+    start: random.chance(0.8) ? 'placed' : 'grown',
+    conditions: {
+      leastMs,
+      mostMs: leastMs * random.magnitude(1, 6),
+      inOrder: random.chance(0.3)
+    },
+    skewMs: random.chance(0.3) ? random.magnitude(1, 10_000) : 0,
+    disks: 0.4,
+    clients: random.int(4),
+    thinkMs: random.magnitude(1, 1000),
+    keys: 1 + random.int(60),
+    replicas,
+    mergesAll: new SimRandom(`${seed}/merges`).chance(0.5),
+    faults: [
+      ...planFaults(seed, clean, events),
+      ...planHandoffFaults(seed, clean, events),
+      ...planDoubleFaults(seed, clean, events),
+      ...planDiskFaults(seed, events)
+    ].sort((a, b) => a.atEvent - b.atEvent)
+  }
+}
+
+/** What befalls rings with busy clients: mostly what makes their nodes take living ones for dead, and views follow on views. */
+const BUSY_KINDS: readonly PlannedKind[] = [
+  'crash',
+  'crash',
+  'restart',
+  'restart',
+  'join',
+  'leave',
+  'crash-in-step',
+  'fault-in-handoff',
+  'fault-in-handoff',
+  'fault-in-handoff',
+  'hang',
+  'pause',
+  'one-way-cut',
+  'one-way-cut',
+  'weather',
+  'lost-answers',
+  'clock-set-right'
+]
+
+/** A small ring whose calls wait for a short time only, so that much happens to the few keys in few events. */
+function withBusyClients(usual: Profile, events: number, random: SimRandom): Profile {
+  const successors = random.pick([2, 3, 4])
+  const size = successors + 2 + random.int(3)
+  const leastMs = random.magnitude(0.05, 5)
+  const kinds = BUSY_KINDS.filter(() => random.chance(0.6))
+  const faults = Array.from({ length: Math.ceil(random.magnitude(3, 30)) }, (): PlannedFault => ({
+    atEvent: random.int(events),
+    kind: random.pick(kinds.length === 0 ? BUSY_KINDS : kinds),
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(20, 2000)
+  }))
+  return {
+    ...usual,
+    clean: false,
+    successors,
+    ids: placeIds(size, new SimRandom(`${usual.seed}/ids`)),
+    start: 'placed',
+    conditions: { leastMs, mostMs: leastMs * random.magnitude(1, 6), inOrder: random.chance(0.3) },
+    rpcTimeoutMs: random.pick([50, 100, 300]),
+    skewMs: random.chance(0.6) ? random.magnitude(1, 10_000) : 0,
+    clients: 5 + random.int(4),
+    thinkMs: random.magnitude(1, 33),
+    keys: 1 + random.int(3),
+    busy: {
+      patienceMs: random.magnitude(20, 1000),
+      toAll: random.pick([0, 0.1, 0.5]),
+      throughNodes: random.pick([0.2, 0.5, 1])
+    },
+    faults: [...faults, ...planDiskFaults(usual.seed, events)].sort((a, b) => a.atEvent - b.atEvent)
+  }
+}
+
+/** Numbers of copies that a seed may stand for when they are drawn, most often the usual ones. */
+const COPIES = [2, 3, 3, 3, 5]
+
+/** How many copies a seed stands for when they are drawn: apart from everything else, which stays what it was. */
+export function copiesOf(seed: number): number {
+  return new SimRandom(`${seed}/copies`).pick(COPIES)
+}
+
+function planFaults(seed: number, clean: boolean, events: number): PlannedFault[] {
+  const random = new SimRandom(`${seed}/faults`)
+  const kinds: PlannedKind[] = [...(clean ? CLEAN_KINDS : BASE_KINDS)].filter(() => random.chance(0.5))
+  if (kinds.length === 0) kinds.push(clean ? 'crash' : 'partition')
+  const weights = kinds.map(() => random.magnitude(0.2, 5))
+  const count = Math.ceil(random.magnitude(2, 60))
+  // Bursts: most faults come close to another one.
+  let center = random.int(events)
+  const faults = Array.from({ length: count }, () => {
+    if (random.chance(0.3)) center = random.int(events)
+    const atEvent = Math.min(events - 1, center + Math.floor(random.magnitude(1, 400)))
+    const kind = weighted(kinds, weights, random)
+    return { atEvent, kind, a: random.next(), b: random.next(), c: random.next(), ms: random.magnitude(5, 8000) }
+  })
+  return faults
+}
+
+/** Drawn apart from the others, which stay what they were. Each comes with a join or a leave that it can fall into. */
+function planHandoffFaults(seed: number, clean: boolean, events: number): PlannedFault[] {
+  const random = new SimRandom(`${seed}/handoff-faults`)
+  if (random.chance(0.4)) return []
+  const count = Math.ceil(random.magnitude(1, 16))
+  return Array.from({ length: count }, () => {
+    const atEvent = random.int(events)
+    const kind = clean ? 'crash-in-handoff' : random.pick(HANDOFF_KINDS)
+    const draw = (): Omit<PlannedFault, 'kind' | 'atEvent'> => ({
+      a: random.next(),
+      b: random.next(),
+      c: random.next(),
+      ms: random.magnitude(5, 8000)
+    })
+    const moved = { atEvent, kind: random.pick(['join', 'leave'] as const), ...draw() }
+    return [{ atEvent, kind, ...draw() }, moved]
+  }).flat()
+}
+
+/** Who knows that a node stands still dies as well. Drawn apart from the others, too. */
+function planDoubleFaults(seed: number, clean: boolean, events: number): PlannedFault[] {
+  const random = new SimRandom(`${seed}/double-faults`)
+  if (clean || random.chance(0.6)) return []
+  return Array.from({ length: 1 + random.int(4) }, () => ({
+    atEvent: random.int(events),
+    kind: 'crash-behind-pause',
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(500, 8000)
+  }))
+}
+
+/** In three of ten seeds; drawn apart from the others, too. */
+function planDiskFaults(seed: number, events: number): PlannedFault[] {
+  const random = new SimRandom(`${seed}/disk-faults`)
+  if (random.chance(0.7)) return []
+  return Array.from({ length: Math.ceil(random.magnitude(1, 12)) }, () => ({
+    atEvent: random.int(events),
+    kind: random.pick(DISK_KINDS),
+    a: random.next(),
+    b: random.next(),
+    c: random.next(),
+    ms: random.magnitude(5, 8000)
+  }))
+}
+
+function weighted<T>(from: readonly T[], weights: readonly number[], random: SimRandom): T {
+  let left = random.next() * weights.reduce((sum, one) => sum + one, 0)
+  for (const [i, weight] of weights.entries()) {
+    left -= weight
+    if (left < 0) return from[i] as T
+  }
+  return from[from.length - 1] as T
+}
+
+/** Spread out, next to each other, around zero, or in clusters. */
+export function placeIds(count: number, random: SimRandom): Id[] {
+  const style = random.pick(['spread', 'spread', 'neighbours', 'clusters', 'around zero'] as const)
+  const ids = new Set<Id>()
+  const base = anyId(random)
+  const centers = Array.from({ length: 3 }, () => anyId(random))
+  while (ids.size < count) {
+    const near = BigInt(random.int(count * 2))
+    if (style === 'spread') ids.add(toId(SPACE_160, anyId(random)))
+    else if (style === 'neighbours') ids.add(toId(SPACE_160, base + near))
+    else if (style === 'clusters') ids.add(toId(SPACE_160, random.pick(centers) + near))
+    else ids.add(toId(SPACE_160, near - BigInt(count)))
+  }
+  // The order of the joins of a grown ring is not the order of the ids.
+  return [...ids]
+    .map((id) => ({ id, at: random.next() }))
+    .sort((a, b) => a.at - b.at)
+    .map(({ id }) => id)
+}
+
+/** A number anywhere on the circle. */
+export function anyId(random: SimRandom): bigint {
+  let value = 0n
+  for (let i = 0; i < 5; i++) value = (value << 32n) | BigInt(Math.floor(random.next() * 2 ** 32))
+  return value
+}

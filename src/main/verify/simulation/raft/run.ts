@@ -1,0 +1,218 @@
+/**
+ * One random run of a group: its members crash, freeze, lose their disks and each other, come and go, while clients read and write.
+ * Judged are R1 to R5 at every change, what the clients saw, who is a member in the end, and that all is well again once nothing happens any more.
+ */
+import { ChordError } from '../../../chord/errors'
+import type { GroupOrder } from '../../../chord/services/raft/group'
+import { judge, type Operation } from '../../../invariants/linearizability'
+import { GroupWorld, type SimNode } from './world'
+
+export interface GroupResult {
+  readonly seed: number
+  /** What went wrong; null for nothing. */
+  readonly failure: string | null
+  readonly elections: number
+  /** Requests of clients, and those that were answered. */
+  readonly asked: number
+  readonly answered: number
+}
+
+/** The orders to add or remove one node. */
+interface Changes {
+  /** Those without an acknowledgement: they may take effect at any time. */
+  open: number
+  /** What the last one asked for; null if it ran beside another. */
+  isIn: boolean | null
+}
+
+const NAMES = ['config/a', 'config/b']
+const CLIENTS = 3
+/** Faults go on for so long, ms. */
+const RUN_MS = 15_000
+/** Messages stay slow and lossy afterwards. Where each voter that is left is needed, an election may take 26 s (seed 41195). */
+const RECOVERY_MS = 60_000
+const ORDER_MS = 2_000
+
+export async function runGroup(seed: number): Promise<GroupResult> {
+  return new Run(seed).run()
+}
+
+class Run {
+  readonly #seed: number
+  readonly #world: GroupWorld
+  readonly #histories = new Map<string, Operation[]>(NAMES.map((name) => [name, []]))
+  readonly #changes = new Map<string, Changes>()
+  #written = 0
+  #asked = 0
+  #answered = 0
+  /** Either a disk is emptied or members are removed: with both, a majority of the cells may be gone for good. */
+  #wipes: number
+  #isOver = false
+
+  constructor(seed: number) {
+    this.#seed = seed
+    this.#wipes = seed % 2
+    const draw = (share: number): number => (((seed * 0.6180339887 * share) % 1) + 1) % 1
+    const weather = {
+      latencyMs: [1, 5, 40, 150][seed % 4] ?? 1,
+      loss: draw(3) * 0.1,
+      duplicates: draw(5) * 0.1,
+      writeMs: seed % 2 === 0 ? 0 : 5
+    }
+    this.#world = new GroupWorld(`group ${seed}`, 5, weather)
+  }
+
+  async run(): Promise<GroupResult> {
+    const { clock, nodes, broken } = this.#world
+    const others = nodes.slice(1, this.#seed % 4 === 0 ? 5 : 3).map((one) => one.ref)
+    // Invitations may get lost; then nobody is in a group.
+    const first = nodes[0] as SimNode
+    for (let tries = 20; (first.service?.view() ?? null) === null; tries--) {
+      if (tries === 0) return this.#result('no group was formed')
+      await this.#done({ do: 'form', nodes: others }, first, 10_000)
+    }
+    for (let i = 0; i < CLIENTS; i++) void this.#client()
+    const endMs = clock.now() + RUN_MS
+    while (clock.now() < endMs && broken.length === 0) {
+      await clock.run(this.#world.random.magnitude(50, 2_000), () => broken.length > 0)
+      this.#strike()
+    }
+    this.#isOver = true
+    this.#heal()
+    const isWell = await this.#recovers()
+    const [flaw] = broken
+    if (flaw !== undefined) return this.#result(`${flaw.predicate} broken by ${flaw.nodes.join(' ')}`)
+    if (!isWell) return this.#result('no leader answers though nothing happens any more')
+    const wrong = this.#wrongMember()
+    if (wrong !== undefined) return this.#result(`the last change of member ${wrong} was undone`)
+    for (const [name, history] of this.#histories) {
+      const [violation] = judge(history).violations
+      if (violation !== undefined) return this.#result(`${name} not linearizable: ${JSON.stringify(violation)}`)
+    }
+    return this.#result(null)
+  }
+
+  #result(failure: string | null): GroupResult {
+    for (const node of this.#world.nodes) this.#world.crash(node)
+    const { elections } = this.#world
+    return { seed: this.#seed, failure, elections, asked: this.#asked, answered: this.#answered }
+  }
+
+  async #done(order: GroupOrder, at: SimNode, ms: number): Promise<boolean> {
+    let isDone: boolean | null = null
+    void at.service?.order(order, ms).then(
+      () => (isDone = true),
+      () => (isDone = false)
+    )
+    await this.#world.clock.run(2 * ms, () => isDone !== null)
+    return isDone === true
+  }
+
+  #strike(): void {
+    const world = this.#world
+    const { random, nodes } = world
+    const node = random.pick(nodes)
+    const down = nodes.filter((one) => one.service === null || one.frozen !== null).length
+    switch (random.int(9)) {
+      case 0:
+      case 1:
+        return node.service === null ? world.start(node) : down < 2 ? world.crash(node) : undefined
+      case 2:
+        return node.frozen === null && node.service !== null ? world.freeze(node) : world.thaw(node)
+      case 3:
+        world.apart = new Set(nodes.filter(() => random.chance(0.4)).map((one) => one.ref.id))
+        return
+      case 4:
+        return this.#heal()
+      case 5:
+        return this.#order(node, { do: 'time-out' })
+      case 6:
+        return this.#order(node, { do: 'compact' })
+      case 7:
+        return void this.#change(node, random.pick(nodes), random.chance(0.7))
+      default:
+        if (node.service !== null || this.#voters() < 3 || this.#wipes-- <= 0) return
+        world.wipe(node)
+        world.start(node)
+    }
+  }
+
+  /** Voters by the last word of any member. */
+  #voters(): number {
+    const views = this.#world.nodes.flatMap((one) => one.service?.view() ?? [])
+    return Math.min(...views.map(({ members }) => members.filter((one) => !one.isLearner).length))
+  }
+
+  #order(node: SimNode, order: GroupOrder): void {
+    node.service?.order(order, ORDER_MS).catch(() => {})
+  }
+
+  /** Adds or removes a member, and often undoes that at once: a late copy of the first request must not prevail. */
+  async #change(at: SimNode, { ref }: Pick<SimNode, 'ref'>, wantsIn: boolean): Promise<void> {
+    const isIn = wantsIn || this.#seed % 2 === 1
+    const members = at.service?.view()?.members.length ?? 0
+    if (this.#isOver || members === 0 || (!isIn && members <= 3)) return
+    const orders = this.#changes.get(ref.id) ?? { open: 0, isIn: null }
+    this.#changes.set(ref.id, orders)
+    orders.isIn = orders.open++ === 0 ? isIn : null
+    const answer = await at.service?.order({ do: isIn ? 'add' : 'remove', nodes: [ref] }, ORDER_MS).catch(() => null)
+    if (answer === null) return
+    orders.open--
+    if (this.#world.random.chance(0.6)) await this.#change(at, { ref }, !isIn)
+  }
+
+  /** A node that is a member though it was removed last, or the other way round. */
+  #wrongMember(): string | undefined {
+    const members = this.#world.leader()?.service?.view()?.members
+    const isWrong = ([id, { open, isIn }]: [string, Changes]): boolean =>
+      open === 0 && isIn !== null && members?.some((one) => one.id === id) === !isIn
+    return [...this.#changes].find(isWrong)?.[0]
+  }
+
+  #heal(): void {
+    const world = this.#world
+    world.apart = new Set()
+    for (const node of world.nodes) {
+      world.thaw(node)
+      if (node.service === null) world.start(node)
+    }
+  }
+
+  /** Whether a member of the group answers in the end. */
+  async #recovers(): Promise<boolean> {
+    const { clock } = this.#world
+    const endMs = clock.now() + RECOVERY_MS
+    while (clock.now() < endMs) {
+      await clock.run(1_000)
+      const leader = this.#world.leader()
+      if (leader !== undefined && (await this.#done({ do: 'get', name: 'config/' }, leader, ORDER_MS))) return true
+    }
+    return false
+  }
+
+  async #client(): Promise<void> {
+    const { clock, random, nodes } = this.#world
+    while (!this.#isOver) {
+      await new Promise<void>((resolve) => clock.schedule(random.magnitude(5, 500), resolve))
+      const members = nodes.filter((one) => (one.service?.view() ?? null) !== null)
+      const service = members.length === 0 ? null : random.pick(members).service
+      if (service === null || this.#isOver) continue
+      const name = random.pick(NAMES)
+      const history = this.#histories.get(name) as Operation[]
+      const value = random.chance(0.5) ? `${++this.#written}` : null
+      const startMs = clock.now()
+      const at = history.length
+      this.#asked++
+      if (value !== null) history.push({ kind: 'write', value, startMs, endMs: Infinity })
+      const order: GroupOrder = value === null ? { do: 'get', name } : { do: 'set', name, value }
+      // A node that crashes or freezes answers nobody.
+      const gone = new Promise<null>((resolve) => clock.schedule(2 * ORDER_MS, () => resolve(null)))
+      const answer = await Promise.race([service.order(order, ORDER_MS).catch(ChordError.from), gone])
+      if (answer === null || answer instanceof ChordError) continue
+      this.#answered++
+      const endMs = clock.now()
+      if (value === null) history.push({ kind: 'read', value: answer.found[0]?.value ?? null, startMs, endMs })
+      else history[at] = { kind: 'write', value, startMs, endMs }
+    }
+  }
+}

@@ -1,0 +1,205 @@
+/** Nodes that run Raft over simulated time, with disks, a network that loses and delays, and whatever else a run does to them. */
+import { SPACE_160 } from '../../../../shared/ids'
+import type { NodeRef } from '../../../../shared/model'
+import type { RaftView } from '../../../../shared/services/raft'
+import { ChordError, Unsent } from '../../../chord/errors'
+import { RaftGroup } from '../../../chord/services/raft/group'
+import type { RaftMethods } from '../../../chord/services/raft/messages'
+import type { RaftSeat } from '../../../chord/services/raft/driver'
+import type { Kept } from '../../../chord/services/raft/state'
+import { RaftWatch } from '../../../chord/services/raft/invariants'
+import type { BrokenPredicate } from '../../../chord/services/service'
+import { SteeredClock } from '../../../chord/disciplined-clock'
+import { SimClock } from '../../../sim/clock'
+import { SimRandom } from '../../../sim/random'
+
+export interface SimNode {
+  ref: NodeRef
+  disk: { readonly name: string; kept: Kept | null }
+  /** Null while it is down. */
+  service: RaftGroup | null
+  /** What waits for it to go on; null while it runs. */
+  frozen: (() => void)[] | null
+}
+
+/** How bad the network and the disks of a run are. */
+export interface Weather {
+  readonly latencyMs: number
+  readonly loss: number
+  /** Requests that come twice. */
+  readonly duplicates: number
+  /** 0 for a cell that keeps at once. */
+  readonly writeMs: number
+}
+
+/** The copy of a request leaves so long after it at most, ms. */
+const LATEST_MS = 3_000
+
+export class GroupWorld {
+  readonly clock = new SimClock()
+  readonly random: SimRandom
+  readonly nodes: readonly SimNode[]
+  readonly #weather: Weather
+  readonly #watch = new RaftWatch()
+  readonly #views = new Map<string, RaftView>()
+  readonly broken: BrokenPredicate[] = []
+  /** Nodes that no message passes between: each of the one side with each of the other. */
+  apart: ReadonlySet<string> = new Set()
+  /** As in a lab that is paused for good: waits of protocol time that begin never end. */
+  isPaused = false
+  /** Leaders that were elected. */
+  elections = 0
+  #disks = 0
+
+  constructor(seed: string, size: number, weather: Weather) {
+    this.random = new SimRandom(seed)
+    this.#weather = weather
+    this.nodes = Array.from({ length: size }, (_, i) => {
+      const ref = { id: `${i}`.repeat(4), address: `n${i}` }
+      return { ref, disk: this.#emptyDisk(), service: null, frozen: null }
+    })
+    for (const node of this.nodes) this.start(node)
+  }
+
+  start(node: SimNode): void {
+    node.service = new RaftGroup(this.#seat(node))
+    this.#look(node)
+  }
+
+  crash(node: SimNode): void {
+    this.thaw(node)
+    node.service?.halt()
+    node.service = null
+    this.#views.delete(node.ref.id)
+  }
+
+  wipe(node: SimNode): void {
+    node.disk = this.#emptyDisk()
+  }
+
+  freeze(node: SimNode): void {
+    node.frozen ??= []
+  }
+
+  thaw(node: SimNode): void {
+    const waiting = node.frozen ?? []
+    node.frozen = null
+    for (const task of waiting) task()
+  }
+
+  /** Who leads, as far as the nodes that are up believe; undefined when nobody or several do. */
+  leader(): SimNode | undefined {
+    const leaders = this.nodes.filter((one) => one.service?.view()?.role === 'leader')
+    return leaders.length === 1 ? leaders[0] : undefined
+  }
+
+  #emptyDisk(): SimNode['disk'] {
+    return { name: `disk${this.#disks++}`, kept: null }
+  }
+
+  /** Runs a task of a node in this life of it, and not while it is frozen. */
+  #in(node: SimNode, service: RaftGroup | null, task: () => void): () => void {
+    return () => {
+      if (node.service !== service) return
+      if (node.frozen === null) task()
+      else node.frozen.push(this.#in(node, service, task))
+    }
+  }
+
+  #seat(node: SimNode): RaftSeat {
+    const later = (delayMs: number, task: () => void) => {
+      // The service may be about to be made: its life begins with this node's.
+      let cancel = (): void => {}
+      cancel = this.clock.schedule(delayMs, () => this.#in(node, node.service, task)())
+      return () => cancel()
+    }
+    const clock = new SteeredClock({
+      now: () => this.clock.now(),
+      wall: () => this.clock.wall(),
+      schedule: (delayMs, task) => (this.isPaused ? () => {} : later(delayMs, task)),
+      deadline: later
+    })
+    const { disk } = node
+    return {
+      self: node.ref,
+      clock,
+      random: this.random,
+      space: SPACE_160,
+      hash: (text) => text,
+      keep: () => (work) => work(),
+      cell: { disk: disk.name, read: () => disk.kept, write: (state) => this.#write(node, disk, state) },
+      peers: () => this.nodes.map((one) => one.ref),
+      call: (to, method, request, timeoutMs) => this.#call(node, to, method, request, timeoutMs),
+      tell: (what, facts) => {
+        if (what === 'role' && facts.role === 'leader') this.elections++
+        this.broken.push(...this.#watch.heard(node.ref.id, what, facts))
+      },
+      changed: () => this.#look(node)
+    }
+  }
+
+  #look(node: SimNode): void {
+    const view = node.service?.view() ?? null
+    if (view === null) this.#views.delete(node.ref.id)
+    else this.#views.set(node.ref.id, view)
+    this.broken.push(...this.#watch.look(this.#views))
+  }
+
+  #write(node: SimNode, disk: SimNode['disk'], state: Kept): Promise<void> | null {
+    const { writeMs } = this.#weather
+    if (writeMs === 0) {
+      disk.kept = state
+      return null
+    }
+    const { service } = node
+    return new Promise((resolve) => {
+      // In the order of the writes: each takes as long.
+      this.clock.schedule(writeMs, () => {
+        if (node.service !== service) return
+        disk.kept = state
+        this.#in(node, service, resolve)()
+      })
+    })
+  }
+
+  #call<M extends keyof RaftMethods>(
+    from: SimNode,
+    ref: NodeRef,
+    method: M,
+    request: RaftMethods[M]['request'],
+    timeoutMs: number
+  ): Promise<RaftMethods[M]['response']> {
+    const to = this.nodes.find((one) => one.ref.id === ref.id) as SimNode
+    const { service } = from
+    return new Promise((resolve, reject) => {
+      const settle = (end: () => void): (() => void) =>
+        this.#in(from, service, () => {
+          cancel()
+          end()
+        })
+      const back = (end: () => void): void => this.#travel(to, from, settle(end))
+      const fail = (cause: unknown): void => back(() => reject(ChordError.from(cause)))
+      const late = (): void => reject(new ChordError('timeout', `no answer in ${timeoutMs} ms: ${method}`))
+      const cancel = this.clock.schedule(timeoutMs, settle(late))
+      const arrive = (): void => {
+        const asked = to.service
+        if (asked === null || to.ref.address !== ref.address) return fail(new Unsent(`nobody listens: ${ref.address}`))
+        const answer = async (): Promise<RaftMethods[M]['response']> => asked.answers[method](request, timeoutMs)
+        this.#in(to, asked, () => void answer().then((response) => back(() => resolve(response)), fail))()
+      }
+      this.#travel(from, to, arrive)
+      // Orders are few among the messages, and their copies can do the most harm.
+      if (!this.random.chance(this.#weather.duplicates * (method === 'raftAsk' ? 5 : 1))) return
+      // Late enough for others to have written in between.
+      this.clock.schedule(this.random.magnitude(1, LATEST_MS), () => this.#travel(from, to, arrive))
+    })
+  }
+
+  #travel(from: SimNode, to: SimNode, arrive: () => void): void {
+    const { latencyMs, loss } = this.#weather
+    const isLost = this.random.chance(loss)
+    this.clock.schedule(latencyMs * (0.5 + this.random.next() ** 4 * 4), () => {
+      if (!isLost && this.apart.has(from.ref.id) === this.apart.has(to.ref.id)) arrive()
+    })
+  }
+}

@@ -1,0 +1,80 @@
+import { describe, expect, test } from 'vitest'
+import { CLEAN_KINDS, DEFAULT_CLIENTS, DISK_KINDS, PLANNED_KINDS, type PlannedKind, profileOf } from './profile'
+import { REGRESSIONS } from '../test/regressions'
+import { shrink } from './shrink'
+import { type RunResult, simulate } from './simulation'
+
+/** Seeds of the everyday run. Those from 1 on are searched by `npm test` with the command line. */
+const SEEDS = Array.from({ length: 25 }, (_, i) => i + 100_001)
+
+function failureOf({ seed, failure }: RunResult): string | null {
+  return failure && `seed ${seed} event ${failure.event}: ${failure.predicate}: ${failure.detail}`
+}
+
+describe('a run', () => {
+  test.each(['usual', 'busy'] as const)('is the same run again for the same seed: %s clients', async (clients) => {
+    const asked = { events: 1000, replicas: clients === 'busy' ? 3 : 1, clients }
+    const first = await simulate(1, asked)
+    expect(await simulate(1, asked)).toEqual(first)
+    expect((await simulate(2, asked)).trace).not.toBe(first.trace)
+  })
+
+  test('ends well, whatever happens to the ring', async () => {
+    const runs: RunResult[] = []
+    for (const seed of SEEDS) runs.push(await simulate(seed, { events: 2000, clients: DEFAULT_CLIENTS }))
+    expect(runs.map(failureOf).filter((failure) => failure !== null)).toEqual([])
+    // Runs in which nothing happens prove nothing.
+    expect(runs.filter((run) => run.clean).length).toBeGreaterThan(SEEDS.length / 4)
+    expect(runs.reduce((sum, run) => sum + run.faultsPlayed, 0)).toBeGreaterThan(SEEDS.length * 5)
+    expect(runs.reduce((sum, run) => sum + run.acknowledged, 0)).toBeGreaterThan(SEEDS.length * 10)
+    expect(runs.filter((run) => run.rounds > 0).length).toBeGreaterThan(2)
+  })
+
+  test('meets every kind of fault that there is', () => {
+    const clean: readonly PlannedKind[] = [...CLEAN_KINDS, 'crash-in-handoff', ...DISK_KINDS]
+    const profiles = SEEDS.flatMap((seed) => [
+      profileOf(seed, 2000),
+      profileOf(seed, 2000, 3, 'busy'),
+      profileOf(seed, 2000, 3, 'usual', 3)
+    ])
+    const kinds = new Set(profiles.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
+    expect(kinds.size).toBe(PLANNED_KINDS.length)
+    for (const seed of SEEDS) {
+      const { clean: isClean, faults } = profileOf(seed, 2000)
+      if (isClean) expect(faults.every((fault) => clean.includes(fault.kind))).toBe(true)
+    }
+  })
+})
+
+describe('what the theorem does not allow', () => {
+  test('is found, and shrunk to the faults that it takes', async () => {
+    let found: RunResult | undefined
+    for (let seed = 1; found === undefined && seed <= 60; seed++) {
+      const result = await simulate(seed, { events: 2000, unguarded: true })
+      if (result.clean && result.failure !== null) found = result
+    }
+    expect(found?.failure?.kind).toBe('safety')
+    expect(['I1 OneLiveSuccessor', 'I2 SufficientPrincipals']).toContain(found?.failure?.predicate)
+    const smallest = await shrink(found as RunResult, { events: 2000, unguarded: true })
+    expect(smallest.failure?.predicate).toBe(found?.failure?.predicate)
+    expect(smallest.log.length).toBeLessThanOrEqual(found?.log.length ?? 0)
+  })
+})
+
+describe('a node stands still, and the one behind it, which knew that, crashes', () => {
+  // The seeds that saw a key of the first one read as not found.
+  test.each([87, 299, 375])('seed %i answers right', async (seed) => {
+    const faults = [0.1, 0.37, 0.64, 0.91].map((a, i) => {
+      return { atEvent: 300 + 400 * i, kind: 'crash-behind-pause' as const, a, b: 0.5, c: 0.9, ms: 4000 }
+    })
+    expect(failureOf(await simulate(seed, { events: 2000, faults }))).toBeNull()
+  })
+})
+
+describe('every seed that ever failed', () => {
+  test.each(REGRESSIONS)('$why', async ({ seeds, ...asked }) => {
+    const failures: (string | null)[] = []
+    for (const seed of seeds) failures.push(failureOf(await simulate(seed, { blackouts: false, ...asked })))
+    expect(failures.filter((failure) => failure !== null)).toEqual([])
+  })
+})

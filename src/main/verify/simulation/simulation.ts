@@ -1,0 +1,398 @@
+/**
+ * One simulated run: first faults, with the safety predicates after every event; then no more faults, and the ring must
+ * become Ideal within the bounds of docs/protocol.md §2, serve every key once, and give back every write that it owes.
+ */
+import { shortId } from '../../../shared/ids'
+import { ChordError } from '../../chord/errors'
+import { compareVersions, isVisible } from '../../chord/records/records'
+import type { StoredRecord } from '../../chord/messages'
+import { FaultPlayer } from './nemesis'
+import { layers } from './fault-budget'
+import { LivenessBound } from './liveness'
+import { type Broken, brokenSafety, notIdeal, PREDICATE_NAMES } from '../../invariants/predicates'
+import { type ClientKind, type PlannedFault, type Profile, profileOf } from './profile'
+import { holds, notesDeletion } from './acked-writes'
+import { BusyClients } from './busy-clients'
+import { SimRandom } from '../../sim/random'
+import { Workload } from './clients'
+import { name } from './slot'
+import { World } from './world'
+
+export type FailureKind = 'safety' | 'liveness' | 'crash'
+
+export interface Failure {
+  readonly kind: FailureKind
+  /** `I2 SufficientPrincipals`, `L0 Ideal`, `K1 acknowledged write readable`, … */
+  readonly predicate: string
+  readonly detail: string
+  readonly event: number
+  readonly atMs: number
+}
+
+export interface RunResult {
+  readonly seed: number
+  readonly clean: boolean
+  readonly events: number
+  readonly trace: string
+  readonly simulatedMs: number
+  readonly faultsPlayed: number
+  readonly requests: number
+  readonly acknowledged: number
+  /** Rounds and time that the ring took to become Ideal after the last fault, and the rounds allowed. */
+  readonly rounds: number
+  readonly roundsAllowed: number
+  readonly healMs: number
+  /** How often a second node began to answer for a range that another one still served. */
+  readonly doubleOwners: number
+  /** Answers to reads that were judged with all the operations on their keys. */
+  readonly judgedReads: number
+  readonly failure: Failure | null
+  /** What was done to the ring. */
+  readonly log: readonly string[]
+  /** The schedule that it followed. */
+  readonly faults: readonly PlannedFault[]
+}
+
+/** Faults go on for no longer than this, ms: a small idle ring has few events. */
+const FAULTS_LIMIT_MS = 3_600_000
+/** How long the healed ring is watched for staying as it is, ms. */
+const STAYS_MS = 6000
+/** Copies that are missing when the ring is at rest may take so long to come, and are looked for so often, ms. */
+const COPIES_LIMIT_MS = 60_000
+const COPIES_LOOK_MS = 100
+/** Each read of the final check may take this long, ms. */
+const READ_LIMIT_MS = 10_000
+/** What others hold of a range that began anew is back within so long, ms (docs/replication.md, "Limits"). */
+const HOME_MS = 10_000
+
+export interface RunOptions {
+  /** Events under faults. */
+  readonly events: number
+  /** Copies of each record; one where it is left out. */
+  readonly replicas?: number
+  /** Places of each machine; one where it is left out. */
+  readonly places?: number | undefined
+  /** Who asks; the usual clients where it is left out. */
+  readonly clients?: ClientKind
+  /** False leaves out the blackouts that a seed may have. */
+  readonly blackouts?: boolean
+  /** Deadline of one call between nodes, ms; 500 where it is left out. */
+  readonly rpcTimeoutMs?: number | undefined
+  /** Takes the place of the seed's own faults, when a failure is shrunk. */
+  readonly faults?: readonly PlannedFault[]
+  /** Puts every change of a pointer, verdict and transfer into the log as well. */
+  readonly tellsAll?: boolean
+  /** Lets more nodes fail than the theorem allows, to see that the predicates notice. */
+  readonly unguarded?: boolean
+}
+
+/** Runs what `seed` stands for. */
+export function simulate(seed: number, options: RunOptions): Promise<RunResult> {
+  const { events, replicas, clients, places, blackouts, rpcTimeoutMs } = options
+  const profile = profileOf(seed, events, replicas, clients, places, blackouts)
+  const { faults = profile.faults } = options
+  return new Simulation({ ...profile, ...(rpcTimeoutMs === undefined ? {} : { rpcTimeoutMs }), faults }, options).run()
+}
+
+class Simulation {
+  readonly #profile: Profile
+  readonly #events: number
+  readonly #world: World
+  readonly #player: FaultPlayer
+  readonly #workload: Workload | BusyClients
+  #failure: Failure | null = null
+  #bound: LivenessBound | null = null
+
+  constructor(profile: Profile, { events, tellsAll = false, unguarded = false }: RunOptions) {
+    this.#profile = profile
+    this.#events = events
+    this.#world = new World(profile, { tellsAll, guarded: !unguarded })
+    this.#player = new FaultPlayer(this.#world, profile.faults)
+    const { busy } = profile
+    this.#workload = busy === undefined ? new Workload(this.#world) : new BusyClients(this.#world, busy)
+  }
+
+  async run(): Promise<RunResult> {
+    const unhandled = (cause: unknown): void => void this.#world.errors.push(`unhandled: ${describe(cause)}`)
+    process.on('unhandledRejection', unhandled)
+    try {
+      await this.#faults()
+      if (this.#failure === null) await this.#heals()
+      if (this.#failure === null) await this.#answersWereRight()
+      if (this.#failure === null) await this.#copiesAreThere()
+      if (this.#failure === null) await this.#keysAreThere()
+    } catch (cause) {
+      this.#fail('crash', 'node code', describe(cause))
+    } finally {
+      process.off('unhandledRejection', unhandled)
+    }
+    return this.#result()
+  }
+
+  #result(): RunResult {
+    const world = this.#world
+    return {
+      seed: this.#profile.seed,
+      clean: this.#profile.clean,
+      events: world.clock.ran,
+      trace: world.trace.hash,
+      simulatedMs: world.clock.now(),
+      faultsPlayed: this.#player.played,
+      requests: this.#workload.done + this.#workload.failed,
+      acknowledged: world.ledger.acknowledged,
+      rounds: this.#bound?.rounds ?? 0,
+      roundsAllowed: this.#bound?.allowed ?? 0,
+      healMs: this.#bound?.tookMs ?? 0,
+      doubleOwners: world.data.doubleOwners,
+      judgedReads: world.data.histories.reads(),
+      failure: this.#failure,
+      log: world.log,
+      faults: this.#profile.faults
+    }
+  }
+
+  /** Faults, until the budget of events is used up. */
+  async #faults(): Promise<void> {
+    this.#start()
+    this.#player.begin()
+    this.#workload.start()
+    await this.#world.clock.run(FAULTS_LIMIT_MS, () => {
+      this.#player.play(this.#world.clock.ran)
+      this.#after()
+      return this.#failure !== null || this.#world.clock.ran >= this.#events
+    })
+    this.#workload.stop()
+    await this.#player.stop()
+    // A range may wait for a host that vanished. In every other seed all of them are back in the end, so that
+    // nothing excuses what is missing.
+    if (this.#profile.seed % 2 === 0) this.#world.network.vanished.clear()
+  }
+
+  #start(): void {
+    const { ids, start } = this.#profile
+    if (start === 'placed') return this.#world.place(ids)
+    const [first, ...others] = ids.map((id) => this.#world.addSlot(id))
+    if (first === undefined) return
+    this.#world.boot(first).bootstrap()
+    for (const slot of others) this.#world.join(slot, [first])
+  }
+
+  /** After every event: bugs first, then the predicates, if anything that they speak of changed. */
+  #after(): void {
+    const world = this.#world
+    const error = world.errors[0]
+    if (error !== undefined) return this.#fail('crash', 'node code', error)
+    if (world.viewsChanged) {
+      world.viewsChanged = false
+      world.data.lookAtOwners()
+    }
+    const { fault } = world.data
+    if (fault !== null) return this.#fail('safety', fault.predicate, fault.detail)
+    if (!world.look()) return
+    const broken = this.#judge()[0]
+    if (broken === undefined) return
+    const { predicate, nodes } = broken
+    const who = world.slots.filter((slot) => nodes.includes(slot.id))
+    const what = who.map((slot) => `${name(slot)} ${this.#beliefs(slot.id)}`).join('; ')
+    this.#fail('safety', `${predicate} ${PREDICATE_NAMES[predicate]}`, what)
+  }
+
+  /** Every answer that clients had is one that a single copy of each key, never lost but by a crash, could have given. */
+  async #answersWereRight(): Promise<void> {
+    const { data, clock } = this.#world
+    if (this.#workload instanceof BusyClients) {
+      let isOver = false
+      void this.#workload.readAll().then(() => (isOver = true))
+      await clock.run(READ_LIMIT_MS, () => isOver)
+    }
+    data.judgeAnswers()
+    if (data.fault !== null) this.#fail('safety', data.fault.predicate, data.fault.detail)
+  }
+
+  /**
+   * All predicates where the theorem's assumptions hold: from the first state on that satisfies them all with r + 1 members
+   * (a grown ring has its bootstrap phase first). Otherwise those that a node keeps by itself whatever it is told, since one
+   * that believes live peers dead may truly be a ring of its own for a while.
+   */
+  #judge(): Broken[] {
+    const world = this.#world
+    if (!this.#profile.clean) return world.watch.broken('bootstrap').filter(isLocal)
+    const broken = world.watch.broken(world.armed ? 'full' : world.watch.regime())
+    if (world.armed) return broken
+    if (broken.length === 0 && world.watch.regime() === 'full') world.armed = this.#holdsWithAnswers()
+    return broken.filter(isLocal)
+  }
+
+  /** Whether the predicates hold also when answers that are on their way have been applied, whichever comes last. */
+  #holdsWithAnswers(): boolean {
+    const { watch, profile } = this.#world
+    const rings = layers(this.#world, watch.view)
+    return rings.every((ring) => brokenSafety(ring, profile.successors, 'full').length === 0)
+  }
+
+  #beliefs(id: string): string {
+    const belief = this.#world.watch.view.get(id)
+    const short = (one: string): string => {
+      const slot = this.#world.slots.find((other) => other.id === one)
+      return slot === undefined ? `pad ${one.slice(-4)}` : `n${slot.index}${this.#world.watch.has(one) ? '' : ' dead'}`
+    }
+    return `pred ${short(belief?.pred ?? '')}, succ ${belief?.succ.map(short).join(', ')}`
+  }
+
+  #fail(kind: FailureKind, predicate: string, detail: string): void {
+    this.#failure ??= { kind, predicate, detail, event: this.#world.clock.ran, atMs: this.#world.clock.now() }
+  }
+
+  /** No more faults: Ideal within the bound, every arc served by its owner, and then no more changes. */
+  async #heals(): Promise<void> {
+    const bound = new LivenessBound(this.#world)
+    this.#bound = bound
+    const { clock } = this.#world
+    // A range that waited for a vanished host may begin anew meanwhile: then the ring has to come right once more.
+    let wasStuck: boolean
+    do {
+      await clock.run(Number.MAX_SAFE_INTEGER, () => {
+        this.#after()
+        if (this.#failure !== null || bound.isReached()) return true
+        const late = bound.exceeded()
+        if (late !== null) this.#fail('liveness', late.predicate, `${late.why}: ${this.#behind()}`)
+        return this.#failure !== null
+      })
+      wasStuck = this.#world.isStuck()
+      await clock.run(STAYS_MS, () => {
+        this.#after()
+        return this.#failure !== null
+      })
+    } while (wasStuck && this.#failure === null && !bound.isReached())
+    if (this.#failure === null && !bound.isReached()) this.#fail('liveness', 'L1 stays Ideal', this.#behind())
+  }
+
+  #behind(): string {
+    const { watch } = this.#world
+    const late = notIdeal(watch.view, this.#profile.successors)
+    const pointers = this.#world.slots
+      .filter((slot) => late.includes(slot.id))
+      .map((slot) => `${name(slot)} ${this.#beliefs(slot.id)}`)
+    const serving = this.#world
+      .up()
+      .map((slot) => ({ slot, beliefs: slot.node?.beliefs() }))
+      .filter(({ slot, beliefs }) => slot.node?.state !== 'running' || beliefs?.servedFrom !== beliefs?.predecessor)
+      .map(
+        ({ slot, beliefs }) => `${name(slot)} is ${slot.node?.state} and serves from ${beliefs?.servedFrom?.slice(-4)}`
+      )
+    const copies = this.#world.views.wrong().slice(0, 5)
+    return [...pointers, ...serving, ...copies].join('; ')
+  }
+
+  /** Every acknowledged write with a surviving copy is held by a live node, and read back through the ring. */
+  async #keysAreThere(): Promise<void> {
+    const { ledger, clock, data } = this.#world
+    const random = new SimRandom(`${this.#profile.seed}/readers`)
+    const debts = [...ledger.debts]
+    for (const debt of debts) {
+      const [keyId, { key, version }] = debt
+      const members = this.#world.members()
+      const newest = this.#newest(keyId, key)
+      const isKept = newest !== undefined && compareVersions(newest.version, version) >= 0
+      const isForgotten = data.wasForgotten(keyId, version)
+      if (!isKept && !(isForgotten && !isVisible(newest, clock.wall()))) {
+        // What the disk of a node that is down knows is out of reach, not lost.
+        const disks = this.#world.slots.filter((slot) => slot.node === null).map((slot) => slot.store)
+        if (disks.some((disk) => holds(disk, keyId, key, version))) continue
+        if (isForgotten && disks.some((disk) => notesDeletion(disk, keyId, version))) continue
+        const predicate = isForgotten ? 'K8 deleted stays deleted' : 'K1 acknowledged write kept'
+        return this.#fail('safety', predicate, `${key} version ${version.wallMs}.${version.counter}`)
+      }
+      const reader = random.pick(members)
+      let found: StoredRecord | null | undefined
+      let isAway = false
+      const read = reader.node?.get(key).then(
+        ({ record }) => {
+          found = record
+        },
+        (cause) => {
+          // Nobody can know what a node holds that is down with its host: it says nothing, not even that it is gone.
+          if (this.#isAway(cause) || this.#world.isStuck()) found = null
+          else this.#fail('liveness', 'K2 key readable', `${key} from ${name(reader)}: ${describe(cause)}`)
+          isAway = found === null
+        }
+      )
+      await clock.run(READ_LIMIT_MS, () => found !== undefined || this.#failure !== null)
+      await read
+      if (this.#failure !== null) return
+      if (isAway) continue
+      const expected = isVisible(newest, clock.wall()) ? newest : null
+      const right = expected === null ? found === null : found && compareVersions(found.version, expected.version) === 0
+      if (right) continue
+      if (data.histories.beganAnewSince(key, clock.now() - HOME_MS)) {
+        // A read may still miss it: it is asked for again after the others.
+        debts.push(debt)
+        await clock.run(COPIES_LOOK_MS, () => false)
+        continue
+      }
+      const holders = this.#world.up().filter((slot) => holds(slot.store, keyId, key, newest?.version ?? version))
+      const detail = `${key} from ${name(reader)}: held by ${holders.map(name).join(', ')}, owner ${this.#owner(keyId)}`
+      return this.#fail('safety', 'K2 acknowledged write readable', detail)
+    }
+  }
+
+  /** Whether the ring said that the only copy may be at a node, and that node is down with its host. */
+  #isAway(cause: unknown): boolean {
+    const { code, message } = ChordError.from(cause)
+    const world = this.#world
+    return (
+      code === 'unavailable' &&
+      world.slots.some((slot) => message.includes(shortId(slot.id)) && world.hasVanished(slot))
+    )
+  }
+
+  /** Every range has its copies, all the same, where silence does not keep a view from going on. */
+  async #copiesAreThere(): Promise<void> {
+    const { views, clock } = this.#world
+    if (this.#world.isStuck()) return
+    const endMs = clock.now() + COPIES_LIMIT_MS
+    while (views.wrong().length > 0) {
+      if (clock.now() >= endMs) {
+        const [crowded] = views.crowded()
+        if (crowded !== undefined) return this.#fail('liveness', 'M1 copies on different machines', crowded)
+        return this.#fail('liveness', 'V2 copies everywhere and the same', views.wrong().slice(0, 3).join('; '))
+      }
+      await clock.run(COPIES_LOOK_MS, () => {
+        this.#after()
+        return this.#failure !== null
+      })
+      if (this.#failure !== null) return
+    }
+  }
+
+  #owner(keyId: string): string {
+    const ids = this.#world
+      .members()
+      .map((slot) => slot.id)
+      .sort()
+    const id = ids.find((one) => one >= keyId) ?? ids[0]
+    const slot = this.#world.slots.find((one) => one.id === id)
+    return slot === undefined ? 'nobody' : name(slot)
+  }
+
+  #newest(keyId: string, key: string): StoredRecord | undefined {
+    let newest: StoredRecord | undefined
+    for (const slot of this.#world.up()) {
+      const record = slot.store.get(keyId, key)
+      if (record !== undefined && (newest === undefined || compareVersions(record.version, newest.version) > 0)) {
+        newest = record
+      }
+    }
+    return newest
+  }
+}
+
+/** D1 and D2 hang on one node's list alone. */
+function isLocal({ predicate }: Broken): boolean {
+  return predicate === 'D1' || predicate === 'D2'
+}
+
+function describe(cause: unknown): string {
+  const error = ChordError.from(cause)
+  return cause instanceof Error && error.code === 'internal' ? (cause.stack ?? cause.message) : error.message
+}

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest'
+import type { Profile } from './profile'
+import type { Slot } from './slot'
+import { ViewWatch } from './view-checker'
+
+const slotOf = (id: string, isUp: boolean, known = 0): Slot =>
+  ({ id, node: isUp ? { life: id, epochAt: () => known } : null }) as unknown as Slot
+
+test('what a later view leaves of one whose majority is out of reach still waits for the host', () => {
+  const [up, away] = [slotOf('80', true, 2), slotOf('c0', false)]
+  const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
+  const view = (start: string, end: string, epoch: number, ...members: Slot[]) => ({
+    ...{ start, end, epoch, forgottenMs: 0 },
+    members: members.map(({ id }) => ({ id, life: id }))
+  })
+  const isStuck = (): boolean => watch.isStuck((slot) => slot === away)
+  watch.decided([view('00', '80', 1, up, away)])
+  expect(isStuck()).toBe(true)
+  watch.decided([view('00', '40', 2, up)])
+  expect(isStuck()).toBe(true)
+  // News of the first view that comes late changes nothing.
+  watch.decided([view('40', '80', 2, up), view('00', '80', 1, up, away)])
+  expect(isStuck()).toBe(false)
+})
+
+test('a view of which no living node has heard waits for a host that might have', () => {
+  const [up, away] = [slotOf('80', true, 1), slotOf('c0', false)]
+  const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
+  watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '80', life: '80' }] }])
+  expect([watch.isStuck((slot) => slot === away), watch.isStuck(() => false)]).toEqual([true, false])
+})
+
+test.each([
+  ['has no excuse while somebody knows the one before', 2, 'V3 nothing given up while enough members live'],
+  ['is right where nobody who lives has heard of the one before', 0, undefined]
+])('who begins a view anew %s', (_, known, predicate) => {
+  const slots = [slotOf('40', false), slotOf('80', true, 3), slotOf('c0', true, known)]
+  const watch = new ViewWatch(slots, { replicas: 3, successors: 2, faults: [] } as unknown as Profile)
+  const members = slots.map(({ id }) => ({ id, life: id }))
+  watch.decided([{ start: '00', end: '40', epoch: 2, members, forgottenMs: 0 }])
+  const begun = { start: '00', end: '40', epoch: 3, members: ['80'], lossy: true }
+  expect(watch.began({ type: 'view-changed', node: '80', ...begun })?.predicate).toBe(predicate)
+})

@@ -1,0 +1,268 @@
+/**
+ * The ten ways to lose an acknowledged write, each with the rule that prevents it and what the core is without that rule. The
+ * test plays every schedule twice: with the rule nothing is lost, without it something is.
+ */
+import type * as Steps from '../../../chord/replication/view-change-steps'
+import type { Coordinator, CoordinatorDeps } from '../../../chord/replication/coordinator'
+import type { Outcome } from '../../../chord/replication/commit-tracker'
+import type { Lives } from '../../../chord/replication/member-liveness'
+import type { Strays, StraysDeps } from '../../../chord/replication/orphans'
+import type { Retirement, RetirementDeps } from '../../../chord/replication/decommission'
+import type { DataReply, RequestOf } from '../../../chord/messages'
+import type { Sync } from '../../../chord/replication/anti-entropy'
+import type { View } from '../../../chord/replication/view'
+import type { Party } from '../../../chord/incarnation'
+import type { ReplacedWrites } from '../../../chord/records/dedup-log'
+import type { Storage } from '../../../chord/records/storage'
+import * as schedules from './schedules'
+
+/** What a module exports. */
+type Exports = Record<string, unknown>
+
+export interface Loss {
+  readonly name: string
+  /** How a write gets lost. */
+  readonly how: string
+  /** What prevents it. */
+  readonly rule: string
+  /** What takes the place of the exports of files below `src/main/chord` when the rule is taken out. */
+  readonly without: Readonly<Record<string, (original: Exports) => Exports>>
+  readonly schedule: schedules.Schedule
+}
+
+type Step = typeof Steps.step
+
+export const LOSSES: readonly Loss[] = [
+  {
+    name: 'L1',
+    how: 'the owner acknowledges and dies before a replica has it',
+    rule: 'a write is acknowledged when a majority of the view holds it',
+    without: {
+      'replication/coordinator': (original) => {
+        const { prototype } = original.Coordinator as typeof Coordinator
+        const { awaitCopies } = prototype
+        prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<Outcome> {
+          void awaitCopies.apply(this, asked)
+          return Promise.resolve('enough')
+        }
+        return original
+      }
+    },
+    schedule: schedules.diesBeforeItSpreads
+  },
+  {
+    name: 'L2',
+    how: 'a write reaches the old owner after the range was copied to a joiner',
+    rule: 'a view is accepted only when its coordinator and a majority hold everything',
+    without: {
+      'replication/view-change-steps': (original) => {
+        const step = original.step as Step
+        const hasty: Step = (state, input) => {
+          const after = step(state, input)
+          if (state.phase !== 'preparing' || after.state.phase !== 'pushing') return after
+          const members = after.state.next.flatMap((view) => view.members)
+          return members.reduce((done, to) => {
+            const more = step(done.state, { type: 'pushed', to })
+            return { state: more.state, effects: [...done.effects, ...more.effects] }
+          }, after)
+        }
+        return { ...original, step: hasty }
+      }
+    },
+    schedule: schedules.writtenBehindACopy
+  },
+  {
+    name: 'L3',
+    how: 'a leaver is gone before others hold what it held',
+    rule: 'a node leaves when no view needs it any more',
+    without: {
+      'replication/decommission': (original) => {
+        class Hasty extends (original.Retirement as typeof Retirement) {
+          readonly #membership: RetirementDeps['membership']
+
+          constructor(deps: RetirementDeps) {
+            super(deps)
+            this.#membership = deps.membership
+          }
+
+          override async leave(): ReturnType<Retirement['leave']> {
+            this.#membership.enter('leaves')
+            await this.#membership.farewell()
+            return { complete: true, handedOver: 0, keysAtStake: 0, stays: false }
+          }
+        }
+        return { ...original, Retirement: Hasty }
+      }
+    },
+    schedule: schedules.allHoldersLeave
+  },
+  {
+    name: 'L4',
+    how: 'two nodes both believe that they own the key',
+    rule: 'a coordinator answers when a majority has confirmed its view since the question came',
+    without: {
+      'replication/coordinator': (original) => {
+        class Sure extends (original.Coordinator as typeof Coordinator) {
+          readonly #storage: Storage
+
+          constructor(view: View, deps: CoordinatorDeps) {
+            super(view, deps)
+            this.#storage = deps.storage
+          }
+
+          override read({ keyId, key }: RequestOf<'read'>): Promise<DataReply> {
+            return Promise.resolve(this.#storage.read(keyId, key))
+          }
+        }
+        return { ...original, Coordinator: Sure }
+      }
+    },
+    schedule: schedules.twoOwners
+  },
+  {
+    name: 'L5',
+    how: 'the last writer wins by a clock that is behind',
+    rule: 'a version is above the one that the key has, whatever the clock says',
+    without: {
+      'records/records': (original) => ({
+        ...original,
+        nextVersion: (writer: string, wallMs: number) => ({ wallMs, counter: 0, writer })
+      })
+    },
+    schedule: schedules.clockGoesBack
+  },
+  {
+    name: 'L6a',
+    how: 'a deleted key comes back after its tombstone went',
+    rule: 'a view says up to when deletions are forgotten: what is as old and unknown does not come back',
+    without: {
+      'replication/tombstones': (original) => ({ ...original, isForgotten: () => false }),
+      'records/storage': (original) => {
+        ;(original.Storage as typeof Storage).prototype.forgot = () => {}
+        return original
+      }
+    },
+    schedule: schedules.deletedBehindADisk
+  },
+  {
+    name: 'L6d',
+    how: 'all nodes start again, one of them with a copy of what was deleted and forgotten',
+    rule: 'a store remembers up to when deletions are forgotten, as long as it has its records',
+    without: {
+      'records/storage': (original) => {
+        const { prototype } = original.Storage as typeof Storage
+        const { keepCopy } = prototype
+        prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
+          this.store.forgotten = []
+          return keepCopy.call(this, record)
+        }
+        return original
+      }
+    },
+    schedule: schedules.allStartAgain
+  },
+  {
+    name: 'L6b',
+    how: 'a tombstone goes that a member does not hold',
+    rule: 'deletions are forgotten when all members hold the same',
+    without: {
+      'replication/anti-entropy': (original) => {
+        ;(original.Sync as typeof Sync).prototype.differing = () => Promise.resolve([])
+        return original
+      }
+    },
+    schedule: schedules.deletedBehindAMember
+  },
+  {
+    name: 'L6c',
+    how: 'a deleted key comes back from a copy that was away',
+    rule: 'a deletion is a record with a version, kept and copied like any other',
+    without: {
+      'records/storage': (original) => {
+        const { prototype } = original.Storage as typeof Storage
+        const { write, keepCopy } = prototype
+        prototype.write = function forgetful(this: Storage, request): ReturnType<Storage['write']> {
+          const reply = write.call(this, request)
+          if (request.deleted) this.store.delete(request.keyId, request.key)
+          return reply
+        }
+        prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
+          const kept = keepCopy.call(this, record)
+          if (record.deleted) this.store.delete(record.keyId, record.key)
+          return kept
+        }
+        return original
+      }
+    },
+    schedule: schedules.deletedBehindOne
+  },
+  {
+    name: 'L7',
+    how: 'replica sets slide after joins, and an old replica drops what no new one holds',
+    rule: 'records outside of the views of a node go home before they are dropped',
+    without: {
+      'replication/orphans': (original) => {
+        class Careless extends (original.Strays as typeof Strays) {
+          readonly #deps: StraysDeps
+
+          constructor(deps: StraysDeps) {
+            super(deps)
+            this.#deps = deps
+          }
+
+          override sendHome(): Promise<boolean> {
+            const { storage, replica, self } = this.#deps
+            for (const record of [...storage.store.range(self.id, self.id)])
+              if (replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
+            return Promise.resolve(true)
+          }
+        }
+        return { ...original, Strays: Careless }
+      }
+    },
+    schedule: schedules.placesSlide
+  },
+  {
+    name: 'L8',
+    how: 'a message that comes late overwrites newer data',
+    rule: 'a record is never replaced by an older one',
+    without: {
+      'records/storage': (original) => {
+        const { prototype } = original.Storage as typeof Storage
+        const { keepCopy } = prototype
+        prototype.keepCopy = function asItComes(this: Storage, record): ReturnType<Storage['keepCopy']> {
+          const kept = keepCopy.call(this, record)
+          this.store.set(record)
+          return kept
+        }
+        return original
+      }
+    },
+    schedule: schedules.lateMessage
+  },
+  {
+    name: 'L9',
+    how: 'a node starts again empty and still counts in a quorum',
+    rule: 'a member is a node in one of its lives',
+    without: {
+      party: (original) => ({ ...original, sameParty: (a: Party, b: Party) => a.id === b.id }),
+      'replication/member-liveness': (original) => {
+        ;(original.Lives as typeof Lives).prototype.isDead = () => false
+        return original
+      }
+    },
+    schedule: schedules.startsAgainEmpty
+  },
+  {
+    name: 'L10',
+    how: "a client's retry is applied twice",
+    rule: 'writes that were replaced in the last moments are remembered, and go with the records',
+    without: {
+      'records/dedup-log': (original) => {
+        ;(original.ReplacedWrites as typeof ReplacedWrites).prototype.find = () => undefined
+        return original
+      }
+    },
+    schedule: schedules.retried
+  }
+]

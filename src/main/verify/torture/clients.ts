@@ -1,0 +1,135 @@
+/** Clients of a tortured ring, and what each of them saw. */
+import { performance } from 'node:perf_hooks'
+import type { NodeView } from '../../../shared/model'
+import type { Lab } from '../../lab/lab'
+import type { Operation, Value } from '../../invariants/linearizability'
+import type { SimRandom } from '../../sim/random'
+import { stageLabOf } from '../../lab/lab-client'
+import { DirectWrites, WayByPort } from './direct'
+
+/** Mean pause of a client between two requests, ms. */
+const THINK_MS = 8
+/** Keys that get half of all requests: a retry does harm only where others wrote meanwhile. */
+const HOT_KEYS = 4
+
+/** What was seen of one key. */
+export interface Seen {
+  readonly history: Operation[]
+  /** When a request on the key failed that no success followed yet, ms; null while it answers. */
+  failingSinceMs: number | null
+  /** How long it was out of reach in all, ms. */
+  awayMs: number
+}
+
+export class Clients {
+  readonly #lab: Lab
+  readonly #random: SimRandom
+  readonly #way: WayByPort
+  readonly direct: DirectWrites
+  readonly #running: Promise<void>[] = []
+  #stopped = false
+  #writes = 0
+  readonly keys: ReadonlyMap<string, Seen>
+  acknowledged = 0
+  answered = 0
+  failed = 0
+  /** How long each answered request took, ms. */
+  readonly tookMs: number[] = []
+
+  constructor(lab: Lab, random: SimRandom, keys: number) {
+    this.#lab = lab
+    this.#random = random
+    this.#way = new WayByPort(() => this.#nodes())
+    this.direct = new DirectWrites(this.#way, random)
+    this.keys = new Map(
+      Array.from({ length: keys }, (_, i) => [`torture:${i}`, { history: [], failingSinceMs: null, awayMs: 0 }])
+    )
+  }
+
+  start(count: number): void {
+    for (let i = 0; i < count; i++) this.#running.push(this.#client())
+  }
+
+  /** Resolves when the last requests have ended. */
+  async stop(): Promise<void> {
+    this.#stopped = true
+    await Promise.all(this.#running)
+    this.#way.close()
+  }
+
+  async #client(): Promise<void> {
+    const keys = [...this.keys.keys()]
+    while (!this.#stopped) {
+      const key = this.#random.pick(this.#random.chance(0.5) ? keys.slice(0, HOT_KEYS) : keys)
+      const kind = this.#random.next()
+      if (kind < 0.5) await this.read(key)
+      else await this.#write(key, kind < 0.92 ? `${++this.#writes}` : null)
+      await new Promise((resolve) => setTimeout(resolve, 2 * THINK_MS * this.#random.next()))
+    }
+  }
+
+  /** Those that take requests. */
+  #nodes(): NodeView[] {
+    return [...this.#lab.model.nodes.values()].filter((node) => node.state === 'running')
+  }
+
+  /** Where the next request starts. */
+  #from(): { from?: string } {
+    const nodes = this.#nodes()
+    return nodes.length === 0 ? {} : { from: this.#random.pick(nodes).id }
+  }
+
+  /** Reads a key; undefined when there was no answer. */
+  async read(key: string): Promise<Value | undefined> {
+    const startMs = performance.now()
+    const reply = await stageLabOf(this.#lab).call('key.get', { ...this.#from(), key })
+    this.#ended(key, startMs, reply.ok)
+    if (!reply.ok) return undefined
+    const value = reply.value.value?.data ?? null
+    this.#note(key, { kind: 'read', value, startMs, endMs: performance.now() })
+    return value
+  }
+
+  /** Half of the writes go through a node, which tries again by itself; with the others the client does that. */
+  async #write(key: string, value: Value): Promise<void> {
+    const startMs = performance.now()
+    const isDone = this.#random.chance(0.5)
+      ? await this.direct.write(key, value)
+      : await this.#writeThroughNode(key, value)
+    // Nobody knows whether a write that failed has been done, or will be.
+    this.#note(key, { kind: 'write', value, startMs, endMs: isDone ? performance.now() : Infinity })
+    if (isDone) this.acknowledged++
+    this.#ended(key, startMs, isDone)
+  }
+
+  async #writeThroughNode(key: string, data: Value): Promise<boolean> {
+    const at = { ...this.#from(), key }
+    const reply =
+      data === null
+        ? await stageLabOf(this.#lab).call('key.delete', at)
+        : await stageLabOf(this.#lab).call('key.put', { ...at, value: { encoding: 'utf8', data } })
+    return reply.ok
+  }
+
+  #ended(key: string, startMs: number, isAnswered: boolean): void {
+    const seen = this.keys.get(key) as Seen
+    if (!isAnswered) {
+      this.failed++
+      seen.failingSinceMs ??= startMs
+      return
+    }
+    this.answered++
+    this.tookMs.push(performance.now() - startMs)
+    if (seen.failingSinceMs !== null) seen.awayMs += performance.now() - seen.failingSinceMs
+    seen.failingSinceMs = null
+  }
+
+  /** A node died between these moments with the only copy of a key's newest write. */
+  lost(key: string, startMs: number, endMs: number): void {
+    if (this.keys.has(key)) this.#note(key, { kind: 'loss', value: null, startMs, endMs })
+  }
+
+  #note(key: string, operation: Operation): void {
+    this.keys.get(key)?.history.push(operation)
+  }
+}

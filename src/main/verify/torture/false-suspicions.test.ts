@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest'
+import type { Update } from '../../../shared/api/contract'
+import type { LabEvent } from '../../../shared/events'
+import type { NodeState } from '../../../shared/model'
+import { Verdicts } from './false-suspicions'
+
+const state = (node: string, after: NodeState): LabEvent => ({
+  type: 'node-state',
+  node,
+  address: '127.0.0.1:1',
+  before: null,
+  after
+})
+const verdict = (node: string, peer: string, evidence: 'refused' | 'timeout' | 'told' = 'timeout'): LabEvent => ({
+  type: 'peer-dead',
+  node,
+  peer,
+  evidence
+})
+const freeze = (node: string, phase: 'set' | 'began' | 'ended'): LabEvent => ({
+  type: 'fault',
+  phase,
+  fault: 'f1',
+  group: 'g1',
+  title: 'frozen',
+  kind: 'pause',
+  text: '',
+  nodes: [node]
+})
+
+/** What is counted after these events, each at its time in ms, in 20 calls. */
+function counted(...events: [number, LabEvent][]) {
+  const verdicts = new Verdicts()
+  const recorded = events.map(([atMs, event], seq) => ({ ...event, atMs, seq }))
+  verdicts.take({ kind: 'batch', events: recorded, rpcs: 20 } as unknown as Update)
+  return verdicts.count()
+}
+
+test('a verdict is wrong on a node that answers', () => {
+  expect(counted([0, state('b', 'running')], [9, verdict('a', 'b')])).toEqual({ calls: 20, wrong: 1, excused: 0 })
+  expect(counted([9, verdict('a', 'b', 'refused')])).toMatchObject({ wrong: 1 })
+  expect(counted([9, verdict('a', 'b', 'told')])).toMatchObject({ wrong: 0, excused: 0 })
+})
+
+test('a verdict is right on a node that died, until a while after it is back', () => {
+  const died: [number, LabEvent] = [10, state('b', 'crashed')]
+  const back: [number, LabEvent] = [1000, state('b', 'joining')]
+  expect(counted(died, [20, verdict('a', 'b')])).toMatchObject({ wrong: 0, excused: 0 })
+  expect(counted(died, back, [2000, verdict('a', 'b')])).toMatchObject({ wrong: 0, excused: 0 })
+  expect(counted(died, back, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1 })
+})
+
+test('silence excuses a verdict on whoever fell silent, and one by it', () => {
+  const frozen: [number, LabEvent][] = [
+    [10, freeze('b', 'set')],
+    [10, freeze('b', 'began')],
+    [900, freeze('b', 'ended')]
+  ]
+  expect(counted(...frozen, [500, verdict('a', 'b')], [950, verdict('b', 'a')])).toMatchObject({ wrong: 0, excused: 2 })
+  expect(counted(...frozen, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1, excused: 0 })
+  expect(counted([10, state('b', 'hung')], [500, verdict('a', 'b')])).toMatchObject({ wrong: 0, excused: 1 })
+})

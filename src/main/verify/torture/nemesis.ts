@@ -1,0 +1,245 @@
+/** What is done to a tortured ring: kills, joins, leaves, hangs, freezes and cuts, each so many times a minute at random moments, over bad links. */
+import { performance } from 'node:perf_hooks'
+import type { CommandName, Failure, Request, Responses } from '../../../shared/api/contract'
+import type { FaultInput } from '../../../shared/api/fault'
+import type { NodeView } from '../../../shared/model'
+import type { Lab } from '../../lab/lab'
+import type { SimRandom } from '../../sim/random'
+import { stageLabOf } from '../../lab/lab-client'
+
+export interface Rates {
+  readonly kills: number
+  readonly joins: number
+  readonly leaves: number
+  readonly hangs: number
+  readonly freezes: number
+  readonly cuts: number
+}
+
+/** What befalls every message between nodes. */
+export interface Links {
+  /** One way. */
+  readonly delayMs: number
+  readonly lossPercent: number
+}
+
+/** Below so many running nodes nobody else goes. */
+const LEAST_RUNNING = 6
+/** Rows of the ledger of losses in one answer. */
+const LOSS_ROWS = 1000
+
+export interface ChurnCounts {
+  kills: number
+  joins: number
+  leaves: number
+  /** Leaves that could not be finished: the node stayed. */
+  unfinished: number
+  hangs: number
+  freezes: number
+  cuts: number
+}
+
+type OnLoss = (key: string, startMs: number, endMs: number) => void
+
+export class Churn {
+  readonly #lab: Lab
+  readonly #random: SimRandom
+  readonly #nodes: number
+  readonly #onLoss: OnLoss
+  readonly #timers = new Set<NodeJS.Timeout>()
+  readonly #undo = new Set<() => void>()
+  readonly #working = new Set<Promise<void>>()
+  readonly counts: ChurnCounts = { kills: 0, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 0, cuts: 0 }
+  /** Keys whose only copy went with a node that was killed. */
+  excused = 0
+  /** Commands that failed though nothing stood in their way. */
+  readonly errors: string[] = []
+  /** When each key was lost that has been excused, ms of lab time. */
+  readonly #known = new Map<string, number>()
+  #stopped = false
+
+  /** `onLoss` is told of each key whose only copy went with a killed node. */
+  constructor(lab: Lab, random: SimRandom, nodes: number, onLoss: OnLoss) {
+    this.#lab = lab
+    this.#random = random
+    this.#nodes = nodes
+    this.#onLoss = onLoss
+  }
+
+  /** Resolves when the links are as bad as they should be. */
+  async start(rates: Rates, links: Links, seed: number): Promise<void> {
+    await this.#ask('fault.seed', { seed: seed % 2 ** 31 })
+    const faults = linkFaults(links)
+    if (faults.length > 0) await this.#ask('fault.set', { faults, title: 'bad links' })
+    this.#repeat(rates.kills, () => this.#kill())
+    this.#repeat(rates.joins, () => this.#join())
+    this.#repeat(rates.leaves, () => this.#leave())
+    this.#repeat(rates.hangs, () => this.#hang())
+    this.#repeat(rates.freezes, () => this.#freeze())
+    this.#repeat(rates.cuts, () => this.#cut())
+  }
+
+  /**
+   * Nothing more is done; what lasts is over when it resolves: everybody goes on, and whoever was killed is back. Resolves to
+   * when the last fault ended, ms.
+   */
+  async stop(): Promise<number> {
+    this.#stopped = true
+    for (const timer of this.#timers) clearTimeout(timer)
+    this.#timers.clear()
+    await this.#ask('fault.clear', {})
+    for (const undo of [...this.#undo]) undo()
+    const endedMs = performance.now()
+    while (this.#undo.size + this.#working.size > 0) {
+      for (const undo of [...this.#undo]) undo()
+      await Promise.all(this.#working)
+    }
+    // One may have been on its way when the others were taken back.
+    const late = await this.#ask('fault.clear', {})
+    return (late?.cleared ?? 0) > 0 ? performance.now() : endedMs
+  }
+
+  /** Does `work` so many times a minute, at moments that do not know of each other. */
+  #repeat(perMinute: number, work: () => Promise<void>): void {
+    if (perMinute === 0 || this.#stopped) return
+    const pauseMs = (-Math.log(1 - this.#random.next()) * 60_000) / perMinute
+    this.#after(pauseMs, () => {
+      this.#track(work())
+      this.#repeat(perMinute, work)
+    })
+  }
+
+  #after(ms: number, task: () => void): NodeJS.Timeout {
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer)
+      task()
+    }, ms)
+    this.#timers.add(timer)
+    return timer
+  }
+
+  #track(work: Promise<void>): void {
+    const tracked = work
+      .catch((cause: unknown) => void this.errors.push(cause instanceof Error ? cause.message : String(cause)))
+      .finally(() => this.#working.delete(tracked))
+    this.#working.add(tracked)
+  }
+
+  /** Does `work` after `ms`, or when the churn stops. */
+  #later(ms: number, work: () => Promise<void>): void {
+    const once = (): void => {
+      if (this.#undo.delete(once)) this.#track(work())
+    }
+    this.#undo.add(once)
+    this.#after(ms, once)
+  }
+
+  #running(): NodeView[] {
+    return [...this.#lab.model.nodes.values()].filter((node) => node.state === 'running')
+  }
+
+  /** A running node, unless too few are left. */
+  #victim(): NodeView | null {
+    const running = this.#running()
+    return running.length <= LEAST_RUNNING ? null : this.#random.pick(running)
+  }
+
+  /** Null when something that happens at the same time stood in the way. */
+  async #ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C] | null> {
+    const reply = await stageLabOf(this.#lab).call(command, request)
+    if (reply.ok) return reply.value
+    if (!isInTheWay(reply.error)) this.errors.push(`${command}: ${reply.error.message}`)
+    return null
+  }
+
+  async #kill(): Promise<void> {
+    const node = this.#victim()
+    if (node === null) return
+    const startMs = performance.now()
+    const crashed = await this.#ask('node.crash', { node: node.id })
+    if (crashed === null) return
+    this.counts.kills++
+    this.#later(500 + 1500 * this.#random.next(), () => this.#restart(node.id))
+    if (crashed.keysLost > 0) await this.#excuse(node.id, startMs)
+  }
+
+  /** Enters what the ledger says went with a killed node. Other losses may be entered at the same time. */
+  async #excuse(node: string, startMs: number): Promise<void> {
+    for (let offset = 0, total = 1; offset < total; offset += LOSS_ROWS) {
+      const page = await this.#ask('losses.list', { offset, limit: LOSS_ROWS })
+      total = page?.total ?? 0
+      for (const { key, atMs, node: last, cause } of page?.rows ?? []) {
+        if (last !== node || cause !== 'crashed' || this.#known.get(key) === atMs) continue
+        this.#known.set(key, atMs)
+        this.excused++
+        this.#onLoss(key, startMs, performance.now())
+      }
+    }
+  }
+
+  /** A start that fails is tried again: a port may be taken for a moment, and the ring may be in motion. */
+  async #restart(node: string): Promise<void> {
+    const reply = await stageLabOf(this.#lab).call('node.restart', { node })
+    if (reply.ok || reply.error.code === 'not-found' || reply.error.code === 'conflict') return
+    if (reply.error.code !== 'unavailable' && reply.error.code !== 'timeout') this.errors.push(reply.error.message)
+    else this.#later(1000, () => this.#restart(node))
+  }
+
+  async #join(): Promise<void> {
+    if (this.#running().length > this.#nodes + LEAST_RUNNING) return
+    if ((await this.#ask('node.add', {})) !== null) this.counts.joins++
+  }
+
+  async #leave(): Promise<void> {
+    const node = this.#victim()
+    if (node === null) return
+    const left = await this.#ask('node.leave', { node: node.id })
+    if (left === null) return
+    if (left.unfinished === undefined) {
+      this.counts.leaves++
+      await this.#ask('node.forget', { node: node.id })
+    } else this.counts.unfinished++
+  }
+
+  async #hang(): Promise<void> {
+    const node = this.#victim()
+    if (node === null || (await this.#ask('node.hang', { node: node.id })) === null) return
+    this.counts.hangs++
+    this.#later(200 + 5800 * this.#random.next(), async () => void (await this.#ask('node.resume', { node: node.id })))
+  }
+
+  async #freeze(): Promise<void> {
+    const node = this.#victim()
+    if (node === null) return
+    this.counts.freezes++
+    const faults = [{ kind: 'pause' as const, nodes: node.id }]
+    await this.#ask('fault.set', { faults, title: 'frozen', forMs: 200 + 5800 * this.#random.next() })
+  }
+
+  async #cut(): Promise<void> {
+    const node = this.#victim()
+    if (node === null) return
+    this.counts.cuts++
+    const ends = [
+      { from: node.id, to: null },
+      { from: null, to: node.id }
+    ]
+    const faults = ends.map((way) => ({ kind: 'cut' as const, ...way }))
+    await this.#ask('fault.set', { faults, title: 'cut off', forMs: 1000 + 3000 * this.#random.next() })
+  }
+}
+
+function linkFaults({ delayMs, lossPercent }: Links): FaultInput[] {
+  const everywhere = { from: null, to: null }
+  return [
+    ...(delayMs > 0 ? [{ kind: 'delay' as const, ...everywhere, ms: delayMs }] : []),
+    ...(lossPercent > 0 ? [{ kind: 'drop' as const, ...everywhere, percent: lossPercent }] : [])
+  ]
+}
+
+/** The node went another way meanwhile, or the ring is in motion: that is what the churn is for. */
+function isInTheWay({ code }: Failure): boolean {
+  return (
+    code === 'conflict' || code === 'not-found' || code === 'unavailable' || code === 'timeout' || code === 'cancelled'
+  )
+}

@@ -1,0 +1,81 @@
+/** Says what came of a tortured ring. */
+import { quantile } from '../../../shared/util/quantile'
+import type { Churn } from './nemesis'
+import type { Clients } from './clients'
+import type { DirectWrites } from './direct'
+import type { KeyVerdict } from './judge'
+import type { VerdictCounts } from './false-suspicions'
+
+/** Verdicts that are told in words. */
+const MAX_TOLD = 10
+
+/** How the ring came to rest after the last fault. */
+export interface Rest {
+  readonly tookMs: number
+  /** What was not right when nobody waited any longer; null when all was. */
+  readonly missing: string | null
+}
+
+export interface Outcome {
+  readonly clients: Pick<Clients, 'keys' | 'tookMs' | 'answered' | 'failed' | 'acknowledged'> & {
+    readonly direct: Pick<DirectWrites, 'retries' | 'errors'>
+  }
+  readonly churn: Pick<Churn, 'counts' | 'errors' | 'excused'>
+  readonly keys: readonly KeyVerdict[]
+  readonly rest: Rest
+  readonly verdicts: VerdictCounts
+  /** What the lab itself says of each key that it ever counted as lost, oldest first. */
+  readonly losses: ReadonlyMap<string, ReadonlySet<string>>
+}
+
+/** The lines to print, of which the last ones count, and whether a promise was broken. */
+export function report(outcome: Outcome): { lines: readonly string[]; failed: boolean } {
+  const { clients, churn, keys, rest } = outcome
+  const count = (is: (one: KeyVerdict) => boolean): number => keys.filter(is).length
+  const ends = (end: KeyVerdict['end']): number => count((one) => one.end === end)
+  const lost = count(({ end }) => end !== 'right' && end !== 'resurrected')
+  const broken = count((one) => !one.linearizable)
+  const undecided = count((one) => one.undecided)
+  const stale = keys.reduce((sum, one) => sum + one.staleReads, 0)
+  const awayMs = [...clients.keys.values()].reduce((sum, one) => sum + one.awayMs, 0) / clients.keys.size
+  const took = [...clients.tookMs].sort((a, b) => a - b)
+  const at = (share: number): string => (quantile(took, share) ?? 0).toFixed(1)
+  const errors = [...churn.errors, ...clients.direct.errors]
+  const lines = [
+    ...toldKeys(outcome),
+    ...errors.slice(0, MAX_TOLD).map((error) => `command failed: ${error}`),
+    countsOf(churn.counts),
+    `${clients.answered} requests answered, ${clients.failed} failed; p50 ${at(0.5)} ms, p99 ${at(0.99)} ms; ${clients.direct.retries} writes sent again`,
+    `${churn.excused} keys lost with killed nodes that held the only copy`,
+    `in the end: ${ends('missing')} missing, ${ends('stale')} stale, ${ends('resurrected')} resurrected, ${ends('unanswered')} unanswered`,
+    ...(undecided > 0 ? [`${undecided} histories too concurrent to judge`] : []),
+    verdictLine(outcome.verdicts),
+    restLine(rest),
+    `${clients.acknowledged} acknowledged, ${lost} lost, ${stale} stale, ${broken} non-linearizable, ${(awayMs / 1000).toFixed(1)} s unavailable`
+  ]
+  return { lines, failed: lost + broken + undecided + errors.length > 0 || rest.missing !== null }
+}
+
+function toldKeys({ keys, losses }: Outcome): string[] {
+  const told = keys.flatMap(({ detail, end, key }) => {
+    const what = detail ?? (end === 'unanswered' ? `${key}: no answer` : null)
+    return what === null ? [] : `${what}; the lab lost it: ${[...(losses.get(key) ?? ['never'])].join('; ')}`
+  })
+  return [...told.slice(0, MAX_TOLD), ...(told.length > MAX_TOLD ? [`and ${told.length - MAX_TOLD} more keys`] : [])]
+}
+
+function countsOf({ kills, joins, leaves, unfinished, hangs, freezes, cuts }: Churn['counts']): string {
+  return `${kills} kills, ${joins} joins, ${leaves} leaves, ${unfinished} leaves not finished, ${hangs} hangs, ${freezes} freezes, ${cuts} cuts`
+}
+
+function verdictLine({ wrong, excused, calls }: VerdictCounts): string {
+  const share = calls === 0 ? 0 : (wrong * 10_000) / calls
+  return `${wrong} verdicts on living nodes in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just hung, frozen or been cut off`
+}
+
+function restLine({ tookMs, missing }: Rest): string {
+  const seconds = (tookMs / 1000).toFixed(1)
+  return missing === null
+    ? `at rest ${seconds} s after the last fault`
+    : `not at rest ${seconds} s after the last fault: ${missing}`
+}

@@ -1,0 +1,57 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { LabDoor, Reply } from '../../shared/api/contract'
+import { FixtureDoor } from '../test/fixture-connection'
+import { picturedRing } from '../test/fixture-ring'
+import { connect } from '../state/session'
+import { openSnapshotFile, restoreSnapshot } from './file'
+import { windowStore } from '../state/lab'
+import { initialWindow } from '../state/window-state'
+
+let disconnect = (): void => undefined
+let text = ''
+let warning = ''
+beforeEach(async () => {
+  windowStore.update(() => initialWindow())
+  warning = ''
+  const door = new FixtureDoor(await picturedRing(4, 8))
+  const snapshot = await door.call('snapshot.export', {})
+  if (!snapshot.ok) throw new Error(snapshot.error.message)
+  text = JSON.stringify(snapshot.value)
+  const call = door.call.bind(door) as (command: string, request: unknown) => Promise<Reply<'snapshot.read'>>
+  // A record was behind the document, and none of it could be opened.
+  const flawed = async (command: string, request: unknown) => {
+    const answer = await call(command, request)
+    if (command === 'snapshot.read' && answer.ok)
+      Object.assign(answer.value, { flaws: ['line 2: block is damaged'], ...(warning === '' ? {} : { warning }) })
+    return answer
+  }
+  disconnect = connect(Object.assign(door, { call: flawed as LabDoor['call'] }))
+})
+afterEach(() => {
+  disconnect()
+  windowStore.update(() => initialWindow())
+})
+
+const lastToast = () => windowStore.get().toasts.at(-1)?.text
+
+test('a snapshot whose record is damaged opens alone, and the window says so', async () => {
+  await openSnapshotFile(new File([text], 'a.torus.json'))
+  expect(windowStore.get().snapshot).toMatchObject({ fileName: 'a.torus.json', record: null })
+  expect(lastToast()).toBe('a.torus.json is opened without its record: line 2: block is damaged')
+})
+
+test('a document that changed since it was written opens, and the window says so until it is closed', async () => {
+  warning = 'document is not as it was written'
+  await openSnapshotFile(new File([text], 'a.torus.json'))
+  expect(windowStore.get().toasts.map((one) => one.text)).toContain('a.torus.json: document is not as it was written')
+  expect(windowStore.get().snapshot?.isChanged).toBe(true)
+  restoreSnapshot()
+  expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)
+})
+
+test('a file above the bound is refused before it is read, and the living ring stays', async () => {
+  const file = Object.defineProperty(new File([text], 'large.torus.json'), 'size', { value: 500_000_000 })
+  await openSnapshotFile(file)
+  expect(lastToast()).toBe('large.torus.json: file is too large: 500000000 bytes (limit 268435456)')
+  expect(windowStore.get()).toMatchObject({ snapshot: null, live: { loaded: true } })
+})

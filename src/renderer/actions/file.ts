@@ -1,0 +1,195 @@
+/** Files: exporting the ring and its picture, opening and restoring a snapshot. */
+import type { OpenedFile, Responses } from '../../shared/api/contract'
+import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/limits'
+import type { LabState } from '../../shared/model'
+import { decodeSnapshot } from '../../shared/recording/text'
+import type { Snapshot } from '../../shared/formats/snapshot'
+import { keyFormat } from '../../shared/formats/key-format'
+import { decodeText } from '../../shared/util/text'
+import { fileName, plural } from '../text/format'
+import { deletedWords } from '../text/parked-ring'
+import { ask } from '../state/session'
+import { windowStore } from '../state/lab'
+import { sentence } from './lab'
+import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTape } from '../state/lab-view'
+import { recallBookmarks, returnToPresent } from '../state/rewind'
+import { confirmFirst, toast } from './window'
+
+/** Hands a file to the person. */
+export function download(name: string, content: Blob): void {
+  const url = URL.createObjectURL(content)
+  const link = document.createElement('a')
+  link.href = url
+  link.download = name
+  link.click()
+  // The browser reads the blob after the click returns.
+  setTimeout(() => URL.revokeObjectURL(url), 60_000)
+}
+
+/** Exports the ring that is shown as a snapshot document. */
+export async function exportSnapshot(): Promise<void> {
+  const { snapshot } = windowStore.get()
+  if (snapshot !== null) return download(snapshot.fileName, jsonBlob(snapshot.text))
+  const answer = await ask('snapshot.export', {})
+  if (!answer.ok) return toast('bad', `Export failed: ${sentence(answer.error)}`)
+  const name = fileName(new Date(), 'torus.json')
+  download(name, jsonBlob(`${JSON.stringify(answer.value, null, 2)}\n`))
+  const { nodes, keys } = answer.value
+  toast('ok', `Exported ${name} · ${plural(nodes.length, 'node')}, ${plural(keys.length, 'key')}`)
+}
+
+const jsonBlob = (text: string) => new Blob([text], { type: 'application/json' })
+
+/** Exports the picture of the ring; the stage draws it. */
+export async function exportRingPicture(
+  kind: 'svg' | 'png',
+  draw: (kind: 'svg' | 'png') => Promise<Blob>
+): Promise<void> {
+  try {
+    const picture = await draw(kind)
+    const name = fileName(new Date(), kind)
+    download(name, picture)
+    toast('ok', `Exported ${name}`)
+  } catch (error) {
+    toast('bad', `Export failed: ${error instanceof Error ? error.message : String(error)}`)
+  }
+}
+
+/** Opens a snapshot file read-only; a file that is none is named with what is wrong in it. */
+export async function openSnapshotFile(file: File): Promise<void> {
+  try {
+    return await openSnapshotText(file.name, await textOf(file, MAX_SNAPSHOT_CHARS, decodeSnapshot))
+  } catch (error) {
+    return toast('bad', `${file.name}: ${error instanceof Error ? error.message : String(error)}`)
+  }
+}
+
+/** A file as text. Rejects with what is wrong: not UTF-8, too large, or not readable, as a folder is. */
+async function textOf(file: File, maxBytes: number, decode = decodeText): Promise<string> {
+  if (file.size > maxBytes) throw new Error(`file is too large: ${file.size} bytes (limit ${maxBytes})`)
+  return decode(new Uint8Array(await file.arrayBuffer()))
+}
+
+/** Opens the file that the system asked the desktop lab to open. */
+export async function openSystemFile(file: OpenedFile): Promise<void> {
+  if ('error' in file) return toast('bad', `${file.name}: ${file.error}`)
+  return openSnapshotText(file.name, file.text)
+}
+
+async function openSnapshotText(fileName: string, text: string): Promise<void> {
+  const answer = await ask('snapshot.read', { text })
+  if (!answer.ok) return toast('bad', `${fileName}: ${answer.error.message}`)
+  showRead(fileName, text, answer.value)
+}
+
+/** Opens the record of an earlier run, which the lab kept on disk. */
+export async function openKeptRun(run: string, name: string): Promise<void> {
+  const answer = await ask('record.open', { run })
+  if (!answer.ok) return toast('bad', `${name}: ${sentence(answer.error)}`)
+  showRead(name, `${JSON.stringify(answer.value.snapshot)}\n`, answer.value)
+}
+
+function showRead(fileName: string, text: string, read: Responses['snapshot.read']): void {
+  const { snapshot, state } = read
+  const record = read.record ?? null
+  const lab = labOf(snapshot, state)
+  returnToPresent()
+  windowStore.update((before) => ({
+    ...before,
+    snapshot: { fileName, text, snapshot, record, isChanged: read.warning !== undefined, lab },
+    records: record === null ? before.records : [...before.records, { of: record.of, fileName }].slice(-OPENED_RECORDS),
+    fork: null,
+    selection: null,
+    pinned: null,
+    shownLookup: null
+  }))
+  recallBookmarks()
+  if (record !== null) void readTape(record.of)
+  if (read.warning !== undefined) toast('warn', `${fileName}: ${read.warning}`)
+  const flaws = (record ?? read).flaws ?? []
+  const how = record === null ? 'without its record' : 'as far as it is whole'
+  if (flaws.length > 0) toast('warn', `${fileName} is opened ${how}: ${flaws.join('; ')}`)
+}
+
+/** What the lab of the file did second by second: the document knows its last moment alone. */
+async function readTape(of: string): Promise<void> {
+  const answer = await ask('record.tape', { of, events: MAX_EVENTS })
+  if (!answer.ok) return
+  windowStore.update((state) => {
+    const { snapshot } = state
+    if (snapshot?.record?.of !== of) return state
+    return { ...state, snapshot: { ...snapshot, lab: withTape(snapshot.lab, answer.value) } }
+  })
+}
+
+function labOf(snapshot: Snapshot, state: LabState): LabView {
+  const { view } = applyUpdate(EMPTY_LAB, { kind: 'state', state }, 0)
+  return backfilled(view, snapshot.events)
+}
+
+/** Closes the file; the living ring was there all the time. */
+export function returnToLive(): void {
+  if (windowStore.get().snapshot === null) return
+  returnToPresent()
+  windowStore.update((state) =>
+    state.snapshot === null ? state : { ...state, snapshot: null, selection: null, pinned: null, shownLookup: null }
+  )
+  recallBookmarks()
+}
+
+/** Replaces the living ring by the one in the file, after asking. */
+export function restoreSnapshot(): void {
+  const { snapshot, live } = windowStore.get()
+  if (snapshot === null) return
+  const { nodes, keys } = snapshot.snapshot
+  const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
+  confirmFirst({
+    title: 'Restore as live ring?',
+    text: `The living ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} stops and is forgotten.${deletedWords(live)} ${plural(nodes.length, 'node')} with the same ids and ${plural(keys.length, 'key')} start from ${snapshot.fileName}.${changed}`,
+    verb: 'Restore',
+    run: () => void restore(snapshot.text)
+  })
+}
+
+async function restore(text: string): Promise<void> {
+  const answer = await ask('snapshot.restore', { text, confirm: true })
+  if (!answer.ok) return toast('bad', `Restore failed: ${sentence(answer.error)}`)
+  returnToLive()
+  toast('ok', `Restored ${plural(answer.value.nodes.length, 'node')}`)
+}
+
+/** Reads a key file. Rejects with what is wrong with it as a text; the lab names a malformed line. */
+export async function readTextFile(file: File): Promise<{ format: 'json' | 'csv'; text: string }> {
+  const text = await textOf(file, MAX_IMPORT_CHARS)
+  return { format: keyFormat(file.name, text), text }
+}
+
+/** A file as base64, for a value. */
+export function readBase64(file: File): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader()
+    reader.onload = () => resolve(String(reader.result).replace(/^[^,]*,/, ''))
+    reader.onerror = () => reject(reader.error ?? new Error(`file not readable: ${file.name}`))
+    reader.readAsDataURL(file)
+  })
+}
+
+let chooser: HTMLInputElement | null = null
+
+/** Lets the person choose a file. */
+export function chooseFile(accept: string, onFile: (file: File) => void): void {
+  chooser?.remove()
+  // In the document: a detached input may be collected while its chooser is open, and nothing comes back.
+  chooser = document.createElement('input')
+  const input = chooser
+  input.type = 'file'
+  input.accept = accept
+  input.hidden = true
+  input.onchange = () => {
+    const file = input.files?.[0]
+    input.remove()
+    if (file !== undefined) onFile(file)
+  }
+  document.body.append(input)
+  input.click()
+}

@@ -1,0 +1,159 @@
+/** Requests: what the form sends, and what the window makes of the answer. */
+import type { Failure } from '../../shared/api/contract'
+import type { LookupView } from '../../shared/model'
+import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
+import { keyOf, keyText } from '../../shared/key-text'
+import { bytes } from '../text/format'
+import { ask } from '../state/session'
+import { readOnlyReason, windowStore } from '../state/lab'
+import { sentence } from './lab'
+import { subscribePulses } from '../state/traffic'
+import { openSheet, selectLookup } from './window'
+import type { RequestForm, RequestOp, RequestOutcome } from '../state/window-state'
+
+/** Changes fields of the form. */
+export const editRequest = (change: Partial<RequestForm>): void =>
+  windowStore.update((state) => ({ ...state, request: { ...state.request, ...change } }))
+
+const settle = (outcome: RequestOutcome) => windowStore.update((state) => ({ ...state, outcome }))
+
+const refuse = (message: string, isInDoubt = false): void =>
+  settle({ state: 'failed', message, isInDoubt, afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0 })
+
+/** What is wrong with the form, or null. */
+export function requestProblem(form: RequestForm): string | null {
+  if (keyOf(form.key) === '') return 'Key is empty.'
+  const size = new TextEncoder().encode(keyOf(form.key)).length
+  if (size > MAX_KEY_BYTES) return `Key is over ${bytes(MAX_KEY_BYTES)}: ${bytes(size)}`
+  if (form.op !== 'put') return null
+  return valueProblem(form) ?? ttlProblem(form.ttl)
+}
+
+function valueProblem(form: RequestForm): string | null {
+  if (form.encoding === 'file' && form.file === null) return 'No file is chosen.'
+  if (form.encoding === 'base64' && !isBase64(form.value)) return 'Value is not base64.'
+  const size = valueSize(form)
+  return size > MAX_VALUE_BYTES ? `Value is over ${bytes(MAX_VALUE_BYTES)}: ${bytes(size)}` : null
+}
+
+function ttlProblem(ttl: string): string | null {
+  if (ttl.trim() === '') return null
+  const value = Number(ttl)
+  return Number.isFinite(value) && value > 0 ? null : `TTL is not a number of seconds above 0: ${ttl}`
+}
+
+const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
+export const isBase64 = (text: string): boolean => BASE64.test(text.replace(/\s/g, ''))
+
+function valueSize(form: RequestForm): number {
+  if (form.encoding === 'file') return form.file?.size ?? 0
+  if (form.encoding === 'text') return new TextEncoder().encode(form.value).length
+  return Math.floor((form.value.replace(/[\s=]/g, '').length * 3) / 4)
+}
+
+function valueOf(form: RequestForm): { encoding: 'utf8' | 'base64'; data: string } {
+  if (form.encoding === 'file') return { encoding: 'base64', data: form.file?.base64 ?? '' }
+  if (form.encoding === 'text') return { encoding: 'utf8', data: form.value }
+  return { encoding: 'base64', data: form.value.replace(/\s/g, '') }
+}
+
+let lastRequest = 0
+
+/** Sends the request of the panel and shows its path. */
+export async function runRequest(): Promise<void> {
+  const state = windowStore.get()
+  const blocked = readOnlyReason(state)
+  const problem = blocked ?? requestProblem(state.request)
+  if (problem !== null) return refuse(problem)
+  const number = ++lastRequest
+  if (state.sheet === 'request') openSheet(null)
+  settle({ state: 'running', startedAtMs: performance.now() })
+  const deafen = showFailure(state.request, () => number === lastRequest)
+  const answer = await send(state.request)
+  if (answer.ok) deafen()
+  if (number !== lastRequest) return
+  if (!answer.ok) return refuse(answer.message, answer.isInDoubt)
+  settle({ state: 'done', lookup: answer.lookup, value: answer.value })
+  selectLookup(answer.lookup)
+}
+
+let deafenLast = (): void => undefined
+
+/** Shows how far a request came that fails: the log tells that, before or after the answer. */
+function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => void {
+  deafenLast()
+  deafenLast = subscribePulses(({ events }) => {
+    const failed = events.find(
+      (event) => event.type === 'lookup' && !event.lookup.ok && event.lookup.op === op && event.lookup.key === key
+    )
+    if (failed?.type !== 'lookup') return
+    deafenLast()
+    if (isLatest()) selectLookup(failed.lookup)
+  })
+  return deafenLast
+}
+
+/** Stops waiting for the request under way; its effect may still happen. */
+export function abandonRequest(): void {
+  lastRequest++
+  refuse('No longer waiting; the request may still take effect.')
+}
+
+type Sent =
+  | { ok: true; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
+  | { ok: false; message: string; isInDoubt: boolean }
+
+async function send(form: RequestForm): Promise<Sent> {
+  const { writes, reads } = form.consistency ?? {}
+  const key = keyOf(form.key)
+  const where = form.from === null ? { key } : { key, from: form.from }
+  if (form.op === 'get') {
+    const answer = await ask('key.get', { ...where, consistency: reads })
+    if (!answer.ok) return failed(answer.error)
+    const { value, ...lookup } = answer.value
+    return { ok: true, lookup, value }
+  }
+  const ttl = form.ttl.trim() === '' ? {} : { ttlSeconds: Number(form.ttl) }
+  const answer =
+    form.op === 'put'
+      ? await ask('key.put', { ...where, value: valueOf(form), ...ttl, consistency: writes })
+      : await ask('key.delete', { ...where, consistency: writes })
+  return answer.ok ? { ok: true, lookup: answer.value, value: null } : failed(answer.error)
+}
+
+const failed = (error: Failure): Sent => ({
+  ok: false,
+  message: sentence(error),
+  isInDoubt: error.code === 'in-doubt'
+})
+
+/** Looks a key up again, from the same node. */
+export async function repeatLookup(lookup: LookupView): Promise<string | null> {
+  const answer =
+    lookup.key === null
+      ? await ask('key.lookup', { from: lookup.origin, id: lookup.target })
+      : await ask('key.lookup', { from: lookup.origin, key: lookup.key })
+  if (!answer.ok) return sentence(answer.error)
+  selectLookup(answer.value)
+  return null
+}
+
+/** Puts the form on an operation, and the cursor in its key. */
+export function beginRequest(op: RequestOp, key?: string): void {
+  windowStore.update((state) => ({
+    ...state,
+    request: { ...state.request, op, key: key === undefined ? state.request.key : keyText(key) },
+    // A get needs no more than a key.
+    sheet: op === 'get' ? null : 'request'
+  }))
+  // What is typed next belongs into the field, also before the next frame: outside of it single keys crash nodes.
+  if (!focusKey()) requestAnimationFrame(focusKey)
+}
+
+/** Whether the field is there and takes the focus. */
+function focusKey(): boolean {
+  const field = document.querySelector<HTMLInputElement>('#request-key')
+  field?.focus()
+  field?.select()
+  return field !== null && document.activeElement === field
+}

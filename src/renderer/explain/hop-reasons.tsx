@@ -1,0 +1,66 @@
+import { useEffect, useMemo, useState } from 'react'
+import { shortId } from '../../shared/ids'
+import type { LabState, LookupView } from '../../shared/model'
+import { NodeLink } from '../inspector/node-link'
+import { momentOf } from '../state/sources'
+import { plural } from '../text/format'
+import { contacts } from '../text/lookups'
+import { bestPath, type HopTruth, hopTruths, hopVerdict, liveIds } from './hop-truth'
+import './explain.css'
+
+/** Hops beside the truth, by their place in the path; empty until the moment has been read, or where it is not kept. */
+export function useHopTruths(lookup: LookupView): { truths: readonly HopTruth[]; moment: LabState | null } {
+  const [read, setRead] = useState<{ lookup: LookupView; moment: LabState | null } | null>(null)
+  useEffect(() => {
+    let current = true
+    void momentOf(lookup.atMs).then((moment) => current && setRead({ lookup, moment }))
+    return () => void (current = false)
+  }, [lookup])
+  const moment = read !== null && read.lookup === lookup ? read.moment : null
+  const truths = useMemo(() => (moment === null ? [] : hopTruths(lookup, moment)), [lookup, moment])
+  return { truths, moment }
+}
+
+/** What was true where a hop was taken, if it was not the best one. */
+export function HopVerdict({ truth }: { truth: HopTruth | undefined }) {
+  if (truth === undefined) return null
+  const words = hopVerdict(truth)
+  if (words === '') return null
+  return <span className={`hop-truth tone-${truth.verdict === 'right' ? 'accent' : 'warn'}`}>{words}</span>
+}
+
+/** Why the lookup took as many hops as it did: how many it takes when all pointers are right. */
+export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabState | null }) {
+  const path = useMemo(
+    () => (moment === null ? null : bestPath(liveIds(moment.nodes), lookup.origin, lookup.target, moment.settings)),
+    [lookup, moment]
+  )
+  if (path === null || moment === null) return null
+  const took = contacts(lookup)
+  const live = liveIds(moment.nodes).length
+  const usual = live > 1 ? (Math.log2(live) / 2).toFixed(1) : '0'
+  const verdict =
+    took + lookup.timeouts === path.length
+      ? 'no more than with right pointers'
+      : took < path.length
+        ? 'fewer than by the tables alone'
+        : `${plural(path.length, 'hop')} with right pointers`
+  return (
+    <section className="section" aria-label="Why these hops">
+      <h3 className="row-head">
+        <span className="strong">Why {plural(took, 'hop')}</span>
+        <span className="end soft">{verdict}</span>
+      </h3>
+      <p className="why soft">
+        {`${plural(live, 'node')} were live; ½·log₂ N is ${usual}. `}
+        {path.length === 0 ? `${shortId(lookup.origin)} owns it itself.` : 'With right pointers: '}
+        {path.map((id, i) => (
+          <span key={`${id} ${i}`}>
+            {i === 0 ? '' : ' → '}
+            <NodeLink id={id} />
+          </span>
+        ))}
+      </p>
+    </section>
+  )
+}

@@ -1,0 +1,119 @@
+import { RotateCw, Unplug } from 'lucide-react'
+import type { ReactNode } from 'react'
+import { arcShare, idSpace, shortId } from '../../shared/ids'
+import type { NodeView } from '../../shared/model'
+import { NodeGlyph } from '../glyphs/node-glyph'
+import { longestRow } from '../state/multi-select'
+import { clearChoice } from '../actions/multi-select'
+import { useLab, useReadOnlyReason } from '../state/lab'
+import { machineOfAll, machineTitle } from '../state/machines'
+import { askAboutMany } from '../actions/bulk'
+import { selectNode } from '../actions/window'
+import { count, percent, plural } from '../text/format'
+import { canDo, MANY_VERBS, type ManyAct } from '../text/bulk'
+import { behindById, lookOf, stateWord } from '../text/node-status'
+import { Fact } from './fact'
+import { MachineSection } from './machine-section'
+import { ServiceHead } from './service-head'
+
+const ACTS: readonly { act: ManyAct; key: string; icon: ReactNode }[] = [
+  { act: 'crash', key: 'X', icon: <NodeGlyph look="crashed" size={12} /> },
+  { act: 'hang', key: 'H', icon: <NodeGlyph look="hung" size={12} tone="" /> },
+  { act: 'leave', key: 'V', icon: <NodeGlyph look="leaving" size={12} tone="" /> },
+  { act: 'cut', key: '', icon: <Unplug size={13} strokeWidth={1.75} /> },
+  { act: 'resume', key: '', icon: <NodeGlyph look="running" size={12} tone="" /> },
+  { act: 'restart', key: 'R', icon: <RotateCw size={13} strokeWidth={1.75} /> }
+]
+
+/** Several chosen nodes: what they hold together, what can be done to all of them, and who they are. */
+export function ManyInspector({ nodes, icons }: { nodes: readonly NodeView[]; icons: boolean }) {
+  const machine = useLab((lab) => machineOfAll(nodes, lab.nodes))
+  return (
+    <>
+      <ServiceHead
+        glyph={<NodeGlyph look="running" size={14} tone="tone-accent" />}
+        title={machine === null ? `${plural(nodes.length, 'node')} chosen` : machineTitle(machine)}
+        sentence={
+          machine === null
+            ? 'What is done here is done to all of them.'
+            : `${plural(nodes.length, 'place')} on the ring, which come and go together.`
+        }
+        out={{ words: 'Let go of the chosen nodes', run: clearChoice }}
+      />
+      <div className="inspector-body">
+        <Acts nodes={nodes} icons={icons} isMachine={machine !== null} />
+        {machine === null ? null : <MachineSection name={machine} />}
+        <Together nodes={nodes} />
+        <Members nodes={nodes} />
+      </div>
+    </>
+  )
+}
+
+function Acts({ nodes, icons, isMachine }: { nodes: readonly NodeView[]; icons: boolean; isMachine: boolean }) {
+  const readOnly = useReadOnlyReason()
+  const shown = ACTS.filter(({ act }) => act !== 'resume' || nodes.some((node) => canDo('resume', node)))
+  return (
+    <div className="node-actions many" role="group" aria-label="Actions on the chosen nodes">
+      {shown.map(({ act, key, icon }) => {
+        const fit = nodes.filter((node) => canDo(act, node)).length
+        const reason = readOnly ?? (fit === 0 ? 'for none of them as they are now' : null)
+        return (
+          <button
+            key={act}
+            type="button"
+            className="button"
+            aria-keyshortcuts={key || undefined}
+            title={`${MANY_VERBS[act]}: ${reason ?? `${count(fit)} of ${count(nodes.length)}`}${key === '' ? '' : ` (${key})`}`}
+            disabled={reason !== null}
+            onClick={() => void askAboutMany(act, nodes)}
+          >
+            {icons ? icon : null}
+            {isMachine && act === 'crash' ? 'Stop the machine' : MANY_VERBS[act]}
+          </button>
+        )
+      })}
+    </div>
+  )
+}
+
+function Together({ nodes }: { nodes: readonly NodeView[] }) {
+  const all = useLab((lab) => lab.nodes)
+  const settings = useLab((lab) => lab.settings)
+  const total = useLab((lab) => lab.keys)
+  const space = idSpace(settings.bits)
+  const served = nodes.reduce(
+    (sum, { servedFrom, id }) => sum + (servedFrom === null ? 0 : arcShare(space, servedFrom, id)),
+    0
+  )
+  const row = longestRow(
+    all.map(({ id }) => id),
+    new Set(nodes.map(({ id }) => id))
+  )
+  return (
+    <dl className="facts">
+      <Fact name="Copies of keys">{`${count(nodes.reduce((sum, { keys }) => sum + keys, 0))}, of ${plural(total, 'key')} in the ring`}</Fact>
+      <Fact name="Serve">{`${percent(served)} of the ring`}</Fact>
+      <Fact name="In a row">{`at most ${count(row)}; successor lists hold ${count(settings.successors)}`}</Fact>
+    </dl>
+  )
+}
+
+function Members({ nodes }: { nodes: readonly NodeView[] }) {
+  const behindList = useLab((lab) => lab.health.behind)
+  const behind = behindById(behindList)
+  return (
+    <ul className="many-members" aria-label="Chosen nodes">
+      {nodes.map((node) => (
+        <li key={node.id}>
+          <button type="button" className="link" onClick={() => selectNode(node.id)}>
+            <NodeGlyph look={lookOf(node, behind)} size={10} />
+            <span className="mono">{shortId(node.id)}</span>
+            <span className="soft cut">{stateWord(node, behind.get(node.id))}</span>
+            <span className="num hint">{plural(node.keys, 'key')}</span>
+          </button>
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,91 @@
+/** A film of the ring from a span of the record, made by the browser's own recorder while the span is drawn once. */
+import type { Batch } from '../../shared/api/contract'
+import { foldBatch } from '../../shared/lab-state'
+import type { LabState, LookupView } from '../../shared/model'
+import { drawMoment, pictureCanvas } from '../ring/export-picture'
+import { ask } from '../state/session'
+import { sentence } from '../actions/lab'
+import { recordShown } from '../state/lab'
+
+/** A longer span is played faster, ms. */
+const MOST_MS = 20_000
+const FRAME_MS = 50
+/** The way of a lookup is seen for so long, ms of the film. */
+const LOOKUP_MS = 700
+/** Without the sharpness of a codec that not every browser writes. */
+const TYPE = 'video/webm'
+const BITS_PER_SECOND = 4_000_000
+
+/** The film, or why there is none. */
+export async function filmOf(span: { fromMs?: number; toMs?: number }): Promise<Blob | string> {
+  if (typeof MediaRecorder === 'undefined' || !MediaRecorder.isTypeSupported(TYPE))
+    return 'This browser records no films.'
+  const reel = await openReel(span)
+  if (typeof reel === 'string') return reel
+  const canvas = pictureCanvas(1)
+  const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: TYPE, videoBitsPerSecond: BITS_PER_SECOND })
+  const parts: Blob[] = []
+  recorder.ondataavailable = ({ data }) => void parts.push(data)
+  const done = new Promise((resolve) => (recorder.onstop = resolve))
+  await drawMoment(canvas, reel.state, null)
+  recorder.start()
+  try {
+    await play(reel, canvas, recorder)
+  } finally {
+    recorder.stop()
+  }
+  await done
+  return new Blob(parts, { type: TYPE })
+}
+
+/** What is being filmed: the state where it is, and the batches that come, read as they are needed. */
+interface Reel {
+  state: LabState
+  fromMs: number
+  toMs: number
+  ahead: Batch[]
+  readToMs: number
+}
+
+async function openReel({ fromMs = 0, toMs = Infinity }: { fromMs?: number; toMs?: number }): Promise<Reel | string> {
+  const info = await ask('record.info', recordShown())
+  if (!info.ok) return sentence(info.error)
+  const beginMs = Math.max(fromMs, info.value.fromMs)
+  const moment = await ask('record.moment', { atMs: beginMs, events: 0, ...recordShown() })
+  if (!moment.ok) return sentence(moment.error)
+  const endMs = Math.min(toMs, info.value.toMs)
+  if (endMs - beginMs < FRAME_MS) return 'The span is shorter than one picture of a film.'
+  return { state: moment.value.state, fromMs: beginMs, toMs: endMs, ahead: [], readToMs: beginMs }
+}
+
+async function play(reel: Reel, canvas: HTMLCanvasElement, recorder: MediaRecorder): Promise<void> {
+  const speed = Math.max(1, (reel.toMs - reel.fromMs) / MOST_MS)
+  let lookup: LookupView | null = null
+  for (let atMs = reel.fromMs; atMs < reel.toMs;) {
+    const beganMs = performance.now()
+    atMs = Math.min(reel.toMs, atMs + FRAME_MS * speed)
+    if (reel.readToMs < atMs) {
+      // Its clock is the wall's: what is waited for must not be seen.
+      recorder.pause()
+      await readOn(reel)
+      recorder.resume()
+    }
+    while (reel.ahead[0] !== undefined && reel.ahead[0].atMs <= atMs) {
+      const batch = reel.ahead.shift() as Batch
+      reel.state = foldBatch(reel.state, batch)
+      for (const event of batch.events) if (event.type === 'lookup') lookup = event.lookup
+    }
+    const isSeen = lookup !== null && atMs - lookup.atMs < LOOKUP_MS * speed
+    await drawMoment(canvas, { ...reel.state, atMs }, isSeen ? lookup : null)
+    await new Promise((resolve) => setTimeout(resolve, FRAME_MS - (performance.now() - beganMs)))
+  }
+}
+
+async function readOn(reel: Reel): Promise<void> {
+  const { readToMs: afterMs, toMs } = reel
+  const answer = await ask('record.batches', { afterMs, toMs, ...recordShown() })
+  if (!answer.ok) throw new Error(sentence(answer.error))
+  const { batches, more } = answer.value
+  reel.ahead.push(...batches)
+  reel.readToMs = more ? (batches.at(-1)?.atMs ?? toMs) : toMs
+}

@@ -1,0 +1,53 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { FixtureDoor } from '../test/fixture-connection'
+import { picturedRing } from '../test/fixture-ring'
+import { connect } from './session'
+import { windowStore } from './lab'
+import { forgetNode } from '../actions/lab'
+import { noReturn, resetLab, returnToOwnRing } from './parked-ring'
+import { initialWindow } from './window-state'
+
+let disconnect = (): void => undefined
+let door: FixtureDoor
+beforeEach(async () => {
+  windowStore.update(() => initialWindow())
+  door = new FixtureDoor(await picturedRing(4, 8))
+})
+afterEach(() => {
+  disconnect()
+  windowStore.update(() => initialWindow())
+})
+
+const asked = (command: string) => door.calls.filter((call) => call.command === command).map(({ request }) => request)
+const confirmation = () => windowStore.get().confirmation
+
+test('a node that is down is forgotten at once, unless its folder holds keys', async () => {
+  const [a, b, c] = [...door.ring.nodes.values()]
+  for (const node of [a, b, c]) if (node !== undefined) node.state = 'crashed'
+  Object.assign(b ?? {}, { kept: 0 })
+  Object.assign(c ?? {}, { kept: 5 })
+  disconnect = connect(door)
+  for (const node of [a, b, c]) await forgetNode(node?.id ?? '')
+  const atOnce = [
+    { node: a?.id, confirm: false },
+    { node: b?.id, confirm: true }
+  ]
+  expect(asked('node.forget')).toEqual(atOnce)
+  expect(confirmation()?.text).toContain('deleted with the 5 keys that it keeps')
+  confirmation()?.run()
+  expect(asked('node.forget')).toEqual([...atOnce, { node: c?.id, confirm: true }])
+})
+
+test('a reset while a ring waits says that it is deleted too, and offers to bring it back', async () => {
+  disconnect = connect(door)
+  expect(noReturn(windowStore.get())).toBe('This ring is your own.')
+  resetLab()
+  expect(confirmation()).toMatchObject({ text: expect.stringMatching(/to keep them\.$/), other: undefined })
+  await door.call('lab.reset', { confirm: true, aside: true })
+  resetLab()
+  expect(confirmation()?.text).toContain('Your own ring, which waits, is deleted too')
+  expect(confirmation()?.text).toContain('4 nodes and 8 keys')
+  await returnToOwnRing()
+  expect(windowStore.get().live).toMatchObject({ keys: 8, aside: undefined })
+  expect(windowStore.get().toasts.at(-1)?.text).toBe('Your ring is back: 4 nodes')
+})

@@ -1,0 +1,129 @@
+/** Faults in words, as lists and the matrix tell them. */
+import { type Fault, type FaultEnd, type FaultKind, isLinkFault, namesOf, type Preset } from '../../shared/api/fault'
+import { shortId, type Id } from '../../shared/ids'
+import type { TraceKind } from '../../shared/recording/trace'
+import { keyText } from '../../shared/key-text'
+import { bytes, seconds } from './format'
+
+/** What messages belong to. */
+export const TRACE_WORDS: Record<TraceKind, string> = {
+  other: 'something else',
+  request: 'a request',
+  maintenance: 'a round of maintenance',
+  fingers: 'a look at fingers',
+  join: 'a join',
+  leave: 'a leave',
+  'hand-off': 'a hand-off',
+  takeover: 'a takeover',
+  probe: 'a probe',
+  strays: 'strays going home',
+  lease: 'a lease',
+  'view-change': 'a change of view'
+}
+
+/** What a kind of fault is called where it is chosen. */
+export const FAULT_KINDS: readonly { kind: FaultKind; word: string; of: 'link' | 'node' }[] = [
+  { kind: 'cut', word: 'Cut, one way', of: 'link' },
+  { kind: 'drop', word: 'Drop', of: 'link' },
+  { kind: 'delay', word: 'Delay', of: 'link' },
+  { kind: 'duplicate', word: 'Duplicate', of: 'link' },
+  { kind: 'reorder', word: 'Reorder', of: 'link' },
+  { kind: 'reset', word: 'End connections', of: 'link' },
+  { kind: 'refuse', word: 'Refuse connections', of: 'link' },
+  { kind: 'bandwidth', word: 'Bandwidth', of: 'link' },
+  { kind: 'hold', word: 'Hold', of: 'link' },
+  { kind: 'crash', word: 'Crash', of: 'node' },
+  { kind: 'hang', word: 'Freeze', of: 'node' },
+  { kind: 'pause', word: 'Pause', of: 'node' },
+  { kind: 'slow', word: 'Slow processor', of: 'node' },
+  { kind: 'clock', word: 'Clock off', of: 'node' }
+]
+
+export const PRESET_WORDS: Record<Preset, string> = {
+  slow: 'Slow',
+  flaky: 'Flaky',
+  'one-way': 'One-way',
+  isolated: 'Isolated',
+  'split-brain': 'Split brain',
+  flapping: 'Flapping'
+}
+
+const MANY = 3
+
+/** "any", "0a1f", "0a1f 2b3c", "5 nodes". */
+export function endWords(end: FaultEnd): string {
+  const names = namesOf(end)
+  if (end === null) return 'any'
+  return names.length > MANY ? `${names.length} nodes` : names.map(shortId).join(' ')
+}
+
+/** What a fault does, without whom: "drop 20 %", "delay 200 ms ± 50 ms". */
+export function effectWords(fault: Fault): string {
+  switch (fault.kind) {
+    case 'drop':
+      return `drop ${fault.percent} %${fault.what === undefined ? '' : ` of ${fault.what}`}`
+    case 'duplicate':
+      return `duplicate ${fault.percent} %`
+    case 'reset':
+      return `end ${fault.percent} % of connections`
+    case 'refuse':
+      return `refuse ${fault.percent} % of connections`
+    case 'reorder':
+      return `reorder ${fault.percent} % within ${fault.ms} ms`
+    case 'delay':
+      return `delay ${fault.ms} ms${fault.jitterMs > 0 ? ` ± ${fault.jitterMs} ms` : ''}`
+    case 'bandwidth':
+      return `${bytes(fault.bytesPerSecond)}/s`
+    case 'hold':
+      return holdWords(fault)
+    case 'slow':
+      return `slow ${fault.ms} ms a request`
+    case 'clock':
+      return `clock ${fault.offsetMs >= 0 ? '+' : '−'}${seconds(Math.abs(fault.offsetMs))}${fault.driftPpm === 0 ? '' : `, ${fault.driftPpm} ppm`}`
+    case 'crash':
+      return fault.silent === true ? 'crash with its machine' : 'crash'
+    case 'hang':
+      return 'freeze'
+    case 'cut':
+    case 'pause':
+      return fault.kind
+  }
+}
+
+function holdWords({ method, key, trace, what, count }: Extract<Fault, { kind: 'hold' }>): string {
+  const of = trace === undefined ? '' : typeof trace === 'number' ? ` of trace ${trace}` : ` of ${TRACE_WORDS[trace]}`
+  return `hold ${method ?? what}${key === undefined ? '' : ` for ${keyText(key)}`}${of}${count === undefined ? '' : `, next ${count}`}`
+}
+
+/** A fault with whom it is about: "drop 20 % · 0a1f → any". */
+export const faultWords = (fault: Fault): string =>
+  isLinkFault(fault)
+    ? `${effectWords(fault)} · ${endWords(fault.from)} → ${endWords(fault.to)}`
+    : `${effectWords(fault)} · ${endWords(fault.nodes)}`
+
+/** One letter for a small cell; the gravest kind of several stands first. */
+const LETTERS: readonly [FaultKind, string][] = [
+  ['cut', '×'],
+  ['hold', 'H'],
+  ['drop', '%'],
+  ['reset', '!'],
+  ['refuse', '?'],
+  ['delay', 'D'],
+  ['bandwidth', 'B'],
+  ['reorder', 'R'],
+  ['duplicate', '2']
+]
+
+/** The letter of what is on between two nodes. */
+export const cellLetter = (faults: readonly Fault[]): string =>
+  LETTERS.find(([kind]) => faults.some((one) => one.kind === kind))?.[1] ?? ''
+
+const covers = (end: FaultEnd, id: Id): boolean => end === null || namesOf(end).includes(id)
+
+/** The faults of the way from one node to another. */
+export const faultsBetween = (faults: readonly Fault[], from: Id, to: Id): Fault[] =>
+  from === to ? [] : faults.filter((one) => isLinkFault(one) && covers(one.from, from) && covers(one.to, to))
+
+/** The faults of a node itself. */
+export const faultsOfNode = (faults: readonly Fault[], id: Id): Fault[] =>
+  faults.filter((one) => !isLinkFault(one) && covers(one.nodes, id))

@@ -1,0 +1,123 @@
+/**
+ * The snapshot document: a ring at one moment, as evidence and as something to open again (docs/snapshot.md). Schema
+ * version 1. A reader refuses newer versions by name and migrates older ones.
+ */
+import { z } from 'zod'
+import type { LabEvent, Recorded } from '../events'
+import { type Fault, type FaultEnd, type FaultView, type LatencyRule, steadyDelay } from '../api/fault'
+import {
+  MAX_BITS,
+  MAX_CLOCK_RATE,
+  MAX_DATE_MS,
+  MAX_LATENCY_MS,
+  MAX_LATENCY_RULES,
+  MAX_SNAPSHOT_EVENTS,
+  MAX_NODES,
+  MAX_PERIOD_MS,
+  MAX_REPLICAS,
+  MAX_SNAPSHOT_KEYS,
+  MAX_SUCCESSORS,
+  MIN_CLOCK_RATE,
+  MIN_PERIOD_MS
+} from '../limits'
+import { MACHINE_NAME } from '../machines'
+import { keyFlaw, valueFlaw } from '../values'
+
+export const SNAPSHOT_FORMAT = 'torus-lab-snapshot'
+/** The newest version. A document alone is of version 1; one with a record behind it, which older readers cannot take, of 2. */
+export const SNAPSHOT_VERSION = 2
+export const SNAPSHOT_ALONE_VERSION = 1
+
+const moment = z.number().min(0).max(MAX_DATE_MS)
+const hexId = z.string().regex(/^[0-9a-f]{1,40}$/, 'not an id')
+const exponent = z
+  .int()
+  .min(0)
+  .max(MAX_BITS - 1)
+const span = z.object({ from: exponent, to: exponent, node: hexId })
+
+const nodeSchema = z.object({
+  id: hexId,
+  address: z.string(),
+  state: z.enum(['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed']),
+  sinceMs: z.number(),
+  startedAtMs: z.number(),
+  predecessor: hexId,
+  successors: z.array(hexId).max(MAX_SUCCESSORS),
+  fingers: z.array(span).max(MAX_BITS),
+  servedFrom: hexId.nullable(),
+  /** Its machine, where that has other places; older writers had none. */
+  machine: z.string().regex(MACHINE_NAME, 'not a machine').optional()
+})
+
+const recordSchema = z
+  .object({
+    key: z.string(),
+    id: hexId,
+    encoding: z.enum(['utf8', 'base64']),
+    value: z.string(),
+    /** Hybrid logical clock and writer: `wallMs.counter.writer`. */
+    version: z.string().regex(/^\d{1,16}\.\d{1,16}\.[0-9a-f]{1,40}$/, 'not a version'),
+    expiresAt: z.int().min(1).max(MAX_DATE_MS).nullable(),
+    deleted: z.boolean(),
+    holders: z.array(hexId).max(MAX_NODES)
+  })
+  .check(({ value: { key, encoding, value }, issues }) => {
+    const flaws = { key: keyFlaw(key), value: valueFlaw({ encoding, data: value }) }
+    for (const [name, message] of Object.entries(flaws))
+      if (message !== null) issues.push({ code: 'custom', path: [name], message, input: null })
+  })
+
+/** Events are kept as they were recorded; a reader needs only their frame. */
+const eventSchema = z.looseObject({ seq: z.int(), atMs: z.number(), type: z.string() })
+
+export const snapshotSchema = z.object({
+  format: z.literal(SNAPSHOT_FORMAT),
+  version: z.literal([SNAPSHOT_ALONE_VERSION, SNAPSHOT_VERSION]),
+  /** ISO 8601, when it was exported. */
+  exportedAt: z.string().refine((text) => !Number.isNaN(Date.parse(text)), 'not a time'),
+  /** The program that wrote it. */
+  writer: z.string(),
+  lab: z.object({ startedAt: moment, atMs: moment, seq: z.int().min(0) }),
+  settings: z.object({
+    bits: z.int().min(1).max(MAX_BITS),
+    successors: z.int().min(1).max(MAX_SUCCESSORS),
+    stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
+    /** Copies of each record; left out for one. */
+    replicas: z.int().min(1).max(MAX_REPLICAS).optional()
+  }),
+  clock: z.object({ rate: z.number().min(MIN_CLOCK_RATE).max(MAX_CLOCK_RATE), paused: z.boolean() }),
+  latency: z
+    .array(z.object({ from: hexId.nullable(), to: hexId.nullable(), ms: z.number().min(0).max(MAX_LATENCY_MS) }))
+    .max(MAX_LATENCY_RULES),
+  health: z.object({ level: z.string(), sentence: z.string(), broken: z.array(z.string()), lostKeys: z.int().min(0) }),
+  nodes: z.array(nodeSchema).max(MAX_NODES),
+  keys: z.array(recordSchema).max(MAX_SNAPSHOT_KEYS),
+  events: z.array(eventSchema).max(MAX_SNAPSHOT_EVENTS),
+  /** SHA-256 of the document without it, as JSON without spaces; older writers left it out. */
+  sum: z.string().optional()
+})
+
+/** What a snapshot keeps of faults: the steady delays of single nodes and of all. */
+export function latencyOf(faults: readonly FaultView[]): LatencyRule[] {
+  return faults.flatMap(({ state, what, flap }): LatencyRule[] => {
+    if (state !== 'on' || flap !== null || what.kind !== 'delay' || what.jitterMs !== 0) return []
+    const [from, to] = [single(what.from), single(what.to)]
+    return from === undefined || to === undefined ? [] : [{ from, to, ms: what.ms }]
+  })
+}
+
+/** The faults that latency of a snapshot stands for. */
+export function delaysOf(latency: readonly LatencyRule[]): Fault[] {
+  return latency.map(({ from, to, ms }) => steadyDelay(from, to, ms))
+}
+
+/** The one node of an end, null for any; undefined for several. */
+function single(names: FaultEnd): string | null | undefined {
+  if (typeof names === 'string' || names === null) return names
+  return names.length === 1 ? names[0] : undefined
+}
+
+export type Snapshot = Omit<z.output<typeof snapshotSchema>, 'events'> & { events: Recorded<LabEvent>[] }
+export type SnapshotNode = z.output<typeof nodeSchema>
+export type SnapshotRecord = z.output<typeof recordSchema>

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest'
+import { type ComparedRecord, compareRecords } from './compare'
+import type { LabState, NodeView } from '../model'
+
+/** A record of states by the time since its start. */
+function record(fromMs: number, states: [atMs: number, state: Partial<LabState>][]): ComparedRecord {
+  const last = states.at(-1)?.[0] ?? 0
+  const at = (atMs: number): LabState => {
+    const [, state] = states.filter(([ms]) => ms <= atMs - fromMs).at(-1) ?? [0, {}]
+    return { nodes: [], keys: 0, health: { level: 'ideal', lostKeys: 0 }, ...state } as unknown as LabState
+  }
+  return { fromMs, toMs: fromMs + last, changesMs: states.map(([ms]) => fromMs + ms), at }
+}
+
+const node = (id: string, state: string, keys = 0): NodeView =>
+  ({ id, state, keys, predecessor: id, successors: [], fingers: [], servedFrom: null }) as unknown as NodeView
+
+test('two records of the same do not differ, wherever on the clock they began', () => {
+  const states: [number, Partial<LabState>][] = [
+    [0, { keys: 1 }],
+    [50, { keys: 2 }]
+  ]
+  expect(compareRecords(record(10, states), record(900, states))).toEqual({
+    firstMs: null,
+    differences: [],
+    comparedMs: 50,
+    more: false
+  })
+})
+
+test('what differs is named with both sides, from when on and until when', () => {
+  const a = record(0, [
+    [0, { nodes: [node('1', 'running'), node('2', 'running')] }],
+    [100, { nodes: [node('1', 'running')] }]
+  ])
+  const b = record(0, [
+    [0, { nodes: [node('1', 'running'), node('2', 'running')] }],
+    [20, { nodes: [node('1', 'running', 7), node('2', 'crashed')] }],
+    [60, { nodes: [node('1', 'running'), node('2', 'crashed')] }],
+    [100, { nodes: [node('1', 'running')] }]
+  ])
+  const { firstMs, differences } = compareRecords(a, b)
+  expect(firstMs).toBe(20)
+  expect(differences).toEqual([
+    { node: '1', field: 'keys', a: '0', b: '7', sinceMs: 20, untilMs: 60 },
+    { node: '2', field: 'state', a: 'running', b: 'crashed', sinceMs: 20, untilMs: 100 }
+  ])
+})
+
+test('a node that only one of them has differs, and so do settings', () => {
+  const a = record(0, [[0, { nodes: [node('1', 'running')], settings: { bits: 8 } as LabState['settings'] }]])
+  const b = record(0, [[0, { nodes: [], settings: { bits: 16 } as LabState['settings'] }]])
+  expect(compareRecords(a, b).differences).toEqual([
+    { node: null, field: 'settings', a: '{"bits":8}', b: '{"bits":16}', sinceMs: 0, untilMs: null },
+    { node: '1', field: 'state', a: 'running', b: null, sinceMs: 0, untilMs: null }
+  ])
+})
