@@ -36,12 +36,12 @@ export interface FramesOptions {
 export class ServedLab {
   readonly link: string
   readonly origin: string
-  private readonly child: ChildProcess
-  private readonly config: string
+  readonly #child: ChildProcess
+  readonly #config: string
 
   private constructor(child: ChildProcess, config: string, link: string) {
-    this.child = child
-    this.config = config
+    this.#child = child
+    this.#config = config
     this.link = link
     this.origin = new URL(link).origin
   }
@@ -69,10 +69,10 @@ export class ServedLab {
   }
 
   async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.child.once('exit', resolve))
-    this.child.kill('SIGTERM')
+    const ended = new Promise((resolve) => this.#child.once('exit', resolve))
+    this.#child.kill('SIGTERM')
     await ended
-    rmSync(this.config, { recursive: true, force: true })
+    rmSync(this.#config, { recursive: true, force: true })
   }
 }
 
@@ -84,18 +84,18 @@ interface Session {
 
 /** Asks the lab beside the window: fills it with keys, and gets them at a steady rate. */
 class Client {
-  private readonly socket: WebSocket
-  private readonly waiting = new Map<number, (reply: Reply) => void>()
-  private calls = 0
+  readonly #socket: WebSocket
+  readonly #waiting = new Map<number, (reply: Reply) => void>()
+  #calls = 0
 
   private constructor(socket: WebSocket) {
-    this.socket = socket
+    this.#socket = socket
     socket.on('message', (data: Buffer) => {
       const frame = JSON.parse(String(data)) as { t: 'reply'; id: number; reply: Reply } | { t: 'update'; n: number }
       // An update is taken in, or the lab would let go of us.
       if (frame.t === 'update') return socket.send(JSON.stringify({ t: 'ack', n: frame.n }))
-      this.waiting.get(frame.id)?.(frame.reply)
-      this.waiting.delete(frame.id)
+      this.#waiting.get(frame.id)?.(frame.reply)
+      this.#waiting.delete(frame.id)
     })
   }
 
@@ -107,9 +107,9 @@ class Client {
   }
 
   call(command: string, request: unknown): Promise<Reply> {
-    const id = ++this.calls
-    this.socket.send(JSON.stringify({ t: 'call', id, command, request }))
-    return new Promise((resolve) => this.waiting.set(id, resolve))
+    const id = ++this.#calls
+    this.#socket.send(JSON.stringify({ t: 'call', id, command, request }))
+    return new Promise((resolve) => this.#waiting.set(id, resolve))
   }
 
   /** Writes keys through one node: a ring that has just begun would spend its time on links from all nodes to all. */
@@ -128,34 +128,34 @@ class Client {
   }
 
   close(): void {
-    this.socket.close()
+    this.#socket.close()
   }
 }
 
 /** Gets of keys at a steady rate until stopped. */
 class Load {
-  private readonly timer: NodeJS.Timeout
-  private readonly startMs = performance.now()
-  private sent = 0
+  readonly #timer: NodeJS.Timeout
+  readonly #startMs = performance.now()
+  #sent = 0
   answered = 0
 
   constructor(client: Client, perSecond: number, keys: number) {
     const digits = Math.max(4, String(keys).length)
-    this.timer = setInterval(() => {
-      const due = ((performance.now() - this.startMs) / 1000) * perSecond
-      for (; this.sent < due && this.sent - this.answered < MOST_IN_FLIGHT; this.sent++) {
-        const key = `user:${String((this.sent % keys) + 1).padStart(digits, '0')}`
+    this.#timer = setInterval(() => {
+      const due = ((performance.now() - this.#startMs) / 1000) * perSecond
+      for (; this.#sent < due && this.#sent - this.answered < MOST_IN_FLIGHT; this.#sent++) {
+        const key = `user:${String((this.#sent % keys) + 1).padStart(digits, '0')}`
         void client.call('key.get', { key }).then(() => this.answered++)
       }
     }, 5)
   }
 
   get perSecond(): number {
-    return (this.answered / (performance.now() - this.startMs)) * 1000
+    return (this.answered / (performance.now() - this.#startMs)) * 1000
   }
 
   stop(): void {
-    clearInterval(this.timer)
+    clearInterval(this.#timer)
   }
 }
 

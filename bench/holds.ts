@@ -70,21 +70,21 @@ async function until(holds: () => boolean): Promise<void> {
 }
 
 class Holds {
-  private readonly report: Report
-  private readonly lab: Lab
-  private readonly runs: number
-  private readonly keys: number
+  readonly #report: Report
+  readonly #lab: Lab
+  readonly #runs: number
+  readonly #keys: number
 
   constructor(report: Report, lab: Lab, runs: number, keys: number) {
-    this.report = report
-    this.lab = lab
-    this.runs = runs
-    this.keys = keys
+    this.#report = report
+    this.#lab = lab
+    this.#runs = runs
+    this.#keys = keys
   }
 
   async add(name: CommandName, work: () => Promise<unknown>): Promise<void> {
     const [main, nodes, took]: [number[], number[], number[]] = [[], [], []]
-    for (let run = 0; run < this.runs; run++) {
+    for (let run = 0; run < this.#runs; run++) {
       await pause(TOLD_MS)
       const startMs = performance.now()
       let [lookedMs, longestMs, lateMs] = [ownMs(), 0, 0]
@@ -93,7 +93,7 @@ class Holds {
         longestMs = Math.max(longestMs, now - lookedMs)
         lookedMs = now
       }, LOOK_MS)
-      const deafen = this.lab.subscribe((update) => {
+      const deafen = this.#lab.subscribe((update) => {
         if (update.kind === 'batch') lateMs = Math.max(lateMs, update.load?.lag?.maxMs ?? 0)
       })
       await work()
@@ -104,8 +104,8 @@ class Holds {
       main.push(longestMs)
       nodes.push(lateMs)
     }
-    this.report.add({
-      name: `hold_ms/${name}_${this.keys / 1000}k`,
+    this.#report.add({
+      name: `hold_ms/${name}_${this.#keys / 1000}k`,
       value: median(main),
       unit: 'ms',
       aim: { atMost: AIM_MS },

@@ -30,14 +30,14 @@ export function promtool(args: string[], input = ''): string {
 }
 
 export class Prometheus {
-  private readonly child: ChildProcess
-  private readonly folder: string
-  private readonly url: string
+  readonly #child: ChildProcess
+  readonly #folder: string
+  readonly #url: string
 
   private constructor(child: ChildProcess, folder: string, port: number) {
-    this.child = child
-    this.folder = folder
-    this.url = `http://127.0.0.1:${port}`
+    this.#child = child
+    this.#folder = folder
+    this.#url = `http://127.0.0.1:${port}`
   }
 
   /** Starts one that scrapes `target` every second with this token, and evaluates the rules as often. */
@@ -72,7 +72,7 @@ export class Prometheus {
 
   /** The samples of a query; throws what Prometheus finds wrong with it, and while it does not answer yet. */
   async query(text: string): Promise<{ metric: Record<string, string>; value: number }[]> {
-    const { data } = await this.ask<{ result: { metric: Record<string, string>; value: [number, string] }[] }>(
+    const { data } = await this.#ask<{ result: { metric: Record<string, string>; value: [number, string] }[] }>(
       `/api/v1/query?query=${encodeURIComponent(text)}`
     )
     return data.result.map(({ metric, value }) => ({ metric, value: Number(value[1]) }))
@@ -80,21 +80,21 @@ export class Prometheus {
 
   /** The rules with their state. */
   async rules(): Promise<{ name: string; state: string; health: string; lastError?: string }[]> {
-    const { data } = await this.ask<{ groups: { rules: { name: string; state: string; health: string }[] }[] }>(
+    const { data } = await this.#ask<{ groups: { rules: { name: string; state: string; health: string }[] }[] }>(
       '/api/v1/rules'
     )
     return data.groups.flatMap((group) => group.rules)
   }
 
   async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.child.once('close', resolve))
-    this.child.kill('SIGKILL')
+    const ended = new Promise((resolve) => this.#child.once('close', resolve))
+    this.#child.kill('SIGKILL')
     await ended
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  private async ask<T>(path: string): Promise<{ data: T }> {
-    const response = await fetch(this.url + path)
+  async #ask<T>(path: string): Promise<{ data: T }> {
+    const response = await fetch(this.#url + path)
     const body = (await response.json()) as { status: string; error?: string; data: T }
     if (body.status !== 'success') throw new Error(`${body.error}: ${decodeURIComponent(path)}`)
     return body

@@ -26,7 +26,7 @@ interface Document {
 /** A ring that fails every request as it is told to. */
 class FailingLab implements DoorLab {
   failure: FailureCode | 'throws' = 'conflict'
-  private readonly paper = new FakeLab()
+  readonly #paper = new FakeLab()
 
   async handle<C extends CommandName>(): Promise<Reply<C>> {
     if (this.failure === 'throws') throw new Error('lab is made of paper')
@@ -34,7 +34,7 @@ class FailingLab implements DoorLab {
   }
 
   subscribe(listener: (update: Update) => void): () => void {
-    return this.paper.subscribe(listener)
+    return this.#paper.subscribe(listener)
   }
 }
 

@@ -22,24 +22,24 @@ interface Frame {
 /** Frames as the browser draws them, from now on until `stop`. */
 class Film {
   readonly frames: Frame[] = []
-  private readonly session: CDPSession
+  readonly #session: CDPSession
 
   private constructor(session: CDPSession) {
-    this.session = session
+    this.#session = session
   }
 
   static async begin(page: Page): Promise<Film> {
     const film = new Film(await page.context().newCDPSession(page))
-    film.session.on('Page.screencastFrame', ({ data, metadata, sessionId }) => {
+    film.#session.on('Page.screencastFrame', ({ data, metadata, sessionId }) => {
       film.frames.push({ atMs: (metadata.timestamp ?? 0) * 1000, png: Buffer.from(data, 'base64') })
-      void film.session.send('Page.screencastFrameAck', { sessionId })
+      void film.#session.send('Page.screencastFrameAck', { sessionId })
     })
-    await film.session.send('Page.startScreencast', { format: 'png', everyNthFrame: 2 })
+    await film.#session.send('Page.startScreencast', { format: 'png', everyNthFrame: 2 })
     return film
   }
 
   async stop(): Promise<Frame[]> {
-    await this.session.send('Page.stopScreencast')
+    await this.#session.send('Page.stopScreencast')
     return this.frames
   }
 }

@@ -22,17 +22,17 @@ export async function enterLab(link: string, origin: string): Promise<LabSession
 
 /** Asks a lab over its WebSocket, as any window does. */
 export class LabClient {
-  private readonly socket: WebSocket
-  private readonly waiting = new Map<number, (reply: Reply) => void>()
-  private last = 0
+  readonly #socket: WebSocket
+  readonly #waiting = new Map<number, (reply: Reply) => void>()
+  #last = 0
 
   private constructor(socket: WebSocket) {
-    this.socket = socket
+    this.#socket = socket
     socket.on('message', (data) => {
       const frame = JSON.parse(String(data)) as SocketToWindow
       if (frame.t === 'update') return socket.send(JSON.stringify({ t: 'ack', n: frame.n }))
-      this.waiting.get(frame.id)?.(frame.reply)
-      this.waiting.delete(frame.id)
+      this.#waiting.get(frame.id)?.(frame.reply)
+      this.#waiting.delete(frame.id)
     })
   }
 
@@ -48,9 +48,9 @@ export class LabClient {
 
   /** The lab's reply, refusals included. */
   reply<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>> {
-    const id = ++this.last
-    this.socket.send(JSON.stringify({ t: 'call', id, command, request }))
-    return new Promise((resolve) => this.waiting.set(id, (reply) => resolve(reply as Reply<C>)))
+    const id = ++this.#last
+    this.#socket.send(JSON.stringify({ t: 'call', id, command, request }))
+    return new Promise((resolve) => this.#waiting.set(id, (reply) => resolve(reply as Reply<C>)))
   }
 
   /** What the lab answers; throws when it refuses. */
@@ -61,6 +61,6 @@ export class LabClient {
   }
 
   close(): void {
-    this.socket.close()
+    this.#socket.close()
   }
 }

@@ -83,10 +83,10 @@ const NO_CHANGES = {
 const TOLD: ReadonlySet<string> = new Set(['node-state', 'transfer', 'keys-put'])
 
 class Steady {
-  private readonly ids: readonly string[]
+  readonly #ids: readonly string[]
 
   constructor(ids: readonly string[]) {
-    this.ids = ids
+    this.#ids = ids
   }
 
   update(update: Update): Update {
@@ -98,7 +98,7 @@ class Steady {
           ...state,
           atMs: AT_MS,
           startedAt: 0,
-          nodes: state.nodes.map((node) => this.node(node)),
+          nodes: state.nodes.map((node) => this.#node(node)),
           transfers: state.transfers.map(transfer),
           tasks: [],
           health: health(state.health)
@@ -108,7 +108,7 @@ class Steady {
     return {
       ...update,
       atMs: AT_MS,
-      nodes: update.nodes.map((node) => this.node(node)),
+      nodes: update.nodes.map((node) => this.#node(node)),
       transfers: update.transfers.map(transfer),
       tasks: [],
       events: update.events.flatMap((event): Recorded[] => {
@@ -126,12 +126,12 @@ class Steady {
     if ('events' in value) return { ...frame, reply: { ok: true, value: { ...value, events: [] } } }
     if ('path' in value) return { ...frame, reply: { ok: true, value: lookup(value as LookupView) } }
     if ('recentRpcs' in value)
-      return { ...frame, reply: { ok: true, value: { ...value, view: this.node((value as NodeDetail).view) } } }
+      return { ...frame, reply: { ok: true, value: { ...value, view: this.#node((value as NodeDetail).view) } } }
     return frame
   }
 
-  private node(node: NodeView): NodeView {
-    const port = 50_000 + (this.ids.indexOf(node.id) + 1)
+  #node(node: NodeView): NodeView {
+    const port = 50_000 + (this.#ids.indexOf(node.id) + 1)
     return {
       ...node,
       port,

@@ -14,76 +14,76 @@ export interface FeedSink {
  * sink is congested) the feed lets go of the lab, and when the window has caught up it begins again with a `state`.
  */
 export class Feed {
-  private readonly lab: DoorLab
-  private readonly sink: FeedSink
-  private unsubscribe: (() => void) | null = null
-  private sent = 0
-  private acknowledged = 0
-  private isStopped = false
+  readonly #lab: DoorLab
+  readonly #sink: FeedSink
+  #unsubscribe: (() => void) | null = null
+  #sent = 0
+  #acknowledged = 0
+  #isStopped = false
 
   constructor(lab: DoorLab, sink: FeedSink) {
-    this.lab = lab
-    this.sink = sink
+    this.#lab = lab
+    this.#sink = sink
   }
 
   /** Whether updates are held back until the window has caught up. */
   get isBehind(): boolean {
-    return this.unsubscribe === null && !this.isStopped
+    return this.#unsubscribe === null && !this.#isStopped
   }
 
   /** Begins, or begins again: the next update is a `state`. A window that is behind gets it when it has caught up. */
   restart(): void {
-    this.letGo()
-    if (!this.isStopped && !this.mustWait()) this.listen()
+    this.#letGo()
+    if (!this.#isStopped && !this.#mustWait()) this.#listen()
   }
 
   /** The window has taken in the update of this number. */
   acknowledge(n: number): void {
-    if (!Number.isSafeInteger(n) || n <= this.acknowledged || n > this.sent) return
-    this.acknowledged = n
+    if (!Number.isSafeInteger(n) || n <= this.#acknowledged || n > this.#sent) return
+    this.#acknowledged = n
     this.drained()
   }
 
   /** The sink may have room again. */
   drained(): void {
-    if (this.isBehind && this.sent - this.acknowledged <= MAX_UPDATES_AHEAD / 2 && !this.sink.isCongested())
-      this.listen()
+    if (this.isBehind && this.#sent - this.#acknowledged <= MAX_UPDATES_AHEAD / 2 && !this.#sink.isCongested())
+      this.#listen()
   }
 
   stop(): void {
-    this.isStopped = true
-    this.letGo()
+    this.#isStopped = true
+    this.#letGo()
   }
 
-  private listen(): void {
+  #listen(): void {
     // The lab may call back before subscribe returns, and once more after letting go.
     let isCurrent = true
     let end: (() => void) | null = null
-    this.unsubscribe = () => {
+    this.#unsubscribe = () => {
       isCurrent = false
       end?.()
     }
-    end = this.lab.subscribe((update) => {
-      if (isCurrent) this.deliver(update)
+    end = this.#lab.subscribe((update) => {
+      if (isCurrent) this.#deliver(update)
     })
     if (!isCurrent) end()
   }
 
-  private deliver(update: Update): void {
-    if (this.mustWait()) {
-      this.letGo()
+  #deliver(update: Update): void {
+    if (this.#mustWait()) {
+      this.#letGo()
       return
     }
-    this.sent++
-    this.sink.send({ t: 'update', n: this.sent, update })
+    this.#sent++
+    this.#sink.send({ t: 'update', n: this.#sent, update })
   }
 
-  private mustWait(): boolean {
-    return this.sent - this.acknowledged >= MAX_UPDATES_AHEAD || this.sink.isCongested()
+  #mustWait(): boolean {
+    return this.#sent - this.#acknowledged >= MAX_UPDATES_AHEAD || this.#sink.isCongested()
   }
 
-  private letGo(): void {
-    this.unsubscribe?.()
-    this.unsubscribe = null
+  #letGo(): void {
+    this.#unsubscribe?.()
+    this.#unsubscribe = null
   }
 }

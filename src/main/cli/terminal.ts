@@ -94,25 +94,25 @@ export function remark(text: string): void {
 
 /** A line that says how far long work has come; it is shown on a terminal only, and gone when the work ends. */
 export class Progress {
-  private readonly stream: Terminal
-  private shown = false
+  readonly #stream: Terminal
+  #shown = false
 
   constructor(stream: Terminal = process.stderr) {
-    this.stream = stream
+    this.#stream = stream
   }
 
   show(text: string): void {
-    if (this.stream.isTTY !== true) return
-    if (!this.shown) endStanding?.()
-    this.shown = true
+    if (this.#stream.isTTY !== true) return
+    if (!this.#shown) endStanding?.()
+    this.#shown = true
     endStanding = () => this.end()
-    this.stream.write(`\r\u001b[K${oneLine(text).slice(0, (this.stream.columns ?? 80) - 1)}`)
+    this.#stream.write(`\r\u001b[K${oneLine(text).slice(0, (this.#stream.columns ?? 80) - 1)}`)
   }
 
   end(): void {
-    if (!this.shown) return
-    this.shown = false
+    if (!this.#shown) return
+    this.#shown = false
     endStanding = null
-    this.stream.write('\r\u001b[K')
+    this.#stream.write('\r\u001b[K')
   }
 }

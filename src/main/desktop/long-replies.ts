@@ -15,21 +15,21 @@ const LONG: ReadonlySet<unknown> = new Set<CommandName>([
 const PART_CHARS = 1024 * 1024
 
 export class LongReplies {
-  private readonly unread = new Map<number, AsyncGenerator<string>>()
-  private count = 0
+  readonly #unread = new Map<number, AsyncGenerator<string>>()
+  #count = 0
 
   /** What travels in place of the reply to a command. */
   of(command: unknown, reply: Reply): Reply | LongReply {
     if (!LONG.has(command)) return reply
-    this.unread.set(++this.count, partsOf(reply))
-    return { parts: this.count }
+    this.#unread.set(++this.#count, partsOf(reply))
+    return { parts: this.#count }
   }
 
   /** The next part of a reply, null when there is none. */
   async next(parts: unknown): Promise<string | null> {
-    const next = await this.unread.get(parts as number)?.next()
+    const next = await this.#unread.get(parts as number)?.next()
     if (next?.done === false) return next.value
-    this.unread.delete(parts as number)
+    this.#unread.delete(parts as number)
     return null
   }
 }

@@ -11,39 +11,39 @@ const MOST_WAITING = 100
 
 /** Keeps them until the window asks for the next one. */
 export class OpenedFiles {
-  private readonly waiting: (OpenedFile | OpenedLink)[] = []
-  private deliver: ((opened: OpenedFile | OpenedLink | null) => void) | null = null
+  readonly #waiting: (OpenedFile | OpenedLink)[] = []
+  #deliver: ((opened: OpenedFile | OpenedLink | null) => void) | null = null
 
   /** Reads a file for the window; one that cannot be read arrives with the reason. */
   async open(path: string): Promise<void> {
-    this.pass(await readOpened(path))
+    this.#pass(await readOpened(path))
   }
 
   /** Hands a link to the window, which knows what it names; one that cannot be a link of ours arrives as an error. */
   follow(link: string): void {
     const name = `${link.slice(0, 60)}${link.length > 60 ? '…' : ''}`
-    if (!isLink(link)) this.pass({ name, error: `scheme is not ${LINK_SCHEME}` })
+    if (!isLink(link)) this.#pass({ name, error: `scheme is not ${LINK_SCHEME}` })
     else if (link.length > MAX_LINK_CHARS)
-      this.pass({ name, error: `link is too long: ${link.length} characters (limit ${MAX_LINK_CHARS})` })
-    else this.pass({ link })
+      this.#pass({ name, error: `link is too long: ${link.length} characters (limit ${MAX_LINK_CHARS})` })
+    else this.#pass({ link })
   }
 
   /** The next one, once there is one. A later call takes the place of an earlier one, whose page may be gone. */
   next(): Promise<OpenedFile | OpenedLink | null> {
-    this.deliver?.(null)
+    this.#deliver?.(null)
     return new Promise((resolve) => {
-      this.deliver = resolve
-      this.pass()
+      this.#deliver = resolve
+      this.#pass()
     })
   }
 
-  private pass(more?: OpenedFile | OpenedLink): void {
-    if (more !== undefined && this.waiting.length < MOST_WAITING) this.waiting.push(more)
-    if (this.deliver === null) return
-    const opened = this.waiting.shift()
+  #pass(more?: OpenedFile | OpenedLink): void {
+    if (more !== undefined && this.#waiting.length < MOST_WAITING) this.#waiting.push(more)
+    if (this.#deliver === null) return
+    const opened = this.#waiting.shift()
     if (opened === undefined) return
-    this.deliver(opened)
-    this.deliver = null
+    this.#deliver(opened)
+    this.#deliver = null
   }
 }
 

@@ -13,29 +13,29 @@ interface Held {
 }
 
 export class Standstill {
-  private readonly now: () => number
-  private readonly traces = new Newest<number, Held>(REMEMBERED)
+  readonly #now: () => number
+  readonly #traces = new Newest<number, Held>(REMEMBERED)
 
   constructor(now: () => number) {
-    this.now = now
+    this.#now = now
   }
 
   begin(trace: number): void {
-    const held = this.traces.get(trace) ?? { count: 0, sinceMs: 0, beforeMs: 0 }
-    if (held.count++ === 0) held.sinceMs = this.now()
-    this.traces.set(trace, held)
+    const held = this.#traces.get(trace) ?? { count: 0, sinceMs: 0, beforeMs: 0 }
+    if (held.count++ === 0) held.sinceMs = this.#now()
+    this.#traces.set(trace, held)
   }
 
   end(trace: number): void {
-    const held = this.traces.get(trace)
+    const held = this.#traces.get(trace)
     if (held === undefined || --held.count > 0) return
-    held.beforeMs += this.now() - held.sinceMs
+    held.beforeMs += this.#now() - held.sinceMs
   }
 
   /** So far, ms. */
   heldMs(trace: number): number {
-    const held = this.traces.get(trace)
+    const held = this.#traces.get(trace)
     if (held === undefined) return 0
-    return held.beforeMs + (held.count > 0 ? this.now() - held.sinceMs : 0)
+    return held.beforeMs + (held.count > 0 ? this.#now() - held.sinceMs : 0)
   }
 }

@@ -5,41 +5,41 @@ import type { FaultTable } from './table'
 
 /** The clock of one node: `clock`, with the node's own error, and standing still while the node does. */
 export class NodeClock implements Clock {
-  private readonly clock: Clock
-  private readonly faults: FaultTable
-  private readonly id: Id
+  readonly #clock: Clock
+  readonly #faults: FaultTable
+  readonly #id: Id
 
   constructor(clock: Clock, faults: FaultTable, id: Id) {
-    this.clock = clock
-    this.faults = faults
-    this.id = id
+    this.#clock = clock
+    this.#faults = faults
+    this.#id = id
   }
 
   now(): number {
-    return this.clock.now()
+    return this.#clock.now()
   }
 
   wall(): number {
-    const wall = this.clock.wall()
-    if (this.faults.quiet) return wall
-    const error = this.faults.clockOf(this.id)
+    const wall = this.#clock.wall()
+    if (this.#faults.quiet) return wall
+    const error = this.#faults.clockOf(this.#id)
     return error === null ? wall : Math.floor(wall + error.offsetMs + error.gainedMs)
   }
 
   schedule(delayMs: number, task: () => void): Cancel {
-    return this.gated(task, (run) => this.clock.schedule(delayMs, run))
+    return this.#gated(task, (run) => this.#clock.schedule(delayMs, run))
   }
 
   deadline(delayMs: number, task: () => void): Cancel {
-    return this.gated(task, (run) => this.clock.deadline(delayMs, run))
+    return this.#gated(task, (run) => this.#clock.deadline(delayMs, run))
   }
 
-  private gated(task: () => void, arm: (run: () => void) => Cancel): Cancel {
+  #gated(task: () => void, arm: (run: () => void) => Cancel): Cancel {
     let isOver = false
     const run = (): void => {
       if (isOver) return
-      if (this.faults.quiet || !this.faults.isPaused(this.id)) return task()
-      this.faults.whenGoing(this.id, run)
+      if (this.#faults.quiet || !this.#faults.isPaused(this.#id)) return task()
+      this.#faults.whenGoing(this.#id, run)
     }
     const cancel = arm(run)
     return () => {

@@ -74,144 +74,145 @@ interface CallOptions<M extends string> {
 
 /** One call, from its request's way there to its answer's way back. */
 class FaultyCall<M extends Method> {
-  private readonly transport: Transport
-  private readonly options: FaultyOptions
-  private readonly late: (peer: NodeRef, tookMs: number) => void
-  private readonly broken: (to: NodeRef) => ChordError
-  private readonly to: NodeRef
-  private readonly method: M
-  private readonly timeoutMs: number
-  private readonly trace: CallTrace | undefined
-  private readonly startedMs: number
+  readonly #transport: Transport
+  readonly #options: FaultyOptions
+  readonly #late: (peer: NodeRef, tookMs: number) => void
+  readonly #broken: (to: NodeRef) => ChordError
+  readonly #to: NodeRef
+  readonly #method: M
+  readonly #timeoutMs: number
+  readonly #trace: CallTrace | undefined
+  readonly #startedMs: number
   /** Put off by as long as messages of its trace are held, this one or what others ask for its sake. */
-  private deadlineMs: number
+  #deadlineMs: number
 
   constructor(
     transport: Transport,
     options: FaultyOptions,
     { late, broken, to, method, timeoutMs, trace }: CallOptions<M> & { late: (peer: NodeRef, tookMs: number) => void }
   ) {
-    this.transport = transport
-    this.options = options
-    this.late = late
-    this.broken = broken
-    this.to = to
-    this.method = method
-    this.timeoutMs = timeoutMs
-    this.trace = trace
-    this.startedMs = options.clock.now()
-    this.deadlineMs = this.startedMs + timeoutMs - this.heldMs()
+    this.#transport = transport
+    this.#options = options
+    this.#late = late
+    this.#broken = broken
+    this.#to = to
+    this.#method = method
+    this.#timeoutMs = timeoutMs
+    this.#trace = trace
+    this.#startedMs = options.clock.now()
+    this.#deadlineMs = this.#startedMs + timeoutMs - this.#heldMs()
   }
 
   async run(request: RequestOf<M>): Promise<ResponseOf<M>> {
-    const { self, faults, clock, emit } = this.options
-    const { to, method } = this
-    const message: Message = { from: self.id, to: to.id, method, isAnswer: false, fields: request, call: this.trace }
+    const { self, faults, clock, emit } = this.#options
+    const to = this.#to
+    const method = this.#method
+    const message: Message = { from: self.id, to: to.id, method, isAnswer: false, fields: request, call: this.#trace }
     let copies = 1
     const caught = faults.catch(message)
     if (caught !== null) {
-      const outcome = await this.held(message, true, ignore, caught.caughtBy)
-      if (outcome === 'drop') return this.lost()
+      const outcome = await this.#held(message, true, ignore, caught.caughtBy)
+      if (outcome === 'drop') return this.#lost()
       if (outcome === 'duplicate') copies++
     }
     const fate = faults.fate(message)
     const { delayMs } = fate
     if (delayMs > 0)
-      emit({ type: 'rpc-started', from: self.id, to: to.id, method, latencyMs: delayMs, ...named(this.trace) })
-    if (fate.isLost) return this.lost()
-    if (fate.isBroken) throw this.broken(to)
+      emit({ type: 'rpc-started', from: self.id, to: to.id, method, latencyMs: delayMs, ...named(this.#trace) })
+    if (fate.isLost) return this.#lost()
+    if (fate.isBroken) throw this.#broken(to)
     if (fate.isDoubled) copies++
     if (fate.hold !== null) {
-      const outcome = await this.held(message, fate.hold.freeze, () => void this.askInVain(request))
-      if (outcome === 'drop') return this.lost()
+      const outcome = await this.#held(message, fate.hold.freeze, () => void this.#askInVain(request))
+      if (outcome === 'drop') return this.#lost()
       if (outcome === 'duplicate') copies++
     }
-    if (delayMs >= this.leftMs()) {
+    if (delayMs >= this.#leftMs()) {
       clock.deadline(delayMs, () => {
-        for (; copies > 0; copies--) void this.askInVain(request)
+        for (; copies > 0; copies--) void this.#askInVain(request)
       })
-      return this.lost()
+      return this.#lost()
     }
     await wait(clock, delayMs)
-    for (; copies > 1; copies--) void this.ask(request, Math.max(1, this.leftMs())).catch(ignore)
+    for (; copies > 1; copies--) void this.#ask(request, Math.max(1, this.#leftMs())).catch(ignore)
     let answer: ResponseOf<M>
     try {
-      answer = await this.answered(request)
+      answer = await this.#answered(request)
     } catch (cause) {
       // What a peer says of its own accord has a way to go as an answer does.
       const error = ChordError.from(cause)
       if (HERE.has(error.code)) throw error
-      await this.comeBack({ error: error.code, message: error.message })
+      await this.#comeBack({ error: error.code, message: error.message })
       throw error
     }
-    await this.comeBack(answer)
+    await this.#comeBack(answer)
     return answer
   }
 
   /** The peer is given more time where what it asks in its turn may be held: this side knows for how long that was. */
-  private answered(request: RequestOf<M>): Promise<ResponseOf<M>> {
-    const leftMs = Math.max(1, this.leftMs())
-    const { faults, clock } = this.options
-    if (!faults.freezes) return this.ask(request, leftMs)
+  #answered(request: RequestOf<M>): Promise<ResponseOf<M>> {
+    const leftMs = Math.max(1, this.#leftMs())
+    const { faults, clock } = this.#options
+    if (!faults.freezes) return this.#ask(request, leftMs)
     return new Promise((resolve, reject) => {
       const look = (): void => {
-        if (this.leftMs() > 0) cancel = clock.deadline(this.leftMs(), look)
-        else reject(timeout(this.method, this.to))
+        if (this.#leftMs() > 0) cancel = clock.deadline(this.#leftMs(), look)
+        else reject(timeout(this.#method, this.#to))
       }
       let cancel = clock.deadline(leftMs, look)
-      void this.ask(request, leftMs + STILL_MS)
+      void this.#ask(request, leftMs + STILL_MS)
         .then(resolve, reject)
         .finally(() => cancel())
     })
   }
 
-  private ask(request: RequestOf<M>, timeoutMs: number): Promise<ResponseOf<M>> {
-    return this.transport.call(this.to, this.method, request, timeoutMs, this.trace)
+  #ask(request: RequestOf<M>, timeoutMs: number): Promise<ResponseOf<M>> {
+    return this.#transport.call(this.#to, this.#method, request, timeoutMs, this.#trace)
   }
 
   /** Delivers a request for which nobody waits any more. Its answer still says how long answers take, unless it is lost. */
-  private async askInVain(request: RequestOf<M>): Promise<void> {
+  async #askInVain(request: RequestOf<M>): Promise<void> {
     try {
       // The peer cannot know: it has as much time as the request said when it left.
-      const { delayMs, isLost } = this.options.faults.fate(this.answerOf(await this.ask(request, this.timeoutMs)))
-      if (!isLost) this.arrivesLate(delayMs)
+      const { delayMs, isLost } = this.#options.faults.fate(this.#answerOf(await this.#ask(request, this.#timeoutMs)))
+      if (!isLost) this.#arrivesLate(delayMs)
     } catch {
       // Nobody is there to be told.
     }
   }
 
-  private async comeBack(answer: unknown): Promise<void> {
-    const { self, faults, clock } = this.options
-    const message = this.answerOf(answer)
+  async #comeBack(answer: unknown): Promise<void> {
+    const { self, faults, clock } = this.#options
+    const message = this.#answerOf(answer)
     const caught = faults.catch(message)
-    if (caught !== null && (await this.held(message, true, ignore, caught.caughtBy)) === 'drop') return this.lost()
+    if (caught !== null && (await this.#held(message, true, ignore, caught.caughtBy)) === 'drop') return this.#lost()
     const fate = faults.fate(message)
-    if (fate.isLost) return this.lost()
-    if (fate.isBroken) throw this.broken(this.to)
-    if (fate.hold !== null && (await this.held(message, fate.hold.freeze, ignore)) === 'drop') return this.lost()
-    if (fate.delayMs >= this.leftMs()) {
-      this.arrivesLate(fate.delayMs)
-      return this.lost()
+    if (fate.isLost) return this.#lost()
+    if (fate.isBroken) throw this.#broken(this.#to)
+    if (fate.hold !== null && (await this.#held(message, fate.hold.freeze, ignore)) === 'drop') return this.#lost()
+    if (fate.delayMs >= this.#leftMs()) {
+      this.#arrivesLate(fate.delayMs)
+      return this.#lost()
     }
     await wait(clock, fate.delayMs)
     if (faults.isPaused(self.id)) await going(faults, self)
   }
 
   /** Waits for what somebody decides. With its deadline running, the call may end before: `late` then does what is left to do. */
-  private async held(message: Message, freeze: boolean, late: () => void, caughtBy?: string): Promise<Outcome> {
-    const { faults, clock } = this.options
+  async #held(message: Message, freeze: boolean, late: () => void, caughtBy?: string): Promise<Outcome> {
+    const { faults, clock } = this.#options
     const sinceMs = clock.now()
     const decided = faults.tray.hold(message, freeze, caughtBy)
     if (freeze) {
       const outcome = await decided
-      if (this.trace === undefined) this.deadlineMs += clock.now() - sinceMs
+      if (this.#trace === undefined) this.#deadlineMs += clock.now() - sinceMs
       return outcome
     }
     let isOver = false
     const over = new Promise<never>((_, reject) => {
-      const cancel = clock.deadline(this.leftMs(), () => {
+      const cancel = clock.deadline(this.#leftMs(), () => {
         isOver = true
-        reject(timeout(this.method, this.to))
+        reject(timeout(this.#method, this.#to))
       })
       void decided.then(cancel)
     })
@@ -221,27 +222,34 @@ class FaultyCall<M extends Method> {
     return Promise.race([decided, over])
   }
 
-  private answerOf(fields: unknown): Message {
-    return { from: this.to.id, to: this.options.self.id, method: this.method, isAnswer: true, fields, call: this.trace }
+  #answerOf(fields: unknown): Message {
+    return {
+      from: this.#to.id,
+      to: this.#options.self.id,
+      method: this.#method,
+      isAnswer: true,
+      fields,
+      call: this.#trace
+    }
   }
 
-  private leftMs(): number {
-    return this.deadlineMs + this.heldMs() - this.options.clock.now()
+  #leftMs(): number {
+    return this.#deadlineMs + this.#heldMs() - this.#options.clock.now()
   }
 
-  private heldMs(): number {
-    return this.trace === undefined ? 0 : this.options.faults.tray.standstill.heldMs(this.trace.trace)
+  #heldMs(): number {
+    return this.#trace === undefined ? 0 : this.#options.faults.tray.standstill.heldMs(this.#trace.trace)
   }
 
   /** An answer that is not lost, only late, still says how long answers take. */
-  private arrivesLate(inMs: number): void {
-    if (!PROMPT_METHODS.has(this.method)) return
-    const { clock } = this.options
-    clock.deadline(inMs, () => this.late(this.to, clock.now() - this.startedMs))
+  #arrivesLate(inMs: number): void {
+    if (!PROMPT_METHODS.has(this.#method)) return
+    const { clock } = this.#options
+    clock.deadline(inMs, () => this.#late(this.#to, clock.now() - this.#startedMs))
   }
 
-  private lost(): Promise<never> {
-    return lost(this.options.clock, this.to, this.method, this.leftMs())
+  #lost(): Promise<never> {
+    return lost(this.#options.clock, this.#to, this.#method, this.#leftMs())
   }
 }
 

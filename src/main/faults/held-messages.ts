@@ -17,11 +17,11 @@ interface Held {
 }
 
 export class Tray {
-  private readonly clock: Pick<Clock, 'now' | 'deadline'>
-  private readonly all = new Map<string, Held>()
-  private count = 0
-  private added = new Map<string, HeldView>()
-  private gone: string[] = []
+  readonly #clock: Pick<Clock, 'now' | 'deadline'>
+  readonly #all = new Map<string, Held>()
+  #count = 0
+  #added = new Map<string, HeldView>()
+  #gone: string[] = []
   /** Told when there are changes to be taken. */
   onChange: () => void = () => undefined
   /** Lab time at the zero of the clock, ms: what views are stamped by. */
@@ -29,101 +29,101 @@ export class Tray {
 
   /** What waits as long as messages are held, here or in another thread of the ring. */
   readonly standstill: Standstill
-  private elsewhere: ReadonlySet<number> = new Set()
+  #elsewhere: ReadonlySet<number> = new Set()
 
   constructor(clock: Pick<Clock, 'now' | 'deadline'>) {
-    this.clock = clock
+    this.#clock = clock
     this.standstill = new Standstill(() => clock.now())
   }
 
   /** Messages of these traces are held somewhere, and whoever waits for them waits on. */
   standStill(traces: readonly number[]): void {
     const now = new Set(traces)
-    for (const trace of now) if (!this.elsewhere.has(trace)) this.standstill.begin(trace)
-    for (const trace of this.elsewhere) if (!now.has(trace)) this.standstill.end(trace)
-    this.elsewhere = now
+    for (const trace of now) if (!this.#elsewhere.has(trace)) this.standstill.begin(trace)
+    for (const trace of this.#elsewhere) if (!now.has(trace)) this.standstill.end(trace)
+    this.#elsewhere = now
   }
 
   /** Resolves to what somebody decided; at once to `deliver` when the tray is full. */
   hold(message: Message, frozen: boolean, caughtBy: string | null = null): Promise<Outcome> {
-    if (this.all.size >= MAX_HELD) return Promise.resolve('deliver')
-    const held = `h${++this.count}`
+    if (this.#all.size >= MAX_HELD) return Promise.resolve('deliver')
+    const held = `h${++this.#count}`
     const { from, to, method, isAnswer, fields, call } = message
     const trace = call === undefined ? null : { trace: call.trace, kind: traceKindOf(call.kind) }
-    const sinceMs = this.clock.now() + this.zeroMs
+    const sinceMs = this.#clock.now() + this.zeroMs
     const shown = fieldsOf(fields)
     const deliverAtMs = null
     const view = { held, from, to, method, isAnswer, trace, fields: shown, sinceMs, frozen, caughtBy, deliverAtMs }
     if (frozen && trace !== null) this.standstill.begin(trace.trace)
     return new Promise((release) => {
-      this.all.set(held, { view, release })
-      this.changed(view)
+      this.#all.set(held, { view, release })
+      this.#changed(view)
     })
   }
 
   get views(): HeldView[] {
-    return [...this.all.values()].map(({ view }) => view)
+    return [...this.#all.values()].map(({ view }) => view)
   }
 
   has(held: string): boolean {
-    return this.all.has(held)
+    return this.#all.has(held)
   }
 
   /** Decides over messages in this order. Those that are gone already are left out; returns how many were there. */
   decide(names: readonly string[], decision: Decision, ms = 0): number {
     let decided = 0
     for (const name of names) {
-      const held = this.all.get(name)
+      const held = this.#all.get(name)
       if (held === undefined) continue
       decided++
-      if (decision !== 'delay') this.release(name, held, decision)
-      else this.later(name, held, ms)
+      if (decision !== 'delay') this.#release(name, held, decision)
+      else this.#later(name, held, ms)
     }
     return decided
   }
 
   /** A node is gone: what it sent and what it was to get is nobody's any more. */
   forget(node: Id): void {
-    for (const [name, held] of this.all)
-      if (held.view.from === node || held.view.to === node) this.release(name, held, 'deliver')
+    for (const [name, held] of this.#all)
+      if (held.view.from === node || held.view.to === node) this.#release(name, held, 'deliver')
   }
 
   /** Lets everything go its way. */
   releaseAll(): void {
-    for (const [name, held] of this.all) this.release(name, held, 'deliver')
+    for (const [name, held] of this.#all) this.#release(name, held, 'deliver')
   }
 
   /** What changed since the last call, or undefined. */
   takeChanges(): HeldChange | undefined {
-    if (this.added.size === 0 && this.gone.length === 0) return undefined
-    const changes = { added: [...this.added.values()], gone: this.gone }
-    this.added = new Map()
-    this.gone = []
+    if (this.#added.size === 0 && this.#gone.length === 0) return undefined
+    const changes = { added: [...this.#added.values()], gone: this.#gone }
+    this.#added = new Map()
+    this.#gone = []
     return changes
   }
 
-  private later(name: string, held: Held, ms: number): void {
-    const deliverAtMs = this.clock.now() + this.zeroMs + ms
+  #later(name: string, held: Held, ms: number): void {
+    const deliverAtMs = this.#clock.now() + this.zeroMs + ms
     const view = { ...held.view, deliverAtMs }
-    this.all.set(name, { ...held, view })
-    this.changed(view)
-    this.clock.deadline(ms, () => {
-      const now = this.all.get(name)
-      if (now?.view.deliverAtMs === deliverAtMs) this.release(name, now, 'deliver')
+    this.#all.set(name, { ...held, view })
+    this.#changed(view)
+    this.#clock.deadline(ms, () => {
+      const now = this.#all.get(name)
+      if (now?.view.deliverAtMs === deliverAtMs) this.#release(name, now, 'deliver')
     })
   }
 
-  private release(name: string, { view, release }: Held, outcome: Outcome): void {
+  #release(name: string, { view, release }: Held, outcome: Outcome): void {
     if (view.frozen && view.trace !== null) this.standstill.end(view.trace.trace)
-    this.all.delete(name)
-    this.added.delete(name)
-    this.gone.push(name)
+    this.#all.delete(name)
+    this.#added.delete(name)
+    this.#gone.push(name)
     this.onChange()
     release(outcome)
   }
 
-  private changed(view: HeldView): void {
-    this.added.set(view.held, view)
+  #changed(view: HeldView): void {
+    this.#added.set(view.held, view)
     this.onChange()
   }
 }

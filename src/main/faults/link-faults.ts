@@ -33,10 +33,10 @@ type RuleOfKind<K extends Kind> = LinkRule & { what: OfKind<K> }
 export class Way {
   readonly isClear: boolean
   /** Rules by kind, the one that holds first. */
-  private readonly rules = new Map<Kind, LinkRule[]>()
-  private readonly from: Id
-  private readonly to: Id
-  private readonly spent: (fault: string, message: Message) => void
+  readonly #rules = new Map<Kind, LinkRule[]>()
+  readonly #from: Id
+  readonly #to: Id
+  readonly #spent: (fault: string, message: Message) => void
 
   /** `rules` are those of the whole table, oldest first; `spent` is told of a hold that takes no message any more. */
   constructor(
@@ -45,13 +45,13 @@ export class Way {
     rules: readonly LinkRule[],
     spent: (fault: string, message: Message) => void = () => undefined
   ) {
-    this.from = from
-    this.to = to
-    this.spent = spent
+    this.#from = from
+    this.#to = to
+    this.#spent = spent
     const fitting = bySpecificity(rules.filter((rule) => rule.fits(from, to)))
     for (const rule of fitting) {
-      const same = this.rules.get(rule.what.kind)
-      if (same === undefined) this.rules.set(rule.what.kind, [rule])
+      const same = this.#rules.get(rule.what.kind)
+      if (same === undefined) this.#rules.set(rule.what.kind, [rule])
       else same.push(rule)
     }
     this.isClear = fitting.length === 0
@@ -59,66 +59,62 @@ export class Way {
 
   /** What becomes of a message that is sent now. */
   fate(message: Message, nowMs: number): Fate {
-    if (this.one('cut', nowMs)?.met(true)) return LOST
+    if (this.#one('cut', nowMs)?.met(true)) return LOST
     const { isAnswer, method } = message
     const spared = isAnswer ? 'requests' : 'answers'
-    const drop = this.one('drop', nowMs, ({ what }) => what !== spared)
-    if (drop !== null && this.chance(drop, drop.what.percent)) return LOST
-    const end = method !== 'probe' ? this.one('reset', nowMs) : isAnswer ? null : this.one('refuse', nowMs)
-    if (end !== null && this.chance(end, end.what.percent)) return BROKEN
-    const duplicate = this.one('duplicate', nowMs)
+    const drop = this.#one('drop', nowMs, ({ what }) => what !== spared)
+    if (drop !== null && this.#chance(drop, drop.what.percent)) return LOST
+    const end = method !== 'probe' ? this.#one('reset', nowMs) : isAnswer ? null : this.#one('refuse', nowMs)
+    if (end !== null && this.#chance(end, end.what.percent)) return BROKEN
+    const duplicate = this.#one('duplicate', nowMs)
     return {
       isLost: false,
       isBroken: false,
-      delayMs: this.delayMs(message, nowMs),
-      isDoubled: duplicate !== null && this.chance(duplicate, duplicate.what.percent),
-      hold: this.hold(message, nowMs)
+      delayMs: this.#delayMs(message, nowMs),
+      isDoubled: duplicate !== null && this.#chance(duplicate, duplicate.what.percent),
+      hold: this.#hold(message, nowMs)
     }
   }
 
-  private delayMs(message: Message, nowMs: number): number {
+  #delayMs(message: Message, nowMs: number): number {
     let delayMs = 0
-    const delay = this.one('delay', nowMs)
-    if (delay?.met(true)) delayMs += delay.what.jitterMs === 0 ? delay.what.ms : drawn(delay.what, this.random(delay))
-    const reorder = this.one('reorder', nowMs)
-    if (reorder !== null && this.chance(reorder, reorder.what.percent))
-      delayMs += reorder.what.ms * this.random(reorder).next()
-    const wire = this.one('bandwidth', nowMs)
+    const delay = this.#one('delay', nowMs)
+    if (delay?.met(true)) delayMs += delay.what.jitterMs === 0 ? delay.what.ms : drawn(delay.what, this.#random(delay))
+    const reorder = this.#one('reorder', nowMs)
+    if (reorder !== null && this.#chance(reorder, reorder.what.percent))
+      delayMs += reorder.what.ms * this.#random(reorder).next()
+    const wire = this.#one('bandwidth', nowMs)
     if (wire === null) return delayMs
     wire.met(true)
-    const kept = wire.keptOf(this.from, this.to)
+    const kept = wire.keptOf(this.#from, this.#to)
     kept.freeAtMs = Math.max(nowMs, kept.freeAtMs) + (bytesOf(message.fields) / wire.what.bytesPerSecond) * 1000
     return delayMs + kept.freeAtMs - nowMs
   }
 
-  private hold(message: Message, nowMs: number): OfKind<'hold'> | null {
+  #hold(message: Message, nowMs: number): OfKind<'hold'> | null {
     // A connection that is tried is nobody's message.
     if (message.method === 'probe') return null
-    for (const rule of this.rules.get('hold') ?? []) {
+    for (const rule of this.#rules.get('hold') ?? []) {
       const what = rule.what as OfKind<'hold'>
       if (rule.left <= 0 || !rule.isOn(nowMs) || !rule.met(wants(what, message))) continue
       rule.left--
-      if (rule.left === 0) this.spent(rule.fault, message)
+      if (rule.left === 0) this.#spent(rule.fault, message)
       return what
     }
     return null
   }
 
-  private one<K extends Kind>(
-    kind: K,
-    nowMs: number,
-    suits: (what: OfKind<K>) => boolean = () => true
-  ): RuleOfKind<K> | null {
-    const rules = this.rules.get(kind) as RuleOfKind<K>[] | undefined
+  #one<K extends Kind>(kind: K, nowMs: number, suits: (what: OfKind<K>) => boolean = () => true): RuleOfKind<K> | null {
+    const rules = this.#rules.get(kind) as RuleOfKind<K>[] | undefined
     return rules?.find((rule) => rule.isOn(nowMs) && suits(rule.what)) ?? null
   }
 
-  private chance(rule: LinkRule, percent: number): boolean {
-    return rule.met(this.random(rule).chance(percent / 100))
+  #chance(rule: LinkRule, percent: number): boolean {
+    return rule.met(this.#random(rule).chance(percent / 100))
   }
 
-  private random(rule: LinkRule): SeededRandom {
-    return rule.keptOf(this.from, this.to).random
+  #random(rule: LinkRule): SeededRandom {
+    return rule.keptOf(this.#from, this.#to).random
   }
 }
 

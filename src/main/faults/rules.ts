@@ -15,15 +15,15 @@ export interface ActiveFault {
 class End {
   /** How closely it names whom it concerns: everybody, several, one. */
   readonly closeness: number
-  private readonly ids: ReadonlySet<Id> | null
+  readonly #ids: ReadonlySet<Id> | null
 
   constructor(names: FaultEnd) {
-    this.ids = names === null ? null : new Set(namesOf(names))
-    this.closeness = this.ids === null ? 0 : this.ids.size === 1 ? 2 : 1
+    this.#ids = names === null ? null : new Set(namesOf(names))
+    this.closeness = this.#ids === null ? 0 : this.#ids.size === 1 ? 2 : 1
   }
 
   has(id: Id): boolean {
-    return this.ids === null || this.ids.has(id)
+    return this.#ids === null || this.#ids.has(id)
   }
 }
 
@@ -31,32 +31,32 @@ class End {
 abstract class Rule<F extends Fault> {
   readonly fault: string
   readonly what: F
-  private readonly flap: ActiveFault['flap']
-  private readonly sinceMs: number
+  readonly #flap: ActiveFault['flap']
+  readonly #sinceMs: number
 
   constructor({ fault, flap }: ActiveFault, what: F, nowMs: number) {
     this.fault = fault
     this.what = what
-    this.flap = flap
-    this.sinceMs = nowMs
+    this.#flap = flap
+    this.#sinceMs = nowMs
   }
 
   isOn(nowMs: number): boolean {
-    if (this.flap === null) return true
-    const { onMs, offMs } = this.flap
-    return (nowMs - this.sinceMs) % (onMs + offMs) < onMs
+    if (this.#flap === null) return true
+    const { onMs, offMs } = this.#flap
+    return (nowMs - this.#sinceMs) % (onMs + offMs) < onMs
   }
 
   /** How long it has been there, ms. */
   agedMs(nowMs: number): number {
-    return nowMs - this.sinceMs
+    return nowMs - this.#sinceMs
   }
 
   /** How long it stays on or off, ms; Infinity for one that does not flap. */
   turnsInMs(nowMs: number): number {
-    if (this.flap === null) return Infinity
-    const { onMs, offMs } = this.flap
-    const phaseMs = (nowMs - this.sinceMs) % (onMs + offMs)
+    if (this.#flap === null) return Infinity
+    const { onMs, offMs } = this.#flap
+    const phaseMs = (nowMs - this.#sinceMs) % (onMs + offMs)
     return (phaseMs < onMs ? onMs : onMs + offMs) - phaseMs
   }
 }
@@ -71,47 +71,47 @@ export interface Kept {
 
 /** A rule for messages. */
 export class LinkRule extends Rule<LinkFault> {
-  private readonly from: End
-  private readonly to: End
-  private readonly seed: number
-  private readonly kept = new Map<Id, Map<Id, Kept>>()
+  readonly #from: End
+  readonly #to: End
+  readonly #seed: number
+  readonly #kept = new Map<Id, Map<Id, Kept>>()
   /** Messages that a hold still takes. */
   left: number
   /** Messages that it did something to, and all that met it, since somebody asked last. */
-  private touched = { messages: 0, of: 0 }
+  #touched = { messages: 0, of: 0 }
 
   constructor(active: ActiveFault, what: LinkFault, nowMs: number, seed: number) {
     super(active, what, nowMs)
-    this.seed = seed
-    this.from = new End(what.from)
-    this.to = new End(what.to)
+    this.#seed = seed
+    this.#from = new End(what.from)
+    this.#to = new End(what.to)
     this.left = what.kind === 'hold' ? (what.count ?? Infinity) : 0
   }
 
   /** A message met the rule. Gives `isTouched` back. */
   met(isTouched: boolean): boolean {
-    this.touched.of++
-    if (isTouched) this.touched.messages++
+    this.#touched.of++
+    if (isTouched) this.#touched.messages++
     return isTouched
   }
 
   takeTouched(): { messages: number; of: number } {
-    const { touched } = this
-    if (touched.of > 0) this.touched = { messages: 0, of: 0 }
+    const touched = this.#touched
+    if (touched.of > 0) this.#touched = { messages: 0, of: 0 }
     return touched
   }
 
   fits(from: Id, to: Id): boolean {
-    return this.from.has(from) && this.to.has(to)
+    return this.#from.has(from) && this.#to.has(to)
   }
 
   /** What the rule keeps of one way, for as long as the rule is there. */
   keptOf(from: Id, to: Id): Kept {
-    let row = this.kept.get(from)
-    if (row === undefined) this.kept.set(from, (row = new Map()))
+    let row = this.#kept.get(from)
+    if (row === undefined) this.#kept.set(from, (row = new Map()))
     let kept = row.get(to)
     if (kept === undefined) {
-      kept = { random: new SeededRandom(`${this.seed}/${this.what.kind}/${from}>${to}`), freeAtMs: 0 }
+      kept = { random: new SeededRandom(`${this.#seed}/${this.what.kind}/${from}>${to}`), freeAtMs: 0 }
       row.set(to, kept)
     }
     return kept
@@ -119,21 +119,21 @@ export class LinkRule extends Rule<LinkFault> {
 
   /** The sender counts before the receiver: a rule that names it is the more specific one. */
   get closeness(): number {
-    return this.from.closeness * 3 + this.to.closeness
+    return this.#from.closeness * 3 + this.#to.closeness
   }
 }
 
 /** A rule for nodes. */
 export class NodeRule extends Rule<NodeFault> {
-  private readonly ids: ReadonlySet<Id>
+  readonly #ids: ReadonlySet<Id>
 
   constructor(active: ActiveFault, what: NodeFault, nowMs: number) {
     super(active, what, nowMs)
-    this.ids = new Set(namesOf(what.nodes))
+    this.#ids = new Set(namesOf(what.nodes))
   }
 
   has(id: Id): boolean {
-    return this.ids.has(id)
+    return this.#ids.has(id)
   }
 }
 

@@ -56,83 +56,86 @@ export function serveClient(socket: WebSocket, context: ClientContext): void {
 
 /** One window: its updates, its commands, and never more for it in memory than the limits say. */
 class Client {
-  private readonly socket: WebSocket
-  private readonly context: ClientContext
-  private readonly feed: Feed
+  readonly #socket: WebSocket
+  readonly #context: ClientContext
+  readonly #feed: Feed
   /** This window's turn for a large reply. */
-  private readonly ownTurn = new Turns(1)
-  private readonly waitingForRoom: (() => void)[] = []
-  private calls = 0
+  readonly #ownTurn = new Turns(1)
+  readonly #waitingForRoom: (() => void)[] = []
+  #calls = 0
   /** A message in several frames is on its way: no other may come between them. */
-  private isInside = false
+  #isInside = false
   /** A window that has read nothing for so long is let go of. */
-  private readonly unread: Unread
+  readonly #unread: Unread
 
   constructor(socket: WebSocket, context: ClientContext) {
-    this.socket = socket
-    this.context = context
-    this.unread = new Unread(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
-    this.feed = new Feed(context.lab, { send: (message) => void this.send(message), isCongested: () => this.isFull })
+    this.#socket = socket
+    this.#context = context
+    this.#unread = new Unread(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
+    this.#feed = new Feed(context.lab, { send: (message) => void this.#send(message), isCongested: () => this.#isFull })
   }
 
   start(): void {
-    const { socket, feed } = this
+    const socket = this.#socket
+    const feed = this.#feed
     socket.on('message', (data, isBinary) => {
-      this.take(data, isBinary).catch((cause: unknown) => {
-        this.context.onFault(`window let go: ${cause instanceof Error ? cause.message : String(cause)}`)
+      this.#take(data, isBinary).catch((cause: unknown) => {
+        this.#context.onFault(`window let go: ${cause instanceof Error ? cause.message : String(cause)}`)
         socket.close(INTERNAL_ERROR, 'internal error')
       })
     })
     socket.on('close', () => {
-      this.unread.end()
+      this.#unread.end()
       feed.stop()
-      this.makeRoom()
+      this.#makeRoom()
     })
     // The close event follows; without a listener the error would end the process.
     socket.on('error', () => feed.stop())
     feed.restart()
   }
 
-  private get isFull(): boolean {
-    return this.isInside || this.socket.bufferedAmount > MAX_DOOR_BUFFER_BYTES
+  get #isFull(): boolean {
+    return this.#isInside || this.#socket.bufferedAmount > MAX_DOOR_BUFFER_BYTES
   }
 
-  private get isOpen(): boolean {
-    return this.socket.readyState === this.socket.OPEN
+  get #isOpen(): boolean {
+    return this.#socket.readyState === this.#socket.OPEN
   }
 
-  private async take(data: RawData, isBinary: boolean): Promise<void> {
-    const { socket, feed } = this
+  async #take(data: RawData, isBinary: boolean): Promise<void> {
+    const socket = this.#socket
+    const feed = this.#feed
     if (isBinary) return socket.close(UNSUPPORTED_DATA, 'frame is not text')
     const frame = parseFrame(String(data))
     if (frame.t === 'malformed') socket.close(POLICY_VIOLATION, closeReason(frame.reason))
     else if (frame.t === 'ack') feed.acknowledge(frame.n)
     else if (frame.t === 'resync') feed.restart()
-    else if (this.calls >= MAX_CALLS_PER_WINDOW)
-      socket.close(POLICY_VIOLATION, `too many commands at once: ${this.calls + 1}`)
+    else if (this.#calls >= MAX_CALLS_PER_WINDOW)
+      socket.close(POLICY_VIOLATION, `too many commands at once: ${this.#calls + 1}`)
     else {
-      this.calls++
+      this.#calls++
       try {
-        await (LARGE.has(frame.command) ? this.answerLarge(frame) : this.answer(frame))
+        await (LARGE.has(frame.command) ? this.#answerLarge(frame) : this.#answer(frame))
       } finally {
-        this.calls--
+        this.#calls--
       }
     }
   }
 
   /** A window that does not read gets no further answers: the next one waits for room. */
-  private async answer({ id, command, request }: CallFrame): Promise<void> {
-    const reply = await answer(this.context.lab, command, request)
-    while (this.isFull && this.isOpen) await this.room()
-    void (LONG.has(command) ? this.sendLong({ t: 'reply', id, reply }) : this.send({ t: 'reply', id, reply }))
+  async #answer({ id, command, request }: CallFrame): Promise<void> {
+    const reply = await answer(this.#context.lab, command, request)
+    while (this.#isFull && this.#isOpen) await this.#room()
+    void (LONG.has(command) ? this.#sendLong({ t: 'reply', id, reply }) : this.#send({ t: 'reply', id, reply }))
   }
 
   /** The turn ends when the window has the reply: large ones do not pile up, here or in all. */
-  private async answerLarge({ id, command, request }: CallFrame): Promise<void> {
-    const endOwn = await this.ownTurn.take()
-    const end = this.isOpen ? await this.context.turns.take() : () => {}
+  async #answerLarge({ id, command, request }: CallFrame): Promise<void> {
+    const endOwn = await this.#ownTurn.take()
+    const end = this.#isOpen ? await this.#context.turns.take() : () => {}
     try {
-      if (this.isOpen) await this.sendLong({ t: 'reply', id, reply: await answer(this.context.lab, command, request) })
+      if (this.#isOpen)
+        await this.#sendLong({ t: 'reply', id, reply: await answer(this.#context.lab, command, request) })
     } finally {
       end()
       endOwn()
@@ -140,50 +143,50 @@ class Client {
   }
 
   /** Resolves when what was sent has left this process, or never will. */
-  private send(frame: SocketToWindow): Promise<void> {
-    return this.write(JSON.stringify(frame), true)
+  #send(frame: SocketToWindow): Promise<void> {
+    return this.#write(JSON.stringify(frame), true)
   }
 
   /** The same for what may be a hundred megabytes: the lab has its turns while it is written, and no more of it waits than is read. */
-  private async sendLong(frame: SocketToWindow): Promise<void> {
+  async #sendLong(frame: SocketToWindow): Promise<void> {
     const pace = new Pace()
     let text = ''
     let hasBegun = false
     for (const part of jsonParts(frame)) {
       text += part
       await pace.rest()
-      if (!this.isOpen) return
+      if (!this.#isOpen) return
       if (text.length < FRAME_CHARS) continue
-      while (!hasBegun && this.isFull && this.isOpen) await this.room()
-      hasBegun = this.isInside = true
-      await this.write(text, false)
+      while (!hasBegun && this.#isFull && this.#isOpen) await this.#room()
+      hasBegun = this.#isInside = true
+      await this.#write(text, false)
       text = ''
     }
-    while (!hasBegun && this.isInside && this.isOpen) await this.room()
-    const last = this.write(text, true)
-    if (hasBegun) this.isInside = false
+    while (!hasBegun && this.#isInside && this.#isOpen) await this.#room()
+    const last = this.#write(text, true)
+    if (hasBegun) this.#isInside = false
     await last
   }
 
-  private write(text: string, fin: boolean): Promise<void> {
-    if (!this.isOpen) return Promise.resolve()
+  #write(text: string, fin: boolean): Promise<void> {
+    if (!this.#isOpen) return Promise.resolve()
     return new Promise((resolve) => {
-      this.unread.sent()
-      this.socket.send(text, { fin }, () => {
-        this.unread.taken()
-        this.feed.drained()
-        this.makeRoom()
+      this.#unread.sent()
+      this.#socket.send(text, { fin }, () => {
+        this.#unread.taken()
+        this.#feed.drained()
+        this.#makeRoom()
         resolve()
       })
     })
   }
 
-  private room(): Promise<void> {
-    return new Promise((resolve) => this.waitingForRoom.push(resolve))
+  #room(): Promise<void> {
+    return new Promise((resolve) => this.#waitingForRoom.push(resolve))
   }
 
-  private makeRoom(): void {
-    if (!this.isFull || !this.isOpen) for (const resolve of this.waitingForRoom.splice(0)) resolve()
+  #makeRoom(): void {
+    if (!this.#isFull || !this.#isOpen) for (const resolve of this.#waitingForRoom.splice(0)) resolve()
   }
 }
 

@@ -14,38 +14,38 @@ export type TokenResult = { ok: true; session: string; secret: string } | { ok: 
  * origin can read. Tokens and sessions are 256 random bits, so looking one up in a map tells nothing by its timing.
  */
 export class Sessions {
-  private readonly fresh = new Set<string>()
-  private readonly used = new Set<string>()
+  readonly #fresh = new Set<string>()
+  readonly #used = new Set<string>()
   /** The secret of each session. */
-  private readonly open = new Map<string, string>()
+  readonly #open = new Map<string, string>()
 
   /** A new token for one link. */
   issueToken(): string {
     const token = randomText()
-    this.fresh.add(token)
+    this.#fresh.add(token)
     return token
   }
 
   /** Trades a token for a session and its secret, once. */
   redeem(token: string): TokenResult {
-    if (this.used.has(token)) return { ok: false, reason: 'used' }
-    if (!this.fresh.delete(token)) return { ok: false, reason: 'unknown' }
-    this.used.add(token)
-    dropOldest(this.used, MAX_USED_TOKENS)
+    if (this.#used.has(token)) return { ok: false, reason: 'used' }
+    if (!this.#fresh.delete(token)) return { ok: false, reason: 'unknown' }
+    this.#used.add(token)
+    dropOldest(this.#used, MAX_USED_TOKENS)
     const session = randomText()
     const secret = randomText()
-    this.open.set(session, secret)
-    dropOldest(this.open, MAX_SESSIONS)
+    this.#open.set(session, secret)
+    dropOldest(this.#open, MAX_SESSIONS)
     return { ok: true, session, secret }
   }
 
   isOpen(session: string): boolean {
-    return this.open.has(session)
+    return this.#open.has(session)
   }
 
   /** Whether one of these sessions is open and has this secret. */
   admit(sessions: readonly string[], secret: string | null): boolean {
-    return secret !== null && sessions.some((session) => isSame(this.open.get(session), secret))
+    return secret !== null && sessions.some((session) => isSame(this.#open.get(session), secret))
   }
 }
 

@@ -27,117 +27,119 @@ const MAX_AHEAD = 4
 const FLOOD_SHARE = 1 / 4
 
 export class Outbox {
-  private readonly options: OutboxOptions
+  readonly #options: OutboxOptions
   /** Traffic events in one batch; threads of one ring have the room for them together. */
   mostPulses = MAX_PULSES_PER_BATCH
   /** How much of that room the next batch gets. */
-  private share = 1
-  private events: Timed[] = []
-  private pulses = 0
-  private dropped = 0
-  private rpcs = 0
-  private ahead = 0
+  #share = 1
+  #events: Timed[] = []
+  #pulses = 0
+  #dropped = 0
+  #rpcs = 0
+  #ahead = 0
   /** How long what is there may wait, ms; infinite when nothing is there. */
-  private patienceMs = Infinity
-  private lastMs = -Infinity
+  #patienceMs = Infinity
+  #lastMs = -Infinity
   /** When something happened that was more than maintenance. */
-  private stirredAtMs = -Infinity
-  private timer: NodeJS.Timeout | null = null
+  #stirredAtMs = -Infinity
+  #timer: NodeJS.Timeout | null = null
 
   constructor(options: OutboxOptions) {
-    this.options = options
+    this.#options = options
   }
 
   /** An event that always arrives. */
   tell(event: LabEvent): void {
-    this.changed(this.keep(event))
+    this.changed(this.#keep(event))
   }
 
   /** An event that a busy stream may drop. */
   pulse(event: LabEvent): void {
-    if (this.pulses >= this.mostPulses * this.share) {
-      this.dropped++
+    if (this.#pulses >= this.mostPulses * this.#share) {
+      this.#dropped++
       return
     }
-    this.pulses++
-    const atMs = this.keep(event)
+    this.#pulses++
+    const atMs = this.#keep(event)
     if (isRoutine(event)) this.canWait()
     else this.changed(atMs)
   }
 
   /** An RPC ended; it is counted even where its pulse is dropped. */
   countRpc(): void {
-    this.rpcs++
+    this.#rpcs++
   }
 
   /** Something that `collect` will find has changed. */
-  changed(atMs = this.options.atMs()): void {
-    this.stirredAtMs = atMs
-    this.due(BATCH_INTERVAL_MS)
+  changed(atMs = this.#options.atMs()): void {
+    this.#stirredAtMs = atMs
+    this.#due(BATCH_INTERVAL_MS)
   }
 
   /** What `collect` will find is no news: it goes with whatever else does, or by and by. */
   canWait(): void {
-    const isCalm = this.options.atMs() - this.stirredAtMs > CALM_AFTER_MS
-    this.due(isCalm ? CALM_INTERVAL_MS : ROUTINE_INTERVAL_MS)
+    const isCalm = this.#options.atMs() - this.#stirredAtMs > CALM_AFTER_MS
+    this.#due(isCalm ? CALM_INTERVAL_MS : ROUTINE_INTERVAL_MS)
   }
 
   /** Sends what there is now, so that an answer that follows comes after its effects. */
   flush(): void {
-    if (this.isPending) this.send()
+    if (this.#isPending) this.#send()
   }
 
   /** The other side has taken one batch in. */
   taken(): void {
-    this.ahead = Math.max(0, this.ahead - 1)
-    if (this.isPending && this.timer === null && this.ahead < MAX_AHEAD) this.arm()
+    this.#ahead = Math.max(0, this.#ahead - 1)
+    if (this.#isPending && this.#timer === null && this.#ahead < MAX_AHEAD) this.#arm()
   }
 
   stop(): void {
-    if (this.timer !== null) clearTimeout(this.timer)
-    this.timer = null
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#timer = null
   }
 
   /** Stamped in place: an event that was told belongs to the stream. Returns the stamp. */
-  private keep(event: LabEvent): number {
+  #keep(event: LabEvent): number {
     const timed = event as Timed
-    timed.atMs = this.options.atMs()
-    this.events.push(timed)
+    timed.atMs = this.#options.atMs()
+    this.#events.push(timed)
     return timed.atMs
   }
 
-  private get isPending(): boolean {
-    return this.patienceMs !== Infinity
+  get #isPending(): boolean {
+    return this.#patienceMs !== Infinity
   }
 
-  private due(withinMs: number): void {
-    if (withinMs >= this.patienceMs) return
-    this.patienceMs = withinMs
-    if (this.ahead < MAX_AHEAD) this.arm()
+  #due(withinMs: number): void {
+    if (withinMs >= this.#patienceMs) return
+    this.#patienceMs = withinMs
+    if (this.#ahead < MAX_AHEAD) this.#arm()
   }
 
-  private arm(): void {
+  #arm(): void {
     this.stop()
     // What can wait waits for company; all else goes as soon as the batch before lets it.
-    const sinceMs = this.patienceMs === BATCH_INTERVAL_MS ? this.options.atMs() - this.lastMs : 0
-    const delayMs = Math.max(0, this.patienceMs - sinceMs)
-    this.timer = setTimeout(() => this.send(), delayMs)
+    const sinceMs = this.#patienceMs === BATCH_INTERVAL_MS ? this.#options.atMs() - this.#lastMs : 0
+    const delayMs = Math.max(0, this.#patienceMs - sinceMs)
+    this.#timer = setTimeout(() => this.#send(), delayMs)
   }
 
-  private send(): void {
+  #send(): void {
     // The collector may still have something to tell.
-    const collected = this.options.collect()
+    const collected = this.#options.collect()
     this.stop()
-    const { events, dropped, rpcs } = this
-    const atMs = this.options.atMs()
-    this.share = dropped > this.mostPulses ? FLOOD_SHARE : 1
-    this.events = []
-    this.pulses = 0
-    this.dropped = 0
-    this.rpcs = 0
-    this.patienceMs = Infinity
-    this.lastMs = atMs
-    this.ahead++
-    this.options.send({ ...collected, atMs, events, droppedPulses: dropped, rpcs })
+    const events = this.#events
+    const dropped = this.#dropped
+    const rpcs = this.#rpcs
+    const atMs = this.#options.atMs()
+    this.#share = dropped > this.mostPulses ? FLOOD_SHARE : 1
+    this.#events = []
+    this.#pulses = 0
+    this.#dropped = 0
+    this.#rpcs = 0
+    this.#patienceMs = Infinity
+    this.#lastMs = atMs
+    this.#ahead++
+    this.#options.send({ ...collected, atMs, events, droppedPulses: dropped, rpcs })
   }
 }

@@ -31,72 +31,72 @@ export interface BulkDeps {
 }
 
 export class BulkTasks {
-  private readonly deps: BulkDeps
-  private readonly running = new Map<string, TaskView>()
-  private dirty = new Map<string, TaskView>()
+  readonly #deps: BulkDeps
+  readonly #running = new Map<string, TaskView>()
+  #dirty = new Map<string, TaskView>()
 
   constructor(deps: BulkDeps) {
-    this.deps = deps
+    this.#deps = deps
   }
 
   /** The newest views of tasks that moved since the last call. */
   takeChanges(): TaskView[] {
-    const changed = [...this.dirty.values()].map((view) => ({ ...view }))
-    this.dirty = new Map()
+    const changed = [...this.#dirty.values()].map((view) => ({ ...view }))
+    this.#dirty = new Map()
     return changed
   }
 
   cancel(task: string): void {
-    const view = this.running.get(task)
+    const view = this.#running.get(task)
     if (view === undefined) throw new LabFailure('not-found', `unknown task: ${task}`)
-    this.end(view, 'cancelled')
+    this.#end(view, 'cancelled')
   }
 
   cancelAll(): void {
-    for (const view of [...this.running.values()]) this.end(view, 'cancelled')
+    for (const view of [...this.#running.values()]) this.#end(view, 'cancelled')
   }
 
   /** Runs a task to its end; the answer says how it ended. */
   async run({ task, title, from, source }: BulkRequest): Promise<TaskView> {
-    const entries = source.kind === 'entries' ? source.entries.values() : this.generate(source)
+    const entries = source.kind === 'entries' ? source.entries.values() : this.#generate(source)
     const total = source.kind === 'entries' ? source.entries.length : source.count
-    const view: TaskView = { task, title, done: 0, total, state: 'running', startedAtMs: this.deps.atMs() }
-    this.running.set(task, view)
-    this.touch(view)
-    const queue = this.around(entries, from)
+    const view: TaskView = { task, title, done: 0, total, state: 'running', startedAtMs: this.#deps.atMs() }
+    this.#running.set(task, view)
+    this.#touch(view)
+    const queue = this.#around(entries, from)
     const worker = async (): Promise<void> => {
       for await (const { entry, origin, count } of queue) {
-        await this.put(entry, origin, from).catch((cause: unknown) => {
-          this.end(view, 'failed', `${entry.key}: ${failureOf(cause).message}`)
+        await this.#put(entry, origin, from).catch((cause: unknown) => {
+          this.#end(view, 'failed', `${entry.key}: ${failureOf(cause).message}`)
         })
         if (view.state !== 'running') return
         view.done += count
-        this.touch(view)
+        this.#touch(view)
       }
     }
     // The queue itself fails when no node is left to start at.
-    const ended = (): Promise<void> => worker().catch((cause) => this.end(view, 'failed', failureOf(cause).message))
+    const ended = (): Promise<void> => worker().catch((cause) => this.#end(view, 'failed', failureOf(cause).message))
     const chars = source.kind === 'entries' ? source.entries.reduce((sum, { data }) => sum + data.length, 0) : 0
     const fitting = Math.ceil((CHARS_IN_FLIGHT * total) / (chars + 1))
     await Promise.all(Array.from({ length: Math.min(BULK_IN_FLIGHT, total, fitting) }, ended))
-    this.end(view, 'done')
+    this.#end(view, 'done')
     return { ...view }
   }
 
   /** Once more from elsewhere when any node will do: the first may have gone meanwhile. */
-  private async put(entry: BulkEntry, origin: Id, from: Id | null): Promise<void> {
-    const { put } = this.deps
+  async #put(entry: BulkEntry, origin: Id, from: Id | null): Promise<void> {
+    const { put } = this.#deps
     const value = bytesOf(entry)
     try {
       await put(origin, entry.key, value, entry.ttlMs)
     } catch (cause) {
       if (from !== null) throw cause
-      await put(this.deps.origin(), entry.key, value, entry.ttlMs)
+      await put(this.#deps.origin(), entry.key, value, entry.ttlMs)
     }
   }
 
   /** Entries in the order of their ids, lap by lap; of those with the same key in one lap the last, counted for all. */
-  private async *around(entries: Iterable<BulkEntry>, from: Id | null): AsyncGenerator<Stop> {
+  async *#around(entries: Iterable<BulkEntry>, from: Id | null): AsyncGenerator<Stop> {
     for (const lap of laps(entries)) {
       const byKey = new Map<string, { entry: BulkEntry; count: number; id: Id }>()
       await eachPaced(lap, (entry) => {
@@ -104,36 +104,36 @@ export class BulkTasks {
         byKey.set(entry.key, {
           entry,
           count: (before?.count ?? 0) + 1,
-          id: before?.id ?? this.deps.hash(entry.key)
+          id: before?.id ?? this.#deps.hash(entry.key)
         })
       })
       let origin = from ?? ''
       let at = 0
       for (const { entry, count } of [...byKey.values()].sort((a, b) => (a.id < b.id ? -1 : 1))) {
-        if (from === null && at++ % RUN === 0) origin = this.deps.origin()
+        if (from === null && at++ % RUN === 0) origin = this.#deps.origin()
         yield { entry, count, origin }
       }
     }
   }
 
-  private *generate({ count, prefix, ...numbers }: Generated): Generator<BulkEntry> {
-    const last = numbers.after ?? this.deps.lastNumber(prefix)
+  *#generate({ count, prefix, ...numbers }: Generated): Generator<BulkEntry> {
+    const last = numbers.after ?? this.#deps.lastNumber(prefix)
     const width = numbers.width ?? widthOf(last + count)
     for (let n = last + 1; n <= last + count; n++)
       yield { key: `${prefix}${String(n).padStart(width, '0')}`, encoding: 'utf8', data: sampleValue(n), ttlMs: 0 }
   }
 
-  private end(view: TaskView, state: TaskView['state'], reason?: string): void {
+  #end(view: TaskView, state: TaskView['state'], reason?: string): void {
     if (view.state !== 'running') return
     view.state = state
     if (reason !== undefined) view.reason = reason
-    this.running.delete(view.task)
-    this.touch(view)
+    this.#running.delete(view.task)
+    this.#touch(view)
   }
 
-  private touch(view: TaskView): void {
-    this.dirty.set(view.task, view)
-    this.deps.changed()
+  #touch(view: TaskView): void {
+    this.#dirty.set(view.task, view)
+    this.#deps.changed()
   }
 }
 

@@ -12,16 +12,16 @@ export type EndTurn = () => void
 /** The commands of one run of the ring, from a reset to the next: after its end none of them goes on. */
 export class Turns {
   readonly run = new Lifetime()
-  private readonly last = new Map<Id, Promise<void>>()
+  readonly #last = new Map<Id, Promise<void>>()
 
   /** Waits for a turn with the node, which may not exist yet. Throws LabFailure when the run ends first. */
   async begin(node: Id): Promise<EndTurn> {
-    const before = this.last.get(node) ?? Promise.resolve()
+    const before = this.#last.get(node) ?? Promise.resolve()
     let end: EndTurn = () => {}
     const turn = new Promise<void>((resolve) => (end = resolve))
     const mine = before.then(() => turn)
-    this.last.set(node, mine)
-    void mine.then(() => this.last.get(node) === mine && this.last.delete(node))
+    this.#last.set(node, mine)
+    void mine.then(() => this.#last.get(node) === mine && this.#last.delete(node))
     try {
       await this.run.unlessOver(before)
     } catch (cause) {

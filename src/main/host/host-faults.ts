@@ -6,47 +6,47 @@ import type { NodeFactory } from './node-factory'
 import type { FaultsRequest, HostBatch, WatchHit, WatchRequest } from './protocol'
 
 export class HostFaults {
-  private readonly factory: NodeFactory
-  private readonly clockAtMs: number
-  private readonly changed: () => void
-  private watched = new Set<string>()
-  private hits: WatchHit[] = []
+  readonly #factory: NodeFactory
+  readonly #clockAtMs: number
+  readonly #changed: () => void
+  #watched = new Set<string>()
+  #hits: WatchHit[] = []
 
   /** `clockAtMs` is lab time at the zero of the nodes' clock; `changed` says that there is something to be taken. */
   constructor(factory: NodeFactory, clockAtMs: number, changed: () => void) {
-    this.factory = factory
-    this.clockAtMs = clockAtMs
-    this.changed = changed
-    this.table.tray.zeroMs = clockAtMs
-    this.table.tray.onChange = changed
-    this.table.onSpent = (fault, message) => this.hit(fault, message)
+    this.#factory = factory
+    this.#clockAtMs = clockAtMs
+    this.#changed = changed
+    this.#table.tray.zeroMs = clockAtMs
+    this.#table.tray.onChange = changed
+    this.#table.onSpent = (fault, message) => this.#hit(fault, message)
   }
 
-  private get table(): FaultTable {
-    return this.factory.faults
+  get #table(): FaultTable {
+    return this.#factory.faults
   }
 
   set({ faults, seed, watches, still = [] }: FaultsRequest): void {
-    this.table.set(faults, seed)
-    this.table.tray.standStill(still)
+    this.#table.set(faults, seed)
+    this.#table.tray.standStill(still)
     const wanted = new Set(watches.map(({ name }) => name))
-    for (const name of this.watched) if (!wanted.has(name)) this.table.unwatch(name)
-    for (const watch of watches) if (!this.watched.has(watch.name)) this.watch(watch)
-    this.watched = wanted
+    for (const name of this.#watched) if (!wanted.has(name)) this.#table.unwatch(name)
+    for (const watch of watches) if (!this.#watched.has(watch.name)) this.#watch(watch)
+    this.#watched = wanted
   }
 
   /** Decides over held messages; returns how many were there. */
   decide(held: string[] | null, decision: Decision, ms: number): number {
-    const { tray } = this.table
+    const { tray } = this.#table
     return tray.decide(held ?? tray.views.map((view) => view.held), decision, ms)
   }
 
   takeChanges(): Pick<HostBatch, 'held' | 'hits' | 'touched'> {
-    const { hits } = this
-    this.hits = []
-    const touched = this.table.takeTouched()
+    const hits = this.#hits
+    this.#hits = []
+    const touched = this.#table.takeTouched()
     return {
-      held: this.table.tray.takeChanges(),
+      held: this.#table.tray.takeChanges(),
       hits: hits.length === 0 ? undefined : hits,
       touched: touched.length === 0 ? undefined : touched
     }
@@ -54,25 +54,25 @@ export class HostFaults {
 
   /** All messages in hand. */
   whole(): Pick<HostBatch, 'held'> {
-    return { held: { added: [...this.table.tray.views], gone: [] } }
+    return { held: { added: [...this.#table.tray.views], gone: [] } }
   }
 
-  private watch({ name, message, pauses, holds }: WatchRequest): void {
-    this.table.watch({
+  #watch({ name, message, pauses, holds }: WatchRequest): void {
+    this.#table.watch({
       name,
       message,
       seen: (message) => {
-        const { clock } = this.factory
+        const { clock } = this.#factory
         // Here, at this moment, and not when the lab has heard of it.
         if (pauses) clock.setRate(clock.rate, true)
-        this.hit(name, message)
+        this.#hit(name, message)
         return holds
       }
     })
   }
 
-  private hit(name: string, { from, to, method }: Message): void {
-    this.hits.push({ name, from, to, method, atMs: this.factory.clock.now() + this.clockAtMs })
-    this.changed()
+  #hit(name: string, { from, to, method }: Message): void {
+    this.#hits.push({ name, from, to, method, atMs: this.#factory.clock.now() + this.#clockAtMs })
+    this.#changed()
   }
 }

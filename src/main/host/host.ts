@@ -46,51 +46,52 @@ const UNFLUSHED: ReadonlySet<HostOp> = new Set([
 ])
 
 export class Host {
-  private readonly meter: Meter
-  private readonly index: KeyIndex
-  private readonly roster = new Roster()
-  private readonly factory: NodeFactory
-  private readonly reporter: Reporter
-  private readonly lifecycle: Lifecycle
-  private readonly tasks: BulkTasks
-  private readonly requests: UserRequests
-  private readonly measured = new Measured()
-  private readonly faults: HostFaults
-  private readonly handlers: Handlers
-  private readonly atMs: () => number
-  private lookups = 0
+  readonly #meter: Meter
+  readonly #index: KeyIndex
+  readonly #roster = new Roster()
+  readonly #factory: NodeFactory
+  readonly #reporter: Reporter
+  readonly #lifecycle: Lifecycle
+  readonly #tasks: BulkTasks
+  readonly #requests: UserRequests
+  readonly #measured = new Measured()
+  readonly #faults: HostFaults
+  readonly #handlers: Handlers
+  readonly #atMs: () => number
+  #lookups = 0
 
   /** `heard` is told what the nodes tell, before the lab is. */
   constructor(options: HostOptions, send: (batch: HostBatch) => void, heard: (event: NodeEvent) => void = () => {}) {
     const atMs = labTime(options)
-    this.atMs = atMs
+    this.#atMs = atMs
     const { settings, isExtra } = options
     const clock = new LabClock()
-    const { roster } = this
-    this.meter = new Meter(atMs)
-    this.index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
-    this.tasks = new BulkTasks({
+    const roster = this.#roster
+    this.#meter = new Meter(atMs)
+    this.#index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
+    this.#tasks = new BulkTasks({
       atMs,
-      hash: (key) => this.factory.hash(key),
+      hash: (key) => this.#factory.hash(key),
       origin: () => roster.origin(null).self.id,
       put: (from, key, value, ttlMs) =>
-        followWrite(this.index, { key, deleted: false, ttlMs }, () => this.requestOf(from).put(key, value, ttlMs)),
-      lastNumber: (prefix) => this.index.lists.lastNumber(prefix),
-      changed: () => this.reporter.outbox.changed()
+        followWrite(this.#index, { key, deleted: false, ttlMs }, () => this.#requestOf(from).put(key, value, ttlMs)),
+      lastNumber: (prefix) => this.#index.lists.lastNumber(prefix),
+      changed: () => this.#reporter.outbox.changed()
     })
-    const { index, meter } = this
+    const index = this.#index
+    const meter = this.#meter
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
       heard(event)
-      this.reporter.heard(event, trace)
+      this.#reporter.heard(event, trace)
     }
-    this.factory = new NodeFactory({
+    this.#factory = new NodeFactory({
       settings,
       startedAt: options.startedAt,
       clock,
       index,
       emit,
       moved: meter.moved,
-      servicesChanged: (node) => this.reporter.servicesChanged(node),
+      servicesChanged: (node) => this.#reporter.servicesChanged(node),
       isOurs: (address) => roster.knew(address),
       dataDir: options.dataDir,
       passphrase: options.passphrase,
@@ -98,67 +99,71 @@ export class Host {
       inMemory: options.inMemory,
       torusToken: options.torusToken
     })
-    const takeTasks = (): HostBatch['tasks'] => this.tasks.takeChanges()
+    const takeTasks = (): HostBatch['tasks'] => this.#tasks.takeChanges()
     const clockAtMs = atMs() - clock.now()
-    this.faults = new HostFaults(this.factory, clockAtMs, () => this.reporter.outbox.changed())
-    const takeHeld = (): Pick<HostBatch, 'held' | 'hits' | 'touched'> => this.faults.takeChanges()
-    const { measured } = this
-    const replicas = (): number => this.factory.settings.replicas ?? 1
+    this.#faults = new HostFaults(this.#factory, clockAtMs, () => this.#reporter.outbox.changed())
+    const takeHeld = (): Pick<HostBatch, 'held' | 'hits' | 'touched'> => this.#faults.takeChanges()
+    const measured = this.#measured
+    const replicas = (): number => this.#factory.settings.replicas ?? 1
     const counts = { roster, index, meter, measured, replicas }
-    this.reporter = new Reporter({ ...counts, atMs, clockAtMs, takeTasks, takeHeld, send })
-    this.lifecycle = new Lifecycle({ roster, factory: this.factory, reporter: this.reporter, index, atMs })
-    this.requests = new UserRequests({
-      hash: (key) => this.factory.hash(key),
+    this.#reporter = new Reporter({ ...counts, atMs, clockAtMs, takeTasks, takeHeld, send })
+    this.#lifecycle = new Lifecycle({ roster, factory: this.#factory, reporter: this.#reporter, index, atMs })
+    this.#requests = new UserRequests({
+      hash: (key) => this.#factory.hash(key),
       atMs,
-      next: () => ++this.lookups,
+      next: () => ++this.#lookups,
       index
     })
-    this.handlers = this.table(options)
+    this.#handlers = this.#table(options)
   }
 
   /** Rejects with LabFailure. */
   async call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
     try {
-      return await this.handlers[op](request)
+      return await this.#handlers[op](request)
     } catch (cause) {
       const { code, message } = failureOf(cause)
       throw new LabFailure(code, message, { cause })
     } finally {
-      if (!UNFLUSHED.has(op)) this.reporter.outbox.flush()
+      if (!UNFLUSHED.has(op)) this.#reporter.outbox.flush()
     }
   }
 
   /** Takes in a node whose server and records the caller has; on the ring it gets by the caller. */
   adopt(server: RingServer, self: NodeRef, own: OwnParts): RunningNode {
-    return this.lifecycle.adopt(server, self, own)
+    return this.#lifecycle.adopt(server, self, own)
   }
 
   /** Live keys that a node holds. */
   heldBy(node: Id): number {
-    return this.index.heldBy(node)
+    return this.#index.heldBy(node)
   }
 
   /** How everything is now, for somebody who knows nothing yet. What had changed until then is sent before. */
   whole(): HostBatch {
-    this.reporter.outbox.flush()
-    return { ...this.reporter.whole(), ...this.faults.whole() }
+    this.#reporter.outbox.flush()
+    return { ...this.#reporter.whole(), ...this.#faults.whole() }
   }
 
   /** The other side has taken a batch in. */
   taken(): void {
-    this.reporter.outbox.taken()
+    this.#reporter.outbox.taken()
   }
 
   async close(): Promise<void> {
-    this.tasks.cancelAll()
-    await this.lifecycle.stopAll('host is closed')
-    await this.factory.close()
-    this.reporter.close()
-    this.meter.close()
+    this.#tasks.cancelAll()
+    await this.#lifecycle.stopAll('host is closed')
+    await this.#factory.close()
+    this.#reporter.close()
+    this.#meter.close()
   }
 
-  private table({ passphrase }: HostOptions): Handlers {
-    const { roster, factory, reporter, lifecycle, tasks } = this
+  #table({ passphrase }: HostOptions): Handlers {
+    const roster = this.#roster
+    const factory = this.#factory
+    const reporter = this.#reporter
+    const lifecycle = this.#lifecycle
+    const tasks = this.#tasks
     return {
       add: async ({ id, port, process: isApart }) => {
         if (isApart === true) throw new LabFailure('conflict', 'this lab starts no processes')
@@ -174,7 +179,7 @@ export class Host {
         factory.setRing(nodes, shown)
         return {}
       },
-      ...this.poolTable(),
+      ...this.#poolTable(),
       start: (request) => lifecycle.starts.start(request),
       crash: ({ node }) => lifecycle.crash(node),
       crashMany: ({ nodes }) => {
@@ -182,7 +187,7 @@ export class Host {
         for (const node of nodes) roster.up(node)
         return { keysLost: nodes.reduce((sum, node) => sum + lifecycle.crash(node).keysLost, 0) }
       },
-      stake: ({ nodes }) => ({ keys: this.index.heldOnlyBy(new Set(nodes)) }),
+      stake: ({ nodes }) => ({ keys: this.#index.heldOnlyBy(new Set(nodes)) }),
       leave: ({ node, ...options }) => lifecycle.leave(node, options),
       restart: async ({ node }) => ({ node: await lifecycle.restart(node) }),
       hang: ({ node }) => ({ node: lifecycle.hang(node) }),
@@ -197,14 +202,14 @@ export class Host {
       },
       recall: ({ nodes, ended }) => {
         for (const node of nodes) lifecycle.recall(node)
-        if (ended !== undefined) this.index.history.reason = ended
+        if (ended !== undefined) this.#index.history.reason = ended
         return {}
       },
       views: () => ({ nodes: reporter.views() }),
       rpcs: ({ node }) => ({ rows: roster.row(node).rpcRows() }),
-      ...this.requestTable(),
-      ...this.diskTable(passphrase),
-      ...keyAnswers(this.index, () => roster.liveIds(), this.atMs),
+      ...this.#requestTable(),
+      ...this.#diskTable(passphrase),
+      ...keyAnswers(this.#index, () => roster.liveIds(), this.#atMs),
       clock: ({ rate, paused }) => {
         factory.clock.setRate(rate, paused)
         return {}
@@ -213,9 +218,9 @@ export class Host {
         factory.httpPorts = ports
         return {}
       },
-      step: async () => ({ nodes: await this.step() }),
-      ...this.faultTable(),
-      settings: ({ settings }) => ({ isKept: factory.setPeriods(settings, this.upNodes()) }),
+      step: async () => ({ nodes: await this.#step() }),
+      ...this.#faultTable(),
+      settings: ({ settings }) => ({ isKept: factory.setPeriods(settings, this.#upNodes()) }),
       reset: async ({ settings, inMemory = false }) => {
         tasks.cancelAll()
         await lifecycle.reset(settings, inMemory)
@@ -225,19 +230,21 @@ export class Host {
   }
 
   /** What a pool of threads asks. */
-  private poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
-    const { factory, index, atMs } = this
+  #poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
+    const factory = this.#factory
+    const index = this.#index
+    const atMs = this.#atMs
     return {
-      found: async (request) => ({ founders: await this.lifecycle.starts.found(request) }),
+      found: async (request) => ({ founders: await this.#lifecycle.starts.found(request) }),
       feed: ({ threads }) => {
-        this.lifecycle.starts.threads = threads
-        this.reporter.outbox.mostPulses = Math.ceil(MAX_PULSES_PER_BATCH / threads)
+        this.#lifecycle.starts.threads = threads
+        this.#reporter.outbox.mostPulses = Math.ceil(MAX_PULSES_PER_BATCH / threads)
         if (threads === 1) index.feed = null
         else if (index.feed === null) index.tell(new CopyFeed(atMs))
         return {}
       },
       sync: () => {
-        this.reporter.outbox.flush()
+        this.#reporter.outbox.flush()
         return { atMs: atMs() }
       },
       note: async ({ nodes }) => {
@@ -249,8 +256,8 @@ export class Host {
   }
 
   /** What lies in the data folder, where the lab has one. */
-  private diskTable(passphrase: string | undefined): Pick<Handlers, 'session' | 'kept' | 'unlist' | 'replace'> {
-    const { factory } = this
+  #diskTable(passphrase: string | undefined): Pick<Handlers, 'session' | 'kept' | 'unlist' | 'replace'> {
+    const factory = this.#factory
     return {
       session: async () => {
         const data = await factory.dataFolder()
@@ -270,23 +277,24 @@ export class Host {
     }
   }
 
-  private faultTable(): Pick<Handlers, 'faults' | 'decide' | 'ping' | 'order' | 'measured'> {
+  #faultTable(): Pick<Handlers, 'faults' | 'decide' | 'ping' | 'order' | 'measured'> {
     return {
       faults: (request) => {
-        this.faults.set(request)
+        this.#faults.set(request)
         return {}
       },
-      decide: ({ held, decision, ms }) => ({ decided: this.faults.decide(held, decision, ms) }),
-      ping: ({ node, to, timeoutMs }) => this.roster.up(node).ping(to, timeoutMs),
-      order: async ({ node, order }) => ({ answer: await this.roster.up(node).node.order(order) }),
-      measured: ({ sinceMs }) => ({ atMs: this.atMs(), cells: this.measured.cells(sinceMs) })
+      decide: ({ held, decision, ms }) => ({ decided: this.#faults.decide(held, decision, ms) }),
+      ping: ({ node, to, timeoutMs }) => this.#roster.up(node).ping(to, timeoutMs),
+      order: async ({ node, order }) => ({ answer: await this.#roster.up(node).node.order(order) }),
+      measured: ({ sinceMs }) => ({ atMs: this.#atMs(), cells: this.#measured.cells(sinceMs) })
     }
   }
 
-  private requestTable(): Pick<Handlers, 'request' | 'bulk' | 'cancel' | 'workload' | 'ringLink'> {
-    const { roster, tasks } = this
+  #requestTable(): Pick<Handlers, 'request' | 'bulk' | 'cancel' | 'workload' | 'ringLink'> {
+    const roster = this.#roster
+    const tasks = this.#tasks
     return {
-      request: (request) => this.requests.run(request, () => this.requestOf(request.from)),
+      request: (request) => this.#requests.run(request, () => this.#requestOf(request.from)),
       bulk: async (request) => ({ task: await tasks.run(request) }),
       cancel: ({ task }) => {
         tasks.cancel(task)
@@ -294,8 +302,8 @@ export class Host {
       },
       workload: (request) =>
         runWorkload(request, {
-          put: (key, value) => this.requestOf(null).put(key, value, 0),
-          get: (key) => this.requestOf(null).get(key)
+          put: (key, value) => this.#requestOf(null).put(key, value, 0),
+          get: (key) => this.#requestOf(null).get(key)
         }),
       ringLink: async ({ count }) => {
         const running = [...roster.rows].flatMap(({ running: up }) => (up === null ? [] : [up]))
@@ -304,20 +312,20 @@ export class Host {
     }
   }
 
-  private upNodes(): ChordNode[] {
-    return [...this.roster.rows].flatMap(({ running }) => (running === null ? [] : [running.node]))
+  #upNodes(): ChordNode[] {
+    return [...this.#roster.rows].flatMap(({ running }) => (running === null ? [] : [running.node]))
   }
 
   /** One maintenance round on every live node. */
-  private async step(): Promise<number> {
-    const live = this.roster.liveIds().map((id) => this.roster.up(id).node)
+  async #step(): Promise<number> {
+    const live = this.#roster.liveIds().map((id) => this.#roster.up(id).node)
     await Promise.all(live.map((node) => node.stabilizeOnce()))
     return live.length
   }
 
   /** The node that a request begins at; the request is counted. */
-  private requestOf(from: Id | null): ChordNode {
-    this.meter.served()
-    return this.roster.origin(from)
+  #requestOf(from: Id | null): ChordNode {
+    this.#meter.served()
+    return this.#roster.origin(from)
   }
 }

@@ -40,51 +40,51 @@ export interface LifecycleDeps {
 }
 
 export class Lifecycle {
-  private readonly deps: LifecycleDeps
+  readonly #deps: LifecycleDeps
   /** How many nodes come at once. */
   readonly starts: Starts
-  private turns = new Turns()
+  #turns = new Turns()
   /** Resolves when no reset is under way: what is asked for meanwhile concerns the ring after it. */
-  private stopped: Promise<void> = Promise.resolve()
+  #stopped: Promise<void> = Promise.resolve()
   /** Every node that has a server, whether a row still names it or not. */
-  private readonly running = new Set<RunningNode>()
+  readonly #running = new Set<RunningNode>()
 
   constructor(deps: LifecycleDeps) {
-    this.deps = deps
+    this.#deps = deps
     this.starts = new Starts({
       ...deps,
-      begin: () => this.stopped.then(() => this.turns),
-      isOver: (turns) => turns !== this.turns,
-      prepare: (turns, id, port, machine) => this.prepare(turns, id, port, machine),
-      bringUp: (row, come) => this.bringUp(row, come),
-      undo: (coming) => this.undo(coming)
+      begin: () => this.#stopped.then(() => this.#turns),
+      isOver: (turns) => turns !== this.#turns,
+      prepare: (turns, id, port, machine) => this.#prepare(turns, id, port, machine),
+      bringUp: (row, come) => this.#bringUp(row, come),
+      undo: (coming) => this.#undo(coming)
     })
   }
 
   /** Adds one node at `id`, or where its address hashes to. Resolves when it serves its range. */
   async add(id: Id | null, port: number): Promise<NodeView> {
-    await this.stopped
-    const { row, endTurn } = await this.prepare(this.turns, id, port)
-    await this.bringUp(row).finally(endTurn)
-    return this.deps.reporter.view(row)
+    await this.#stopped
+    const { row, endTurn } = await this.#prepare(this.#turns, id, port)
+    await this.#bringUp(row).finally(endTurn)
+    return this.#deps.reporter.view(row)
   }
 
   /** Ends a node at once, in the middle of whatever it does. */
   crash(id: Id): HostResponse<'crash'> {
-    const { roster, reporter } = this.deps
+    const { roster, reporter } = this.#deps
     const row = roster.row(id)
     const { running } = row
     if (running === null) throw notIn(row)
-    const keysLost = this.end(row, running, 'crashed', `node crashed while ${row.state}: ${id}`)
+    const keysLost = this.#end(row, running, 'crashed', `node crashed while ${row.state}: ${id}`)
     reporter.enter(row, 'crashed')
     return { node: reporter.view(row), keysLost }
   }
 
   /** Resolves when the node has handed its range over and is gone, or could not and stays. */
   async leave(id: Id, options: LeaveOptions): Promise<HostResponse<'leave'>> {
-    const { roster, reporter } = this.deps
-    await this.stopped
-    const { turns } = this
+    const { roster, reporter } = this.#deps
+    await this.#stopped
+    const turns = this.#turns
     return turns.during(id, async () => {
       const row = roster.row(id)
       const { running } = row
@@ -94,11 +94,11 @@ export class Lifecycle {
         const unfinished = { reason: outcome.reason ?? 'nobody took its range', keys: outcome.keysAtStake }
         return { node: reporter.view(row), keysHandedOver: outcome.handedOver, unfinished }
       }
-      this.count(row)
+      this.#count(row)
       row.freeze()
-      void this.note(row, 'left')
+      void this.#note(row, 'left')
       await turns.run.unlessOver(running.close(CLOSE_BOUND_MS))
-      this.running.delete(running)
+      this.#running.delete(running)
       reporter.enter(row, 'left', outcome.complete ? undefined : outcome.reason)
       return { node: reporter.view(row), keysHandedOver: outcome.handedOver }
     })
@@ -106,9 +106,9 @@ export class Lifecycle {
 
   /** Starts a dead node again on its port, with its id and an empty memory. Resolves when it serves its range, or waits for a paused clock. */
   async restart(id: Id): Promise<NodeView> {
-    const { roster, factory, reporter } = this.deps
-    await this.stopped
-    const { turns } = this
+    const { roster, factory, reporter } = this.#deps
+    await this.#stopped
+    const turns = this.#turns
     return turns.during(id, async () => {
       const row = roster.row(id)
       if (!DEAD_STATES.includes(row.state)) throw notIn(row)
@@ -120,11 +120,11 @@ export class Lifecycle {
           reporter.touch(row)
           throw cause
         })
-      await this.install(turns, row, server).catch((cause: unknown) => {
+      await this.#install(turns, row, server).catch((cause: unknown) => {
         server.crash()
         throw cause
       })
-      const up = this.bringUp(row)
+      const up = this.#bringUp(row)
       // A paused ring repairs nothing: the node may find its dead self in its place until the clock runs again.
       await (factory.clock.paused ? inTime(up, PAUSED_BOUND_MS) : up)
       return reporter.view(row)
@@ -133,15 +133,15 @@ export class Lifecycle {
 
   /** Puts a node on the list whose server somebody else has bound, and who brings it onto the ring. */
   adopt(server: RingServer, ref: NodeRef, own: OwnParts): RunningNode {
-    const row = new NodeRow(ref, server.port, this.deps.atMs())
-    this.insert(row)
-    const running = this.deps.factory.assemble(server, ref, own)
-    this.mount(row, running)
+    const row = new NodeRow(ref, server.port, this.#deps.atMs())
+    this.#insert(row)
+    const running = this.#deps.factory.assemble(server, ref, own)
+    this.#mount(row, running)
     return running
   }
 
   hang(id: Id): NodeView {
-    const { roster, reporter } = this.deps
+    const { roster, reporter } = this.#deps
     const row = roster.row(id)
     if (row.state !== 'running' && row.state !== 'joining') throw notIn(row)
     const running = roster.up(id)
@@ -152,7 +152,7 @@ export class Lifecycle {
   }
 
   resume(id: Id): NodeView {
-    const { roster, reporter } = this.deps
+    const { roster, reporter } = this.#deps
     const row = roster.row(id)
     if (row.state !== 'hung') throw notIn(row)
     const running = roster.up(id)
@@ -164,26 +164,26 @@ export class Lifecycle {
 
   /** Takes a dead node off the list, after whatever is under way with it. Resolves when its folder is free. */
   async forget(id: Id): Promise<void> {
-    const { roster, factory } = this.deps
-    await this.stopped
-    return this.turns.during(id, async () => {
+    const { roster, factory } = this.#deps
+    await this.#stopped
+    return this.#turns.during(id, async () => {
       const row = roster.row(id)
       if (!DEAD_STATES.includes(row.state)) throw notIn(row)
-      this.takeOff(row)
+      this.#takeOff(row)
       await factory.data?.released()
     })
   }
 
   /** Puts a node on the list that is not up. */
   recall(node: DeadNode): void {
-    this.insert(NodeRow.dead(node))
+    this.#insert(NodeRow.dead(node))
   }
 
   /** Stops every node, takes all off the list, and takes new settings. Resolves when the folders of the nodes are free. */
   reset(settings: LabSettings, inMemory: boolean): Promise<void> {
-    const { roster, factory, reporter, index } = this.deps
+    const { roster, factory, reporter, index } = this.#deps
     return this.stopAll('lab was reset', async () => {
-      for (const row of [...roster.rows]) this.takeOff(row)
+      for (const row of [...roster.rows]) this.#takeOff(row)
       await factory.data?.released()
       factory.reset(settings, inMemory)
       index.clear(factory.space)
@@ -193,22 +193,22 @@ export class Lifecycle {
 
   /** Stops every node within a bound, then does `after`. Commands under way end with this reason, those that come wait. */
   stopAll(reason: string, after: () => Promise<void> | void = () => {}): Promise<void> {
-    this.turns.run.end(reason)
-    const stopping = this.stopped.then(async () => {
-      this.turns.run.end(reason)
-      await this.stopEach(reason)
+    this.#turns.run.end(reason)
+    const stopping = this.#stopped.then(async () => {
+      this.#turns.run.end(reason)
+      await this.#stopEach(reason)
       await after()
-      this.turns = new Turns()
+      this.#turns = new Turns()
     })
-    this.stopped = stopping.catch(() => {})
+    this.#stopped = stopping.catch(() => {})
     return stopping
   }
 
   /** The last one first. */
-  private async stopEach(reason: string): Promise<void> {
-    const { roster, reporter, index, factory } = this.deps
-    const running = [...this.running].reverse()
-    this.running.clear()
+  async #stopEach(reason: string): Promise<void> {
+    const { roster, reporter, index, factory } = this.#deps
+    const running = [...this.#running].reverse()
+    this.#running.clear()
     // Nobody is left to hold the keys, which is what was asked for and no loss.
     index.clear(factory.space)
     // None of them may take the others' end for a failure to repair.
@@ -229,30 +229,30 @@ export class Lifecycle {
   }
 
   /** As it was before the start: what the node keeps from an earlier run is there for the next one. */
-  private undo({ row, endTurn, folder }: Coming): void {
-    if (row.running !== null) this.end(row, row.running, null, `start was given up: ${row.id}`)
-    if (this.deps.roster.find(row.id) === row) this.takeOff(row)
-    if (folder.isNew) this.deps.factory.data?.discard(row.id)
+  #undo({ row, endTurn, folder }: Coming): void {
+    if (row.running !== null) this.#end(row, row.running, null, `start was given up: ${row.id}`)
+    if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
+    if (folder.isNew) this.#deps.factory.data?.discard(row.id)
     endTurn()
   }
 
   /** A server for a new node, and its row. Its turn begins with the row and is ended by the caller. */
-  private async prepare(turns: Turns, id: Id | null, port: number, machine?: string): Promise<Coming> {
+  async #prepare(turns: Turns, id: Id | null, port: number, machine?: string): Promise<Coming> {
     const ofId = id === null ? undefined : await turns.begin(id)
     let server: RingServer | null = null
     let endTurn = ofId
     try {
-      if (id !== null && this.deps.roster.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
-      server = await turns.run.unlessOver(this.bind(id, port), (late) => late.crash())
-      const ref = { id: id ?? this.deps.factory.hash(server.address), address: server.address }
+      if (id !== null && this.#deps.roster.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
+      server = await turns.run.unlessOver(this.#bind(id, port), (late) => late.crash())
+      const ref = { id: id ?? this.#deps.factory.hash(server.address), address: server.address }
       endTurn ??= await turns.begin(ref.id)
-      const row = new NodeRow(ref, server.port, this.deps.atMs())
+      const row = new NodeRow(ref, server.port, this.#deps.atMs())
       row.machine = machine
-      this.insert(row)
+      this.#insert(row)
       const folder: Coming['folder'] = { isNew: false, troubles: [] }
-      await this.install(turns, row, server, folder).catch((cause: unknown) => {
-        if (this.deps.roster.find(row.id) === row) this.takeOff(row)
-        if (folder.isNew) this.deps.factory.data?.discard(row.id)
+      await this.#install(turns, row, server, folder).catch((cause: unknown) => {
+        if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
+        if (folder.isNew) this.#deps.factory.data?.discard(row.id)
         throw cause
       })
       return { row, endTurn, folder }
@@ -263,37 +263,37 @@ export class Lifecycle {
     }
   }
 
-  private bind(id: Id | null, port: number): Promise<RingServer> {
-    const { factory, roster } = this.deps
+  #bind(id: Id | null, port: number): Promise<RingServer> {
+    const { factory, roster } = this.#deps
     if (port !== 0) return factory.bind(port)
     return factory.bindAny(
       (server) => roster.hasPort(server.port) || (id === null && roster.has(factory.hash(server.address)))
     )
   }
 
-  private insert(row: NodeRow): void {
-    this.deps.roster.insert(row)
-    this.deps.reporter.inserted(row)
+  #insert(row: NodeRow): void {
+    this.#deps.roster.insert(row)
+    this.#deps.reporter.inserted(row)
   }
 
-  private takeOff(row: NodeRow): void {
-    this.deps.roster.remove(row)
-    this.deps.reporter.forgotten(row)
+  #takeOff(row: NodeRow): void {
+    this.#deps.roster.remove(row)
+    this.#deps.reporter.forgotten(row)
   }
 
   /** What the next run of the lab is to know of a node. */
-  private async note({ ref, port, machine }: NodeRow, state: SessionNode['state']): Promise<void> {
-    await this.deps.factory.data?.note({ id: ref.id, address: ref.address, port, state, machine })
+  async #note({ ref, port, machine }: NodeRow, state: SessionNode['state']): Promise<void> {
+    await this.#deps.factory.data?.note({ id: ref.id, address: ref.address, port, state, machine })
   }
 
   /** Takes a last look at what a node keeps on disk: its records leave the index with it. */
-  private count(row: NodeRow): void {
-    if (row.kept !== undefined) row.kept = this.deps.index.heldBy(row.id)
+  #count(row: NodeRow): void {
+    if (row.kept !== undefined) row.kept = this.#deps.index.heldBy(row.id)
   }
 
   /** A node over its server and its records, which a disk brings in its own time. `folder` learns of what was found there. */
-  private async install(turns: Turns, row: NodeRow, server: RingServer, folder?: Coming['folder']): Promise<void> {
-    const { factory } = this.deps
+  async #install(turns: Turns, row: NodeRow, server: RingServer, folder?: Coming['folder']): Promise<void> {
+    const { factory } = this.#deps
     if (folder !== undefined) folder.isNew = (await factory.dataFolder())?.has(row.id) === false
     const opening = factory.storeOf(row.id, (text, place) =>
       folder?.troubles.push({ node: row.id, text, folder: place })
@@ -302,68 +302,68 @@ export class Lifecycle {
     const { cells, machine } = row
     const running = factory.assemble(server, row.ref, { store, cells, credentials: server.credentials, machine })
     row.kept = factory.data === null ? undefined : 0
-    this.running.add(running)
-    this.mount(row, running)
+    this.#running.add(running)
+    this.#mount(row, running)
   }
 
-  private mount(row: NodeRow, running: RunningNode): void {
+  #mount(row: NodeRow, running: RunningNode): void {
     row.running = running
-    row.startedAtMs = this.deps.atMs()
+    row.startedAtMs = this.#deps.atMs()
     row.beliefsChanged()
-    this.deps.reporter.enter(row, 'starting', undefined, row.state === 'starting' ? null : row.state)
+    this.#deps.reporter.enter(row, 'starting', undefined, row.state === 'starting' ? null : row.state)
   }
 
   /**
    * Gone at once; whoever waits for it hears the reason. The next run hears of it unless `state` is null. Returns how many keys
    * lost their newest write by that.
    */
-  private end(row: NodeRow, running: RunningNode, state: SessionNode['state'] | null, reason: string): number {
-    this.count(row)
+  #end(row: NodeRow, running: RunningNode, state: SessionNode['state'] | null, reason: string): number {
+    this.#count(row)
     row.freeze()
-    this.running.delete(running)
+    this.#running.delete(running)
     const lost = running.crash(reason)
-    if (state !== null) void this.note(row, state)
-    this.deps.factory.data?.release(row.id, running.records.ended)
+    if (state !== null) void this.#note(row, state)
+    this.#deps.factory.data?.release(row.id, running.records.ended)
     return lost
   }
 
   /** Gets a bound node onto the ring and waits until it serves. On failure the row says why. */
-  private async bringUp(row: NodeRow, come = this.joins): Promise<void> {
-    const { reporter } = this.deps
-    const { turns } = this
+  async #bringUp(row: NodeRow, come = this.#joins): Promise<void> {
+    const { reporter } = this.#deps
+    const turns = this.#turns
     const { running } = row
     if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${row.id}`)
     try {
       // Nobody may be given a key by a node that the next run does not know.
-      await running.lifetime.unlessOver(this.note(row, 'up'))
+      await running.lifetime.unlessOver(this.#note(row, 'up'))
       await running.lifetime.unlessOver(come(running.node))
-      await running.lifetime.unlessOver(this.serving(running))
+      await running.lifetime.unlessOver(this.#serving(running))
     } catch (cause) {
-      if (row.running !== running || turns !== this.turns) throw cause
+      if (row.running !== running || turns !== this.#turns) throw cause
       const { code, message } = failureOf(cause)
-      this.end(row, running, 'failed', message)
+      this.#end(row, running, 'failed', message)
       reporter.enter(row, 'failed', message)
       throw new LabFailure(code, message)
     }
   }
 
   /** By whoever is there; the first node begins the ring. */
-  private readonly joins = async (node: ChordNode): Promise<void> => {
-    const contacts = this.deps.roster.contacts(node.self.id)
-    if (contacts.length === 0) return node.bootstrap(this.deps.factory.data !== null)
+  readonly #joins = async (node: ChordNode): Promise<void> => {
+    const contacts = this.#deps.roster.contacts(node.self.id)
+    if (contacts.length === 0) return node.bootstrap(this.#deps.factory.data !== null)
     for (;;) {
       try {
         return await node.join(contacts)
       } catch (cause) {
-        if (ChordError.from(cause).code !== 'timeout' || !this.deps.factory.clock.paused) throw cause
+        if (ChordError.from(cause).code !== 'timeout' || !this.#deps.factory.clock.paused) throw cause
       }
     }
   }
 
   /** A paused ring moves no ranges, and a slow one takes its time: then the node stays `joining` for all to see. */
-  private async serving(running: RunningNode): Promise<void> {
+  async #serving(running: RunningNode): Promise<void> {
     const ready = running.node.ready()
-    if (this.deps.factory.clock.paused) return void ready.catch(() => undefined)
+    if (this.#deps.factory.clock.paused) return void ready.catch(() => undefined)
     await inTime(ready, READY_TIMEOUT_MS)
   }
 }

@@ -17,14 +17,14 @@ interface Cell {
 }
 
 export class Measured {
-  private rows = new Map<Id, Map<Id, Cell>>()
+  #rows = new Map<Id, Map<Id, Cell>>()
   /** The rows that were full before: a pair that talks again goes on from there. */
-  private old = new Map<Id, Map<Id, Cell>>()
-  private pairs = 0
+  #old = new Map<Id, Map<Id, Cell>>()
+  #pairs = 0
 
   /** A call between two nodes ended. */
   note({ from, to, tookMs, ok, error }: RpcEvent, atMs: number): void {
-    const cell = this.rows.get(from)?.get(to) ?? this.enter(from, to)
+    const cell = this.#rows.get(from)?.get(to) ?? this.#enter(from, to)
     const isLost = !ok && error === 'timeout'
     cell.calls++
     cell.atMs = atMs
@@ -38,7 +38,7 @@ export class Measured {
   /** The pairs that talked since `sinceMs`. */
   cells(sinceMs: number): CellView[] {
     const found: CellView[] = []
-    for (const rows of [this.old, this.rows])
+    for (const rows of [this.#old, this.#rows])
       for (const [from, row] of rows)
         for (const [to, cell] of row) if (cell.atMs >= sinceMs) found.push({ from, to, ...cell })
     return found
@@ -46,26 +46,26 @@ export class Measured {
 
   /** A node is gone from the list. */
   forget(node: Id): void {
-    for (const rows of [this.old, this.rows]) {
+    for (const rows of [this.#old, this.#rows]) {
       rows.delete(node)
       for (const row of rows.values()) row.delete(node)
     }
   }
 
-  private enter(from: Id, to: Id): Cell {
-    const known = this.old.get(from)?.get(to)
-    this.old.get(from)?.delete(to)
+  #enter(from: Id, to: Id): Cell {
+    const known = this.#old.get(from)?.get(to)
+    this.#old.get(from)?.delete(to)
     // Two halves: when the newer one is full, the older one is forgotten.
-    if (this.pairs >= MAX_MEASURED_PAIRS / 2) {
-      this.old = this.rows
-      this.rows = new Map()
-      this.pairs = 0
+    if (this.#pairs >= MAX_MEASURED_PAIRS / 2) {
+      this.#old = this.#rows
+      this.#rows = new Map()
+      this.#pairs = 0
     }
     const cell = known ?? { roundTripMs: null, loss: 0, calls: 0, atMs: 0 }
-    const row = this.rows.get(from)
-    if (row === undefined) this.rows.set(from, new Map([[to, cell]]))
+    const row = this.#rows.get(from)
+    if (row === undefined) this.#rows.set(from, new Map([[to, cell]]))
     else row.set(to, cell)
-    this.pairs++
+    this.#pairs++
     return cell
   }
 }

@@ -19,58 +19,60 @@ export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadV
 }
 
 export class Meter {
-  private readonly atMs: () => number
-  private readonly timer: NodeJS.Timeout
-  private lookedAtMs = performance.now()
+  readonly #atMs: () => number
+  readonly #timer: NodeJS.Timeout
+  #lookedAtMs = performance.now()
   /** How late each look of this second was, ms. */
-  private delaysMs: number[] = []
-  private bytes = 0
-  private requests = 0
-  private lag: LagView | undefined
+  #delaysMs: number[] = []
+  #bytes = 0
+  #requests = 0
+  #lag: LagView | undefined
 
   constructor(atMs: () => number) {
-    this.atMs = atMs
+    this.#atMs = atMs
     // Node's own monitor forgets when it looked last each time that it is read, and so a delay at that moment.
-    this.timer = setInterval(() => this.look(), RESOLUTION_MS)
-    this.timer.unref()
+    this.#timer = setInterval(() => this.#look(), RESOLUTION_MS)
+    this.#timer.unref()
   }
 
   /** A node wrote so many bytes to another one. */
   readonly moved = (bytes: number): void => {
-    this.bytes += bytes
+    this.#bytes += bytes
   }
 
   /** Somebody outside of the ring asked for something. */
   readonly served = (): void => {
-    this.requests++
+    this.#requests++
   }
 
   /** Closes the second: how late the loop ran in it. */
   closeSecond(): LagView {
-    this.look()
-    const sorted = this.delaysMs.sort((a, b) => a - b)
+    this.#look()
+    const sorted = this.#delaysMs.sort((a, b) => a - b)
     const at = (share: number): number => quantile(sorted, share) ?? 0
-    this.delaysMs = []
-    this.lag = { atMs: this.atMs(), p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) }
-    return this.lag
+    this.#delaysMs = []
+    this.#lag = { atMs: this.#atMs(), p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) }
+    return this.#lag
   }
 
-  private look(): void {
+  #look(): void {
     const now = performance.now()
-    this.delaysMs.push(Math.max(0, now - this.lookedAtMs - RESOLUTION_MS))
-    this.lookedAtMs = now
+    this.#delaysMs.push(Math.max(0, now - this.#lookedAtMs - RESOLUTION_MS))
+    this.#lookedAtMs = now
   }
 
   /** What was counted since the last call; undefined when there is nothing. */
   take(): HostLoad | undefined {
-    const { bytes, requests, lag } = this
+    const bytes = this.#bytes
+    const requests = this.#requests
+    const lag = this.#lag
     if (bytes === 0 && requests === 0 && lag === undefined) return undefined
-    this.bytes = this.requests = 0
-    this.lag = undefined
+    this.#bytes = this.#requests = 0
+    this.#lag = undefined
     return lag === undefined ? { bytes, requests } : { bytes, requests, lag }
   }
 
   close(): void {
-    clearInterval(this.timer)
+    clearInterval(this.#timer)
   }
 }

@@ -37,21 +37,21 @@ export class NodeRow {
   readonly cells = new CellTable(randomUUID())
   /** Its machine, where that has other places. */
   machine: string | undefined
-  private beliefs: Beliefs
-  private strangers: StrangerRef[] = []
-  private services: ServicesView | undefined
+  #beliefs: Beliefs
+  #strangers: StrangerRef[] = []
+  #services: ServicesView | undefined
   /** What it coordinates, where there are copies. */
-  private views: RangeView[] | null = null
-  private beliefsAreOld = false
-  private rpcs = 0
-  private readonly recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
+  #views: RangeView[] | null = null
+  #beliefsAreOld = false
+  #rpcs = 0
+  readonly #recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
 
   constructor(ref: NodeRef, port: number, atMs: number) {
     this.ref = ref
     this.port = port
     this.sinceMs = atMs
     this.startedAtMs = atMs
-    this.beliefs = { predecessor: ref.id, successors: [], fingers: [], servedFrom: null }
+    this.#beliefs = { predecessor: ref.id, successors: [], fingers: [], servedFrom: null }
   }
 
   /** A node that is not up, from elsewhere. */
@@ -63,7 +63,7 @@ export class NodeRow {
     row.reason = node.reason
     row.kept = node.kept
     row.machine = node.machine
-    row.beliefs = { predecessor, successors, fingers, servedFrom: null }
+    row.#beliefs = { predecessor, successors, fingers, servedFrom: null }
     return row
   }
 
@@ -79,41 +79,41 @@ export class NodeRow {
 
   /** The node's pointers are not what they were at the last view. */
   beliefsChanged(): void {
-    this.beliefsAreOld = true
+    this.#beliefsAreOld = true
   }
 
   /** Start of the range that the node serves, by its own word; null while it serves none. */
   get servedFrom(): Id | null {
-    this.refresh()
-    return this.beliefs.servedFrom
+    this.#refresh()
+    return this.#beliefs.servedFrom
   }
 
   /** Takes the last look before the node goes: what it believed stays visible. */
   freeze(): void {
-    this.refresh()
-    this.beliefs = { ...this.beliefs, servedFrom: null }
-    if (this.views !== null) this.views = []
+    this.#refresh()
+    this.#beliefs = { ...this.#beliefs, servedFrom: null }
+    if (this.#views !== null) this.#views = []
     this.rpcPerSecond = 0
     this.running = null
   }
 
   /** One more RPC that this node sent or served. */
   sawRpc(event: RpcEvent): void {
-    this.rpcs++
-    this.recent.push(event)
+    this.#rpcs++
+    this.#recent.push(event)
   }
 
   /** Closes a second of counting; true when the rate to show is another one. */
   closeSecond(): boolean {
     const before = this.rpcPerSecond
-    this.rpcPerSecond = this.rpcs
-    this.rpcs = 0
+    this.rpcPerSecond = this.#rpcs
+    this.#rpcs = 0
     return before !== this.rpcPerSecond
   }
 
   /** The last RPCs, newest first. */
   rpcRows(): RpcRow[] {
-    return this.recent
+    return this.#recent
       .toArray()
       .reverse()
       .map(({ from, to, method, startedMs, tookMs, ok }) => {
@@ -124,25 +124,25 @@ export class NodeRow {
 
   /** `keys` that it owns, of those that it holds. */
   view(keys: number, held: number): NodeView {
-    this.refresh()
+    this.#refresh()
     const { ref, port, state, sinceMs, startedAtMs, rpcPerSecond } = this
-    const view: NodeView = { ...ref, port, state, sinceMs, startedAtMs, ...this.beliefs, keys, rpcPerSecond }
+    const view: NodeView = { ...ref, port, state, sinceMs, startedAtMs, ...this.#beliefs, keys, rpcPerSecond }
     if (this.reason !== undefined) view.reason = this.reason
     if (this.kept !== undefined) view.kept = this.running === null ? this.kept : held
     if (this.machine !== undefined) view.machine = this.machine
-    if (this.strangers.length > 0) view.strangers = this.strangers
-    if (this.services !== undefined) view.services = this.services
-    if (this.views !== null) Object.assign(view, { views: this.views, copies: held - keys })
+    if (this.#strangers.length > 0) view.strangers = this.#strangers
+    if (this.#services !== undefined) view.services = this.#services
+    if (this.#views !== null) Object.assign(view, { views: this.#views, copies: held - keys })
     return view
   }
 
-  private refresh(): void {
-    if (!this.beliefsAreOld || this.running === null) return
-    this.beliefsAreOld = false
-    this.beliefs = this.running.node.beliefs()
+  #refresh(): void {
+    if (!this.#beliefsAreOld || this.running === null) return
+    this.#beliefsAreOld = false
+    this.#beliefs = this.running.node.beliefs()
     const { node } = this.running
-    this.services = node.services
-    this.views = node.copies > 1 ? node.views() : null
-    this.strangers = this.running.strangersAmong([this.beliefs.predecessor, ...this.beliefs.successors])
+    this.#services = node.services
+    this.#views = node.copies > 1 ? node.views() : null
+    this.#strangers = this.running.strangersAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
   }
 }

@@ -57,56 +57,56 @@ export type OwnParts = Pick<NodeDeps, 'store' | 'cells' | 'credentials' | 'hashe
 export class NodeFactory {
   readonly clock: LabClock
   readonly faults: FaultTable
-  private readonly random = new SecureRandom()
-  private readonly numbers = processNumbers(this.random)
-  private readonly deps: NodeFactoryDeps
+  readonly #random = new SecureRandom()
+  readonly #numbers = processNumbers(this.#random)
+  readonly #deps: NodeFactoryDeps
   settings: LabSettings
-  private circle: IdSpace
-  private hasher: (text: string) => Id
-  private opening: Promise<DataFolder> | null = null
-  private folder: DataFolder | null = null
-  private inMemory: boolean
+  #circle: IdSpace
+  #hasher: (text: string) => Id
+  #opening: Promise<DataFolder> | null = null
+  #folder: DataFolder | null = null
+  #inMemory: boolean
   httpPorts: HttpPorts = { all: 0, own: [] }
-  private shown: Shown | undefined
-  private enrollment: Enrollment | null = null
+  #shown: Shown | undefined
+  #enrollment: Enrollment | null = null
 
   constructor(deps: NodeFactoryDeps) {
-    this.deps = deps
+    this.#deps = deps
     this.clock = deps.clock
     this.faults = new FaultTable(deps.clock)
     this.settings = deps.settings
-    this.inMemory = deps.inMemory === true
-    this.circle = idSpace(deps.settings.bits)
-    this.hasher = hasherOf(this.circle)
+    this.#inMemory = deps.inMemory === true
+    this.#circle = idSpace(deps.settings.bits)
+    this.#hasher = hasherOf(this.#circle)
   }
 
   get space(): IdSpace {
-    return this.circle
+    return this.#circle
   }
 
   /** Where nodes are kept between runs, once it is open; null where they are not. */
   get data(): DataFolder | null {
-    return this.inMemory ? null : this.folder
+    return this.#inMemory ? null : this.#folder
   }
 
   hash(text: string): Id {
-    return this.hasher(text)
+    return this.#hasher(text)
   }
 
   /** Nodes to come are members of the ring of others, which asks for what the lab shows to it. */
   setRing(others: readonly NodeRef[], shown: Shown | undefined): void {
     const nodes = others.map(({ address }) => address)
-    if (shown === undefined) this.enrollment = null
-    else if (this.enrollment !== null && isDeepStrictEqual(shown, this.shown)) this.enrollment.nodes = nodes
-    else this.enrollment = new Enrollment(nodes, shown)
-    this.shown = shown
+    if (shown === undefined) this.#enrollment = null
+    else if (this.#enrollment !== null && isDeepStrictEqual(shown, this.#shown)) this.#enrollment.nodes = nodes
+    else this.#enrollment = new Enrollment(nodes, shown)
+    this.#shown = shown
   }
 
   /** Binds a server. Throws LabFailure `conflict` when the port is in use. */
   async bind(port: number): Promise<RingServer> {
-    const seat = await this.enrollment?.seat()
+    const seat = await this.#enrollment?.seat()
     try {
-      return await RingServer.bind({ space: this.circle, port, ...seat })
+      return await RingServer.bind({ space: this.#circle, port, ...seat })
     } catch (cause) {
       if (cause instanceof LabFailure) throw cause
       const error = ChordError.from(cause)
@@ -135,17 +135,17 @@ export class NodeFactory {
 
   /** Where the nodes' records are kept between runs, or null. Opened when it is first asked for. Throws LabFailure. */
   async dataFolder(): Promise<DataFolder | null> {
-    const { dataDir, isExtra } = this.deps
-    if (dataDir == null || this.inMemory) return null
-    if (this.opening === null) {
-      this.opening = isExtra ? Promise.resolve(DataFolder.shared(dataDir)) : DataFolder.open(dataDir, this.settings)
-      this.opening.then(
-        (opened) => (this.folder = opened),
+    const { dataDir, isExtra } = this.#deps
+    if (dataDir == null || this.#inMemory) return null
+    if (this.#opening === null) {
+      this.#opening = isExtra ? Promise.resolve(DataFolder.shared(dataDir)) : DataFolder.open(dataDir, this.settings)
+      this.#opening.then(
+        (opened) => (this.#folder = opened),
         // What is in the way now may be gone when it is asked for again.
-        () => (this.opening = null)
+        () => (this.#opening = null)
       )
     }
-    return this.opening
+    return this.#opening
   }
 
   /** The records of a node from the run before; undefined where they are kept in memory. `onTrouble`: what was wrong with them. */
@@ -154,15 +154,20 @@ export class NodeFactory {
     return data?.storeOf(node, {
       onTrouble: (text, folder) => {
         onTrouble(text, folder)
-        this.deps.emit({ type: 'node-error', node, text })
+        this.#deps.emit({ type: 'node-error', node, text })
       },
-      passphrase: this.deps.passphrase
+      passphrase: this.#deps.passphrase
     })
   }
 
   /** Puts a node together over its server and its records. */
   assemble(server: RingServer, self: NodeRef, own: OwnParts): RunningNode {
-    const { deps, circle: space, hasher: hash, settings, clock, faults, random, numbers } = this
+    const { settings, clock, faults } = this
+    const deps = this.#deps
+    const space = this.#circle
+    const hash = this.#hasher
+    const random = this.#random
+    const numbers = this.#numbers
     const { index, emit, moved, servicesChanged, torusToken, isOurs: isObserved } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf }
@@ -173,7 +178,7 @@ export class NodeFactory {
 
   /** Lets go of the data folder. */
   async close(): Promise<void> {
-    const data = await this.opening?.catch(() => null)
+    const data = await this.#opening?.catch(() => null)
     await data?.close()
   }
 
@@ -197,10 +202,10 @@ export class NodeFactory {
 
   /** Another ring, with these settings and no fault. `inMemory`: what is kept on disk waits for the one after it. */
   reset(settings: LabSettings, inMemory: boolean): void {
-    this.inMemory = inMemory
+    this.#inMemory = inMemory
     this.settings = settings
-    this.circle = idSpace(settings.bits)
-    this.hasher = hasherOf(this.circle)
+    this.#circle = idSpace(settings.bits)
+    this.#hasher = hasherOf(this.#circle)
     this.data?.setSettings(settings)
     this.faults.clear()
     this.clock.setRate(1, false)

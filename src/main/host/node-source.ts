@@ -34,41 +34,41 @@ const CHANGES: ReadonlySet<LabEvent['type']> = new Set([
 export class NodeSource {
   readonly bits: number
   readonly startedAt = 0
-  private readonly options: NodeSourceOptions
-  private readonly requests: UserRequests
-  private readonly listeners = new Set<Listener>()
-  private readonly bornMs = Date.now()
-  private sinceMs = this.bornMs
-  private state: NodeState | 'stopped' = 'starting'
-  private lookups = 0
-  private seq = 0
+  readonly #options: NodeSourceOptions
+  readonly #requests: UserRequests
+  readonly #listeners = new Set<Listener>()
+  readonly #bornMs = Date.now()
+  #sinceMs = this.#bornMs
+  #state: NodeState | 'stopped' = 'starting'
+  #lookups = 0
+  #seq = 0
 
   constructor(options: NodeSourceOptions) {
-    this.options = options
+    this.#options = options
     this.bits = options.bits
-    this.requests = new UserRequests({
+    this.#requests = new UserRequests({
       hash: options.hash,
       atMs: () => Date.now(),
-      next: () => ++this.lookups
+      next: () => ++this.#lookups
     })
   }
 
   /** The node itself. */
   nodes(): readonly NodeView[] {
-    const { node } = this.options.running
+    const { node } = this.#options.running
     const { self, state } = node
-    if (state !== this.state) this.sinceMs = Date.now()
-    this.state = state
+    if (state !== this.#state) this.#sinceMs = Date.now()
+    this.#state = state
     const port = Number(self.address.slice(self.address.lastIndexOf(':') + 1))
     return [
       {
         ...self,
         port,
         state: state === 'stopped' ? 'left' : state,
-        sinceMs: this.sinceMs,
-        startedAtMs: this.bornMs,
+        sinceMs: this.#sinceMs,
+        startedAtMs: this.#bornMs,
         ...node.beliefs(),
-        keys: this.options.keys(),
+        keys: this.#options.keys(),
         rpcPerSecond: 0
       }
     ]
@@ -76,7 +76,7 @@ export class NodeSource {
 
   /** `host:port` of a node that this one has heard of. */
   addressOf(id: Id): string | undefined {
-    const { address } = this.options.running.node.ref(id)
+    const { address } = this.#options.running.node.ref(id)
     return address === '' ? undefined : address
   }
 
@@ -89,7 +89,7 @@ export class NodeSource {
   async ask<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     try {
       const asked = requestOf(command, request as Accepted<KeyCommand>)
-      const { lookup, value, failure } = await this.requests.run(asked, () => this.options.running.node)
+      const { lookup, value, failure } = await this.#requests.run(asked, () => this.#options.running.node)
       this.heard({ type: 'lookup', lookup })
       if (failure !== null) return { ok: false, error: failure }
       return { ok: true, value: command === 'key.get' ? { ...lookup, value } : lookup } as Reply<C>
@@ -100,16 +100,16 @@ export class NodeSource {
 
   /** Calls `listener` with what happens, until the returned function is called. */
   listen(listener: Listener): () => void {
-    this.listeners.add(listener)
-    return () => void this.listeners.delete(listener)
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
   }
 
   /** The node tells something: whoever makes it passes its events on here. */
   heard(event: NodeEvent | Extract<LabEvent, { type: 'lookup' }>): void {
-    if (this.listeners.size === 0) return
-    const recorded = { ...event, seq: ++this.seq, atMs: Date.now() } as Recorded
+    if (this.#listeners.size === 0) return
+    const recorded = { ...event, seq: ++this.#seq, atMs: Date.now() } as Recorded
     const changed = CHANGES.has(event.type)
-    for (const listener of this.listeners) listener([recorded], changed, 0)
+    for (const listener of this.#listeners) listener([recorded], changed, 0)
   }
 }
 

@@ -40,33 +40,33 @@ export interface ReporterDeps {
 
 export class Reporter {
   readonly outbox: Outbox
-  private readonly deps: ReporterDeps
-  private readonly calls = new RpcLog()
-  private readonly dirty = new Set<NodeRow>()
-  private removed: Id[] = []
-  private starting: HostBatch['starting'] = null
-  private ticker: NodeJS.Timeout | null = null
+  readonly #deps: ReporterDeps
+  readonly #calls = new RpcLog()
+  readonly #dirty = new Set<NodeRow>()
+  #removed: Id[] = []
+  #starting: HostBatch['starting'] = null
+  #ticker: NodeJS.Timeout | null = null
 
   constructor(deps: ReporterDeps) {
-    this.deps = deps
+    this.#deps = deps
     const { atMs, send } = deps
-    this.outbox = new Outbox({ atMs, send, collect: () => this.collect() })
+    this.outbox = new Outbox({ atMs, send, collect: () => this.#collect() })
   }
 
   /** The row as the lab sees it. */
   view(row: NodeRow): NodeView {
-    const { index } = this.deps
+    const { index } = this.#deps
     return row.view(index.ownedBy(row.id), index.heldBy(row.id))
   }
 
   /** What every node believes at this moment. */
   views(): NodeView[] {
-    return [...this.deps.roster.rows].map((row) => this.view(row))
+    return [...this.#deps.roster.rows].map((row) => this.view(row))
   }
 
   /** How everything is now. */
   whole(): HostBatch {
-    const { index, atMs } = this.deps
+    const { index, atMs } = this.#deps
     return {
       atMs: atMs(),
       nodes: this.views(),
@@ -76,7 +76,7 @@ export class Reporter {
       droppedPulses: 0,
       rpcs: 0,
       losses: index.losses.byCause(),
-      starting: this.starting,
+      starting: this.#starting,
       keys: index.keys,
       density: [...index.density]
     }
@@ -84,22 +84,22 @@ export class Reporter {
 
   /** A row is on the list now. */
   inserted(row: NodeRow): void {
-    this.ticker ??= setInterval(() => this.tick(), SECOND_MS)
+    this.#ticker ??= setInterval(() => this.#tick(), SECOND_MS)
     this.touch(row)
   }
 
   /** A row is off the list. */
   forgotten(row: NodeRow): void {
-    this.dirty.delete(row)
-    this.deps.measured.forget(row.id)
-    this.removed.push(row.id)
+    this.#dirty.delete(row)
+    this.#deps.measured.forget(row.id)
+    this.#removed.push(row.id)
     this.outbox.changed()
-    if (this.deps.roster.size === 0) this.stopTicking()
+    if (this.#deps.roster.size === 0) this.#stopTicking()
   }
 
   /** The row is to be sent anew. */
   touch(row: NodeRow): void {
-    this.dirty.add(row)
+    this.#dirty.add(row)
     this.outbox.changed()
   }
 
@@ -111,7 +111,7 @@ export class Reporter {
     before: NodeState | null = row.state,
     stamps: EventStamps = {}
   ): void {
-    const { roster, atMs } = this.deps
+    const { roster, atMs } = this.#deps
     row.enter(state, atMs(), reason)
     roster.stateChanged()
     const { id: node, address } = row.ref
@@ -123,7 +123,7 @@ export class Reporter {
 
   /** How far a start has come; null when it is over. */
   tellStarting(starting: HostBatch['starting']): void {
-    this.starting = starting
+    this.#starting = starting
     this.outbox.changed()
   }
 
@@ -131,7 +131,7 @@ export class Reporter {
   heard(event: NodeEvent, trace?: CallTrace): void {
     switch (event.type) {
       case 'rpc':
-        this.heardCall(event, trace)
+        this.#heardCall(event, trace)
         return
       case 'rpc-started':
       case 'record-written':
@@ -140,48 +140,48 @@ export class Reporter {
         this.outbox.pulse(event)
         return
       case 'node-state':
-        this.heardState(event)
+        this.#heardState(event)
         return
       case 'view-ended':
         // Whoever coordinates what follows tells that.
-        this.beliefsChanged(event)
+        this.#beliefsChanged(event)
         return
       default:
         this.outbox.tell(event)
-        this.beliefsChanged(event)
+        this.#beliefsChanged(event)
     }
   }
 
   /** What the services of a node show is not what it was: it goes with whatever else does. */
   servicesChanged(node: Id): void {
-    const row = this.deps.roster.find(node)
+    const row = this.#deps.roster.find(node)
     if (row === undefined) return
     row.beliefsChanged()
-    this.dirty.add(row)
+    this.#dirty.add(row)
     this.outbox.canWait()
   }
 
   /** Nothing leaves any more. */
   close(): void {
-    this.stopTicking()
+    this.#stopTicking()
     this.outbox.stop()
   }
 
-  private heardCall(event: NodeEvent & { type: 'rpc' }, trace: CallTrace | undefined): void {
-    const { roster, measured, clockAtMs } = this.deps
-    const atMs = this.deps.atMs()
+  #heardCall(event: NodeEvent & { type: 'rpc' }, trace: CallTrace | undefined): void {
+    const { roster, measured, clockAtMs } = this.#deps
+    const atMs = this.#deps.atMs()
     this.outbox.countRpc()
     // Told in the node's own monotonic time.
     event.startedMs += clockAtMs
     roster.find(event.from)?.sawRpc(event)
     roster.find(event.to)?.sawRpc(event)
     measured.note(event, atMs)
-    this.calls.add(event, atMs, timingOf(event, trace, clockAtMs))
+    this.#calls.add(event, atMs, timingOf(event, trace, clockAtMs))
     this.outbox.pulse(event)
   }
 
-  private heardState(event: NodeEvent & EventStamps & { type: 'node-state' }): void {
-    const row = this.deps.roster.find(event.node)
+  #heardState(event: NodeEvent & EventStamps & { type: 'node-state' }): void {
+    const row = this.#deps.roster.find(event.node)
     // A hung node goes on in its head; outside it is hung.
     if (row === undefined || row.state === 'hung') return
     row.beliefsChanged()
@@ -190,58 +190,58 @@ export class Reporter {
     this.enter(row, event.after, event.reason, row.state, stamps)
   }
 
-  private beliefsChanged(event: NodeEvent): void {
-    const row = 'node' in event ? this.deps.roster.find(event.node) : undefined
+  #beliefsChanged(event: NodeEvent): void {
+    const row = 'node' in event ? this.#deps.roster.find(event.node) : undefined
     if (row === undefined) return
     row.beliefsChanged()
     this.touch(row)
   }
 
-  private stopTicking(): void {
-    if (this.ticker !== null) clearInterval(this.ticker)
-    this.ticker = null
+  #stopTicking(): void {
+    if (this.#ticker !== null) clearInterval(this.#ticker)
+    this.#ticker = null
   }
 
-  private tick(): void {
-    const { meter, index, roster } = this.deps
+  #tick(): void {
+    const { meter, index, roster } = this.#deps
     // Told with whatever else happens; of trouble at once.
     if (meter.closeSecond().maxMs > LATE_MS) this.outbox.changed()
     index.sweep()
     for (const row of roster.rows) {
       if (!row.closeSecond()) continue
-      this.dirty.add(row)
+      this.#dirty.add(row)
       this.outbox.canWait()
     }
     if (index.hasChanges) this.outbox.changed()
   }
 
-  private copies(): HostBatch['copies'] {
-    const { index, roster, replicas } = this.deps
+  #copies(): HostBatch['copies'] {
+    const { index, roster, replicas } = this.#deps
     index.copies.want(Math.max(1, Math.min(replicas(), roster.liveIds().length)), index.all())
     return index.copies.take()
   }
 
-  private collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
-    const { index, roster, meter, takeTasks, takeHeld } = this.deps
+  #collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
+    const { index, roster, meter, takeTasks, takeHeld } = this.#deps
     for (const news of index.losses.takeNews()) this.outbox.tell(news)
     const changes = index.takeChanges()
     for (const id of changes.nodes) {
       const row = roster.find(id)
-      if (row !== undefined) this.dirty.add(row)
+      if (row !== undefined) this.#dirty.add(row)
     }
-    const nodes = [...this.dirty].map((row) => this.view(row))
-    const removed = this.removed
-    this.dirty.clear()
-    this.removed = []
+    const nodes = [...this.#dirty].map((row) => this.view(row))
+    const removed = this.#removed
+    this.#dirty.clear()
+    this.#removed = []
     const batch = {
       nodes,
       removed,
       tasks: takeTasks(),
       losses: index.losses.byCause(),
-      starting: this.starting,
+      starting: this.#starting,
       load: meter.take(),
-      copies: this.copies(),
-      calls: this.calls.take(),
+      copies: this.#copies(),
+      calls: this.#calls.take(),
       copyNews: index.takeFeed(),
       ...takeHeld()
     }

@@ -33,16 +33,16 @@ export interface Asked {
 
 /** Runs requests: checks each before anything is asked. */
 export class UserRequests {
-  private readonly deps: RequestDeps
+  readonly #deps: RequestDeps
 
   constructor(deps: RequestDeps) {
-    this.deps = deps
+    this.#deps = deps
   }
 
   /** Throws LabFailure for a request that cannot be asked. `pick` gives the node to start at, once the request is known to be sound. */
   async run(request: HostRequest<'request'>, pick: () => ChordNode): Promise<Asked> {
-    const run = this.prepare(request)
-    const { deps } = this
+    const run = this.#prepare(request)
+    const deps = this.#deps
     const { op, key, id } = request
     const node = pick()
     const base = {
@@ -57,7 +57,7 @@ export class UserRequests {
     const by = tracing.begin('request', null, request.trace)
     const traced = { ...base, trace: by.trace }
     try {
-      const outcome = await this.counted(request, base.atMs, () => tracing.within(by, () => run(node)))
+      const outcome = await this.#counted(request, base.atMs, () => tracing.within(by, () => run(node)))
       return { lookup: outcomeView(traced, outcome), value: op === 'get' ? valueOf(outcome) : null, failure: null }
     } catch (cause) {
       const failure = failureOf(cause)
@@ -68,12 +68,12 @@ export class UserRequests {
   }
 
   /** Runs the request, and tells the index what was written or read. */
-  private async counted(
+  async #counted(
     { op, key, ttlMs }: HostRequest<'request'>,
     sinceMs: number,
     run: () => Promise<RequestOutcome>
   ): Promise<RequestOutcome> {
-    const { index } = this.deps
+    const { index } = this.#deps
     if (index === undefined || key === null || op === 'lookup') return run()
     if (op !== 'get') return followWrite(index, { key, deleted: op === 'delete', ttlMs }, run)
     const before = index.find(key)?.acknowledged
@@ -82,7 +82,7 @@ export class UserRequests {
     return outcome
   }
 
-  private prepare({ op, key, id, value, ttlMs, consistency }: HostRequest<'request'>) {
+  #prepare({ op, key, id, value, ttlMs, consistency }: HostRequest<'request'>) {
     if (key !== null) checkKey(key)
     const name = key ?? ''
     if (op === 'put') {
@@ -91,7 +91,7 @@ export class UserRequests {
     }
     if (op === 'get') return (node: ChordNode) => node.get(name, undefined, consistency)
     if (op === 'delete') return (node: ChordNode) => node.delete(name, undefined, consistency)
-    const target = key === null ? id : this.deps.hash(key)
+    const target = key === null ? id : this.#deps.hash(key)
     if (target === null) throw new LabFailure('invalid', 'lookup needs a key or an id')
     return (node: ChordNode) => node.lookup(target)
   }

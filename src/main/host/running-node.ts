@@ -74,21 +74,21 @@ export class RunningNode {
   readonly node: ChordNode
   /** What it holds, as the observer sees it. */
   readonly records: StoreWatch
-  private readonly server: RingServer
-  private readonly links: LinkTransport
+  readonly #server: RingServer
+  readonly #links: LinkTransport
   /** The ways out and in, as they are while there are no faults, and with what stands on them while there are. */
-  private readonly calm: Ways
-  private readonly faulty: Ways
-  private readonly way: Transport
-  private readonly answers: Handler
-  private readonly endFaults: () => void
-  private readonly faults: FaultTable
-  private readonly torus: TorusFacade
+  readonly #calm: Ways
+  readonly #faulty: Ways
+  readonly #way: Transport
+  readonly #answers: Handler
+  readonly #endFaults: () => void
+  readonly #faults: FaultTable
+  readonly #torus: TorusFacade
   /** From its start to its halt. */
   readonly lifetime = new Lifetime()
-  private readonly isObserved: (address: string) => boolean
-  private readonly httpPortOf: (node: Id) => number
-  private silent = false
+  readonly #isObserved: (address: string) => boolean
+  readonly #httpPortOf: (node: Id) => number
+  #silent = false
 
   /** Puts a node together over a bound server, which answers from now on; the node is on no ring yet. */
   constructor(deps: NodeDeps, server: RingServer, self: NodeRef) {
@@ -98,17 +98,17 @@ export class RunningNode {
     const speaksTorus = space.bits === 160
     // What a node tells after it is gone is of no interest.
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
-      if (this.silent) return
-      if (event.type === 'served-changed' && speaksTorus) this.torus.servedChanged()
+      if (this.#silent) return
+      if (event.type === 'served-changed' && speaksTorus) this.#torus.servedChanged()
       if (event.type === 'view-changed' || event.type === 'view-ended' || event.type === 'served-changed')
         this.records.countOwned(this.node.views())
       deps.emit(event, trace)
     }
-    this.server = server
-    this.httpPortOf = deps.httpPortOf ?? (() => 0)
-    this.faults = faults
-    this.isObserved = deps.isObserved ?? (() => true)
-    this.links = new LinkTransport({
+    this.#server = server
+    this.#httpPortOf = deps.httpPortOf ?? (() => 0)
+    this.#faults = faults
+    this.#isObserved = deps.isObserved ?? (() => true)
+    this.#links = new LinkTransport({
       self,
       space,
       clock,
@@ -117,8 +117,8 @@ export class RunningNode {
       onBytes: deps.moved ?? (() => undefined)
     })
     const { index, store = new MemoryStore() } = deps
-    this.records = new StoreWatch(store, self.id, index, STORED, (keyId) => this.wentAbroad(keyId))
-    this.torus = new TorusFacade({
+    this.records = new StoreWatch(store, self.id, index, STORED, (keyId) => this.#wentAbroad(keyId))
+    this.#torus = new TorusFacade({
       self,
       successors: settings.successors,
       token: deps.torusToken ?? deps.credentials?.token ?? '',
@@ -127,12 +127,12 @@ export class RunningNode {
       wall: () => clock.wall(),
       onShelf: (facade) => (store.beside = facade)
     })
-    if (speaksTorus) this.links.others.add(this.torus.translator(this.links))
+    if (speaksTorus) this.#links.others.add(this.#torus.translator(this.#links))
     const refused = refusals(self.id, clock, emit)
-    this.way = faulty(this.links, { self, faults, clock, emit })
-    const { plain } = this.links
+    this.#way = faulty(this.#links, { self, faults, clock, emit })
+    const { plain } = this.#links
     this.node = new ChordNode(optionsOf(deps, self), {
-      transport: this.way,
+      transport: this.#way,
       // The network keeps real time; the node keeps its own.
       clock: new NodeClock(clock, faults, self.id),
       random,
@@ -142,40 +142,41 @@ export class RunningNode {
       servicesChanged: () => deps.servicesChanged?.(self.id),
       emit,
       onCall: emit,
-      gate: (answers, tracing) => gated(answers, tracing, { self, transport: this.links, plain, refused }),
-      ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.torus.giveAhead(to, arc, onAnswer) } : {}),
+      gate: (answers, tracing) => gated(answers, tracing, { self, transport: this.#links, plain, refused }),
+      ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.#torus.giveAhead(to, arc, onAnswer) } : {}),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
     server.onRefused = refused
-    this.links.onOtherRelease = ({ code, message, address }) =>
+    this.#links.onOtherRelease = ({ code, message, address }) =>
       refused({ code: statusOf(code), details: message, path: '', peer: address })
-    this.calm = { call: this.links.call.bind(this.links), handle: this.node.handle.bind(this.node) }
-    this.faulty = { call: this.way.call, handle: afflicted(this.node, self.id, faults, clock).handle }
-    this.answers = { handle: this.calm.handle }
-    this.choose()
-    this.endFaults = faults.onTurn(() => this.choose())
-    server.serve(this.answers, this.links)
-    server.serveTorus(speaksTorus ? this.torusMethods(deps.index) : narrowMethods(space.bits))
+    this.#calm = { call: this.#links.call.bind(this.#links), handle: this.node.handle.bind(this.node) }
+    this.#faulty = { call: this.#way.call, handle: afflicted(this.node, self.id, faults, clock).handle }
+    this.#answers = { handle: this.#calm.handle }
+    this.#choose()
+    this.#endFaults = faults.onTurn(() => this.#choose())
+    server.serve(this.#answers, this.#links)
+    server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : narrowMethods(space.bits))
   }
 
   /** Those of `ids` that are no nodes of ours. */
   strangersAmong(ids: readonly Id[]): StrangerRef[] {
-    const own = this.links.plain.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
-    const torus = this.torus.strangers.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
+    const own = this.#links.plain.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
+    const torus = this.#torus.strangers.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
     return [...own, ...torus].filter(({ id }) => ids.includes(id))
   }
 
   /** Address of a node that has a key, its range or a copy, where the index knows nothing of that node. */
-  private wentAbroad(keyId: Id): string | null {
+  #wentAbroad(keyId: Id): string | null {
     return this.node.keptAt(
       keyId,
-      (address) => !this.isObserved(address) || this.links.plain.knows(address) || this.torus.strangers.isTorus(address)
+      (address) =>
+        !this.#isObserved(address) || this.#links.plain.knows(address) || this.#torus.strangers.isTorus(address)
     )
   }
 
-  private torusMethods(index: KeyIndex): TorusMethods {
-    return this.torus.methods({
-      handler: this.answers,
+  #torusMethods(index: KeyIndex): TorusMethods {
+    return this.#torus.methods({
+      handler: this.#answers,
       store: this.records.store,
       fingers: () => this.node.beliefs().fingers,
       predecessor: () => this.node.beliefs().predecessor,
@@ -184,7 +185,7 @@ export class RunningNode {
       leaves: () => this.node.state === 'leaving',
       keyCount: () => index.ownedBy(this.id),
       copyCount: () => index.heldBy(this.id) - index.ownedBy(this.id),
-      httpPort: () => this.httpPortOf(this.id)
+      httpPort: () => this.#httpPortOf(this.id)
     })
   }
 
@@ -194,7 +195,7 @@ export class RunningNode {
 
   /** One round trip over the link to another node, past everything that the protocol does with an answer. */
   async roundTrip(to: RunningNode): Promise<void> {
-    await this.links.call(to.node.self, 'ping', {}, ROUND_TRIP_TIMEOUT_MS)
+    await this.#links.call(to.node.self, 'ping', {}, ROUND_TRIP_TIMEOUT_MS)
   }
 
   /** Asks another node whether it is there, as the node itself would. */
@@ -209,36 +210,36 @@ export class RunningNode {
 
   /** Whether a link to the other node is open. */
   isLinked(to: RunningNode): boolean {
-    return this.links.isLinked(to.id)
+    return this.#links.isLinked(to.id)
   }
 
   /** Faults stand between this node and the others only while there are any. */
-  private choose(): void {
-    const { call, handle } = this.faults.quiet ? this.calm : this.faulty
-    this.way.call = call
+  #choose(): void {
+    const { call, handle } = this.#faults.quiet ? this.#calm : this.#faulty
+    this.#way.call = call
     // What is asked while it hangs is never answered, not even after it was resumed.
-    this.answers.handle = this.faults.isHung(this.id) ? () => new Promise(() => undefined) : handle
+    this.#answers.handle = this.#faults.isHung(this.id) ? () => new Promise(() => undefined) : handle
   }
 
   /** Accepts and never answers, and asks nobody, as a stuck process does. */
   hang(): void {
-    this.server.hung = true
-    this.faults.hang(this.id)
-    this.choose()
+    this.#server.hung = true
+    this.#faults.hang(this.id)
+    this.#choose()
   }
 
   resume(): void {
-    this.server.hung = false
-    this.faults.resume(this.id)
-    this.choose()
+    this.#server.hung = false
+    this.#faults.resume(this.id)
+    this.#choose()
   }
 
   /** Nothing is left of it: neither faults, nor messages in hand, nor a word to nodes of Torus. */
-  private forget(): void {
+  #forget(): void {
     this.resume()
-    this.endFaults()
-    this.faults.tray.forget(this.id)
-    this.torus.close()
+    this.#endFaults()
+    this.#faults.tray.forget(this.id)
+    this.#torus.close()
   }
 
   /** Stops working; whoever waits for it hears the reason. Its server still takes connections. */
@@ -250,27 +251,27 @@ export class RunningNode {
 
   /** Gone at once, with its memory; whoever waits for it hears the reason. Returns how many keys lost their newest write by that. */
   crash(reason = `node crashed: ${this.id}`): number {
-    this.silent = true
+    this.#silent = true
     this.halt(reason)
-    this.links.crash()
-    this.server.crash()
-    this.forget()
+    this.#links.crash()
+    this.#server.crash()
+    this.#forget()
     return this.records.destroy('crashed')
   }
 
   /** Ends every connection at once, after `close` has taken too long. */
   breakOff(): void {
-    this.links.crash()
-    this.server.crash()
+    this.#links.crash()
+    this.#server.crash()
   }
 
   /** Stops after what was already written has gone out; what it still holds is gone. Returns how many keys that costs. */
   async close(boundMs: number): Promise<number> {
     this.halt(`node stopped: ${this.id}`)
-    await this.links.close()
-    await this.server.close(boundMs)
-    this.silent = true
-    this.forget()
+    await this.#links.close()
+    await this.#server.close(boundMs)
+    this.#silent = true
+    this.#forget()
     const lost = this.records.destroy('left')
     await this.records.ended
     return lost

@@ -55,14 +55,14 @@ export function isFoundedTogether(count: number): boolean {
 }
 
 export class Starts {
-  private readonly deps: StartsDeps
+  readonly #deps: StartsDeps
   /** Threads that bring up nodes of one ring beside this one, itself included. */
   threads = 1
   /** Founders that have a server, and wait for the others. */
-  private founders: { turns: Turns; coming: Coming[] } | null = null
+  #founders: { turns: Turns; coming: Coming[] } | null = null
 
   constructor(deps: StartsDeps) {
-    this.deps = deps
+    this.#deps = deps
   }
 
   /**
@@ -71,17 +71,17 @@ export class Starts {
    */
   async start(request: HostRequest<'start'>): Promise<HostResponse<'start'>> {
     const { count } = request
-    const { roster, factory } = this.deps
-    const turns = await this.deps.begin()
+    const { roster, factory } = this.#deps
+    const turns = await this.#deps.begin()
     const troubles: FolderTrouble[] = []
-    const up = await this.telling(turns, count, async (came) => {
-      const coming = await this.prepareAll(turns, request, troubles)
+    const up = await this.#telling(turns, count, async (came) => {
+      const coming = await this.#prepareAll(turns, request, troubles)
       // Whoever has records from before is no founder: they may be newer than those of its neighbours.
       const isFirst = roster.contacts(null).length === 0 && factory.data === null
-      if (!isFirst || !isFoundedTogether(count)) return this.join(turns, coming, came)
-      this.founders = { turns, coming }
-      this.place(this.refsOf(coming))
-      return this.verify(came)
+      if (!isFirst || !isFoundedTogether(count)) return this.#join(turns, coming, came)
+      this.#founders = { turns, coming }
+      this.#place(this.#refsOf(coming))
+      return this.#verify(came)
     })
     await turns.run.unlessOver(Promise.resolve())
     if (up.length === 0 && !troubles.some(({ code }) => code !== undefined))
@@ -92,28 +92,28 @@ export class Starts {
   /** One step of founding a ring together with other threads. Returns the founders with their servers, then those that serve. */
   async found(request: FoundingStep): Promise<Member[]> {
     if (request.step === 'bind') {
-      const turns = await this.deps.begin()
-      const coming = await this.prepareAll(turns, request)
-      this.founders = { turns, coming }
-      return this.refsOf(coming)
+      const turns = await this.#deps.begin()
+      const coming = await this.#prepareAll(turns, request)
+      this.#founders = { turns, coming }
+      return this.#refsOf(coming)
     }
     if (request.step === 'place') {
-      this.place(request.founders)
+      this.#place(request.founders)
       return []
     }
     if (request.step === 'undo') {
-      this.founders?.coming.forEach(this.deps.undo)
-      this.founders = null
+      this.#founders?.coming.forEach(this.#deps.undo)
+      this.#founders = null
       return []
     }
-    const { turns, coming } = this.founders ?? { turns: await this.deps.begin(), coming: [] }
-    const up = new Set(await this.telling(turns, coming.length, (came) => this.verify(came)))
-    return this.refsOf(coming.filter(({ row }) => up.has(row.id)))
+    const { turns, coming } = this.#founders ?? { turns: await this.#deps.begin(), coming: [] }
+    const up = new Set(await this.#telling(turns, coming.length, (came) => this.#verify(came)))
+    return this.#refsOf(coming.filter(({ row }) => up.has(row.id)))
   }
 
   /** Tells how far the start has come while `work` goes on, which says so of each node. */
-  private async telling(turns: Turns, count: number, work: (came: () => void) => Promise<Id[]>): Promise<Id[]> {
-    const { reporter, isOver } = this.deps
+  async #telling(turns: Turns, count: number, work: (came: () => void) => Promise<Id[]>): Promise<Id[]> {
+    const { reporter, isOver } = this.#deps
     let up = 0
     reporter.tellStarting({ total: count, up })
     try {
@@ -125,10 +125,10 @@ export class Starts {
     }
   }
 
-  private async join(turns: Turns, coming: readonly Coming[], came: () => void): Promise<Id[]> {
-    const { roster, isOver } = this.deps
+  async #join(turns: Turns, coming: readonly Coming[], came: () => void): Promise<Id[]> {
+    const { roster, isOver } = this.#deps
     const up: Id[] = []
-    const comes = (one: Coming): Promise<void> => this.comeUp(one, up, came)
+    const comes = (one: Coming): Promise<void> => this.#comeUp(one, up, came)
     const order = spread(coming)
     const first = roster.contacts(null).length === 0 ? order.shift() : undefined
     if (first !== undefined) await comes(first)
@@ -141,13 +141,13 @@ export class Starts {
     return up
   }
 
-  private async comeUp(
+  async #comeUp(
     { row, endTurn }: Coming,
     up: Id[],
     came: () => void,
     come?: (node: ChordNode) => Promise<void>
   ): Promise<void> {
-    await this.deps.bringUp(row, come).then(
+    await this.#deps.bringUp(row, come).then(
       () => {
         up.push(row.id)
         came()
@@ -158,44 +158,44 @@ export class Starts {
     endTurn()
   }
 
-  private refsOf(coming: readonly Coming[]): Member[] {
+  #refsOf(coming: readonly Coming[]): Member[] {
     return coming.flatMap(({ row: { ref, running } }) =>
       running === null ? [] : [{ ...ref, life: running.node.life }]
     )
   }
 
   /** Gives each founder that is here its place among all of them. */
-  private place(founders: readonly Member[]): void {
-    const { space, settings } = this.deps.factory
+  #place(founders: readonly Member[]): void {
+    const { space, settings } = this.#deps.factory
     const { successors, replicas = 1 } = settings
     const founding = new Founding(founders, { space, successors, replicas })
-    const coming = this.founders?.coming ?? []
-    this.wait(coming, PATIENCE)
+    const coming = this.#founders?.coming ?? []
+    this.#wait(coming, PATIENCE)
     for (const { row } of coming) row.running?.node.placeAsFounder(founding.placeOf(row.id))
   }
 
-  private async verify(came: () => void): Promise<Id[]> {
-    const coming = this.founders?.coming ?? []
-    this.founders = null
+  async #verify(came: () => void): Promise<Id[]> {
+    const coming = this.#founders?.coming ?? []
+    this.#founders = null
     const up: Id[] = []
-    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.comeUp(one, up, came, (node) => node.finishFounding()))
-    this.wait(coming, 1)
+    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.#comeUp(one, up, came, (node) => node.finishFounding()))
+    this.#wait(coming, 1)
     return up
   }
 
   /** The founders wait so many times as long for an answer as the settings say. */
-  private wait(coming: readonly Coming[], times: number): void {
-    const { rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = this.deps.factory.settings
+  #wait(coming: readonly Coming[], times: number): void {
+    const { rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = this.#deps.factory.settings
     for (const { row } of coming) row.running?.node.setRpcTimeout(times * rpcTimeoutMs)
   }
 
   /** All or none, in the order of their ids; but for those whose folder cannot be used, which are left out. */
-  private async prepareAll(
+  async #prepareAll(
     turns: Turns,
     { count, ids, ports = [], machines = {} }: HostRequest<'start'>,
     troubles: FolderTrouble[] = []
   ): Promise<Coming[]> {
-    const { prepare, undo } = this.deps
+    const { prepare, undo } = this.#deps
     const coming: Coming[] = []
     let failed = false
     try {

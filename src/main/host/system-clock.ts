@@ -33,18 +33,18 @@ const TICK_MS = 1
  * paused; deadlines know neither. At rate 1 a task without delay runs in the next turn of the event loop.
  */
 export class LabClock implements Clock {
-  private readonly tasks = new Set<Task>()
+  readonly #tasks = new Set<Task>()
   /** What ends at each point of a grid, by its time in ms. */
-  private readonly slots = new Map<number, Slot>()
-  private currentRate = 1
-  private isPaused = false
+  readonly #slots = new Map<number, Slot>()
+  #currentRate = 1
+  #isPaused = false
 
   get rate(): number {
-    return this.currentRate
+    return this.#currentRate
   }
 
   get paused(): boolean {
-    return this.isPaused
+    return this.#isPaused
   }
 
   now(): number {
@@ -57,51 +57,51 @@ export class LabClock implements Clock {
 
   schedule(delayMs: number, run: () => void): Cancel {
     const task: Task = { run, leftMs: Math.max(0, delayMs), armedAtMs: 0, disarm: null }
-    this.tasks.add(task)
-    this.arm(task)
+    this.#tasks.add(task)
+    this.#arm(task)
     return () => {
-      if (this.tasks.delete(task)) task.disarm?.()
+      if (this.#tasks.delete(task)) task.disarm?.()
     }
   }
 
   deadline(delayMs: number, task: () => void): Cancel {
     if (delayMs === Infinity) return () => undefined
-    return this.after(delayMs, task)
+    return this.#after(delayMs, task)
   }
 
   /** Changes the pace of protocol time, 0 < rate ≤ 1, and re-arms what is scheduled. Throws RangeError. */
   setRate(rate: number, paused: boolean): void {
     if (!(rate > 0 && rate <= 1)) throw new RangeError(`clock rate not in 0..1: ${rate}`)
-    for (const task of this.tasks) this.hold(task)
-    this.currentRate = rate
-    this.isPaused = paused
-    for (const task of this.tasks) this.arm(task)
+    for (const task of this.#tasks) this.#hold(task)
+    this.#currentRate = rate
+    this.#isPaused = paused
+    for (const task of this.#tasks) this.#arm(task)
   }
 
-  private arm(task: Task): void {
-    if (this.isPaused) return
+  #arm(task: Task): void {
+    if (this.#isPaused) return
     task.armedAtMs = this.now()
     const run = (): void => {
-      this.tasks.delete(task)
+      this.#tasks.delete(task)
       task.run()
     }
-    if (this.currentRate === 1 && task.leftMs === 0) {
+    if (this.#currentRate === 1 && task.leftMs === 0) {
       const immediate = setImmediate(run)
       task.disarm = () => clearImmediate(immediate)
       return
     }
-    task.disarm = this.after(Math.max(TICK_MS, task.leftMs) / this.currentRate, run)
+    task.disarm = this.#after(Math.max(TICK_MS, task.leftMs) / this.#currentRate, run)
   }
 
-  private after(delayMs: number, task: () => void): Cancel {
+  #after(delayMs: number, task: () => void): Cancel {
     const gridMs = GRIDS_MS.find((step) => delayMs >= MIN_STEPS * step)
-    if (gridMs !== undefined) return this.onGrid(Math.ceil((this.now() + delayMs) / gridMs) * gridMs, task)
+    if (gridMs !== undefined) return this.#onGrid(Math.ceil((this.now() + delayMs) / gridMs) * gridMs, task)
     const timer = setTimeout(task, delayMs)
     return () => clearTimeout(timer)
   }
 
-  private onGrid(atMs: number, task: () => void): Cancel {
-    const slot = this.slots.get(atMs) ?? this.slotAt(atMs)
+  #onGrid(atMs: number, task: () => void): Cancel {
+    const slot = this.#slots.get(atMs) ?? this.#slotAt(atMs)
     const place = slot.tasks.push(task) - 1
     slot.left++
     return () => {
@@ -110,29 +110,29 @@ export class LabClock implements Clock {
       if (--slot.left > 0) return
       // An empty slot would keep a process alive that has nothing left to do.
       clearTimeout(slot.timer)
-      this.slots.delete(atMs)
+      this.#slots.delete(atMs)
     }
   }
 
-  private slotAt(atMs: number): Slot {
+  #slotAt(atMs: number): Slot {
     const tasks: Slot['tasks'] = []
     const end = (): void => {
-      this.slots.delete(atMs)
+      this.#slots.delete(atMs)
       tasks.forEach((task, place) => {
         tasks[place] = null
         task?.()
       })
     }
     const slot = { tasks, left: 0, timer: setTimeout(end, Math.ceil(atMs - this.now())) }
-    this.slots.set(atMs, slot)
+    this.#slots.set(atMs, slot)
     return slot
   }
 
   /** Stops a task's timer and keeps what is left of its delay. */
-  private hold(task: Task): void {
+  #hold(task: Task): void {
     if (task.disarm === null) return
     task.disarm()
     task.disarm = null
-    task.leftMs = Math.max(0, task.leftMs - (this.now() - task.armedAtMs) * this.currentRate)
+    task.leftMs = Math.max(0, task.leftMs - (this.now() - task.armedAtMs) * this.#currentRate)
   }
 }

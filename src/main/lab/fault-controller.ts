@@ -23,232 +23,233 @@ const FIRST_SEED = 1
 const TELL_EVERY_MS = 500
 
 export class FaultList {
-  private readonly lab: LabContext
-  private readonly schedule: FaultSchedule
-  private breaks = new Map<string, BreakView>()
-  private breakCount = 0
-  private seedNow = FIRST_SEED
+  readonly #lab: LabContext
+  readonly #schedule: FaultSchedule
+  #breaks = new Map<string, BreakView>()
+  #breakCount = 0
+  #seedNow = FIRST_SEED
   /** What each fault did since it was set. */
-  private readonly touched = new Map<string, { messages: number; of: number }>()
-  private toldAtMs = 0
-  private toldStill = ''
+  readonly #touched = new Map<string, { messages: number; of: number }>()
+  #toldAtMs = 0
+  #toldStill = ''
   /** What the host was told last, and that it is being told. */
-  private sending: Promise<void> = Promise.resolve()
+  #sending: Promise<void> = Promise.resolve()
 
   constructor(lab: LabContext) {
-    this.lab = lab
+    this.#lab = lab
     const { model } = lab
-    this.schedule = new FaultSchedule({
+    this.#schedule = new FaultSchedule({
       clock: { deadline: timer },
       atMs: model.atMs,
       changed: () => {
-        this.tell()
+        this.#tell()
         void this.send()
       },
-      begin: (fault) => this.act(fault, 'begin'),
-      end: (fault) => this.act(fault, 'end'),
+      begin: (fault) => this.#act(fault, 'begin'),
+      end: (fault) => this.#act(fault, 'end'),
       told: (phase, fault) => {
         model.tell(eventOf(phase, fault))
         const hasWaited = fault.when !== null || fault.startsAtMs !== null
         if (phase === 'began' && hasWaited) lab.recorder?.began(fault, model.atMs())
       }
     })
-    model.onAbsorbed = (batch) => this.absorbed(batch)
-    model.onLook = (facts) => this.look(facts)
+    model.onAbsorbed = (batch) => this.#absorbed(batch)
+    model.onLook = (facts) => this.#look(facts)
   }
 
   get seed(): number {
-    return this.seedNow
+    return this.#seedNow
   }
 
   get breakViews(): BreakView[] {
-    return [...this.breaks.values()]
+    return [...this.#breaks.values()]
   }
 
   /** Sets faults off; resolves when the nodes suffer those that begin now. */
   async set(order: FaultOrder): Promise<FaultView[]> {
-    const views = await this.schedule.set(order)
-    await this.sending
-    this.prune()
-    this.lookNow()
+    const views = await this.#schedule.set(order)
+    await this.#sending
+    this.#prune()
+    this.#lookNow()
     return views
   }
 
   /** Takes back what `which` accepts; resolves to how many when the nodes suffer them no more. */
   async clear(which: (fault: FaultView) => boolean): Promise<number> {
-    const count = await this.schedule.clear(which)
-    await this.sending
+    const count = await this.#schedule.clear(which)
+    await this.#sending
     return count
   }
 
   /** Starts all chance anew. */
   async setSeed(seed: number): Promise<void> {
-    this.seedNow = seed
+    this.#seedNow = seed
     await this.send()
   }
 
   async setBreak(when: Condition, hold: boolean): Promise<BreakView> {
-    const name = `b${++this.breakCount}`
+    const name = `b${++this.#breakCount}`
     const view: BreakView = { name, when, hold, state: 'armed', hitAtMs: null, text: null }
-    this.putBreak(view)
+    this.#putBreak(view)
     await this.send()
-    this.lookNow()
-    return this.breaks.get(name) ?? view
+    this.#lookNow()
+    return this.#breaks.get(name) ?? view
   }
 
   /** Takes back a break, or all; resolves to how many there were. */
   async clearBreaks(name: string | undefined): Promise<number> {
-    const names = name === undefined ? [...this.breaks.keys()] : this.breaks.has(name) ? [name] : []
-    for (const one of names) this.breaks.delete(one)
-    if (names.length > 0) this.lab.model.setBreaks(this.breakViews)
+    const names = name === undefined ? [...this.#breaks.keys()] : this.#breaks.has(name) ? [name] : []
+    for (const one of names) this.#breaks.delete(one)
+    if (names.length > 0) this.#lab.model.setBreaks(this.breakViews)
     await this.send()
     return names.length
   }
 
   /** Tells a host that has just been started, or all of them. */
   send(): Promise<void> {
-    this.sending = this.lab.askIfUp('faults', this.request()).then(
+    this.#sending = this.#lab.askIfUp('faults', this.request()).then(
       () => undefined,
-      (cause: unknown) => this.lab.model.tell({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
+      (cause: unknown) =>
+        this.#lab.model.tell({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
     )
-    return this.sending
+    return this.#sending
   }
 
   /** What a host has to know. */
   request(): FaultsRequest {
-    const on = this.schedule.views.filter(({ state, what }) => state === 'on' && (!isAct(what) || isSilent(what)))
+    const on = this.#schedule.views.filter(({ state, what }) => state === 'on' && (!isAct(what) || isSilent(what)))
     const faults = on.map(({ fault, what, flap }) => ({ fault, what, flap }))
-    return { faults, seed: this.seedNow, watches: this.watches(), still: this.still() }
+    return { faults, seed: this.#seedNow, watches: this.#watches(), still: this.#still() }
   }
 
   get isEmpty(): boolean {
-    return this.schedule.views.length === 0 && this.breaks.size === 0 && this.seedNow === FIRST_SEED
+    return this.#schedule.views.length === 0 && this.#breaks.size === 0 && this.#seedNow === FIRST_SEED
   }
 
   /** Every node went down with its host. */
   hostEnded(): void {
-    this.prune()
+    this.#prune()
   }
 
   /** The ring that it was about is gone. */
   reset(): void {
-    this.breaks.clear()
-    this.schedule.reset()
-    this.lab.model.setBreaks([])
+    this.#breaks.clear()
+    this.#schedule.reset()
+    this.#lab.model.setBreaks([])
   }
 
   /** No timer is left behind. */
   close(): void {
-    this.schedule.close()
+    this.#schedule.close()
   }
 
   /** Requests whose messages are in hand with their deadlines standing still: nodes in other threads wait for them as well. */
-  private still(): number[] {
-    const { held } = this.lab.model
+  #still(): number[] {
+    const { held } = this.#lab.model
     return [...new Set(held.flatMap(({ frozen, trace }) => (frozen && trace?.kind === 'request' ? [trace.trace] : [])))]
   }
 
-  private watches(): WatchRequest[] {
+  #watches(): WatchRequest[] {
     const found: WatchRequest[] = []
-    for (const { group, when, state, startsAtMs } of this.schedule.views)
+    for (const { group, when, state, startsAtMs } of this.#schedule.views)
       if (when !== null && isMessage(when) && state === 'waiting' && startsAtMs === null)
         if (!found.some(({ name }) => name === group))
           found.push({ name: group, message: when, pauses: false, holds: true })
-    for (const { name, when, hold, state } of this.breaks.values())
+    for (const { name, when, hold, state } of this.#breaks.values())
       if (isMessage(when) && state === 'armed') found.push({ name, message: when, pauses: true, holds: hold })
     return found
   }
 
   /** Drops the nodes that do not suffer their faults, or not any more. */
-  private prune(): void {
-    const { nodes } = this.lab.model
-    this.schedule.forget((id, fault) => isOver(fault, nodes.get(id)?.state))
+  #prune(): void {
+    const { nodes } = this.#lab.model
+    this.#schedule.forget((id, fault) => isOver(fault, nodes.get(id)?.state))
   }
 
   /** The list as everybody sees it, with what each fault did so far. */
-  private tell(): void {
-    const { views } = this.schedule
-    for (const fault of this.touched.keys()) if (!views.some((one) => one.fault === fault)) this.touched.delete(fault)
-    this.toldAtMs = this.lab.model.atMs()
-    this.lab.model.setFaults(
+  #tell(): void {
+    const { views } = this.#schedule
+    for (const fault of this.#touched.keys()) if (!views.some((one) => one.fault === fault)) this.#touched.delete(fault)
+    this.#toldAtMs = this.#lab.model.atMs()
+    this.#lab.model.setFaults(
       views.map((view) => {
-        const touched = this.touched.get(view.fault)
+        const touched = this.#touched.get(view.fault)
         return touched === undefined ? view : { ...view, touched }
       })
     )
   }
 
-  private count(touched: readonly Touched[]): void {
+  #count(touched: readonly Touched[]): void {
     for (const { fault, messages, of } of touched) {
-      const before = this.touched.get(fault) ?? { messages: 0, of: 0 }
-      this.touched.set(fault, { messages: before.messages + messages, of: before.of + of })
+      const before = this.#touched.get(fault) ?? { messages: 0, of: 0 }
+      this.#touched.set(fault, { messages: before.messages + messages, of: before.of + of })
     }
-    if (touched.length > 0 && this.lab.model.atMs() - this.toldAtMs >= TELL_EVERY_MS) this.tell()
+    if (touched.length > 0 && this.#lab.model.atMs() - this.#toldAtMs >= TELL_EVERY_MS) this.#tell()
   }
 
-  private absorbed({ nodes, removed, hits = [], touched = [], held }: HostBatch): void {
-    this.count(touched)
-    if (held !== undefined && String(this.still()) !== this.toldStill) {
-      this.toldStill = String(this.still())
+  #absorbed({ nodes, removed, hits = [], touched = [], held }: HostBatch): void {
+    this.#count(touched)
+    if (held !== undefined && String(this.#still()) !== this.#toldStill) {
+      this.#toldStill = String(this.#still())
       void this.send()
     }
-    if (nodes.length + removed.length > 0 && this.schedule.views.length > 0) {
+    if (nodes.length + removed.length > 0 && this.#schedule.views.length > 0) {
       const gone = new Set(removed)
       const states = new Map(nodes.map((node) => [node.id, node.state]))
-      this.schedule.forget((id, fault) => gone.has(id) || isOver(fault, states.get(id)))
+      this.#schedule.forget((id, fault) => gone.has(id) || isOver(fault, states.get(id)))
     }
-    for (const hit of hits) void this.hit(hit)
+    for (const hit of hits) void this.#hit(hit)
   }
 
   /** A message that somebody waited for is about to be sent, and waits in the tray if it is wanted there. */
-  private async hit({ name, from, to, method, atMs }: WatchHit): Promise<void> {
-    if (this.schedule.end(name)) return
+  async #hit({ name, from, to, method, atMs }: WatchHit): Promise<void> {
+    if (this.#schedule.end(name)) return
     const text = `${shortId(from)} is about to send ${method} to ${shortId(to)}`
-    const found = this.breaks.get(name)
-    if (found !== undefined) return this.hitBreak(found, atMs, text)
-    await this.schedule.comeTrue(name)
-    await this.sending
+    const found = this.#breaks.get(name)
+    if (found !== undefined) return this.#hitBreak(found, atMs, text)
+    await this.#schedule.comeTrue(name)
+    await this.#sending
     // It goes on its way, and meets what it set off.
-    const mine = this.lab.model.held.filter(({ caughtBy }) => caughtBy === name)
+    const mine = this.#lab.model.held.filter(({ caughtBy }) => caughtBy === name)
     if (mine.length > 0)
-      await this.lab.askIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
+      await this.#lab.askIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
   }
 
-  private hitBreak(view: BreakView, atMs: number, text: string): void {
-    const { model } = this.lab
-    this.putBreak({ ...view, state: 'hit', hitAtMs: atMs, text })
+  #hitBreak(view: BreakView, atMs: number, text: string): void {
+    const { model } = this.#lab
+    this.#putBreak({ ...view, state: 'hit', hitAtMs: atMs, text })
     model.tell({ type: 'break', name: view.name, text, nodes: [] })
     // The host stopped its clock at that moment, or is told now.
     if (!model.clock.paused) {
       const clock = { ...model.clock, paused: true }
       model.setClock(clock)
-      void this.lab.askIfUp('clock', clock).catch(() => undefined)
+      void this.#lab.askIfUp('clock', clock).catch(() => undefined)
     }
   }
 
-  private look(facts: Facts): void {
-    this.schedule.look(facts)
-    for (const view of this.breaks.values())
+  #look(facts: Facts): void {
+    this.#schedule.look(facts)
+    for (const view of this.#breaks.values())
       if (view.state === 'armed' && holds(view.when, facts))
-        this.hitBreak(view, this.lab.model.atMs(), wordsOf(view.when, shortId))
+        this.#hitBreak(view, this.#lab.model.atMs(), wordsOf(view.when, shortId))
   }
 
-  private lookNow(): void {
-    if (this.schedule.views.some(({ state }) => state === 'waiting') || this.breaks.size > 0)
-      this.look(this.lab.model.facts())
+  #lookNow(): void {
+    if (this.#schedule.views.some(({ state }) => state === 'waiting') || this.#breaks.size > 0)
+      this.#look(this.#lab.model.facts())
   }
 
-  private putBreak(view: BreakView): void {
-    this.breaks.set(view.name, view)
-    this.lab.model.setBreaks(this.breakViews)
+  #putBreak(view: BreakView): void {
+    this.#breaks.set(view.name, view)
+    this.#lab.model.setBreaks(this.breakViews)
   }
 
   /** Crashes and hangs nodes, or takes that back; of nodes that it does not suit, nothing is done. */
-  private async act(fault: Fault, phase: 'begin' | 'end'): Promise<void> {
+  async #act(fault: Fault, phase: 'begin' | 'end'): Promise<void> {
     if (!isAct(fault)) return
     // The others must not hear how its connections end.
     if (isSilent(fault)) await this.send()
-    const { model } = this.lab
+    const { model } = this.#lab
     const act = ACTS[fault.kind][phase]
     const suits = (id: string): boolean => {
       const state = model.nodes.get(id)?.state
@@ -257,7 +258,7 @@ export class FaultList {
     const nodes = namesOf(fault.nodes).filter(suits)
     await Promise.all(
       nodes.map((node) =>
-        this.lab.ask(act.op, { node }).catch((cause: unknown) => {
+        this.#lab.ask(act.op, { node }).catch((cause: unknown) => {
           const text = `${act.op} ${shortId(node)}: ${failureOf(cause).message}`
           model.tell({ type: 'error', text, nodes: [node] })
         })

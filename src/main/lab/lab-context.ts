@@ -52,8 +52,8 @@ export class LabContext {
   readonly kept: SettingsFile
   readonly reader: TextReader
   readonly faults: FaultList
-  private readonly strangers: StrangerWatch
-  private readonly sideKeys: SideKeys
+  readonly #strangers: StrangerWatch
+  readonly #sideKeys: SideKeys
   readonly requests: RequestStories
   readonly forker: TextReader
   readonly scenarioDir: string | undefined
@@ -65,16 +65,16 @@ export class LabContext {
   readonly opened = new OpenedRecords()
   /** Records on disk. */
   readonly shelf: RecordShelf
-  private readonly options: LabOptions
-  private host: HostConnection | null = null
-  private exclusive: Exclusive | null = null
-  private httpPorts: HttpPorts | null = null
+  readonly #options: LabOptions
+  #host: HostConnection | null = null
+  #exclusive: Exclusive | null = null
+  #httpPorts: HttpPorts | null = null
   /** Why the host before this one ended. */
-  private ended: string | undefined
-  private readonly timers = new Set<NodeJS.Timeout>()
+  #ended: string | undefined
+  readonly #timers = new Set<NodeJS.Timeout>()
 
   constructor(options: LabOptions) {
-    this.options = options
+    this.#options = options
     this.kept = options.kept ?? forgetfulSettings()
     this.reader = options.reader ?? inlineReader
     this.forker = options.forker ?? inlineReader
@@ -84,8 +84,8 @@ export class LabContext {
       this.askIfUp('keyStretch', query)
     )
     void this.shelf.keep(this.kept.view().kept.keepRecord)
-    this.strangers = new StrangerWatch(this.model, options.torusToken)
-    this.sideKeys = new SideKeys(this)
+    this.#strangers = new StrangerWatch(this.model, options.torusToken)
+    this.#sideKeys = new SideKeys(this)
     this.requests = new RequestStories(this.model)
     this.scenarioDir = options.scenarioDir
   }
@@ -93,27 +93,27 @@ export class LabContext {
   /** Does it once so much time has passed, unless the ring is another one by then, or the lab has ended. */
   later(ms: number, task: () => void): void {
     const timer = setTimeout(() => {
-      this.timers.delete(timer)
+      this.#timers.delete(timer)
       task()
     }, ms)
-    this.timers.add(timer)
+    this.#timers.add(timer)
   }
 
   /** Stops every node and the host, within about two seconds. */
   async end(): Promise<void> {
-    this.forgetTimers()
+    this.#forgetTimers()
     this.faults.close()
-    this.strangers.close()
-    this.sideKeys.close()
+    this.#strangers.close()
+    this.#sideKeys.close()
     // Asked before the nodes stop, which takes their keys along.
     void this.shelf.keepKeys()
-    await Promise.all([this.host?.close(), this.reader.close(), this.forker.close()]).finally(() => this.model.close())
+    await Promise.all([this.#host?.close(), this.reader.close(), this.forker.close()]).finally(() => this.model.close())
     await this.shelf.keep(false)
   }
 
   /** Asks the host, starting one if there is none. */
   async ask<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
-    return (this.host ?? (await this.connect())).call(op, request)
+    return (this.#host ?? (await this.#connect())).call(op, request)
   }
 
   /**
@@ -121,15 +121,15 @@ export class LabContext {
    * `yields` to it: the host ends its part, and so it ends with a failure.
    */
   async alone<T>(what: string, work: () => Promise<T>, role: Exclusive['role'] = 'whole'): Promise<T> {
-    const other = this.exclusive
+    const other = this.#exclusive
     if (other !== null && !(role === 'reset' && other.role === 'yields'))
       throw new LabFailure('conflict', `lab is busy: ${other.what}`)
     const mine = { what, role }
-    this.exclusive = mine
+    this.#exclusive = mine
     try {
       return await work()
     } finally {
-      if (this.exclusive === mine) this.exclusive = null
+      if (this.#exclusive === mine) this.#exclusive = null
     }
   }
 
@@ -146,12 +146,12 @@ export class LabContext {
 
   /** Asks the host if there is one. */
   async askIfUp<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O> | undefined> {
-    return this.host?.call(op, request)
+    return this.#host?.call(op, request)
   }
 
   /** Programs reach the nodes at these ports from now on. */
   async setHttpPorts(ports: HttpPorts): Promise<void> {
-    this.httpPorts = ports
+    this.#httpPorts = ports
     await this.askIfUp('httpPorts', ports)
   }
 
@@ -163,32 +163,32 @@ export class LabContext {
 
   /** The ring is another one from now on, without faults. `aside`: one's own, which waits meanwhile. */
   restart(settings: LabSettings, aside: Ring | null = null): void {
-    this.forgetTimers()
+    this.#forgetTimers()
     this.faults.reset()
     this.model.restart(settings, aside)
   }
 
-  private forgetTimers(): void {
-    for (const timer of this.timers) clearTimeout(timer)
-    this.timers.clear()
+  #forgetTimers(): void {
+    for (const timer of this.#timers) clearTimeout(timer)
+    this.#timers.clear()
   }
 
-  private async connect(): Promise<HostConnection> {
-    const host = this.options.connect(this.model.settings, this.model.aside !== null)
-    this.host = host
+  async #connect(): Promise<HostConnection> {
+    const host = this.#options.connect(this.model.settings, this.model.aside !== null)
+    this.#host = host
     host.onBatch((batch) => {
-      if (this.host === host) this.model.absorb(batch)
+      if (this.#host === host) this.model.absorb(batch)
     })
     host.onExit((reason) => {
-      if (this.host !== host) return
-      this.host = null
-      this.ended = `${HOST_ENDED}${reason}`
+      if (this.#host !== host) return
+      this.#host = null
+      this.#ended = `${HOST_ENDED}${reason}`
       this.model.hostEnded(reason)
       this.faults.hostEnded()
     })
     const dead = [...this.model.nodes.values()].filter((node) => DEAD_STATES.includes(node.state))
-    if (dead.length > 0 || this.ended !== undefined) await host.call('recall', { nodes: dead, ended: this.ended })
-    if (this.httpPorts !== null) await host.call('httpPorts', this.httpPorts)
+    if (dead.length > 0 || this.#ended !== undefined) await host.call('recall', { nodes: dead, ended: this.#ended })
+    if (this.#httpPorts !== null) await host.call('httpPorts', this.#httpPorts)
     if (!this.faults.isEmpty) await host.call('faults', this.faults.request())
     return host
   }

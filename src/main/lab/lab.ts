@@ -12,23 +12,23 @@ import { stageLabOf } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
 
 export class Lab extends LabContext {
-  private readonly commands: CommandTable
-  private closing: Promise<void> | null = null
-  private flushing: Promise<void> | null = null
+  readonly #commands: CommandTable
+  #closing: Promise<void> | null = null
+  #flushing: Promise<void> | null = null
 
   constructor(options: LabOptions) {
     super(options)
-    this.commands = commandTable(this, stageLabOf(this))
+    this.#commands = commandTable(this, stageLabOf(this))
   }
 
   /** Answers one command, which a door has validated; never rejects. A refused command has changed nothing. */
   async handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     try {
-      if (this.closing !== null) throw new LabFailure('cancelled', 'lab is closing')
+      if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
       const steps = this.recorder?.stepsOf(command, request, this.model) ?? []
-      const value = await this.commands[command](request)
+      const value = await this.#commands[command](request)
       // What a command did is told before it is answered; requests for keys come too often for a look at the whole ring.
-      if (command.startsWith('key.')) await this.flushAfterTurn()
+      if (command.startsWith('key.')) await this.#flushAfterTurn()
       else this.model.flush(true)
       this.recorder?.add(steps, this.model.atMs())
       // Out of a door what comes in parts is one.
@@ -39,9 +39,9 @@ export class Lab extends LabContext {
   }
 
   /** Requests that end in one turn of the event loop share a batch: the record and every window work through each one. */
-  private flushAfterTurn(): Promise<void> {
-    return (this.flushing ??= turn().then(() => {
-      this.flushing = null
+  #flushAfterTurn(): Promise<void> {
+    return (this.#flushing ??= turn().then(() => {
+      this.#flushing = null
       this.model.flush()
     }))
   }
@@ -58,7 +58,7 @@ export class Lab extends LabContext {
 
   /** Stops every node and the host, within about two seconds. */
   close(): Promise<void> {
-    this.closing ??= this.end()
-    return this.closing
+    this.#closing ??= this.end()
+    return this.#closing
   }
 }

@@ -15,15 +15,15 @@ type Writers = { [C in CommandName]?: (request: Accepted<C>, seen: Seen) => Step
 const MAX_STEPS = 500
 
 export class ScenarioRecorder {
-  private readonly startMs: number
-  private readonly settings: LabSettings
-  private readonly nodes: readonly Id[]
-  private readonly steps: Step[] = []
+  readonly #startMs: number
+  readonly #settings: LabSettings
+  readonly #nodes: readonly Id[]
+  readonly #steps: Step[] = []
 
   constructor(nowMs: number, settings: LabSettings, nodes: readonly Id[]) {
-    this.startMs = nowMs
-    this.settings = settings
-    this.nodes = nodes
+    this.#startMs = nowMs
+    this.#settings = settings
+    this.#nodes = nodes
   }
 
   /** The steps that a command stands for, which is about to be done. */
@@ -35,8 +35,8 @@ export class ScenarioRecorder {
 
   /** Takes in what was done. */
   add(steps: readonly Step[], nowMs: number): void {
-    const at = Math.round(nowMs - this.startMs)
-    for (const step of steps) if (this.steps.length < MAX_STEPS) this.steps.push({ at, ...step })
+    const at = Math.round(nowMs - this.#startMs)
+    for (const step of steps) if (this.#steps.length < MAX_STEPS) this.#steps.push({ at, ...step })
   }
 
   /** A fault began that had waited for its moment: in the file it comes when it came. */
@@ -47,12 +47,12 @@ export class ScenarioRecorder {
 
   /** The file, which expects in the end that the ring is as it should be. */
   text(): string {
-    const { bits, successors, stabilizeIntervalMs, replicas = 1 } = this.settings
+    const { bits, successors, stabilizeIntervalMs, replicas = 1 } = this.#settings
     const scenario: Partial<Scenario> = {
       name: 'Recorded by hand',
       settings: { bits, successors, stabilizeIntervalMs, replicas },
-      nodes: [...this.nodes],
-      steps: [...(this.steps as ScenarioStep[]), { expect: { ring: 'ideal', withinMs: 30_000 } }]
+      nodes: [...this.#nodes],
+      steps: [...(this.#steps as ScenarioStep[]), { expect: { ring: 'ideal', withinMs: 30_000 } }]
     }
     return `// Recorded by hand; docs/scenarios.md says what can stand here.\n${JSON.stringify(scenario, null, 2)}\n`
   }

@@ -59,25 +59,27 @@ export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
 }
 
 class KeptFile implements SettingsFile {
-  private kept: KeptSettings
-  private readonly file: string | null
-  private problem: string | null
+  #kept: KeptSettings
+  readonly #file: string | null
+  #problem: string | null
 
   constructor(kept: KeptSettings, file: string | null, problem: string | null) {
-    this.kept = kept
-    this.file = file
-    this.problem = problem
+    this.#kept = kept
+    this.#file = file
+    this.#problem = problem
   }
 
   view(): SettingsView {
-    const { kept, file, problem } = this
+    const kept = this.#kept
+    const file = this.#file
+    const problem = this.#problem
     return { kept, defaults: DEFAULT_KEPT, file, problem }
   }
 
   keep(settings: KeptSettings): void {
-    if (this.file !== null) write(this.file, { format: FORMAT, version: VERSION, ...settings })
-    this.kept = settings
-    this.problem = null
+    if (this.#file !== null) write(this.#file, { format: FORMAT, version: VERSION, ...settings })
+    this.#kept = settings
+    this.#problem = null
   }
 }
 

@@ -55,8 +55,8 @@ export class BlockWriter implements Piece {
   /** The state at the start, as text. */
   readonly checkpoint: string
   /** As bytes: texts of this size that live for seconds would keep the garbage collector busy. */
-  private readonly batches: Buffer[] = []
-  private readonly columns: RpcColumns[] = []
+  readonly #batches: Buffer[] = []
+  readonly #columns: RpcColumns[] = []
 
   constructor(state: LabState) {
     this.checkpoint = JSON.stringify(state)
@@ -65,9 +65,9 @@ export class BlockWriter implements Piece {
 
   /** Takes a batch in, and the calls that ended since the one before. Returns what is kept of the batch, as text. */
   append(batch: Batch, calls: readonly RpcColumns[]): string {
-    for (const columns of calls) this.takeCalls(batch, columns)
+    for (const columns of calls) this.#takeCalls(batch, columns)
     const text = JSON.stringify(calls.length === 0 ? batch : withoutCalls(batch))
-    this.batches.push(Buffer.from(text))
+    this.#batches.push(Buffer.from(text))
     this.size += text.length
     this.bounds.toMs = batch.atMs
     this.bounds.lastSeq = batch.lastSeq
@@ -75,7 +75,7 @@ export class BlockWriter implements Piece {
   }
 
   /** The columns learn which event told of which call. */
-  private takeCalls(batch: Batch, rpcs: RpcColumns): void {
+  #takeCalls(batch: Batch, rpcs: RpcColumns): void {
     // Told in the order in which they ended, as the rows are.
     let row = 0
     for (const event of batch.events) {
@@ -86,38 +86,38 @@ export class BlockWriter implements Piece {
       rpcs.atMs[found] = event.atMs
       row = found + 1
     }
-    this.columns.push(rpcs)
+    this.#columns.push(rpcs)
     this.size += rpcs.atMs.length * CALL_BYTES
   }
 
   open(): OpenedBlock {
-    return { ...parse(this.bytes().toString('utf8')), rpcs: this.joined() }
+    return { ...parse(this.#bytes().toString('utf8')), rpcs: this.#joined() }
   }
 
   calls(): RpcColumns | null {
-    return this.joined()
+    return this.#joined()
   }
 
   async callsLater(): Promise<RpcColumns | null> {
-    return this.joined()
+    return this.#joined()
   }
 
   async mentions(part: string): Promise<boolean> {
-    return this.bytes().includes(part)
+    return this.#bytes().includes(part)
   }
 
   /** Ends the block. It can be opened at once; packing goes on beside the event loop. */
   close(): Block {
-    const rpcs = this.joined()
-    return Block.of(this.bounds, 'whole', this.bytes(), rpcs === null ? null : columnsToBytes(rpcs))
+    const rpcs = this.#joined()
+    return Block.of(this.bounds, 'whole', this.#bytes(), rpcs === null ? null : columnsToBytes(rpcs))
   }
 
-  private joined(): RpcColumns | null {
-    return this.columns.length === 0 ? null : joinColumns(this.columns)
+  #joined(): RpcColumns | null {
+    return this.#columns.length === 0 ? null : joinColumns(this.#columns)
   }
 
-  private bytes(): Buffer {
-    const batches = this.batches.flatMap((batch, i) => (i === 0 ? [batch] : [COMMA, batch]))
+  #bytes(): Buffer {
+    const batches = this.#batches.flatMap((batch, i) => (i === 0 ? [batch] : [COMMA, batch]))
     return Buffer.concat([Buffer.from(`{"checkpoint":${this.checkpoint},"batches":[`), ...batches, END])
   }
 }
@@ -126,19 +126,19 @@ export class BlockWriter implements Piece {
 export class Block implements Piece {
   readonly bounds: Bounds
   readonly detail: Detail
-  private body: Buffer
-  private packedCalls: Buffer | null
-  private isPacked: boolean
+  #body: Buffer
+  #packedCalls: Buffer | null
+  #isPacked: boolean
   /** Resolves when the block has been packed. */
   readonly packed: Promise<void>
 
   private constructor(bounds: Bounds, detail: Detail, body: Buffer, calls: Buffer | null, isPacked: boolean) {
     this.bounds = bounds
     this.detail = detail
-    this.body = body
-    this.packedCalls = calls
-    this.isPacked = isPacked
-    this.packed = isPacked ? Promise.resolve() : this.pack()
+    this.#body = body
+    this.#packedCalls = calls
+    this.#isPacked = isPacked
+    this.packed = isPacked ? Promise.resolve() : this.#pack()
   }
 
   /** A block of plain bytes. */
@@ -151,49 +151,49 @@ export class Block implements Piece {
     return new Block(bounds, detail, body, calls, true)
   }
 
-  private async pack(): Promise<void> {
+  async #pack(): Promise<void> {
     const [body, calls] = await Promise.all([
-      pack(this.body),
-      this.packedCalls === null ? null : pack(this.packedCalls)
+      pack(this.#body),
+      this.#packedCalls === null ? null : pack(this.#packedCalls)
     ])
-    this.body = body
-    this.packedCalls = calls
-    this.isPacked = true
+    this.#body = body
+    this.#packedCalls = calls
+    this.#isPacked = true
   }
 
   get bytes(): number {
-    return this.body.length + (this.packedCalls?.length ?? 0)
+    return this.#body.length + (this.#packedCalls?.length ?? 0)
   }
 
   /** The packed bytes, for a file. Call it when `packed` has resolved. */
   get parts(): { body: Buffer; calls: Buffer | null } {
-    return { body: this.body, calls: this.packedCalls }
+    return { body: this.#body, calls: this.#packedCalls }
   }
 
   /** Throws when the bytes are damaged. */
   open(): OpenedBlock {
-    return { ...parse(this.plain(this.body).toString('utf8')), rpcs: this.calls() }
+    return { ...parse(this.#plain(this.#body).toString('utf8')), rpcs: this.calls() }
   }
 
   /** The calls alone. Throws when their bytes are damaged. */
   calls(): RpcColumns | null {
-    return this.packedCalls === null ? null : columnsFromBytes(this.plain(this.packedCalls))
+    return this.#packedCalls === null ? null : columnsFromBytes(this.#plain(this.#packedCalls))
   }
 
   async callsLater(): Promise<RpcColumns | null> {
-    return this.packedCalls === null ? null : columnsFromBytes(await this.plainLater(this.packedCalls))
+    return this.#packedCalls === null ? null : columnsFromBytes(await this.#plainLater(this.#packedCalls))
   }
 
   async mentions(part: string): Promise<boolean> {
-    return (await this.plainLater(this.body)).includes(part)
+    return (await this.#plainLater(this.#body)).includes(part)
   }
 
-  private plain(bytes: Buffer): Buffer {
-    return this.isPacked ? unpack(bytes) : bytes
+  #plain(bytes: Buffer): Buffer {
+    return this.#isPacked ? unpack(bytes) : bytes
   }
 
-  private async plainLater(bytes: Buffer): Promise<Buffer> {
-    return this.isPacked ? unpackLater(bytes) : bytes
+  async #plainLater(bytes: Buffer): Promise<Buffer> {
+    return this.#isPacked ? unpackLater(bytes) : bytes
   }
 
   /** The same stretch with less detail; itself where there is none to take away. */

@@ -99,18 +99,18 @@ export function readLines(
 /** Takes blocks in, text by text, until there are more than a reader holds. */
 export class LineReader {
   readonly read: ReadRecord = { blocks: [], keys: [], flaws: [] }
-  private bytes = 0
-  private lastSeq = -1
-  private isFull = false
+  #bytes = 0
+  #lastSeq = -1
+  #isFull = false
   /** Flaws that are counted and no more. */
-  private untold = 0
+  #untold = 0
 
   /** Takes the lines of a text in; `place` is how flaws call it. */
   take(text: string, { firstLine = 1, place = '' }: { firstLine?: number; place?: string } = {}): void {
     let number = firstLine
     for (const line of eachLine(text)) {
-      if (this.isFull) return
-      if (line.startsWith(KEYS_START)) this.try(`${place}line ${number}`, () => this.addKeys(packedKeysOf(line)))
+      if (this.#isFull) return
+      if (line.startsWith(KEYS_START)) this.try(`${place}line ${number}`, () => this.#addKeys(packedKeysOf(line)))
       else if (line.trim() !== '') this.try(`${place}line ${number}`, () => this.add(partsOf(line)))
       number++
     }
@@ -129,31 +129,31 @@ export class LineReader {
   flaw(sentence: string): void {
     const { flaws } = this.read
     if (flaws.length < TOLD_FLAWS) return void flaws.push(sentence)
-    if (this.untold++ > 0) flaws.pop()
-    flaws.push(`and ${this.untold} more`)
+    if (this.#untold++ > 0) flaws.pop()
+    flaws.push(`and ${this.#untold} more`)
   }
 
-  private addKeys(packed: PackedKeys): void {
-    if (this.hasRoom(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
+  #addKeys(packed: PackedKeys): void {
+    if (this.#hasRoom(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
     else this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
   }
 
-  private hasRoom(bytes: number): boolean {
-    this.bytes += bytes
-    this.isFull = this.bytes > MAX_READ_BYTES
-    return !this.isFull
+  #hasRoom(bytes: number): boolean {
+    this.#bytes += bytes
+    this.#isFull = this.#bytes > MAX_READ_BYTES
+    return !this.#isFull
   }
 
   /** Takes one block in. Throws when it is out of its place. */
   add(parts: BlockParts): void {
     const { fromMs, afterSeq, lastSeq } = parts.bounds
     const { blocks } = this.read
-    if (!this.hasRoom(parts.body.length + (parts.calls?.length ?? 0))) {
+    if (!this.#hasRoom(parts.body.length + (parts.calls?.length ?? 0))) {
       this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
       return
     }
-    if (afterSeq < this.lastSeq) throw new Error(`block begins before the one before it ended: event ${afterSeq}`)
-    this.lastSeq = lastSeq
+    if (afterSeq < this.#lastSeq) throw new Error(`block begins before the one before it ended: event ${afterSeq}`)
+    this.#lastSeq = lastSeq
     blocks.push(parts)
   }
 }

@@ -35,31 +35,31 @@ const CHANGES_PER_CHECKPOINT = 4
 const OPENED = 16
 
 export class Record {
-  private readonly options: Required<RecordOptions>
-  private blocks: Block[] = []
-  private writer: BlockWriter | null = null
+  readonly #options: Required<RecordOptions>
+  #blocks: Block[] = []
+  #writer: BlockWriter | null = null
   /** The state after the last batch. */
-  private state: LabState
-  private opened: { piece: Piece; lastSeq: number; toMs: number; opened: OpenedBlock }[] = []
+  #state: LabState
+  #opened: { piece: Piece; lastSeq: number; toMs: number; opened: OpenedBlock }[] = []
   /** Bytes of the finished blocks, by the last count. */
-  private bytes = 0
-  private rpcs = 0
-  private readonly written: TapeWriter
+  #bytes = 0
+  #rpcs = 0
+  readonly #written: TapeWriter
   /** Number of the next call. */
-  private nextCall = 1
+  #nextCall = 1
   /** Blocks that are being thinned: one at a time, beside the event loop. */
-  private thinning: Promise<void> | null = null
+  #thinning: Promise<void> | null = null
   /** Keeps a copy of everything outside of this process, while there is one. */
-  private sink: RecordSink | null = null
+  #sink: RecordSink | null = null
   /** The sink's number of the block that is being written. */
-  private begun: number | null = null
+  #begun: number | null = null
   /** Finished blocks reach the sink in their order. */
-  private handed: Promise<void> = Promise.resolve()
+  #handed: Promise<void> = Promise.resolve()
 
   constructor(state: LabState, options: RecordOptions = {}) {
-    this.options = { ...DEFAULTS, ...options }
-    this.state = state
-    this.written = new TapeWriter(state.load)
+    this.#options = { ...DEFAULTS, ...options }
+    this.#state = state
+    this.#written = new TapeWriter(state.load)
   }
 
   /** A record that was read from elsewhere; it ends with its last block. Throws Error when there is none. */
@@ -70,116 +70,120 @@ export class Record {
     const [first] = blocks
     if (first === undefined) throw new Error('record has no block')
     const record = new Record(first.open().checkpoint)
-    record.blocks = blocks
-    record.bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
-    record.rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    for (const { tape } of parts) record.written.join(tape)
-    record.state = record.at(Infinity).state
+    record.#blocks = blocks
+    record.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
+    record.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
+    for (const { tape } of parts) record.#written.join(tape)
+    record.#state = record.at(Infinity).state
     return record
   }
 
   /** The blocks that overlap [fromMs, toMs], packed, what is being written included. */
   async packed(fromMs: number, toMs: number): Promise<Block[]> {
-    this.close()
-    const blocks = this.blocks.filter(({ bounds }) => bounds.toMs >= fromMs && bounds.fromMs <= toMs)
+    this.#close()
+    const blocks = this.#blocks.filter(({ bounds }) => bounds.toMs >= fromMs && bounds.fromMs <= toMs)
     await Promise.all(blocks.map((block) => block.packed))
     return blocks
   }
 
   /** What there is, and everything from now on, goes to `sink` too; null ends that. Resolves when the one before has all. */
   async keepIn(sink: RecordSink | null): Promise<void> {
-    this.close()
-    const { handed, blocks } = this
-    this.sink = sink
-    if (sink !== null) this.handed = blocks.reduce((before, block) => handOver(before, sink, null, block), handed)
+    this.#close()
+    const handed = this.#handed
+    const blocks = this.#blocks
+    this.#sink = sink
+    if (sink !== null) this.#handed = blocks.reduce((before, block) => handOver(before, sink, null, block), handed)
     await handed
   }
 
   /** The lab's state is another from now on, for a reason that no batch tells: it was reset. */
   begin(state: LabState): void {
-    this.close()
-    this.state = state
+    this.#close()
+    this.#state = state
   }
 
   /** Takes in what windows got, and all calls that ended since the batch before. */
   append(batch: Batch, calls: readonly RpcColumns[] = []): void {
-    const { blockMs, blockBytes } = this.options
-    const { writer } = this
+    const { blockMs, blockBytes } = this.#options
+    const writer = this.#writer
     const isFull =
       writer !== null &&
       (batch.atMs - writer.bounds.fromMs >= blockMs ||
         writer.size >= Math.max(blockBytes, writer.checkpoint.length * CHANGES_PER_CHECKPOINT))
     // The calls of a block are numbered without gaps; another host begins anew.
-    const isOther = calls[0] !== undefined && calls[0].first !== this.nextCall
-    if (isFull || isOther) this.close()
-    for (const { first, atMs } of calls) this.nextCall = first + atMs.length
-    if (this.writer === null) {
-      this.writer = new BlockWriter(this.state)
-      this.begun = this.sink?.begin(this.writer.checkpoint) ?? null
+    const isOther = calls[0] !== undefined && calls[0].first !== this.#nextCall
+    if (isFull || isOther) this.#close()
+    for (const { first, atMs } of calls) this.#nextCall = first + atMs.length
+    if (this.#writer === null) {
+      this.#writer = new BlockWriter(this.#state)
+      this.#begun = this.#sink?.begin(this.#writer.checkpoint) ?? null
     }
-    const text = this.writer.append(batch, calls)
-    this.sink?.add(text, calls)
-    this.state = foldBatch(this.state, batch)
-    this.written.add(batch)
-    for (const columns of calls) this.rpcs += columns.atMs.length
+    const text = this.#writer.append(batch, calls)
+    this.#sink?.add(text, calls)
+    this.#state = foldBatch(this.#state, batch)
+    this.#written.add(batch)
+    for (const columns of calls) this.#rpcs += columns.atMs.length
   }
 
-  private close(): void {
-    if (this.writer === null) return
-    const block = this.writer.close()
-    this.writer = null
-    this.blocks.push(block)
-    const { sink, begun } = this
-    if (sink !== null) this.handed = handOver(this.handed, sink, begun, block)
-    void block.packed.then(() => this.keepBudget())
+  #close(): void {
+    if (this.#writer === null) return
+    const block = this.#writer.close()
+    this.#writer = null
+    this.#blocks.push(block)
+    const sink = this.#sink
+    const begun = this.#begun
+    if (sink !== null) this.#handed = handOver(this.#handed, sink, begun, block)
+    void block.packed.then(() => this.#keepBudget())
   }
 
   /** Resolves when no block is being packed or thinned. */
   async settled(): Promise<void> {
-    await Promise.all(this.blocks.map((block) => block.packed))
-    while (this.thinning !== null) await this.thinning
+    await Promise.all(this.#blocks.map((block) => block.packed))
+    while (this.#thinning !== null) await this.#thinning
   }
 
-  private keepBudget(): void {
-    this.bytes = this.blocks.reduce((sum, block) => sum + block.bytes, 0)
-    if (this.bytes <= this.options.budgetBytes || this.thinning !== null) return
-    this.thinning = this.thin().finally(() => {
-      this.thinning = null
-      this.keepBudget()
+  #keepBudget(): void {
+    this.#bytes = this.#blocks.reduce((sum, block) => sum + block.bytes, 0)
+    if (this.#bytes <= this.#options.budgetBytes || this.#thinning !== null) return
+    this.#thinning = this.#thin().finally(() => {
+      this.#thinning = null
+      this.#keepBudget()
     })
   }
 
   /** Takes detail from the oldest block that has some; when none has, the oldest block goes. */
-  private async thin(): Promise<void> {
+  async #thin(): Promise<void> {
     for (const detail of ['whole', 'quiet'] as const) {
-      const at = this.blocks.findIndex((block) => block.detail === detail)
+      const at = this.#blocks.findIndex((block) => block.detail === detail)
       // Half of the record keeps its calls before anything loses its moments.
-      if (at === -1 || (detail === 'whole' && at > this.blocks.length / 2)) continue
-      const thinned = (this.blocks[at] as Block).thinned()
+      if (at === -1 || (detail === 'whole' && at > this.#blocks.length / 2)) continue
+      const thinned = (this.#blocks[at] as Block).thinned()
       await thinned.packed
-      this.blocks[at] = thinned
+      this.#blocks[at] = thinned
       return
     }
-    this.blocks.shift()
+    this.#blocks.shift()
   }
 
   /** What was done when. */
   tape(events: number): Tape {
-    return this.written.tape(events)
+    return this.#written.tape(events)
   }
 
   get info(): RecordInfo {
-    const { state, writer, stretches } = this
-    const bytes = this.bytes + (writer?.size ?? 0)
+    const state = this.#state
+    const writer = this.#writer
+    const stretches = this.#stretches
+    const bytes = this.#bytes + (writer?.size ?? 0)
     const fromMs = stretches[0]?.fromMs ?? state.atMs
-    const fromSeq = this.pieces[0]?.bounds.afterSeq ?? state.seq
-    return { fromMs, toMs: state.atMs, fromSeq, toSeq: state.seq, bytes, rpcs: this.rpcs, stretches }
+    const fromSeq = this.#pieces[0]?.bounds.afterSeq ?? state.seq
+    return { fromMs, toMs: state.atMs, fromSeq, toSeq: state.seq, bytes, rpcs: this.#rpcs, stretches }
   }
 
   /** What is kept of each stretch, oldest first; neighbours with the same detail are one. */
-  private get stretches(): RecordStretch[] {
+  get #stretches(): RecordStretch[] {
     const all: RecordStretch[] = []
-    for (const { bounds, detail } of this.pieces) {
+    for (const { bounds, detail } of this.#pieces) {
       const { fromMs, toMs } = bounds
       const last = all.at(-1)
       if (last?.detail === detail) last.toMs = toMs
@@ -189,30 +193,30 @@ export class Record {
   }
 
   /** Every block, oldest first, the one being written included. */
-  private get pieces(): Piece[] {
-    return this.writer === null ? this.blocks : [...this.blocks, this.writer]
+  get #pieces(): Piece[] {
+    return this.#writer === null ? this.#blocks : [...this.#blocks, this.#writer]
   }
 
   /** The lab as it was at `atMs`; before the record begins, its beginning. */
   at(atMs: number): Moment {
-    const piece = this.lastPiece(({ bounds }) => bounds.fromMs <= atMs)
-    return this.moment(piece, (batch) => batch.atMs <= atMs)
+    const piece = this.#lastPiece(({ bounds }) => bounds.fromMs <= atMs)
+    return this.#moment(piece, (batch) => batch.atMs <= atMs)
   }
 
   /** The lab as it was when the batch of event `seq` had just come. */
   atSeq(seq: number): Moment {
-    const piece = this.lastPiece(({ bounds }) => bounds.afterSeq <= seq)
-    return this.moment(piece, (batch) => batch.firstSeq <= seq)
+    const piece = this.#lastPiece(({ bounds }) => bounds.afterSeq <= seq)
+    return this.#moment(piece, (batch) => batch.firstSeq <= seq)
   }
 
   /** The last block for which `begins` holds, or else the first one there is. */
-  private lastPiece(begins: (piece: Piece) => boolean): Piece | undefined {
-    return [...this.pieces].reverse().find(begins) ?? this.pieces[0]
+  #lastPiece(begins: (piece: Piece) => boolean): Piece | undefined {
+    return [...this.#pieces].reverse().find(begins) ?? this.#pieces[0]
   }
 
-  private moment(piece: Piece | undefined, isPast: (batch: Batch) => boolean): Moment {
-    if (piece === undefined) return { state: this.state, detail: 'whole' }
-    const { checkpoint, batches } = this.open(piece)
+  #moment(piece: Piece | undefined, isPast: (batch: Batch) => boolean): Moment {
+    if (piece === undefined) return { state: this.#state, detail: 'whole' }
+    const { checkpoint, batches } = this.#open(piece)
     let state = checkpoint
     if (piece.detail !== 'coarse') {
       for (const batch of batches) {
@@ -223,12 +227,12 @@ export class Record {
     return { state, detail: piece.detail }
   }
 
-  private open(piece: Piece): OpenedBlock {
+  #open(piece: Piece): OpenedBlock {
     const { lastSeq, toMs } = piece.bounds
-    const known = this.opened.find((one) => one.piece === piece && one.lastSeq === lastSeq && one.toMs === toMs)
+    const known = this.#opened.find((one) => one.piece === piece && one.lastSeq === lastSeq && one.toMs === toMs)
     if (known !== undefined) return known.opened
     const opened = piece.open()
-    this.opened = [{ piece, lastSeq, toMs, opened }, ...this.opened.filter((one) => one.piece !== piece)].slice(
+    this.#opened = [{ piece, lastSeq, toMs, opened }, ...this.#opened.filter((one) => one.piece !== piece)].slice(
       0,
       OPENED
     )
@@ -238,10 +242,10 @@ export class Record {
   /** Batches of (afterMs, toMs], whole, for playing forward from a moment; the first `limit` of them. */
   batches(afterMs: number, toMs: number, limit: number): Batch[] {
     const found: Batch[] = []
-    for (const piece of this.pieces) {
+    for (const piece of this.#pieces) {
       if (found.length >= limit) break
       if (piece.bounds.toMs <= afterMs || piece.bounds.fromMs > toMs) continue
-      found.push(...wholeBatches(this.open(piece)).filter((batch) => batch.atMs > afterMs && batch.atMs <= toMs))
+      found.push(...wholeBatches(this.#open(piece)).filter((batch) => batch.atMs > afterMs && batch.atMs <= toMs))
     }
     return found.slice(0, limit)
   }
@@ -250,26 +254,26 @@ export class Record {
   page(beforeSeq: number, limit: number): { events: Recorded[]; oldestSeq: number } {
     const found: Recorded[][] = []
     let left = limit
-    for (const piece of [...this.pieces].reverse()) {
+    for (const piece of [...this.#pieces].reverse()) {
       if (left === 0) break
       if (piece.bounds.afterSeq + 1 >= beforeSeq) continue
-      const events = wholeBatches(this.open(piece)).flatMap(({ events: all }) =>
+      const events = wholeBatches(this.#open(piece)).flatMap(({ events: all }) =>
         all.filter(({ seq }) => seq < beforeSeq)
       )
       const last = events.slice(-left)
       left -= last.length
       found.push(last)
     }
-    return { events: found.reverse().flat(), oldestSeq: this.oldestSeq }
+    return { events: found.reverse().flat(), oldestSeq: this.#oldestSeq }
   }
 
   /** The record as it is searched for causes, oldest block first; what is damaged holds nothing. */
   get searched(): Searched {
-    return this.pieces.map((piece) => ({
+    return this.#pieces.map((piece) => ({
       bounds: piece.bounds,
       calls: () => piece.calls(),
       callsLater: () => piece.callsLater(),
-      events: () => this.open(piece).batches.flatMap(({ events }) => events),
+      events: () => this.#open(piece).batches.flatMap(({ events }) => events),
       mentions: (part) => piece.mentions(part)
     }))
   }
@@ -277,38 +281,38 @@ export class Record {
   /** The record for a comparison with another one. */
   get compared(): ComparedRecord {
     const { fromMs, toMs } = this.info
-    const changesMs = this.pieces.flatMap((piece) =>
+    const changesMs = this.#pieces.flatMap((piece) =>
       piece.detail === 'coarse'
         ? [piece.bounds.fromMs]
-        : this.open(piece)
+        : this.#open(piece)
             .batches.filter(isChange)
             .map(({ atMs }) => atMs)
     )
-    return { fromMs, toMs, changesMs, at: this.walk() }
+    return { fromMs, toMs, changesMs, at: this.#walk() }
   }
 
   /** As `at`, for moments that are asked for in their order: each costs the batches since the one before. */
-  private walk(): (atMs: number) => LabState {
+  #walk(): (atMs: number) => LabState {
     let piece: Piece | undefined
     let next = 0
-    let state = this.state
+    let state = this.#state
     return (atMs) => {
-      const wanted = this.lastPiece(({ bounds }) => bounds.fromMs <= atMs)
+      const wanted = this.#lastPiece(({ bounds }) => bounds.fromMs <= atMs)
       if (wanted === undefined) return state
       if (wanted !== piece || atMs < state.atMs) {
         piece = wanted
         next = 0
-        state = this.open(piece).checkpoint
+        state = this.#open(piece).checkpoint
       }
-      const batches = piece.detail === 'coarse' ? [] : this.open(piece).batches
+      const batches = piece.detail === 'coarse' ? [] : this.#open(piece).batches
       for (let batch = batches[next]; batch !== undefined && batch.atMs <= atMs; batch = batches[++next])
         state = foldBatch(state, batch)
       return state
     }
   }
 
-  private get oldestSeq(): number {
-    const begun = this.pieces.find(({ bounds }) => bounds.lastSeq > bounds.afterSeq)
+  get #oldestSeq(): number {
+    const begun = this.#pieces.find(({ bounds }) => bounds.lastSeq > bounds.afterSeq)
     return begun === undefined ? 0 : begun.bounds.afterSeq + 1
   }
 
@@ -316,10 +320,10 @@ export class Record {
   calls(afterMs: number, toMs: number, limit: number): { rpcs: RpcColumns; rows: number[] }[] {
     const found: { rpcs: RpcColumns; rows: number[] }[] = []
     let left = limit
-    for (const piece of [...this.pieces].reverse()) {
+    for (const piece of [...this.#pieces].reverse()) {
       if (left === 0) break
       if (piece.bounds.toMs <= afterMs || piece.bounds.fromMs > toMs) continue
-      const { rpcs } = this.open(piece)
+      const { rpcs } = this.#open(piece)
       if (rpcs === null) continue
       const rows: number[] = []
       for (let row = rpcs.atMs.length - 1; row >= 0 && rows.length < left; row--) {

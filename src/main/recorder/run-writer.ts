@@ -40,118 +40,120 @@ const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
 
 /** Writes one run. Nothing here throws: `onTrouble` hears of what a disk refuses, once until it takes something again. */
 export class KeptRun implements RecordSink {
-  private readonly parent: string
-  private readonly folder: string
-  private readonly bounds: KeptBounds
-  private readonly onTrouble: (reason: string) => void
-  private file = 1
-  private fileBytes = 0
-  private isTroubled = false
+  readonly #parent: string
+  readonly #folder: string
+  readonly #bounds: KeptBounds
+  readonly #onTrouble: (reason: string) => void
+  #file = 1
+  #fileBytes = 0
+  #isTroubled = false
   /** The block that is being written, and lines of it that no write has taken yet. */
-  private open = 0
-  private waiting: string[] = []
+  #open = 0
+  #waiting: string[] = []
   /** The file of keys that is being written: what it begins with, and all of it, bytes. */
-  private keysFile = 0
-  private heldBytes = 0
-  private keysBytes = 0
-  private writing: Promise<void> = Promise.resolve()
+  #keysFile = 0
+  #heldBytes = 0
+  #keysBytes = 0
+  #writing: Promise<void> = Promise.resolve()
 
   constructor(parent: string, run: string, bounds: KeptBounds, onTrouble: (reason: string) => void) {
-    this.parent = parent
-    this.folder = join(parent, run)
-    this.bounds = bounds
-    this.onTrouble = onTrouble
+    this.#parent = parent
+    this.#folder = join(parent, run)
+    this.#bounds = bounds
+    this.#onTrouble = onTrouble
   }
 
   begin(state: string): number {
-    this.flush()
-    this.open++
-    this.write(`{"state":${state},"sum":"${sumOf(state, [])}"}`)
-    return this.open
+    this.#flush()
+    this.#open++
+    this.#write(`{"state":${state},"sum":"${sumOf(state, [])}"}`)
+    return this.#open
   }
 
   add(batch: string, calls: readonly RpcColumns[]): void {
     const packed = calls.map((columns) => columnsToBytes(columns).toString('base64'))
-    this.write(`{"batch":${batch},"calls":${JSON.stringify(packed)},"sum":"${sumOf(batch, packed)}"}`)
+    this.#write(`{"batch":${batch},"calls":${JSON.stringify(packed)},"sum":"${sumOf(batch, packed)}"}`)
   }
 
   end(begun: number | null, line: string): Promise<void> {
-    this.flush()
-    return this.inTurn(async () => {
+    this.#flush()
+    return this.#inTurn(async () => {
       const text = `${line}\n`
-      if (this.fileBytes > 0 && this.fileBytes + text.length > this.bounds.fileBytes) {
-        this.file++
-        this.fileBytes = 0
+      if (this.#fileBytes > 0 && this.#fileBytes + text.length > this.#bounds.fileBytes) {
+        this.#file++
+        this.#fileBytes = 0
       }
-      await this.append(fileName(this.file, 'blocks'), text)
-      this.fileBytes += text.length
-      if (begun !== null) await rm(join(this.folder, fileName(begun, 'open')), { force: true })
-      await makeRoom(this.parent, this.bounds.mostBytes)
+      await this.#append(fileName(this.#file, 'blocks'), text)
+      this.#fileBytes += text.length
+      if (begun !== null) await rm(join(this.#folder, fileName(begun, 'open')), { force: true })
+      await makeRoom(this.#parent, this.#bounds.mostBytes)
     })
   }
 
   /** Whether the next stretch of keys has to begin with the copies that there are: a file of keys stands by itself. */
   get wantsHeld(): boolean {
-    return this.keysBytes === 0 || this.keysBytes - this.heldBytes > Math.max(this.bounds.fileBytes, this.heldBytes)
+    return (
+      this.#keysBytes === 0 || this.#keysBytes - this.#heldBytes > Math.max(this.#bounds.fileBytes, this.#heldBytes)
+    )
   }
 
   /** Writes a stretch of the keys, as the parts of its line. */
   addKeys(line: readonly string[], isHeld: boolean): Promise<void> {
-    return this.inTurn(async () => {
+    return this.#inTurn(async () => {
       const bytes = line.reduce((sum, part) => sum + part.length, 1)
       if (isHeld) {
-        this.keysFile++
-        this.heldBytes = bytes
-        this.keysBytes = 0
+        this.#keysFile++
+        this.#heldBytes = bytes
+        this.#keysBytes = 0
       }
-      await this.append(fileName(this.keysFile, 'keys'), [...line, '\n'])
-      this.keysBytes += bytes
-      await makeRoom(this.parent, this.bounds.mostBytes)
+      await this.#append(fileName(this.#keysFile, 'keys'), [...line, '\n'])
+      this.#keysBytes += bytes
+      await makeRoom(this.#parent, this.#bounds.mostBytes)
     })
   }
 
   /** Lines that come while others are written go together. */
-  private write(line: string): void {
-    this.waiting.push(line)
-    if (this.waiting.length === 1) void this.inTurn(() => this.appendWaiting(this.open))
+  #write(line: string): void {
+    this.#waiting.push(line)
+    if (this.#waiting.length === 1) void this.#inTurn(() => this.#appendWaiting(this.#open))
   }
 
   /** What waits belongs to the block that is open now. */
-  private flush(): void {
-    const { open } = this
-    const lines = this.take()
-    if (lines !== '') void this.inTurn(() => this.append(fileName(open, 'open'), lines))
+  #flush(): void {
+    const open = this.#open
+    const lines = this.#take()
+    if (lines !== '') void this.#inTurn(() => this.#append(fileName(open, 'open'), lines))
   }
 
-  private async appendWaiting(open: number): Promise<void> {
-    const lines = this.take()
-    if (lines !== '') await this.append(fileName(open, 'open'), lines)
+  async #appendWaiting(open: number): Promise<void> {
+    const lines = this.#take()
+    if (lines !== '') await this.#append(fileName(open, 'open'), lines)
   }
 
-  private take(): string {
-    const lines = this.waiting.map((line) => `${line}\n`).join('')
-    this.waiting = []
+  #take(): string {
+    const lines = this.#waiting.map((line) => `${line}\n`).join('')
+    this.#waiting = []
     return lines
   }
 
-  private async append(name: string, text: string | readonly string[]): Promise<void> {
+  async #append(name: string, text: string | readonly string[]): Promise<void> {
     // Another lab may have made room for its own record meanwhile.
-    await mkdir(this.folder, { recursive: true })
-    await writeFile(join(this.folder, name), text, { flag: 'a', mode: 0o600 })
+    await mkdir(this.#folder, { recursive: true })
+    await writeFile(join(this.#folder, name), text, { flag: 'a', mode: 0o600 })
   }
 
-  private inTurn(work: () => Promise<void>): Promise<void> {
-    this.writing = this.writing.then(work).then(
-      () => void (this.isTroubled = false),
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    this.#writing = this.#writing.then(work).then(
+      () => void (this.#isTroubled = false),
       (cause: unknown) => {
         // What was written in part must not spoil what follows.
-        this.file++
-        this.fileBytes = this.keysBytes = 0
-        if (!this.isTroubled) this.onTrouble(cause instanceof Error ? cause.message : String(cause))
-        this.isTroubled = true
+        this.#file++
+        this.#fileBytes = this.#keysBytes = 0
+        if (!this.#isTroubled) this.#onTrouble(cause instanceof Error ? cause.message : String(cause))
+        this.#isTroubled = true
       }
     )
-    return this.writing
+    return this.#writing
   }
 }
 

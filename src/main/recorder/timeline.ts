@@ -10,56 +10,56 @@ const MOST_SECONDS = 3600
 const MOST_EVENTS = 5000
 
 export class TapeWriter {
-  private load: LoadView
-  private seconds: SecondSample[] = []
-  private lags: Tape['lags'] = []
-  private events: Tape['events'] = []
+  #load: LoadView
+  #seconds: SecondSample[] = []
+  #lags: Tape['lags'] = []
+  #events: Tape['events'] = []
 
   /** `load` is what was counted before the first batch. */
   constructor(load: LoadView) {
-    this.load = load
+    this.#load = load
   }
 
   add({ atMs, rpcs, droppedPulses, load, events }: Batch): void {
-    for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.events.push(event)
+    for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.#events.push(event)
     // Cut now and then: each cut copies all of them.
-    if (this.events.length > MOST_EVENTS * 2) this.events = this.events.slice(-MOST_EVENTS)
-    const second = this.secondOf(atMs)
+    if (this.#events.length > MOST_EVENTS * 2) this.#events = this.#events.slice(-MOST_EVENTS)
+    const second = this.#secondOf(atMs)
     second.rpcs += rpcs
     second.dropped += droppedPulses
     if (load === undefined) return
     // Another host counts from the beginning.
-    second.requests += Math.max(0, load.requests - this.load.requests)
-    second.bytes += Math.max(0, load.bytes - this.load.bytes)
-    if (load.lag !== null && load.lag.atMs !== this.load.lag?.atMs) this.lags.push(load.lag)
-    this.load = load
-    if (this.lags.length > MOST_SECONDS) this.lags.shift()
+    second.requests += Math.max(0, load.requests - this.#load.requests)
+    second.bytes += Math.max(0, load.bytes - this.#load.bytes)
+    if (load.lag !== null && load.lag.atMs !== this.#load.lag?.atMs) this.#lags.push(load.lag)
+    this.#load = load
+    if (this.#lags.length > MOST_SECONDS) this.#lags.shift()
   }
 
   /** Goes on with what another one has. */
   join({ seconds, lags, events }: Tape): void {
-    this.events = [...this.events, ...events].slice(-MOST_EVENTS)
+    this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
 
     for (const one of seconds) {
-      const second = this.secondOf(one.atMs)
+      const second = this.#secondOf(one.atMs)
       for (const name of ['rpcs', 'requests', 'bytes', 'dropped'] as const) second[name] += one[name]
     }
-    this.lags = [...this.lags, ...lags].slice(-MOST_SECONDS)
+    this.#lags = [...this.#lags, ...lags].slice(-MOST_SECONDS)
   }
 
   /** With the last `most` events. */
   tape(most = MOST_EVENTS): Tape {
-    const events = most === 0 ? [] : this.events.slice(-most)
-    return { seconds: [...this.seconds], lags: [...this.lags], events }
+    const events = most === 0 ? [] : this.#events.slice(-most)
+    return { seconds: [...this.#seconds], lags: [...this.#lags], events }
   }
 
-  private secondOf(ms: number): SecondSample {
+  #secondOf(ms: number): SecondSample {
     const atMs = Math.floor(ms / 1000) * 1000
-    const last = this.seconds.at(-1)
+    const last = this.#seconds.at(-1)
     if (last !== undefined && last.atMs >= atMs) return last
     const second = { atMs, rpcs: 0, requests: 0, bytes: 0, dropped: 0 }
-    this.seconds.push(second)
-    if (this.seconds.length > MOST_SECONDS) this.seconds.shift()
+    this.#seconds.push(second)
+    if (this.#seconds.length > MOST_SECONDS) this.#seconds.shift()
     return second
   }
 }

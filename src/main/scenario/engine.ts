@@ -39,20 +39,20 @@ interface RunResult {
 export class Engine {
   readonly ring: Ring
   readonly written: Written = { values: new Map(), tookMs: [] }
-  private readonly scenario: Scenario
+  readonly #scenario: Scenario
   /** What the steps act on: nothing more is done to it once the run was cancelled. */
-  private readonly stage: Stage
-  private readonly whole: Stage
-  private readonly tell: (progress: Progress) => void
-  private readonly started: Id[]
-  private readonly added: Id[] = []
-  private readonly random: SeededRandom
-  private readonly film: Film | null
-  private caption = ''
-  private step = 0
-  private startMs = 0
-  private isCancelled = false
-  private endNow: () => void = () => undefined
+  readonly #stage: Stage
+  readonly #whole: Stage
+  readonly #tell: (progress: Progress) => void
+  readonly #started: Id[]
+  readonly #added: Id[] = []
+  readonly #random: SeededRandom
+  readonly #film: Film | null
+  #caption = ''
+  #step = 0
+  #startMs = 0
+  #isCancelled = false
+  #endNow: () => void = () => undefined
 
   /** `film` takes up what the ring looked like on the way. */
   constructor(
@@ -61,17 +61,17 @@ export class Engine {
     tell: (progress: Progress) => void = () => undefined,
     film: Film | null = null
   ) {
-    this.scenario = scenario
-    this.whole = stage
-    this.stage = actingWhile(stage, () => !this.isCancelled)
-    this.tell = tell
-    this.film = film
-    this.random = randomOf(scenario)
-    this.started = startIds(scenario, this.random)
+    this.#scenario = scenario
+    this.#whole = stage
+    this.#stage = actingWhile(stage, () => !this.#isCancelled)
+    this.#tell = tell
+    this.#film = film
+    this.#random = randomOf(scenario)
+    this.#started = startIds(scenario, this.#random)
     const live = (): Id[] => stage.nodes().flatMap(({ id, state }) => (LIVE.has(state) ? [id] : []))
     this.ring = {
-      started: this.started,
-      added: this.added,
+      started: this.#started,
+      added: this.#added,
       live,
       all: () => stage.nodes().map(({ id }) => id),
       placesOf: (machine) => stage.nodes().flatMap((node) => (node.machine === machine ? [node.id] : [])),
@@ -81,37 +81,37 @@ export class Engine {
 
   /** Nothing more is done, and whatever is waited for is waited for no longer. */
   cancel(): void {
-    this.isCancelled = true
-    this.endNow()
+    this.#isCancelled = true
+    this.#endNow()
   }
 
   /** Plays to the end or to the first failure. Whatever the end, the faults are taken back. */
   async run(): Promise<RunResult> {
-    const { whole: stage } = this
-    this.startMs = stage.nowMs()
-    const cancelled = new Promise<string[]>((resolve) => (this.endNow = () => resolve([])))
-    const failures = await Promise.race([this.playAll(), cancelled])
+    const stage = this.#whole
+    this.#startMs = stage.nowMs()
+    const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
+    const failures = await Promise.race([this.#playAll(), cancelled])
     await stage.clearFaults().catch((cause: unknown) => failures.push(`take faults back: ${sentence(cause)}`))
     await stage.endLoad().catch((cause: unknown) => failures.push(`end the load: ${sentence(cause)}`))
-    const broken = (this.scenario.throughout ?? []).filter((name) => stage.broken().has(name))
+    const broken = (this.#scenario.throughout ?? []).filter((name) => stage.broken().has(name))
     failures.push(...broken.map((name) => `throughout: ${name} was broken`))
-    const outcome = this.isCancelled ? 'cancelled' : failures.length > 0 ? 'failed' : 'passed'
-    return { outcome, failures, tookMs: stage.nowMs() - this.startMs }
+    const outcome = this.#isCancelled ? 'cancelled' : failures.length > 0 ? 'failed' : 'passed'
+    return { outcome, failures, tookMs: stage.nowMs() - this.#startMs }
   }
 
-  private async playAll(): Promise<string[]> {
-    const { stage } = this
+  async #playAll(): Promise<string[]> {
+    const stage = this.#stage
     try {
-      await stage.start(this.scenario, placed(this.scenario, this.started, this.random))
-      await this.begin()
-      this.startMs = stage.nowMs()
-      for (const [i, step] of this.scenario.steps.entries()) {
-        this.caption = step.caption ?? this.caption
-        this.step = i + 1
-        this.tell({ step: i, caption: this.caption })
-        this.look()
-        const flaws = await this.play(step).catch((cause: unknown) => [sentence(cause)])
-        this.look(flaws.length > 0)
+      await stage.start(this.#scenario, placed(this.#scenario, this.#started, this.#random))
+      await this.#begin()
+      this.#startMs = stage.nowMs()
+      for (const [i, step] of this.#scenario.steps.entries()) {
+        this.#caption = step.caption ?? this.#caption
+        this.#step = i + 1
+        this.#tell({ step: i, caption: this.#caption })
+        this.#look()
+        const flaws = await this.#play(step).catch((cause: unknown) => [sentence(cause)])
+        this.#look(flaws.length > 0)
         if (flaws.length > 0) return flaws.map((flaw) => `step ${i + 1}: ${flaw}`)
       }
       return []
@@ -122,60 +122,64 @@ export class Engine {
 
   /** Waits until `done`, at most so long; false when it was not. */
   until(done: () => boolean, limitMs: number): Promise<boolean> {
-    return this.stage.until(() => {
-      this.look()
+    return this.#stage.until(() => {
+      this.#look()
       return done()
     }, limitMs)
   }
 
-  private look(isEnd = false): void {
-    const { film, stage, step, caption } = this
+  #look(isEnd = false): void {
+    const film = this.#film
+    const stage = this.#stage
+    const step = this.#step
+    const caption = this.#caption
     if (film === null) return
     const { level, live, predicates } = stage.facts()
     const broken = predicates.flatMap((one) => (one.level === 'holds' ? [] : [`${one.name} ${one.level}`]))
     const condition = [`ring ${level}`, `${live} live`, ...broken].join(' · ')
-    film.look({ atMs: stage.nowMs() - this.startMs, step, caption, condition, nodes: stage.picture() }, isEnd)
+    film.look({ atMs: stage.nowMs() - this.#startMs, step, caption, condition, nodes: stage.picture() }, isEnd)
   }
 
-  private async begin(): Promise<void> {
-    const { keys } = this.scenario
+  async #begin(): Promise<void> {
+    const { keys } = this.#scenario
     if (keys === undefined) return
-    if (typeof keys === 'number') await this.generate(keys)
-    else for (const [key, value] of Object.entries(keys)) await this.put(key, value)
+    if (typeof keys === 'number') await this.#generate(keys)
+    else for (const [key, value] of Object.entries(keys)) await this.#put(key, value)
   }
 
-  private async play(step: ScenarioStep): Promise<readonly string[]> {
-    const waited = await this.wait(step)
+  async #play(step: ScenarioStep): Promise<readonly string[]> {
+    const waited = await this.#wait(step)
     if (waited !== null) return [waited]
-    await this.nodes(step)
-    await this.keys(step)
+    await this.#nodes(step)
+    await this.#keys(step)
     if (step.load !== undefined)
-      await this.stage.load({ ...step.load, from: step.load.from?.map((name) => resolve(name, this.ring)) })
-    await this.faults(step)
-    if (step.held !== undefined) await this.stage.decide(this.heldOrder(step.held))
-    if (step.clock !== undefined) await this.stage.clock(step.clock)
+      await this.#stage.load({ ...step.load, from: step.load.from?.map((name) => resolve(name, this.ring)) })
+    await this.#faults(step)
+    if (step.held !== undefined) await this.#stage.decide(this.#heldOrder(step.held))
+    if (step.clock !== undefined) await this.#stage.clock(step.clock)
     if (step.expect === undefined) return []
-    return expectationFlaws(step.expect, this, this.stage)
+    return expectationFlaws(step.expect, this, this.#stage)
   }
 
   /** Waits for the step's moment; what is wrong if it did not come. */
-  private async wait({ at, after, when, withinMs = DEFAULT_WITHIN_MS }: ScenarioStep): Promise<string | null> {
+  async #wait({ at, after, when, withinMs = DEFAULT_WITHIN_MS }: ScenarioStep): Promise<string | null> {
     const never = (): boolean => false
-    const pauseMs = at === undefined ? (after ?? 0) : this.startMs + at - this.stage.nowMs()
+    const pauseMs = at === undefined ? (after ?? 0) : this.#startMs + at - this.#stage.nowMs()
     if (pauseMs > 0) await this.until(never, pauseMs)
     if (when === undefined || 'message' in when) return null
     const condition = renamed(when, (name) => resolve(name, this.ring))
-    const came = await this.until(() => holds(condition, this.stage.facts()), withinMs)
+    const came = await this.until(() => holds(condition, this.#stage.facts()), withinMs)
     return came ? null : `${wordsOf(when)}: not within ${withinMs} ms`
   }
 
-  private async nodes(step: ScenarioStep): Promise<void> {
-    const { stage, ring } = this
+  async #nodes(step: ScenarioStep): Promise<void> {
+    const { ring } = this
+    const stage = this.#stage
     if (typeof step.add === 'number' && step.places !== undefined)
-      this.added.push(...(await stage.addMachines(step.add, step.places)))
+      this.#added.push(...(await stage.addMachines(step.add, step.places)))
     else if (step.add !== undefined) {
-      const ids = typeof step.add === 'number' ? this.freshIds(step.add) : step.add.map((id) => this.wholeId(id))
-      this.added.push(...ids)
+      const ids = typeof step.add === 'number' ? this.#freshIds(step.add) : step.add.map((id) => this.#wholeId(id))
+      this.#added.push(...ids)
       await Promise.all(ids.map((id) => stage.add(id)))
     }
     for (const act of ACTS) {
@@ -187,32 +191,34 @@ export class Engine {
         ...machines.map((machine) => stage.actOnMachine(act, machine))
       ])
     }
-    if (step.order !== undefined) await this.order(step.order)
+    if (step.order !== undefined) await this.#order(step.order)
     for (const name of listOf(step.stabilize)) await stage.stabilized(resolve(name, ring))
   }
 
   /** All of them at once. */
-  private async order({ nodes, order, finds }: NonNullable<ScenarioStep['order']>): Promise<void> {
-    const { stage, ring } = this
+  async #order({ nodes, order, finds }: NonNullable<ScenarioStep['order']>): Promise<void> {
+    const { ring } = this
+    const stage = this.#stage
     const { service, order: what } = partsOf(order)
     const meant = { [service]: withNodes(what, (name) => resolve(name, ring)) } as Order
     const answers = await Promise.all(listOf(nodes).map((name) => stage.order(resolve(name, ring), meant)))
     if (finds !== undefined) for (const answer of answers) checkFound(finds, answer as RaftAnswer)
   }
 
-  private async keys(step: ScenarioStep): Promise<void> {
-    if (step.generate !== undefined) await this.generate(step.generate, step.valueBytes)
+  async #keys(step: ScenarioStep): Promise<void> {
+    if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes)
     const from = step.from === undefined ? null : resolve(step.from, this.ring)
-    for (const [key, value] of Object.entries(step.put ?? {})) await this.put(key, value, step.ttlSeconds, from)
+    for (const [key, value] of Object.entries(step.put ?? {})) await this.#put(key, value, step.ttlSeconds, from)
     for (const key of step.delete ?? [])
-      await this.timed(async () => {
-        await this.stage.remove(key)
+      await this.#timed(async () => {
+        await this.#stage.remove(key)
         this.written.values.set(key, null)
       })
   }
 
-  private async faults({ faults, preset, when, caption, clear, forMs, flap }: ScenarioStep): Promise<void> {
-    const { stage, ring } = this
+  async #faults({ faults, preset, when, caption, clear, forMs, flap }: ScenarioStep): Promise<void> {
+    const { ring } = this
+    const stage = this.#stage
     const rename = (name: string): Id => resolve(name, ring)
     if (clear === true) await stage.clearFaults()
     else if (clear !== undefined) await stage.clearFaults(clear.map((fault) => renamedFault(fault, rename)))
@@ -235,7 +241,7 @@ export class Engine {
     await stage.setFaults(order)
   }
 
-  private heldOrder(held: NonNullable<ScenarioStep['held']>): HeldOrder {
+  #heldOrder(held: NonNullable<ScenarioStep['held']>): HeldOrder {
     if (typeof held === 'string') return { decision: held }
     const { from, to } = held
     const end = (name: string | undefined): Id | undefined =>
@@ -243,38 +249,38 @@ export class Engine {
     return { ...held, from: end(from), to: end(to) }
   }
 
-  private async generate(count: number, bytes = 0): Promise<void> {
+  async #generate(count: number, bytes = 0): Promise<void> {
     const first = this.written.values.size + 1
-    for (let i = first; i < first + count; i++) await this.put(`key:${i}`, `value ${i}`.padEnd(bytes, '.'))
+    for (let i = first; i < first + count; i++) await this.#put(`key:${i}`, `value ${i}`.padEnd(bytes, '.'))
   }
 
-  private put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {
-    return this.timed(async () => {
-      await this.stage.put(key, value, Math.ceil(ttlSeconds * 1000), from)
+  #put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {
+    return this.#timed(async () => {
+      await this.#stage.put(key, value, Math.ceil(ttlSeconds * 1000), from)
       // Nobody owes what is to be gone.
       if (ttlSeconds === 0) this.written.values.set(key, value)
       else this.written.values.delete(key)
     })
   }
 
-  private async timed(work: () => Promise<void>): Promise<void> {
-    const startedMs = this.stage.nowMs()
+  async #timed(work: () => Promise<void>): Promise<void> {
+    const startedMs = this.#stage.nowMs()
     await work()
-    this.written.tookMs.push(this.stage.nowMs() - startedMs)
+    this.written.tookMs.push(this.#stage.nowMs() - startedMs)
   }
 
-  private wholeId(text: string): Id {
-    return parseId(idSpace(this.scenario.settings.bits ?? DEFAULT_BITS), text)
+  #wholeId(text: string): Id {
+    return parseId(idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS), text)
   }
 
-  private freshIds(count: number): Id[] {
-    const space = idSpace(this.scenario.settings.bits ?? DEFAULT_BITS)
+  #freshIds(count: number): Id[] {
+    const space = idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS)
     const taken = new Set(this.ring.all())
     const flaw = placesFlaw(space.bits, taken.size, count)
     if (flaw !== null) throw new Error(flaw)
     const ids: Id[] = []
     while (ids.length < count) {
-      const id = toId(space, anyNumber(this.random) % (1n << BigInt(space.bits)))
+      const id = toId(space, anyNumber(this.#random) % (1n << BigInt(space.bits)))
       if (taken.has(id)) continue
       taken.add(id)
       ids.push(id)

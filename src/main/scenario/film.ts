@@ -17,11 +17,11 @@ export interface Frame {
 const MAX_FRAMES = 60
 
 export class Film {
-  private readonly kept: Frame[] = []
-  private last = ''
+  readonly #kept: Frame[] = []
+  #last = ''
 
   get frames(): readonly Frame[] {
-    return this.kept
+    return this.#kept
   }
 
   /** Takes the ring up if it is another one than before, or the end. How many keys a node has changes all the time. */
@@ -29,9 +29,9 @@ export class Film {
     const { step, condition, nodes } = frame
     const shown = nodes.map(({ id, state, predecessor, successors }) => [id, state, predecessor, successors])
     const now = JSON.stringify([step, condition, shown])
-    if (now === this.last && !isEnd) return
-    this.last = now
-    this.kept.push(frame)
-    if (this.kept.length > MAX_FRAMES) this.kept.shift()
+    if (now === this.#last && !isEnd) return
+    this.#last = now
+    this.#kept.push(frame)
+    if (this.#kept.length > MAX_FRAMES) this.#kept.shift()
   }
 }

@@ -30,39 +30,39 @@ const LOOK_MS = 10
 const HELD_LIMIT_MS = 10_000
 
 export class LabStage implements Stage {
-  private readonly lab: StageLab
-  private readonly stop: () => void
-  private state!: LabState
-  private readonly found = new Set<string>()
+  readonly #lab: StageLab
+  readonly #stop: () => void
+  #state!: LabState
+  readonly #found = new Set<string>()
   /** Rounds that each node has made. */
-  private readonly rounds = new Map<Id, number>()
-  private hasLoad = false
-  private consistency: Consistency = 'quorum'
-  private hasRing = false
+  readonly #rounds = new Map<Id, number>()
+  #hasLoad = false
+  #consistency: Consistency = 'quorum'
+  #hasRing = false
   /** Somebody put another ring in the place of the scenario's: its steps are not for that one. */
-  private isReplaced = false
-  private isClosed = false
+  #isReplaced = false
+  #isClosed = false
   /** What the lab's own setting was, where the scenario has another. */
-  private rpcTimeoutMs: number | null = null
+  #rpcTimeoutMs: number | null = null
 
   constructor(lab: StageLab) {
-    this.lab = lab
-    this.stop = lab.subscribe((update) => {
-      this.state = update.kind === 'state' ? update.state : foldBatch(this.state, update)
-      if (update.kind === 'state') this.isReplaced = this.hasRing
-      for (const { name, level } of this.state.health.predicates) if (level === 'broken') this.found.add(name)
-      for (const flaw of this.state.health.services ?? []) if (flaw.level === 'broken') this.found.add(flaw.predicate)
+    this.#lab = lab
+    this.#stop = lab.subscribe((update) => {
+      this.#state = update.kind === 'state' ? update.state : foldBatch(this.#state, update)
+      if (update.kind === 'state') this.#isReplaced = this.#hasRing
+      for (const { name, level } of this.#state.health.predicates) if (level === 'broken') this.#found.add(name)
+      for (const flaw of this.#state.health.services ?? []) if (flaw.level === 'broken') this.#found.add(flaw.predicate)
       for (const event of update.kind === 'state' ? [] : update.events)
-        if (event.type === 'stabilized') this.rounds.set(event.node, (this.rounds.get(event.node) ?? 0) + 1)
+        if (event.type === 'stabilized') this.#rounds.set(event.node, (this.#rounds.get(event.node) ?? 0) + 1)
     })
   }
 
   /** Nothing is heard of the lab any more, and its settings are its own again. */
   async close(): Promise<void> {
-    this.stop()
-    this.isClosed = true
-    const { rpcTimeoutMs } = this
-    if (rpcTimeoutMs !== null) await this.lab.call('settings.set', { rpcTimeoutMs })
+    this.#stop()
+    this.#isClosed = true
+    const rpcTimeoutMs = this.#rpcTimeoutMs
+    if (rpcTimeoutMs !== null) await this.#lab.call('settings.set', { rpcTimeoutMs })
   }
 
   nowMs(): number {
@@ -71,34 +71,34 @@ export class LabStage implements Stage {
 
   async start(scenario: Scenario, nodes: readonly Place[]): Promise<void> {
     const { rpcTimeoutMs, consistency = 'quorum' } = scenario.settings
-    this.consistency = consistency
-    await this.ask('snapshot.restore', { text: JSON.stringify(ringOf(scenario, nodes)), confirm: true, aside: true })
-    this.hasRing = true
+    this.#consistency = consistency
+    await this.#ask('snapshot.restore', { text: JSON.stringify(ringOf(scenario, nodes)), confirm: true, aside: true })
+    this.#hasRing = true
     if (rpcTimeoutMs !== undefined) {
-      this.rpcTimeoutMs = (await this.ask('settings.get', {})).kept.rpcTimeoutMs
-      await this.ask('settings.set', { rpcTimeoutMs })
+      this.#rpcTimeoutMs = (await this.#ask('settings.get', {})).kept.rpcTimeoutMs
+      await this.#ask('settings.set', { rpcTimeoutMs })
     }
-    await this.ask('fault.seed', { seed: scenario.seed })
-    this.found.clear()
-    if (!(await this.until(() => isRing(this.state.health.level, 'ideal'), START_LIMIT_MS)))
-      throw new Error(`ring not ideal within ${START_LIMIT_MS} ms: ${this.state.health.sentence}`)
-    this.found.clear()
+    await this.#ask('fault.seed', { seed: scenario.seed })
+    this.#found.clear()
+    if (!(await this.until(() => isRing(this.#state.health.level, 'ideal'), START_LIMIT_MS)))
+      throw new Error(`ring not ideal within ${START_LIMIT_MS} ms: ${this.#state.health.sentence}`)
+    this.#found.clear()
   }
 
   nodes(): readonly StagedNode[] {
-    return this.state.nodes
+    return this.#state.nodes
   }
 
   picture(): readonly NodePicture[] {
-    return this.state.nodes
+    return this.#state.nodes
   }
 
   hash(key: string): Id {
-    return hashId(idSpace(this.state.settings.bits), key)
+    return hashId(idSpace(this.#state.settings.bits), key)
   }
 
   facts(): Facts {
-    const { health, keys, transfers, nodes, copies } = this.state
+    const { health, keys, transfers, nodes, copies } = this.#state
     const { level, live, joining, lostKeys, predicates } = health
     const movingTransfers = transfers.filter(({ state }) => state === 'moving').length
     const stateOf = (id: Id): StagedNode['state'] | null => nodes.find((node) => node.id === id)?.state ?? null
@@ -112,91 +112,91 @@ export class LabStage implements Stage {
   }
 
   broken(): ReadonlySet<string> {
-    return this.found
+    return this.#found
   }
 
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = performance.now() + limitMs
     while (!done()) {
       const leftMs = endMs - performance.now()
-      if (leftMs <= 0 || this.isReplaced || this.isClosed) return false
+      if (leftMs <= 0 || this.#isReplaced || this.#isClosed) return false
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_MS, leftMs)))
     }
     return true
   }
 
   async add(id: Id): Promise<void> {
-    await this.ask('node.add', { id })
+    await this.#ask('node.add', { id })
   }
 
   async act(act: NodeAct, node: Id): Promise<void> {
-    if (act === 'crash') await this.ask('node.crash', { node, confirm: true })
-    else if (act !== 'leave') await this.ask(`node.${act}`, { node })
+    if (act === 'crash') await this.#ask('node.crash', { node, confirm: true })
+    else if (act !== 'leave') await this.#ask(`node.${act}`, { node })
     else {
-      const { unfinished } = await this.ask('node.leave', { node, confirm: true })
+      const { unfinished } = await this.#ask('node.leave', { node, confirm: true })
       if (unfinished !== undefined) throw new Error(`node could not leave: ${node}: ${unfinished.reason}`)
     }
   }
 
   async order(node: Id, order: Order): Promise<OrderAnswer> {
-    return (await this.ask('node.order', { node, order })).answer
+    return (await this.#ask('node.order', { node, order })).answer
   }
 
   async addMachines(count: number, places: number): Promise<readonly Id[]> {
-    return (await this.ask('node.addMany', { count, places })).nodes
+    return (await this.#ask('node.addMany', { count, places })).nodes
   }
 
   async actOnMachine(act: NodeAct, machine: string): Promise<void> {
-    const { failed } = await this.ask('node.bulk', { act, nodes: [machine], confirm: true })
+    const { failed } = await this.#ask('node.bulk', { act, nodes: [machine], confirm: true })
     const [first] = failed
     if (first !== undefined) throw new Error(`node could not ${act}: ${first.node}: ${first.reason}`)
   }
 
   async stabilized(id: Id): Promise<void> {
-    const before = this.rounds.get(id) ?? 0
-    const made = await this.until(() => (this.rounds.get(id) ?? 0) > before, START_LIMIT_MS)
+    const before = this.#rounds.get(id) ?? 0
+    const made = await this.until(() => (this.#rounds.get(id) ?? 0) > before, START_LIMIT_MS)
     if (!made) throw new Error(`node made no round within ${START_LIMIT_MS} ms: ${id}`)
   }
 
   async put(key: string, data: string, ttlMs: number, node: Id | null): Promise<void> {
-    const { consistency } = this
+    const consistency = this.#consistency
     const from = node === null ? {} : { from: node }
     const ttl = ttlMs === 0 ? {} : { ttlSeconds: ttlMs / 1000 }
-    await this.ask('key.put', { key, value: { encoding: 'utf8', data }, consistency, ...ttl, ...from })
+    await this.#ask('key.put', { key, value: { encoding: 'utf8', data }, consistency, ...ttl, ...from })
   }
 
   async remove(key: string): Promise<void> {
-    await this.ask('key.delete', { key, consistency: this.consistency })
+    await this.#ask('key.delete', { key, consistency: this.#consistency })
   }
 
   async get(key: string): Promise<string | null> {
-    const { value } = await this.ask('key.get', { key, consistency: this.consistency })
+    const { value } = await this.#ask('key.get', { key, consistency: this.#consistency })
     return value === null ? null : value.data
   }
 
   async owner(key: string): Promise<Id> {
-    const { owner, result } = await this.ask('key.lookup', { key })
+    const { owner, result } = await this.#ask('key.lookup', { key })
     if (owner === null) throw new Error(result)
     return owner
   }
 
   async load(order: Accepted<'load.start'>): Promise<void> {
     await this.endLoad()
-    await this.ask('load.start', { consistency: this.consistency, ...order })
-    this.hasLoad = true
+    await this.#ask('load.start', { consistency: this.#consistency, ...order })
+    this.#hasLoad = true
   }
 
   async endLoad(): Promise<WorkloadView | null> {
-    if (!this.hasLoad) return null
-    const reply = await this.lab.call('load.stop', {})
+    if (!this.#hasLoad) return null
+    const reply = await this.#lab.call('load.stop', {})
     if (reply.ok) return reply.value.workload
     // It was over by itself.
-    await this.until(() => isOver(this.state.workload), START_LIMIT_MS)
-    return this.state.workload
+    await this.until(() => isOver(this.#state.workload), START_LIMIT_MS)
+    return this.#state.workload
   }
 
   async setFaults({ faults, title, afterMs, when, forMs, flap }: FaultOrder): Promise<void> {
-    await this.ask('fault.set', {
+    await this.#ask('fault.set', {
       faults: [...faults],
       ...(title === undefined ? {} : { title }),
       ...(afterMs === undefined ? {} : { afterMs }),
@@ -209,32 +209,32 @@ export class LabStage implements Stage {
   async clearFaults(which?: readonly Fault[]): Promise<void> {
     if (which !== undefined) {
       const places = which.map(placeOf)
-      const meant = this.state.faults.filter(({ what }) => places.includes(placeOf(what)))
-      if (meant.length > 0) await this.ask('fault.clear', { faults: meant.map(({ fault }) => fault) })
+      const meant = this.#state.faults.filter(({ what }) => places.includes(placeOf(what)))
+      if (meant.length > 0) await this.#ask('fault.clear', { faults: meant.map(({ fault }) => fault) })
       return
     }
-    await this.ask('fault.clear', {})
-    if (this.state.held.length > 0) await this.ask('held.decide', { decision: 'deliver' })
+    await this.#ask('fault.clear', {})
+    if (this.#state.held.length > 0) await this.#ask('held.decide', { decision: 'deliver' })
   }
 
   async decide({ decision, ms, ...which }: HeldOrder): Promise<void> {
     const { count = 0 } = which
-    await this.until(() => heldThatFit(this.state.held, which).length >= count, HELD_LIMIT_MS)
-    const held = heldThatFit(this.state.held, which)
-    if (held.length > 0) await this.ask('held.decide', { held, decision, ...(ms === undefined ? {} : { ms }) })
+    await this.until(() => heldThatFit(this.#state.held, which).length >= count, HELD_LIMIT_MS)
+    const held = heldThatFit(this.#state.held, which)
+    if (held.length > 0) await this.#ask('held.decide', { held, decision, ...(ms === undefined ? {} : { ms }) })
   }
 
   async clock(act: 'pause' | 'run' | 'step' | number): Promise<void> {
-    if (act === 'step') await this.ask('clock.step', {})
-    else if (typeof act === 'number') await this.ask('clock.set', { rate: act, paused: false })
-    else await this.ask('clock.set', { paused: act === 'pause' })
+    if (act === 'step') await this.#ask('clock.step', {})
+    else if (typeof act === 'number') await this.#ask('clock.set', { rate: act, paused: false })
+    else await this.#ask('clock.set', { paused: act === 'pause' })
   }
 
-  private async ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
+  async #ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
     // What a stopped run had begun may still be under way here.
-    if (this.isClosed) throw new Error(`${command}: the scenario is over`)
-    if (this.isReplaced) throw new Error(`${command}: another ring has taken the place of the scenario's`)
-    const reply = await this.lab.call(command, request)
+    if (this.#isClosed) throw new Error(`${command}: the scenario is over`)
+    if (this.#isReplaced) throw new Error(`${command}: another ring has taken the place of the scenario's`)
+    const reply = await this.#lab.call(command, request)
     if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)
     return reply.value as Responses[C]
   }

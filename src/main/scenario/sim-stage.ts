@@ -34,28 +34,28 @@ const ACT_LIMIT_MS = 30_000
 const LOCAL: ReadonlySet<string> = new Set(['D1', 'D2'])
 
 export class SimStage implements Stage {
-  private world!: World
-  private faults!: SimFaults
-  private clients: LoadRun | null = null
-  private loads = 0
-  private consistency: Consistency = 'quorum'
-  private readonly found = new Set<string>()
-  private predicates: Pick<PredicateView, 'name' | 'level'>[] = []
-  private lookedMs = -Infinity
-  private services = new ServiceHealth()
+  #world!: World
+  #faults!: SimFaults
+  #clients: LoadRun | null = null
+  #loads = 0
+  #consistency: Consistency = 'quorum'
+  readonly #found = new Set<string>()
+  #predicates: Pick<PredicateView, 'name' | 'level'>[] = []
+  #lookedMs = -Infinity
+  #services = new ServiceHealth()
   /** The machine of each place, where they have several. */
-  private readonly machines = new Map<Id, string>()
-  private random!: SimRandom
+  readonly #machines = new Map<Id, string>()
+  #random!: SimRandom
 
   nowMs(): number {
-    return this.world === undefined ? 0 : this.world.clock.now()
+    return this.#world === undefined ? 0 : this.#world.clock.now()
   }
 
   async start({ seed, settings }: Scenario, nodes: readonly Place[]): Promise<void> {
     const ids = nodes.map(({ id }) => id)
     const profile = {
       seed,
-      machines: this.machines,
+      machines: this.#machines,
       space: idSpace(settings.bits ?? DEFAULT_BITS),
       clean: false,
       successors: settings.successors ?? DEFAULT_SUCCESSORS,
@@ -70,13 +70,13 @@ export class SimStage implements Stage {
       replicas: settings.replicas ?? 1,
       faults: []
     }
-    for (const { id, machine } of nodes) if (machine !== undefined) this.machines.set(id, machine)
-    this.random = new SimRandom(`${seed}/places`)
-    this.consistency = settings.consistency ?? 'quorum'
+    for (const { id, machine } of nodes) if (machine !== undefined) this.#machines.set(id, machine)
+    this.#random = new SimRandom(`${seed}/places`)
+    this.#consistency = settings.consistency ?? 'quorum'
     const world = new World(profile, { tellsAll: false, guarded: false })
-    this.world = world
-    world.onService = (event) => this.services.note([event])
-    this.faults = new SimFaults(world, () => this.contacts())
+    this.#world = world
+    world.onService = (event) => this.#services.note([event])
+    this.#faults = new SimFaults(world, () => this.#contacts())
     // A node that is alone has no neighbours to be placed between.
     if (ids.length > 1) world.place(ids)
     else world.boot(world.addSlot(ids[0] as Id)).bootstrap()
@@ -87,40 +87,40 @@ export class SimStage implements Stage {
   }
 
   nodes(): readonly StagedNode[] {
-    return this.world.slots.map((slot) => ({ id: slot.id, state: this.stateOf(slot), machine: slot.machine }))
+    return this.#world.slots.map((slot) => ({ id: slot.id, state: this.#stateOf(slot), machine: slot.machine }))
   }
 
   picture(): readonly NodePicture[] {
-    const slots = [...this.world.slots].sort((a, b) => (a.id < b.id ? -1 : 1))
+    const slots = [...this.#world.slots].sort((a, b) => (a.id < b.id ? -1 : 1))
     return slots.map((slot) => {
       const beliefs = slot.node?.beliefs()
       const { predecessor = slot.id, successors = [] } = beliefs ?? {}
       const { id, ref, store } = slot
-      return { id, address: ref.address, state: this.stateOf(slot), keys: store.size, predecessor, successors }
+      return { id, address: ref.address, state: this.#stateOf(slot), keys: store.size, predecessor, successors }
     })
   }
 
   hash(key: string): Id {
-    return this.world.hash(key)
+    return this.#world.hash(key)
   }
 
   facts(): Facts {
-    const { world } = this
+    const world = this.#world
     const live = world.up().filter(({ id }) => !world.faults.isHung(id))
     const joining = live.filter(({ node }) => node?.state !== 'running').length
     const stateOf = (id: Id): StagedNode['state'] | null => {
       const slot = world.slots.find((one) => one.id === id)
-      return slot === undefined ? null : this.stateOf(slot)
+      return slot === undefined ? null : this.#stateOf(slot)
     }
     return {
-      level: live.length === 0 ? 'none' : this.isIdeal(live) ? 'ideal' : 'healing',
+      level: live.length === 0 ? 'none' : this.#isIdeal(live) ? 'ideal' : 'healing',
       live: live.length,
       joining,
-      keys: this.keyCount(),
+      keys: this.#keyCount(),
       lostKeys: 0,
       movingTransfers: 0,
       shortKeys: world.profile.replicas === 1 ? 0 : world.views.wrong().length,
-      predicates: this.predicates,
+      predicates: this.#predicates,
       stateOf,
       servicesOf: (id) => world.slots.find((one) => one.id === id)?.node?.services
     }
@@ -131,14 +131,14 @@ export class SimStage implements Stage {
   }
 
   broken(): ReadonlySet<string> {
-    return this.found
+    return this.#found
   }
 
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
-    const { clock } = this.world
+    const { clock } = this.#world
     let askedMs = -Infinity
     const isDone = (): boolean => {
-      this.observe()
+      this.#observe()
       if (clock.now() - askedMs < LOOK_MS) return false
       askedMs = clock.now()
       return done()
@@ -147,51 +147,51 @@ export class SimStage implements Stage {
   }
 
   async add(id: Id): Promise<void> {
-    const { world } = this
+    const world = this.#world
     if (world.has(id)) throw new Error(`duplicate id: ${id}`)
     const slot = world.addSlot(id)
-    world.join(slot, this.contacts())
-    await this.reached(`${id} did not come up`, () => slot.node?.state === 'running')
+    world.join(slot, this.#contacts())
+    await this.#reached(`${id} did not come up`, () => slot.node?.state === 'running')
   }
 
   async addMachines(count: number, places: number): Promise<readonly Id[]> {
-    const { space, profile } = this.world
-    const names = newMachines(this.machines.values(), count, places)
-    const random = (): number => this.random.next()
-    const drawn = drawPlaces(names, this.world.slots, { space, successors: profile.successors, random })
-    for (const { id, machine } of drawn) this.machines.set(id, machine as string)
+    const { space, profile } = this.#world
+    const names = newMachines(this.#machines.values(), count, places)
+    const random = (): number => this.#random.next()
+    const drawn = drawPlaces(names, this.#world.slots, { space, successors: profile.successors, random })
+    for (const { id, machine } of drawn) this.#machines.set(id, machine as string)
     await Promise.all(drawn.map(({ id }) => this.add(id)))
     return drawn.map(({ id }) => id)
   }
 
   async actOnMachine(act: NodeAct, machine: string): Promise<void> {
-    const suits = (slot: Slot): boolean => slot.machine === machine && SUITS[act].includes(this.stateOf(slot))
-    const ids = this.world.slots.filter(suits).map(({ id }) => id)
+    const suits = (slot: Slot): boolean => slot.machine === machine && SUITS[act].includes(this.#stateOf(slot))
+    const ids = this.#world.slots.filter(suits).map(({ id }) => id)
     if (ids.length === 0) throw new Error(`no place that could ${act}: ${machine}`)
     await Promise.all(ids.map((id) => this.act(act, id, ids)))
   }
 
   /** `together`: those that it happens to at the same time. */
   async act(act: NodeAct, id: Id, together: readonly Id[] = []): Promise<void> {
-    const slot = this.slot(id)
-    const state = this.stateOf(slot)
+    const slot = this.#slot(id)
+    const state = this.#stateOf(slot)
     if (!SUITS[act].includes(state)) throw new Error(`node is ${state}: ${id}`)
     switch (act) {
       case 'crash':
-        return this.faults.crash(slot)
+        return this.#faults.crash(slot)
       case 'hang':
         // A fault as any other, which is taken back with them.
         return this.setFaults({ faults: [{ kind: 'hang', nodes: id }] })
       case 'resume':
-        this.faults.forget(id, 'hang')
-        return this.world.faults.resume(id)
+        this.#faults.forget(id, 'hang')
+        return this.#world.faults.resume(id)
       case 'restart':
-        this.faults.forget(id, 'crash')
-        this.world.join(slot, this.contacts())
-        return this.reached(`${id} did not come up`, () => slot.node?.state === 'running')
+        this.#faults.forget(id, 'crash')
+        this.#world.join(slot, this.#contacts())
+        return this.#reached(`${id} did not come up`, () => slot.node?.state === 'running')
       case 'leave': {
-        this.world.leave(slot, together)
-        await this.reached(`${id} did not leave`, () => slot.node === null || !slot.leaving)
+        this.#world.leave(slot, together)
+        await this.#reached(`${id} did not leave`, () => slot.node === null || !slot.leaving)
         if (slot.node !== null) throw new Error(`node could not leave: ${id}`)
       }
     }
@@ -199,80 +199,80 @@ export class SimStage implements Stage {
 
   async order(id: Id, asked: Order): Promise<OrderAnswer> {
     const { service, order } = partsOf(asked)
-    const refs = placed(order, (one) => this.slot(one).ref)
-    const { node } = this.slot(id)
+    const refs = placed(order, (one) => this.#slot(one).ref)
+    const { node } = this.#slot(id)
     if (node === null) throw new Error(`node is down: ${id}`)
-    return this.finished(`order to ${id}`, node.order({ service, order: refs } as ServiceOrder))
+    return this.#finished(`order to ${id}`, node.order({ service, order: refs } as ServiceOrder))
   }
 
   async stabilized(id: Id): Promise<void> {
-    const slot = this.slot(id)
+    const slot = this.#slot(id)
     slot.hasStabilized = false
-    await this.reached(`${id} made no round`, () => slot.hasStabilized)
+    await this.#reached(`${id} made no round`, () => slot.hasStabilized)
   }
 
   async put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void> {
-    const node = from === null ? this.origin() : this.slot(from).node
+    const node = from === null ? this.#origin() : this.#slot(from).node
     if (node === null) throw new Error(`node is down: ${from}`)
-    await this.finished(
+    await this.#finished(
       `put ${key}`,
-      node.put(key, new TextEncoder().encode(value), ttlMs, undefined, this.consistency)
+      node.put(key, new TextEncoder().encode(value), ttlMs, undefined, this.#consistency)
     )
   }
 
   async remove(key: string): Promise<void> {
-    await this.finished(`delete ${key}`, this.origin().delete(key, undefined, this.consistency))
+    await this.#finished(`delete ${key}`, this.#origin().delete(key, undefined, this.#consistency))
   }
 
   async get(key: string): Promise<string | null> {
-    const { record } = await this.finished(`get ${key}`, this.origin().get(key, undefined, this.consistency))
+    const { record } = await this.#finished(`get ${key}`, this.#origin().get(key, undefined, this.#consistency))
     return textOf(record)
   }
 
   async owner(key: string): Promise<Id> {
-    const outcome = await this.finished(`lookup of ${key}`, this.origin().lookup(this.hash(key)))
+    const outcome = await this.#finished(`lookup of ${key}`, this.#origin().lookup(this.hash(key)))
     return outcome.owner.id
   }
 
   async load(order: Accepted<'load.start'>): Promise<void> {
     await this.endLoad()
-    this.loads++
-    const refusal = order.asks === 'group' ? groupRefusal(this.shown(), order) : null
+    this.#loads++
+    const refusal = order.asks === 'group' ? groupRefusal(this.#shown(), order) : null
     if (refusal !== null) throw new Error(refusal)
     const ring = {
-      clock: this.world.clock,
-      shown: () => this.shown(),
-      node: (id: Id | null) => (id === null ? this.origin() : this.slot(id).node)
+      clock: this.#world.clock,
+      shown: () => this.#shown(),
+      node: (id: Id | null) => (id === null ? this.#origin() : this.#slot(id).node)
     }
-    this.clients = new LoadRun(simulatedLoad(ring, { consistency: this.consistency, ...order }), order, {
-      number: this.loads,
+    this.#clients = new LoadRun(simulatedLoad(ring, { consistency: this.#consistency, ...order }), order, {
+      number: this.#loads,
       startedAtMs: this.nowMs()
     })
   }
 
   async endLoad(): Promise<WorkloadView | null> {
-    const { clients } = this
+    const clients = this.#clients
     if (clients === null) return null
     clients.stop()
-    await this.finished('load', clients.ended)
+    await this.#finished('load', clients.ended)
     return clients.view('stopped')
   }
 
   async setFaults(order: FaultOrder): Promise<void> {
     if (order.when !== undefined) refuseUnknown(order.when)
-    await this.finished('setting faults', this.faults.set(order))
+    await this.#finished('setting faults', this.#faults.set(order))
   }
 
   async clearFaults(which?: readonly Fault[]): Promise<void> {
-    if (this.world === undefined) return
+    if (this.#world === undefined) return
     const places = which?.map(placeOf)
     const isMeant = ({ what }: FaultView): boolean => places === undefined || places.includes(placeOf(what))
-    await this.finished('taking faults back', this.faults.clear(isMeant))
-    if (which === undefined) this.world.faults.tray.releaseAll()
+    await this.#finished('taking faults back', this.#faults.clear(isMeant))
+    if (which === undefined) this.#world.faults.tray.releaseAll()
   }
 
   decide({ decision, ms, ...which }: HeldOrder): Promise<void> {
-    const { tray } = this.world.faults
+    const { tray } = this.#world.faults
     tray.decide(heldThatFit(tray.views, which), decision, ms)
     return Promise.resolve()
   }
@@ -282,19 +282,19 @@ export class SimStage implements Stage {
   }
 
   /** The nodes with what they show beside the ring. */
-  private shown(): Member[] {
-    return this.world.slots.map((slot) => ({ id: slot.id, state: this.stateOf(slot), services: slot.node?.services }))
+  #shown(): Member[] {
+    return this.#world.slots.map((slot) => ({ id: slot.id, state: this.#stateOf(slot), services: slot.node?.services }))
   }
 
-  private stateOf(slot: Slot): StagedNode['state'] {
+  #stateOf(slot: Slot): StagedNode['state'] {
     const { id, node } = slot
     if (node === null) return slot.ended
-    if (this.world.faults.isHung(id)) return 'hung'
+    if (this.#world.faults.isHung(id)) return 'hung'
     return slot.leaving ? 'leaving' : node.state === 'running' ? 'running' : 'joining'
   }
 
-  private isIdeal(live: readonly Slot[]): boolean {
-    const { watch, faults } = this.world
+  #isIdeal(live: readonly Slot[]): boolean {
+    const { watch, faults } = this.#world
     const others = [...watch.view].filter(([id]) => !faults.isHung(id))
     const serving = live.every(({ node }) => {
       if (node?.state !== 'running') return false
@@ -302,77 +302,77 @@ export class SimStage implements Stage {
       return servedFrom === predecessor
     })
     return (
-      serving && others.length === live.length && notIdeal(new Map(others), this.world.profile.successors).length === 0
+      serving && others.length === live.length && notIdeal(new Map(others), this.#world.profile.successors).length === 0
     )
   }
 
-  private observe(): void {
-    const { world } = this
+  #observe(): void {
+    const world = this.#world
     const isDirty = world.look()
     if (world.errors.length > 0) throw new Error(`node code: ${world.errors[0]}`)
     const nowMs = world.clock.now()
-    this.faults.look(this.lazyFacts())
-    if (!isDirty && nowMs - this.lookedMs < LOOK_MS) return
-    this.lookedMs = nowMs
+    this.#faults.look(this.#lazyFacts())
+    if (!isDirty && nowMs - this.#lookedMs < LOOK_MS) return
+    this.#lookedMs = nowMs
     const broken = new Set<string>(world.watch.broken().map(({ predicate }) => predicate))
-    const hasMachines = this.machines.size > 0
+    const hasMachines = this.#machines.size > 0
     if (hasMachines && world.views.crowded().length > 0) broken.add('M1')
-    this.predicates = (hasMachines ? [...NAMES, 'M1' as const] : NAMES).map((name) => ({
+    this.#predicates = (hasMachines ? [...NAMES, 'M1' as const] : NAMES).map((name) => ({
       name,
       level: !broken.has(name) ? 'holds' : LOCAL.has(name) ? 'broken' : 'healing'
     }))
-    for (const { name, level } of this.predicates) if (level === 'broken') this.found.add(name)
-    for (const { predicate, level } of this.services.look(this.shown(), this.faults.views, nowMs))
-      if (level === 'broken') this.found.add(predicate)
+    for (const { name, level } of this.#predicates) if (level === 'broken') this.#found.add(name)
+    for (const { predicate, level } of this.#services.look(this.#shown(), this.#faults.views, nowMs))
+      if (level === 'broken') this.#found.add(predicate)
   }
 
   /** The facts, worked out only if a fault waits for them. */
-  private lazyFacts(): Facts {
-    const isAwaited = this.faults.views.some(({ state, when }) => state === 'waiting' && when !== null)
+  #lazyFacts(): Facts {
+    const isAwaited = this.#faults.views.some(({ state, when }) => state === 'waiting' && when !== null)
     return isAwaited ? this.facts() : NO_FACTS
   }
 
-  private keyCount(): number {
+  #keyCount(): number {
     const keys = new Set<string>()
-    const wall = this.world.clock.wall()
-    for (const { store } of this.world.up())
+    const wall = this.#world.clock.wall()
+    for (const { store } of this.#world.up())
       for (const record of store.range('', '')) if (isVisible(record, wall)) keys.add(record.key)
     return keys.size
   }
 
-  private contacts(): Slot[] {
-    const { faults } = this.world
-    const contacts = this.world.members().filter(({ id, leaving }) => !leaving && !faults.isHung(id))
+  #contacts(): Slot[] {
+    const { faults } = this.#world
+    const contacts = this.#world.members().filter(({ id, leaving }) => !leaving && !faults.isHung(id))
     if (contacts.length === 0) throw new Error('no node to join through')
     return contacts.slice(0, 3)
   }
 
-  private origin(): NonNullable<Slot['node']> {
-    const { faults } = this.world
-    const running = this.world.up().filter(({ id, node }) => node?.state === 'running' && !faults.isHung(id))
+  #origin(): NonNullable<Slot['node']> {
+    const { faults } = this.#world
+    const running = this.#world.up().filter(({ id, node }) => node?.state === 'running' && !faults.isHung(id))
     const node = running[0]?.node
     if (node === null || node === undefined) throw new Error('no running node to ask')
     return node
   }
 
-  private slot(id: Id): Slot {
-    const slot = this.world.slots.find((one) => one.id === id)
+  #slot(id: Id): Slot {
+    const slot = this.#world.slots.find((one) => one.id === id)
     if (slot === undefined) throw new Error(`unknown node: ${id}`)
     return slot
   }
 
-  private async reached(otherwise: string, done: () => boolean): Promise<void> {
+  async #reached(otherwise: string, done: () => boolean): Promise<void> {
     if (!(await this.until(done, ACT_LIMIT_MS))) throw new Error(otherwise)
   }
 
   /** Lets the simulation run until a promise has settled. */
-  private async finished<T>(what: string, promise: Promise<T>): Promise<T> {
+  async #finished<T>(what: string, promise: Promise<T>): Promise<T> {
     let isOver = false
     const watched = promise.finally(() => (isOver = true))
     watched.catch(() => undefined)
-    const { clock } = this.world
+    const { clock } = this.#world
     await clock.run(ACT_LIMIT_MS, () => {
-      this.observe()
+      this.#observe()
       return isOver
     })
     if (!isOver) throw new Error(`${what}: no answer within ${ACT_LIMIT_MS} ms`)

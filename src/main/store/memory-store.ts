@@ -16,19 +16,19 @@ export class MemoryStore implements HeldStore {
   beside: HeldStore['beside'] = null
   readonly tree = new ShelfTree()
   protected isClosed = false
-  private deletions: readonly Forgotten[] = []
-  private readonly shelves = new Map<string, Shelf>()
+  #deletions: readonly Forgotten[] = []
+  readonly #shelves = new Map<string, Shelf>()
   /** In order; may still hold shelves that were emptied since. */
-  private sorted: Shelf[] = []
-  private added: Shelf[] = []
-  private deleted = 0
+  #sorted: Shelf[] = []
+  #added: Shelf[] = []
+  #deleted = 0
 
   get cells(): Cells | null {
     return null
   }
 
   get size(): number {
-    return this.shelves.size
+    return this.#shelves.size
   }
 
   check(bytes: number): void {
@@ -36,15 +36,15 @@ export class MemoryStore implements HeldStore {
   }
 
   get forgotten(): readonly Forgotten[] {
-    return this.deletions
+    return this.#deletions
   }
 
   set forgotten(all: readonly Forgotten[]) {
-    if (!this.isClosed) this.deletions = all
+    if (!this.isClosed) this.#deletions = all
   }
 
   get(keyId: Id, key: string): StoredRecord | undefined {
-    const record = this.shelves.get(key)?.record
+    const record = this.#shelves.get(key)?.record
     if (record != null || this.beside === null) return record ?? undefined
     const found = this.beside.adopt(keyId, key)
     if (found !== undefined) this.set(found)
@@ -54,11 +54,11 @@ export class MemoryStore implements HeldStore {
   set(record: StoredRecord): void {
     if (this.isClosed) return
     const { keyId, key } = record
-    let shelf = this.shelves.get(key)
+    let shelf = this.#shelves.get(key)
     if (shelf === undefined) {
       shelf = { keyId, key, record: null, summed: null, isChanged: false }
-      this.shelves.set(key, shelf)
-      this.added.push(shelf)
+      this.#shelves.set(key, shelf)
+      this.#added.push(shelf)
     }
     const before = shelf.record ?? undefined
     shelf.record = record
@@ -68,13 +68,13 @@ export class MemoryStore implements HeldStore {
   }
 
   delete(_keyId: Id, key: string): boolean {
-    const shelf = this.shelves.get(key)
+    const shelf = this.#shelves.get(key)
     if (shelf === undefined) return false
     const before = shelf.record ?? undefined
     shelf.record = null
     this.tree.changed(shelf)
-    this.shelves.delete(key)
-    this.deleted++
+    this.#shelves.delete(key)
+    this.#deleted++
     this.onChange(before, undefined)
     return true
   }
@@ -84,7 +84,7 @@ export class MemoryStore implements HeldStore {
    * stand when it gets there, and keys that come later are not.
    */
   *range(start: Id, end: Id, after?: Place): Iterable<StoredRecord> {
-    const shelves = this.ordered()
+    const shelves = this.#ordered()
     const first = firstAbove(shelves, start, idOf)
     const last = firstAbove(shelves, end, idOf)
     const from = after === undefined ? first : firstBehind(shelves, after)
@@ -98,13 +98,13 @@ export class MemoryStore implements HeldStore {
   }
 
   clear(): void {
-    for (const shelf of this.shelves.values()) shelf.record = null
-    this.shelves.clear()
+    for (const shelf of this.#shelves.values()) shelf.record = null
+    this.#shelves.clear()
     this.tree.clear()
-    this.deletions = []
-    this.sorted = []
-    this.added = []
-    this.deleted = 0
+    this.#deletions = []
+    this.#sorted = []
+    this.#added = []
+    this.#deleted = 0
   }
 
   flushed(): Promise<void> | null {
@@ -121,12 +121,12 @@ export class MemoryStore implements HeldStore {
   }
 
   /** A new array each time something changed, so that loops under way keep the one they began with. */
-  private ordered(): readonly Shelf[] {
-    if (this.added.length === 0 && this.deleted === 0) return this.sorted
-    this.sorted = merged(this.sorted, this.added.sort(byPlace))
-    this.added = []
-    this.deleted = 0
-    return this.sorted
+  #ordered(): readonly Shelf[] {
+    if (this.#added.length === 0 && this.#deleted === 0) return this.#sorted
+    this.#sorted = merged(this.#sorted, this.#added.sort(byPlace))
+    this.#added = []
+    this.#deleted = 0
+    return this.#sorted
   }
 }
 

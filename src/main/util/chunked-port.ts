@@ -16,55 +16,55 @@ type Part<Message> = { rest: Message } | { piece: Piece } | { isWhole: true } | 
  * once would hold up both threads.
  */
 export class PiecePort<Out extends object, In extends object> {
-  private readonly port: Port
-  private readonly hear: (message: In) => void
-  private readonly keepsOrder: boolean
-  private coming: In | null = null
-  private sending = 0
-  private sent: Promise<void> = Promise.resolve()
-  private taken: () => void = () => undefined
+  readonly #port: Port
+  readonly #hear: (message: In) => void
+  readonly #keepsOrder: boolean
+  #coming: In | null = null
+  #sending = 0
+  #sent: Promise<void> = Promise.resolve()
+  #taken: () => void = () => undefined
 
   /** `keepsOrder`: short messages wait for a long one before them. */
   constructor(port: Port, hear: (message: In) => void, keepsOrder: boolean) {
-    this.port = port
-    this.hear = hear
-    this.keepsOrder = keepsOrder
-    port.on('message', (message) => this.receive(message as In | Part<In>))
+    this.#port = port
+    this.#hear = hear
+    this.#keepsOrder = keepsOrder
+    port.on('message', (message) => this.#receive(message as In | Part<In>))
   }
 
   /** Resolves when the message has left. */
   send(message: Out): Promise<void> | void {
     const apart = inPieces(message)
-    if (apart === null && (this.sending === 0 || !this.keepsOrder)) return this.port.postMessage(message)
-    this.sending++
-    return (this.sent = this.sent.then(async () => {
-      if (apart === null) this.port.postMessage(message)
-      else await this.sendPieces(apart.rest, apart.pieces)
-      this.sending--
+    if (apart === null && (this.#sending === 0 || !this.#keepsOrder)) return this.#port.postMessage(message)
+    this.#sending++
+    return (this.#sent = this.#sent.then(async () => {
+      if (apart === null) this.#port.postMessage(message)
+      else await this.#sendPieces(apart.rest, apart.pieces)
+      this.#sending--
     }))
   }
 
-  private async sendPieces(rest: Out, pieces: Iterable<Piece>): Promise<void> {
-    this.post({ rest })
+  async #sendPieces(rest: Out, pieces: Iterable<Piece>): Promise<void> {
+    this.#post({ rest })
     for (const piece of pieces) {
-      const taken = new Promise<void>((resolve) => (this.taken = resolve))
-      this.post({ piece })
+      const taken = new Promise<void>((resolve) => (this.#taken = resolve))
+      this.#post({ piece })
       await taken
     }
-    this.post({ isWhole: true })
+    this.#post({ isWhole: true })
   }
 
-  private post(part: Part<Out>): void {
-    this.port.postMessage(part)
+  #post(part: Part<Out>): void {
+    this.#port.postMessage(part)
   }
 
-  private receive(message: In | Part<In>): void {
-    if ('isTaken' in message) this.taken()
-    else if ('rest' in message) this.coming = message.rest
+  #receive(message: In | Part<In>): void {
+    if ('isTaken' in message) this.#taken()
+    else if ('rest' in message) this.#coming = message.rest
     else if ('piece' in message) {
-      addPiece(this.coming, message.piece)
-      void turn().then(() => this.post({ isTaken: true }))
-    } else if ('isWhole' in message) this.hear(this.coming as In)
-    else this.hear(message)
+      addPiece(this.#coming, message.piece)
+      void turn().then(() => this.#post({ isTaken: true }))
+    } else if ('isWhole' in message) this.#hear(this.#coming as In)
+    else this.#hear(message)
   }
 }

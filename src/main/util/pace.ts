@@ -7,13 +7,13 @@ const WORK_MS = 8
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 export class Pace {
-  private sinceMs = performance.now()
+  #sinceMs = performance.now()
 
   /** The same when this work has gone on for a few ms. */
   async rest(): Promise<void> {
-    if (performance.now() - this.sinceMs < WORK_MS) return
+    if (performance.now() - this.#sinceMs < WORK_MS) return
     await turn()
-    this.sinceMs = performance.now()
+    this.#sinceMs = performance.now()
   }
 }
 

@@ -113,23 +113,23 @@ const tooLarge = (bytes: number, maxBytes: number): FileError =>
 /** What has been read: files of /proc say that they are empty, and others grow while they are read. */
 class Content {
   readonly room = Buffer.alloc(CHUNK_BYTES)
-  private readonly chunks: Buffer[] = []
-  private size = 0
-  private readonly maxBytes: number
+  readonly #chunks: Buffer[] = []
+  #size = 0
+  readonly #maxBytes: number
 
   constructor(maxBytes: number) {
-    this.maxBytes = maxBytes
+    this.#maxBytes = maxBytes
   }
 
   /** Keeps the first `count` bytes of the room; false at the end of the file. */
   take(count: number): boolean {
-    this.size += count
-    if (this.size > this.maxBytes) throw tooLarge(this.size, this.maxBytes)
-    this.chunks.push(Buffer.from(this.room.subarray(0, count)))
+    this.#size += count
+    if (this.#size > this.#maxBytes) throw tooLarge(this.#size, this.#maxBytes)
+    this.#chunks.push(Buffer.from(this.room.subarray(0, count)))
     return count > 0
   }
 
   bytes(): Buffer {
-    return Buffer.concat(this.chunks)
+    return Buffer.concat(this.#chunks)
   }
 }

@@ -54,84 +54,84 @@ export function browserDoor(options: BrowserDoorOptions = here()): LabDoor & { c
 }
 
 class DoorSocket {
-  private readonly options: BrowserDoorOptions
-  private readonly events: WireEvents
-  private readonly pending = new Map<number, { command: string; resolve: (reply: Reply) => void }>()
-  private socket: WebSocket | null = null
-  private timer: ReturnType<typeof setTimeout> | undefined
-  private retryMs = FIRST_RETRY_MS
-  private lastCall = 0
-  private isClosed = false
+  readonly #options: BrowserDoorOptions
+  readonly #events: WireEvents
+  readonly #pending = new Map<number, { command: string; resolve: (reply: Reply) => void }>()
+  #socket: WebSocket | null = null
+  #timer: ReturnType<typeof setTimeout> | undefined
+  #retryMs = FIRST_RETRY_MS
+  #lastCall = 0
+  #isClosed = false
   /** Whether the next attempt is only a matter of time, or of somebody asking for it. */
-  private isWaiting = false
+  #isWaiting = false
 
   constructor(options: BrowserDoorOptions, events: WireEvents) {
-    this.options = options
-    this.events = events
-    this.open()
+    this.#options = options
+    this.#events = events
+    this.#open()
   }
 
   send(frame: SocketFromWindow): void {
-    if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(frame))
-    else if (this.socket === null && this.isWaiting && frame.t === 'resync') this.open()
+    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(frame))
+    else if (this.#socket === null && this.#isWaiting && frame.t === 'resync') this.#open()
   }
 
   call(command: string, request: unknown): Promise<Reply> {
-    if (this.socket?.readyState !== WebSocket.OPEN)
+    if (this.#socket?.readyState !== WebSocket.OPEN)
       return Promise.resolve(refused('unavailable', `no connection to the lab: ${command} was not sent`))
-    const id = ++this.lastCall
+    const id = ++this.#lastCall
     const text = JSON.stringify({ t: 'call', id, command, request } satisfies SocketFromWindow)
     // Counting bytes costs a copy; a UTF-16 unit makes at most three.
     if (text.length * 3 > MAX_FRAME_BYTES && new TextEncoder().encode(text).length > MAX_FRAME_BYTES)
       return Promise.resolve(refused('invalid', `${command} is larger than ${MAX_FRAME_BYTES} bytes: ${text.length}`))
-    this.socket.send(text)
-    return new Promise((resolve) => this.pending.set(id, { command, resolve }))
+    this.#socket.send(text)
+    return new Promise((resolve) => this.#pending.set(id, { command, resolve }))
   }
 
   close(): void {
-    this.isClosed = true
-    clearTimeout(this.timer)
-    this.socket?.close()
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+    this.#socket?.close()
   }
 
-  private open(): void {
-    clearTimeout(this.timer)
-    this.isWaiting = false
-    const socket = this.options.connect()
-    this.socket = socket
+  #open(): void {
+    clearTimeout(this.#timer)
+    this.#isWaiting = false
+    const socket = this.#options.connect()
+    this.#socket = socket
     socket.addEventListener('open', () => {
-      this.retryMs = FIRST_RETRY_MS
-      this.events.status({ state: 'open' })
+      this.#retryMs = FIRST_RETRY_MS
+      this.#events.status({ state: 'open' })
     })
-    socket.addEventListener('message', ({ data }) => this.take(JSON.parse(String(data)) as SocketToWindow))
+    socket.addEventListener('message', ({ data }) => this.#take(JSON.parse(String(data)) as SocketToWindow))
     // The close event follows and tells the rest.
     socket.addEventListener('error', () => {})
-    socket.addEventListener('close', ({ reason }) => void this.lost(reason))
+    socket.addEventListener('close', ({ reason }) => void this.#lost(reason))
   }
 
-  private take(frame: SocketToWindow): void {
-    if (frame.t === 'update') return this.events.arrived(frame)
-    this.pending.get(frame.id)?.resolve(frame.reply)
-    this.pending.delete(frame.id)
+  #take(frame: SocketToWindow): void {
+    if (frame.t === 'update') return this.#events.arrived(frame)
+    this.#pending.get(frame.id)?.resolve(frame.reply)
+    this.#pending.delete(frame.id)
   }
 
-  private async lost(reason: string): Promise<void> {
-    this.socket = null
-    for (const { command, resolve } of this.pending.values())
+  async #lost(reason: string): Promise<void> {
+    this.#socket = null
+    for (const { command, resolve } of this.#pending.values())
       resolve(refused('unavailable', `connection to the lab lost: ${command} may or may not have been done`))
-    this.pending.clear()
+    this.#pending.clear()
     const because = reason || 'connection to the lab lost'
-    if (this.isClosed) return this.events.status({ state: 'closed', reason: 'closed by this page', final: true })
-    this.events.status({ state: 'closed', reason: `${because}; trying again`, final: false })
-    const session = await this.options.checkSession()
-    if (this.isClosed) return
-    this.isWaiting = true
+    if (this.#isClosed) return this.#events.status({ state: 'closed', reason: 'closed by this page', final: true })
+    this.#events.status({ state: 'closed', reason: `${because}; trying again`, final: false })
+    const session = await this.#options.checkSession()
+    if (this.#isClosed) return
+    this.#isWaiting = true
     if (session === 'gone') {
       const sentence = 'this page belongs to a lab that has ended: open the new link that the terminal shows'
-      this.events.status({ state: 'closed', reason: sentence, final: true })
+      this.#events.status({ state: 'closed', reason: sentence, final: true })
       return
     }
-    this.timer = setTimeout(() => this.open(), this.retryMs)
-    this.retryMs = Math.min(this.retryMs * 2, SLOWEST_RETRY_MS)
+    this.#timer = setTimeout(() => this.#open(), this.#retryMs)
+    this.#retryMs = Math.min(this.#retryMs * 2, SLOWEST_RETRY_MS)
   }
 }

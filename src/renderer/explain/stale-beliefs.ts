@@ -34,59 +34,59 @@ export function wrongBeliefs(view: NodeView, truth: NodeDetail['truth'], lab: La
 }
 
 class Reader {
-  private readonly id: Id
-  private readonly lab: Lab
-  private readonly byId: ReadonlyMap<Id, NodeView>
+  readonly #id: Id
+  readonly #lab: Lab
+  readonly #byId: ReadonlyMap<Id, NodeView>
 
   constructor(id: Id, lab: Lab) {
-    this.id = id
-    this.lab = lab
-    this.byId = new Map(lab.nodes.map((node) => [node.id, node]))
+    this.#id = id
+    this.#lab = lab
+    this.#byId = new Map(lab.nodes.map((node) => [node.id, node]))
   }
 
   wrong(label: string, believes: Id | null, truth: Id | null): WrongBelief {
     const changes = [
-      believes === null ? undefined : this.went(believes),
-      truth === null ? undefined : this.came(truth),
-      this.adopted(believes, truth)
+      believes === null ? undefined : this.#went(believes),
+      truth === null ? undefined : this.#came(truth),
+      this.#adopted(believes, truth)
     ].filter((event) => event !== undefined)
     const event = changes.sort((a, b) => a.seq - b.seq).at(-1) ?? null
-    return { label, text: this.words(believes, truth), sinceMs: event?.atMs ?? null, event }
+    return { label, text: this.#words(believes, truth), sinceMs: event?.atMs ?? null, event }
   }
 
-  private words(believes: Id | null, truth: Id | null): string {
+  #words(believes: Id | null, truth: Id | null): string {
     const is = truth === null ? '' : `; it is ${shortId(truth)}`
     if (believes === null) return `misses ${shortId(truth ?? '')}`
-    const state = this.byId.get(believes)?.state
+    const state = this.#byId.get(believes)?.state
     const fate = state === undefined || isLive(state) ? '' : `, which ${state === 'hung' ? 'is frozen' : state}`
     return `names ${shortId(believes)}${fate}${is}`
   }
 
   /** When a node stopped being live. */
-  private went(node: Id): Recorded | undefined {
-    return this.lab.events.findLast(
+  #went(node: Id): Recorded | undefined {
+    return this.#lab.events.findLast(
       (event) => event.type === 'node-state' && event.node === node && !isLive(event.after) && isLive(event.before)
     )
   }
 
   /** When a node became live. */
-  private came(node: Id): Recorded | undefined {
-    return this.lab.events.findLast(
+  #came(node: Id): Recorded | undefined {
+    return this.#lab.events.findLast(
       (event) => event.type === 'node-state' && event.node === node && isLive(event.after) && !isLive(event.before)
     )
   }
 
   /** When the node itself took up the wrong entry, or let go of the right one. */
-  private adopted(believes: Id | null, truth: Id | null): Recorded | undefined {
+  #adopted(believes: Id | null, truth: Id | null): Recorded | undefined {
     const turned = (before: readonly Id[], after: readonly Id[]): boolean =>
       (believes !== null && after.includes(believes) && !before.includes(believes)) ||
       (truth !== null && before.includes(truth) && !after.includes(truth))
-    return this.lab.events.findLast((event) => {
-      if (event.type === 'predecessor-changed') return event.node === this.id && turned([event.before], [event.after])
-      if (event.type === 'successors-changed') return event.node === this.id && turned(event.before, event.after)
+    return this.#lab.events.findLast((event) => {
+      if (event.type === 'predecessor-changed') return event.node === this.#id && turned([event.before], [event.after])
+      if (event.type === 'successors-changed') return event.node === this.#id && turned(event.before, event.after)
       return (
         event.type === 'fingers-changed' &&
-        event.node === this.id &&
+        event.node === this.#id &&
         turned(
           event.before.map(({ node }) => node),
           event.after.map(({ node }) => node)

@@ -45,13 +45,13 @@ export class FixtureDoor implements LabDoor {
   atMs = 79_200
   clock: ClockView = { rate: 1, paused: false }
   faults: FaultView[] = []
-  private faultCount = 0
+  #faultCount = 0
   transfers: TransferView[] = []
   resyncs = 0
-  private lookups = 0
-  private nextPort = 50_067
-  private listener: ((update: Update) => void) | null = null
-  private status: ((status: DoorStatus) => void) | null = null
+  #lookups = 0
+  #nextPort = 50_067
+  #listener: ((update: Update) => void) | null = null
+  #status: ((status: DoorStatus) => void) | null = null
 
   constructor(ring: FixtureRing) {
     this.ring = ring
@@ -59,7 +59,7 @@ export class FixtureDoor implements LabDoor {
 
   async call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>> {
     this.calls.push({ command, request })
-    const handler = this.handlers[command] as ((request: Request<C>) => Promise<Responses[C]>) | undefined
+    const handler = this.#handlers[command] as ((request: Request<C>) => Promise<Responses[C]>) | undefined
     try {
       if (handler === undefined) throw new Refused('internal', `command not in the fixture: ${command}`)
       return { ok: true, value: await handler(request) }
@@ -70,24 +70,24 @@ export class FixtureDoor implements LabDoor {
   }
 
   subscribe(onUpdate: (update: Update) => void, onStatus: (status: DoorStatus) => void): () => void {
-    this.listener = onUpdate
-    this.status = onStatus
+    this.#listener = onUpdate
+    this.#status = onStatus
     onStatus({ state: 'open' })
     onUpdate({ kind: 'state', state: this.state() })
     return () => {
-      this.listener = null
-      this.status = null
+      this.#listener = null
+      this.#status = null
     }
   }
 
   resync(): void {
     this.resyncs++
-    this.status?.({ state: 'open' })
-    this.listener?.({ kind: 'state', state: this.state() })
+    this.#status?.({ state: 'open' })
+    this.#listener?.({ kind: 'state', state: this.state() })
   }
 
   close(reason: string): void {
-    this.status?.({ state: 'closed', reason, final: false })
+    this.#status?.({ state: 'closed', reason, final: false })
   }
 
   state(): LabState {
@@ -116,10 +116,10 @@ export class FixtureDoor implements LabDoor {
   }
 
   /** Another ring takes the place of the one that was. */
-  private replace(ring: FixtureRing, aside: FixtureRing | null): void {
+  #replace(ring: FixtureRing, aside: FixtureRing | null): void {
     this.ring = ring
     this.aside = aside
-    this.listener?.({ kind: 'state', state: this.state() })
+    this.#listener?.({ kind: 'state', state: this.state() })
   }
 
   /** Sends a batch with these events and everything as it is now. */
@@ -146,24 +146,24 @@ export class FixtureDoor implements LabDoor {
       faults,
       ...more
     }
-    this.listener?.(batch)
+    this.#listener?.(batch)
   }
 
-  private node(name: string): FixtureNode {
+  #node(name: string): FixtureNode {
     const found = [...this.ring.nodes.values()].find((node) => node.id.startsWith(name) || String(node.port) === name)
     if (found === undefined) throw new Refused('not-found', `unknown node: ${name}`)
     return found
   }
 
-  private change(node: FixtureNode, state: FixtureNode['state']): LabEvent {
+  #change(node: FixtureNode, state: FixtureNode['state']): LabEvent {
     const before = node.state
     node.state = state
     node.sinceMs = this.atMs
     return { type: 'node-state', node: node.id, address: `127.0.0.1:${node.port}`, before, after: state }
   }
 
-  private async start(place: { id?: string | undefined; port?: number | undefined }): Promise<FixtureNode> {
-    const port = place.port ?? this.nextPort++
+  async #start(place: { id?: string | undefined; port?: number | undefined }): Promise<FixtureNode> {
+    const port = place.port ?? this.#nextPort++
     const id = place.id ?? (await hashId(`127.0.0.1:${port}`))
     if (this.ring.nodes.has(id)) throw new Refused('conflict', `id in use: ${id}`)
     const node: FixtureNode = {
@@ -180,15 +180,15 @@ export class FixtureDoor implements LabDoor {
   }
 
   /** The path a Chord lookup takes by the fingers that the nodes hold. */
-  private walk(op: LookupView['op'], key: string | null, target: Id, from: string | undefined): LookupView {
+  #walk(op: LookupView['op'], key: string | null, target: Id, from: string | undefined): LookupView {
     const live = this.ring.liveIds()
-    const origin = from === undefined ? live[0] : this.node(from).id
+    const origin = from === undefined ? live[0] : this.#node(from).id
     if (origin === undefined) throw new Refused('unavailable', 'no live node')
     const owner = this.ring.ownerOf(target)
-    const path = this.hops(origin, target, owner)
+    const path = this.#hops(origin, target, owner)
     const result = op === 'lookup' ? 'found' : op === 'put' ? 'stored' : op === 'get' ? 'found' : 'deleted'
     return {
-      lookup: `l${++this.lookups}`,
+      lookup: `l${++this.#lookups}`,
       op,
       key,
       target,
@@ -205,7 +205,7 @@ export class FixtureDoor implements LabDoor {
     }
   }
 
-  private hops(origin: Id, target: Id, owner: Id): Hop[] {
+  #hops(origin: Id, target: Id, owner: Id): Hop[] {
     const path: Hop[] = []
     const rank = (id: Id) => (id > origin || id === origin ? id : `g${id}`)
     let at = origin
@@ -224,72 +224,79 @@ export class FixtureDoor implements LabDoor {
     return path
   }
 
-  private request(op: LookupView['op'], key: string, id: Id, from: string | undefined): LookupView {
-    const lookup = this.walk(op, key, id, from)
+  #request(op: LookupView['op'], key: string, id: Id, from: string | undefined): LookupView {
+    const lookup = this.#walk(op, key, id, from)
     this.tell([{ type: 'lookup', lookup }])
     return lookup
   }
 
-  private readonly handlers: Handlers = {
+  readonly #handlers: Handlers = {
     'lab.state': () => this.state(),
     'lab.start': async ({ count, ids = [], sampleKeys = 0 }) => {
-      this.nextPort = 50_051
+      this.#nextPort = 50_051
       const nodes: string[] = []
-      for (let i = 0; i < count; i++) nodes.push((await this.start({ id: ids[i] })).id)
-      for (let i = 1; i <= sampleKeys; i++) await this.insert(`user:${String(i).padStart(4, '0')}`, '{}', null)
+      for (let i = 0; i < count; i++) nodes.push((await this.#start({ id: ids[i] })).id)
+      for (let i = 1; i <= sampleKeys; i++) await this.#insert(`user:${String(i).padStart(4, '0')}`, '{}', null)
       this.tell([{ type: 'user', action: 'start', text: `start ${count}`, nodes }])
       return { nodes }
     },
     'lab.reset': ({ aside = false }) => {
-      this.replace(new FixtureRing(), aside ? (this.aside ?? this.ring) : null)
+      this.#replace(new FixtureRing(), aside ? (this.aside ?? this.ring) : null)
       return {}
     },
     'lab.reopen': () => {
       if (this.aside === null) throw new Refused('conflict', `lab has nodes already: ${this.ring.nodes.size}`)
-      this.replace(this.aside, null)
+      this.#replace(this.aside, null)
       const nodes = this.ring.liveIds()
       return { nodes, down: this.ring.nodes.size - nodes.length }
     },
     'node.add': async (place) => {
-      const node = await this.start(place)
-      this.tell([{ type: 'user', action: 'add', text: 'add 1', nodes: [node.id] }, { ...this.change(node, 'running') }])
+      const node = await this.#start(place)
+      this.tell([
+        { type: 'user', action: 'add', text: 'add 1', nodes: [node.id] },
+        { ...this.#change(node, 'running') }
+      ])
       return { node: this.ring.view(node.id) }
     },
     'node.addMany': async ({ count }) => {
       const nodes: string[] = []
-      for (let i = 0; i < count; i++) nodes.push((await this.start({})).id)
+      for (let i = 0; i < count; i++) nodes.push((await this.#start({})).id)
       this.tell([{ type: 'user', action: 'add', text: `add ${count}`, nodes }])
       return { nodes }
     },
-    'node.crash': ({ node, confirm = false }) => this.stop(node, 'crashed', confirm),
+    'node.crash': ({ node, confirm = false }) => this.#stop(node, 'crashed', confirm),
     'node.leave': ({ node, confirm = false }) => {
-      const { keysLost, ...rest } = this.stop(node, 'left', confirm)
+      const { keysLost, ...rest } = this.#stop(node, 'left', confirm)
       return { ...rest, keysHandedOver: keysLost }
     },
-    'node.restart': ({ node }) => this.turn(node, 'running'),
-    'node.hang': ({ node }) => this.turn(node, 'hung'),
-    'node.resume': ({ node }) => this.turn(node, 'running'),
-    'node.declareGone': ({ node }) => this.turn(node, 'hung'),
+    'node.restart': ({ node }) => this.#turn(node, 'running'),
+    'node.hang': ({ node }) => this.#turn(node, 'hung'),
+    'node.resume': ({ node }) => this.#turn(node, 'running'),
+    'node.declareGone': ({ node }) => this.#turn(node, 'hung'),
     'node.forget': ({ node }) => {
-      const { id } = this.node(node)
+      const { id } = this.#node(node)
       this.ring.nodes.delete(id)
       this.tell([], { removedNodes: [id] })
       return {}
     },
     'node.detail': ({ node }) => {
-      const view = this.ring.view(this.node(node).id)
+      const view = this.ring.view(this.#node(node).id)
       return {
         ...detailFrom(this.ring.views(), view, this.ring.successors, BITS),
         recentRpcs: recentRpcs(view, this.atMs)
       }
     },
     'key.put': async ({ key, value, from, ttlSeconds }) => {
-      const entry = await this.insert(key, value.data, ttlSeconds === undefined ? null : Date.now() + ttlSeconds * 1000)
-      return this.request('put', key, entry.id, from)
+      const entry = await this.#insert(
+        key,
+        value.data,
+        ttlSeconds === undefined ? null : Date.now() + ttlSeconds * 1000
+      )
+      return this.#request('put', key, entry.id, from)
     },
     'key.get': async ({ key, from }) => {
       const entry = this.ring.keys.get(key)
-      const lookup = this.request('get', key, entry?.id ?? (await hashId(key)), from)
+      const lookup = this.#request('get', key, entry?.id ?? (await hashId(key)), from)
       if (entry === undefined) return { ...lookup, ok: false, result: 'not found', value: null }
       return {
         ...lookup,
@@ -299,12 +306,13 @@ export class FixtureDoor implements LabDoor {
     'key.delete': async ({ key, from }) => {
       const id = await hashId(key)
       this.ring.keys.delete(key)
-      return this.request('delete', key, id, from)
+      return this.#request('delete', key, id, from)
     },
-    'key.lookup': async ({ key, id, from }) => this.request('lookup', key ?? '', id ?? (await hashId(key ?? '')), from),
+    'key.lookup': async ({ key, id, from }) =>
+      this.#request('lookup', key ?? '', id ?? (await hashId(key ?? '')), from),
     'key.list': (query) => keyPage(this.ring, query),
     'key.generate': async ({ count, prefix = 'user:' }) => {
-      for (let i = 0; i < count; i++) await this.insert(`${prefix}${10_000 + i}`, '{}', null)
+      for (let i = 0; i < count; i++) await this.#insert(`${prefix}${10_000 + i}`, '{}', null)
       const task = {
         task: 't1',
         title: `Generate ${count} keys`,
@@ -328,7 +336,7 @@ export class FixtureDoor implements LabDoor {
     },
     'fault.set': ({ faults, title = 'fault' }) => {
       const views = faults.map((what): FaultView => {
-        const fault = `f${++this.faultCount}`
+        const fault = `f${++this.#faultCount}`
         const times = {
           setAtMs: this.atMs,
           sinceMs: this.atMs,
@@ -364,25 +372,25 @@ export class FixtureDoor implements LabDoor {
     'events.page': () => ({ events: [], oldestSeq: 0 })
   }
 
-  private async insert(key: string, value: string, expiresAt: number | null): Promise<FixtureKey> {
+  async #insert(key: string, value: string, expiresAt: number | null): Promise<FixtureKey> {
     const entry: FixtureKey = { key, id: await hashId(key), value, expiresAt }
     this.ring.keys.set(key, entry)
     return entry
   }
 
-  private turn(name: string, state: FixtureNode['state']) {
-    const node = this.node(name)
-    this.tell([this.change(node, state)])
+  #turn(name: string, state: FixtureNode['state']) {
+    const node = this.#node(name)
+    this.tell([this.#change(node, state)])
     return { node: this.ring.view(node.id) }
   }
 
-  private stop(name: string, state: 'crashed' | 'left', confirm: boolean) {
-    const node = this.node(name)
+  #stop(name: string, state: 'crashed' | 'left', confirm: boolean) {
+    const node = this.#node(name)
     const live = [...this.ring.nodes.values()].filter((entry) => LIVE_STATES.includes(entry.state))
     if (live.length === 1 && !confirm) throw new Refused('confirm', `last live node: ${node.id.slice(0, 4)}`)
     const keysLost = this.ring.keysOf(node.id).length
     if (state === 'crashed') for (const entry of this.ring.keysOf(node.id)) this.ring.keys.delete(entry.key)
-    const event = this.change(node, state)
+    const event = this.#change(node, state)
     this.tell([
       {
         type: 'user',

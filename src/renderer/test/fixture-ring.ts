@@ -133,7 +133,7 @@ export class FixtureRing {
     const joining = views.filter((node) => node.state === 'joining').length
     const behind = this.behind()
     const broken = behind.length === 0 ? [] : ['L0']
-    const base = { live, joining, behind, broken, predicates: this.predicates(behind), lostKeys: 0 }
+    const base = { live, joining, behind, broken, predicates: this.#predicates(behind), lostKeys: 0 }
     const regime = live === 0 ? 'empty' : live <= this.successors ? 'bootstrap' : 'full'
     const say = (level: HealthView['level'], sentence: string, short: string): HealthView => ({
       ...base,
@@ -158,7 +158,7 @@ export class FixtureRing {
     return say('ideal', `${live} nodes · ring ideal · ${this.keys.size} keys`, `${live} nodes · ideal`)
   }
 
-  private predicates(behind: readonly BehindView[]): HealthView['predicates'] {
+  #predicates(behind: readonly BehindView[]): HealthView['predicates'] {
     return PREDICATES.map(([name, title]) => ({
       ...{ name, title, level: 'holds', sinceMs: 9_600, seq: null, nodes: [] },
       ...(name === 'L0' && behind.length > 0

@@ -34,36 +34,36 @@ export function effectsOf(
 
 /** Reads a log forwards and keeps the newest event of each kind that may explain a later one. */
 class Reader {
-  private readonly users = new Map<Id, number>()
-  private readonly states = new Map<Id, number>()
-  private readonly dead = new Map<string, number>()
-  private readonly pointers = new Map<Id, number>()
-  private readonly transfers = new Map<string, number>()
-  private readonly gains = new Map<Id, number>()
-  private lastUser: Recorded<{ type: 'user'; action: string; text: string; nodes: Id[] }> | undefined
-  private lastState: number | undefined
+  readonly #users = new Map<Id, number>()
+  readonly #states = new Map<Id, number>()
+  readonly #dead = new Map<string, number>()
+  readonly #pointers = new Map<Id, number>()
+  readonly #transfers = new Map<string, number>()
+  readonly #gains = new Map<Id, number>()
+  #lastUser: Recorded<{ type: 'user'; action: string; text: string; nodes: Id[] }> | undefined
+  #lastState: number | undefined
 
   take(event: Recorded): void {
     const { seq } = event
     switch (event.type) {
       case 'user':
-        this.lastUser = event
-        for (const id of event.nodes) this.users.set(id, seq)
+        this.#lastUser = event
+        for (const id of event.nodes) this.#users.set(id, seq)
         break
       case 'node-state':
-        this.states.set(event.node, seq)
-        this.lastState = seq
+        this.#states.set(event.node, seq)
+        this.#lastState = seq
         break
       case 'peer-dead':
-        this.dead.set(`${event.node} ${event.peer}`, seq)
+        this.#dead.set(`${event.node} ${event.peer}`, seq)
         break
       case 'predecessor-changed':
       case 'successors-changed':
-        this.pointers.set(event.node, seq)
+        this.#pointers.set(event.node, seq)
         break
       case 'transfer':
-        if (!this.transfers.has(event.transfer)) this.transfers.set(event.transfer, seq)
-        this.gains.set(event.to, seq).set(event.from, seq)
+        if (!this.#transfers.has(event.transfer)) this.#transfers.set(event.transfer, seq)
+        this.#gains.set(event.to, seq).set(event.from, seq)
         break
       default:
     }
@@ -72,62 +72,54 @@ class Reader {
   causeOf(event: Recorded): number | undefined {
     switch (event.type) {
       case 'node-state':
-        return this.ofState(event.node, event.before === null)
+        return this.#ofState(event.node, event.before === null)
       case 'peer-dead':
-        return this.states.get(event.peer)
+        return this.#states.get(event.peer)
       case 'predecessor-changed':
-        return this.ofPointer(event.node, [event.before], [event.after])
+        return this.#ofPointer(event.node, [event.before], [event.after])
       case 'successors-changed':
-        return this.ofPointer(event.node, event.before, event.after)
+        return this.#ofPointer(event.node, event.before, event.after)
       case 'fingers-changed':
-        return this.ofPointer(event.node, event.before.map(targetOf), event.after.map(targetOf))
+        return this.#ofPointer(event.node, event.before.map(targetOf), event.after.map(targetOf))
       case 'served-changed':
-        return newest(this.gains.get(event.node), this.pointers.get(event.node))
+        return newest(this.#gains.get(event.node), this.#pointers.get(event.node))
       case 'transfer':
-        return this.transfers.get(event.transfer) ?? this.ofTransfer(event)
+        return this.#transfers.get(event.transfer) ?? this.#ofTransfer(event)
       case 'keys-lost':
       case 'keys-found':
-        return this.states.get(event.node)
+        return this.#states.get(event.node)
       case 'health-changed':
-        return event.cause ?? this.lastState
+        return event.cause ?? this.#lastState
       case 'invariant-broken':
       case 'invariant-restored':
         return event.cause ?? undefined
       case 'keys-put':
-        return this.lastUser?.action.startsWith('key') === true ? this.lastUser.seq : undefined
+        return this.#lastUser?.action.startsWith('key') === true ? this.#lastUser.seq : undefined
       case 'clock-changed':
-        return this.lastUser?.action.startsWith('clock') === true ? this.lastUser.seq : undefined
+        return this.#lastUser?.action.startsWith('clock') === true ? this.#lastUser.seq : undefined
       case 'error':
-        return newest(...event.nodes.map((id) => this.users.get(id)))
+        return newest(...event.nodes.map((id) => this.#users.get(id)))
       default:
         return undefined
     }
   }
 
   /** What a person asked of the node, unless it told of a state since; for a new node what they asked of the ring. */
-  private ofState(node: Id, isNew: boolean): number | undefined {
-    const asked = newest(this.users.get(node), isNew ? this.lastUser?.seq : undefined)
-    return newest(asked, this.states.get(node))
+  #ofState(node: Id, isNew: boolean): number | undefined {
+    const asked = newest(this.#users.get(node), isNew ? this.#lastUser?.seq : undefined)
+    return newest(asked, this.#states.get(node))
   }
 
-  private ofPointer(node: Id, before: readonly Id[], after: readonly Id[]): number | undefined {
+  #ofPointer(node: Id, before: readonly Id[], after: readonly Id[]): number | undefined {
     const gone = before.filter((id) => !after.includes(id))
     const added = after.filter((id) => !before.includes(id))
-    const found = gone.map((id) => this.dead.get(`${node} ${id}`))
-    return newest(...found) ?? newest(...[...gone, ...added].map((id) => this.states.get(id)))
+    const found = gone.map((id) => this.#dead.get(`${node} ${id}`))
+    return newest(...found) ?? newest(...[...gone, ...added].map((id) => this.#states.get(id)))
   }
 
-  private ofTransfer({
-    cause,
-    from,
-    to
-  }: {
-    cause: 'join' | 'leave' | 'repair'
-    from: Id
-    to: Id
-  }): number | undefined {
-    if (cause === 'repair') return newest(this.pointers.get(from), this.pointers.get(to))
-    return this.states.get(cause === 'join' ? to : from)
+  #ofTransfer({ cause, from, to }: { cause: 'join' | 'leave' | 'repair'; from: Id; to: Id }): number | undefined {
+    if (cause === 'repair') return newest(this.#pointers.get(from), this.#pointers.get(to))
+    return this.#states.get(cause === 'join' ? to : from)
   }
 }
 

@@ -44,37 +44,37 @@ const LOOKS = 4
 
 /** Tells a lab that is quiet from one whose process does not answer, while somebody listens. */
 class Pulse {
-  private readonly ask: () => Promise<Reply>
-  private readonly tell: (status: DoorStatus) => void
-  private timer: ReturnType<typeof setInterval> | undefined
-  private looks = 0
-  private heardAt = 0
+  readonly #ask: () => Promise<Reply>
+  readonly #tell: (status: DoorStatus) => void
+  #timer: ReturnType<typeof setInterval> | undefined
+  #looks = 0
+  #heardAt = 0
 
   constructor(ask: () => Promise<Reply>, tell: (status: DoorStatus) => void) {
-    this.ask = ask
-    this.tell = tell
+    this.#ask = ask
+    this.#tell = tell
   }
 
   /** A sign of life. */
   heard(): void {
-    if (this.looks >= 2 * LOOKS) this.tell({ state: 'open' })
-    this.looks = 0
-    this.heardAt = Date.now()
+    if (this.#looks >= 2 * LOOKS) this.#tell({ state: 'open' })
+    this.#looks = 0
+    this.#heardAt = Date.now()
   }
 
   watch(isOpen: () => boolean): void {
-    this.looks = 0
-    this.heardAt = Date.now()
-    this.timer ??= setInterval(() => {
-      if (!isOpen()) this.looks = 0
-      else if (++this.looks === LOOKS) void this.ask().then(({ ok }) => ok && this.heard())
-      else if (this.looks === 2 * LOOKS) this.tell({ state: 'silent', since: this.heardAt })
+    this.#looks = 0
+    this.#heardAt = Date.now()
+    this.#timer ??= setInterval(() => {
+      if (!isOpen()) this.#looks = 0
+      else if (++this.#looks === LOOKS) void this.#ask().then(({ ok }) => ok && this.heard())
+      else if (this.#looks === 2 * LOOKS) this.#tell({ state: 'silent', since: this.#heardAt })
     }, QUIET_MS / LOOKS)
   }
 
   stop(): void {
-    clearInterval(this.timer)
-    this.timer = undefined
+    clearInterval(this.#timer)
+    this.#timer = undefined
   }
 }
 

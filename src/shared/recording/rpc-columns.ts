@@ -169,25 +169,26 @@ const UNTIMED: RpcTiming = {
 
 /** Takes calls in one at a time and gives them away as columns. */
 export class RpcLog {
-  private next = 1
-  private count = 0
-  private capacity = 256
-  private columns = emptyColumns(this.capacity)
-  private nodes = new Names()
-  private methods = new Names()
-  private outcomes = new Names([''])
+  #next = 1
+  #count = 0
+  #capacity = 256
+  #columns = emptyColumns(this.#capacity)
+  #nodes = new Names()
+  #methods = new Names()
+  #outcomes = new Names([''])
 
   /** Notes a call that ended at `atMs`. */
   add(event: RpcEvent, atMs: number, timing: RpcTiming = UNTIMED): void {
-    if (this.count === this.capacity) this.grow()
-    const { columns, count: row } = this
+    if (this.#count === this.#capacity) this.#grow()
+    const columns = this.#columns
+    const row = this.#count
     columns.atMs[row] = atMs
     columns.startedMs[row] = event.startedMs
     columns.tookMs[row] = event.tookMs
-    columns.from[row] = this.nodes.numberOf(event.from)
-    columns.to[row] = this.nodes.numberOf(event.to)
-    columns.method[row] = this.methods.numberOf(event.method)
-    columns.outcome[row] = event.ok ? 0 : this.outcomes.numberOf(event.error ?? 'failed')
+    columns.from[row] = this.#nodes.numberOf(event.from)
+    columns.to[row] = this.#nodes.numberOf(event.to)
+    columns.method[row] = this.#methods.numberOf(event.method)
+    columns.outcome[row] = event.ok ? 0 : this.#outcomes.numberOf(event.error ?? 'failed')
     columns.rpc[row] = event.rpc ?? NO_RPC
     columns.parent[row] = event.parent ?? NO_RPC
     columns.trace[row] = event.trace ?? NO_RPC
@@ -198,59 +199,60 @@ export class RpcLog {
     columns.thereMs[row] = timing.thereMs
     columns.queueMs[row] = timing.queueMs
     columns.handlerMs[row] = timing.handlerMs
-    this.count++
+    this.#count++
   }
 
   /** What has gathered since the last time; undefined when nothing has. */
   take(): RpcColumns | undefined {
-    if (this.count === 0) return undefined
-    const { columns, count } = this
+    if (this.#count === 0) return undefined
+    const columns = this.#columns
+    const count = this.#count
     const taken = {
-      first: this.next,
-      nodes: this.nodes.all,
-      methods: this.methods.all,
-      outcomes: this.outcomes.all,
+      first: this.#next,
+      nodes: this.#nodes.all,
+      methods: this.#methods.all,
+      outcomes: this.#outcomes.all,
       ...mapColumns((name) => columns[name].slice(0, count))
     }
-    this.next += count
-    this.count = 0
-    this.nodes = new Names()
-    this.methods = new Names()
-    this.outcomes = new Names([''])
+    this.#next += count
+    this.#count = 0
+    this.#nodes = new Names()
+    this.#methods = new Names()
+    this.#outcomes = new Names([''])
     return taken
   }
 
-  private grow(): void {
-    this.capacity *= 2
-    const { columns: old } = this
-    this.columns = emptyColumns(this.capacity)
-    for (const name of RPC_COLUMN_NAMES) this.columns[name].set(old[name])
+  #grow(): void {
+    this.#capacity *= 2
+    const old = this.#columns
+    this.#columns = emptyColumns(this.#capacity)
+    for (const name of RPC_COLUMN_NAMES) this.#columns[name].set(old[name])
   }
 }
 
 /** Texts as small numbers, in the order in which they were first seen. */
 class Names {
   readonly all: string[]
-  private readonly numbers: Map<string, number>
-  private last: string | null = null
-  private lastNumber = 0
+  readonly #numbers: Map<string, number>
+  #last: string | null = null
+  #lastNumber = 0
 
   constructor(first: string[] = []) {
     this.all = first
-    this.numbers = new Map(first.map((name, i) => [name, i]))
+    this.#numbers = new Map(first.map((name, i) => [name, i]))
   }
 
   numberOf(name: string): number {
     // Many calls in a row are of one kind.
-    if (name === this.last) return this.lastNumber
-    let number = this.numbers.get(name)
+    if (name === this.#last) return this.#lastNumber
+    let number = this.#numbers.get(name)
     if (number === undefined) {
       number = this.all.length
       this.all.push(name)
-      this.numbers.set(name, number)
+      this.#numbers.set(name, number)
     }
-    this.last = name
-    this.lastNumber = number
+    this.#last = name
+    this.#lastNumber = number
     return number
   }
 }

@@ -15,49 +15,49 @@ let wakeAtMs = Infinity
 export class Unread {
   /** By when the reader must have taken the next message. */
   untilMs = Infinity
-  private readonly readMs: number
-  private readonly letGo: () => void
-  private count = 0
+  readonly #readMs: number
+  readonly #letGo: () => void
+  #count = 0
   /** Its index in `waiting`, while `count` is above 0. */
-  private place = 0
+  #place = 0
 
   /** `letGo` is called once, when nothing was taken for `readMs`. */
   constructor(readMs: number, letGo: () => void) {
-    this.readMs = readMs
-    this.letGo = letGo
+    this.#readMs = readMs
+    this.#letGo = letGo
   }
 
   sent(): void {
-    if (this.count++ > 0) return
-    this.place = waiting.push(this) - 1
-    this.wait()
+    if (this.#count++ > 0) return
+    this.#place = waiting.push(this) - 1
+    this.#wait()
   }
 
   taken(): void {
-    if (this.count <= 1) return this.end()
-    this.count--
-    this.wait()
+    if (this.#count <= 1) return this.end()
+    this.#count--
+    this.#wait()
   }
 
   /** Nothing is waited for any more. */
   end(): void {
-    if (this.count === 0) return
-    this.count = 0
+    if (this.#count === 0) return
+    this.#count = 0
     this.untilMs = Infinity
     const last = waiting.pop() as Unread
     if (last === this) return
-    waiting[this.place] = last
-    last.place = this.place
+    waiting[this.#place] = last
+    last.#place = this.#place
   }
 
   /** Time is up. */
   expire(): void {
     this.end()
-    this.letGo()
+    this.#letGo()
   }
 
-  private wait(): void {
-    this.untilMs = performance.now() + this.readMs
+  #wait(): void {
+    this.untilMs = performance.now() + this.#readMs
     if (this.untilMs < wakeAtMs) wakeAt(this.untilMs)
   }
 }

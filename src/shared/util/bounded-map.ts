@@ -4,30 +4,30 @@
  * key that was taken out before.)
  */
 export class Newest<K, V> {
-  private readonly most: number
-  private older = new Map<K, V>()
-  private newer = new Map<K, V>()
+  readonly #most: number
+  #older = new Map<K, V>()
+  #newer = new Map<K, V>()
 
   constructor(most: number) {
-    this.most = most
+    this.#most = most
   }
 
   get(key: K): V | undefined {
-    return this.newer.get(key) ?? this.older.get(key)
+    return this.#newer.get(key) ?? this.#older.get(key)
   }
 
   set(key: K, value: V): void {
-    if (this.newer.size >= this.most) {
-      this.older = this.newer
-      this.newer = new Map()
+    if (this.#newer.size >= this.#most) {
+      this.#older = this.#newer
+      this.#newer = new Map()
     }
-    this.newer.set(key, value)
+    this.#newer.set(key, value)
   }
 
   /** Each entry once, in the order in which the keys came. */
   *values(): Iterable<V> {
-    for (const [key, value] of this.older) if (!this.newer.has(key)) yield value
-    yield* this.newer.values()
+    for (const [key, value] of this.#older) if (!this.#newer.has(key)) yield value
+    yield* this.#newer.values()
   }
 }
 

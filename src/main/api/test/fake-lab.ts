@@ -11,7 +11,7 @@ export class FakeLab implements DoorLab {
 
   async handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     this.asked.push({ command, request })
-    if (command === 'lab.state') return { ok: true, value: this.state() } as Reply<C>
+    if (command === 'lab.state') return { ok: true, value: this.#state() } as Reply<C>
     if (command === 'clock.set') return { ok: true, value: request } as unknown as Reply<C>
     if (command === 'lab.reset') throw new Error('lab is made of paper')
     return refused('not-found', `unknown node: ${JSON.stringify(request)}`)
@@ -19,7 +19,7 @@ export class FakeLab implements DoorLab {
 
   subscribe(listener: (update: Update) => void): () => void {
     this.listeners.add(listener)
-    listener({ kind: 'state', state: this.state() })
+    listener({ kind: 'state', state: this.#state() })
     return () => {
       this.listeners.delete(listener)
     }
@@ -43,7 +43,7 @@ export class FakeLab implements DoorLab {
     for (const listener of this.listeners) listener(batch)
   }
 
-  private state(): LabState {
+  #state(): LabState {
     return {
       seq: this.seq,
       atMs: 0,

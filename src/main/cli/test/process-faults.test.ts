@@ -20,55 +20,55 @@ import { buildCli } from './built-cli'
 /** The faults of the node over there and of the one here: each process has a table of its own. */
 class FaultsOfBoth implements FaultControl {
   readonly here: FaultTable
-  private readonly line: RemoteNode
-  private faults: readonly ActiveFault[] = []
-  private seed = 0
-  private watches: Watch[] = []
-  private held: HeldView[] = []
+  readonly #line: RemoteNode
+  #faults: readonly ActiveFault[] = []
+  #seed = 0
+  #watches: Watch[] = []
+  #held: HeldView[] = []
 
   constructor(line: RemoteNode, here: FaultTable) {
-    this.line = line
+    this.#line = line
     this.here = here
   }
 
-  async set(faults: readonly ActiveFault[], seed = this.seed): Promise<void> {
-    this.faults = faults
-    this.seed = seed
+  async set(faults: readonly ActiveFault[], seed = this.#seed): Promise<void> {
+    this.#faults = faults
+    this.#seed = seed
     this.here.set(faults, seed)
-    await this.tell()
+    await this.#tell()
   }
 
   async watch(watch: Watch): Promise<void> {
-    this.watches.push(watch)
-    await this.tell()
+    this.#watches.push(watch)
+    await this.#tell()
   }
 
   get tray(): FaultControl['tray'] {
     const decide = async (held: readonly string[], decision: Decision): Promise<number> =>
-      (await this.line.ask('decide', { held: [...held], decision, ms: 0 })).decided
-    return { views: this.held, decide }
+      (await this.#line.ask('decide', { held: [...held], decision, ms: 0 })).decided
+    return { views: this.#held, decide }
   }
 
   /** What the node over there says. */
   heard(batch: HostBatch): void {
-    this.held = foldHeld(this.held, batch.held)
+    this.#held = foldHeld(this.#held, batch.held)
     for (const { name, ...message } of batch.hits ?? []) {
-      const watch = this.watches.find((one) => one.name === name)
-      this.watches = this.watches.filter((one) => one !== watch)
+      const watch = this.#watches.find((one) => one.name === name)
+      this.#watches = this.#watches.filter((one) => one !== watch)
       watch?.seen({ ...message, isAnswer: watch.message.answers ?? false, fields: {} })
     }
   }
 
   /** Everything goes its way again. */
   async end(): Promise<void> {
-    this.watches = []
+    this.#watches = []
     await this.set([])
-    await this.line.ask('decide', { held: null, decision: 'deliver', ms: 0 })
+    await this.#line.ask('decide', { held: null, decision: 'deliver', ms: 0 })
   }
 
-  private async tell(): Promise<void> {
-    const watches = this.watches.map(({ name, message }) => ({ name, message, pauses: false, holds: true }))
-    await this.line.ask('faults', { faults: [...this.faults], seed: this.seed, watches })
+  async #tell(): Promise<void> {
+    const watches = this.#watches.map(({ name, message }) => ({ name, message, pauses: false, holds: true }))
+    await this.#line.ask('faults', { faults: [...this.#faults], seed: this.#seed, watches })
   }
 }
 

@@ -58,7 +58,7 @@ export class Counting implements Handler {
 export class FaultBench<P extends FaultyPair> {
   readonly pair: P
   readonly b: Counting
-  private count = 0
+  #count = 0
 
   constructor(pair: P, b: Counting) {
     this.pair = pair
@@ -81,7 +81,7 @@ export class FaultBench<P extends FaultyPair> {
   /** Makes these the faults that are on. */
   async set(...faults: FaultInput[]): Promise<void> {
     await this.pair.faults.set(
-      faults.map((what) => ({ fault: `f${++this.count}`, what: faultSchema.parse(what) as Fault, flap: null })),
+      faults.map((what) => ({ fault: `f${++this.#count}`, what: faultSchema.parse(what) as Fault, flap: null })),
       7
     )
   }

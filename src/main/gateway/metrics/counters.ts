@@ -51,65 +51,65 @@ type TransferCause = Extract<LabEvent, { type: 'transfer' }>['cause']
 type DropCause = Extract<LabEvent, { type: 'record-dropped' }>['cause']
 
 export class Counters {
-  private readonly rpcs = new Histograms(SECONDS)
+  readonly #rpcs = new Histograms(SECONDS)
   /** Those that were called. */
-  private readonly methods = new Set<string>()
-  private readonly requests = new Histograms(SECONDS)
-  private readonly hops = new Histograms(HOPS)
-  private readonly timeouts = new Counts()
-  private readonly transfers = new Histograms(LONG_SECONDS)
-  private readonly moved = new Counts()
-  private readonly comings = new Counts()
-  private readonly written = new Counts()
-  private readonly dropped = new Counts()
-  private readonly untold = new Counts()
-  private readonly refused = new Counts()
+  readonly #methods = new Set<string>()
+  readonly #requests = new Histograms(SECONDS)
+  readonly #hops = new Histograms(HOPS)
+  readonly #timeouts = new Counts()
+  readonly #transfers = new Histograms(LONG_SECONDS)
+  readonly #moved = new Counts()
+  readonly #comings = new Counts()
+  readonly #written = new Counts()
+  readonly #dropped = new Counts()
+  readonly #untold = new Counts()
+  readonly #refused = new Counts()
 
   constructor() {
     for (const op of OPS) {
-      for (const result of RESULTS[op]) this.requests.row({ op, result })
-      this.hops.row({ op })
-      this.timeouts.add({ op }, 0)
+      for (const result of RESULTS[op]) this.#requests.row({ op, result })
+      this.#hops.row({ op })
+      this.#timeouts.add({ op }, 0)
     }
     for (const cause of TRANSFER_CAUSES) {
-      for (const outcome of ['done', 'failed']) this.transfers.row({ cause, outcome })
-      this.moved.add({ cause }, 0)
+      for (const outcome of ['done', 'failed']) this.#transfers.row({ cause, outcome })
+      this.#moved.add({ cause }, 0)
     }
-    for (const change of CHANGES) this.comings.add({ change }, 0)
-    for (const cause of WRITE_CAUSES) for (const kind of ['value', 'tombstone']) this.written.add({ cause, kind }, 0)
-    for (const cause of DROP_CAUSES) this.dropped.add({ cause }, 0)
-    this.untold.add({}, 0)
-    this.refused.add({}, 0)
+    for (const change of CHANGES) this.#comings.add({ change }, 0)
+    for (const cause of WRITE_CAUSES) for (const kind of ['value', 'tombstone']) this.#written.add({ cause, kind }, 0)
+    for (const cause of DROP_CAUSES) this.#dropped.add({ cause }, 0)
+    this.#untold.add({}, 0)
+    this.#refused.add({}, 0)
   }
 
   /** Every call of a batch. */
   calls({ methods, outcomes, method, outcome, tookMs }: RpcColumns): void {
-    const { rpcs } = this
+    const rpcs = this.#rpcs
     const rows: (ReturnType<Histograms['row']> | undefined)[] = []
     for (let i = 0; i < tookMs.length; i++) {
       const m = method[i] as number
       const o = outcome[i] as number
       // The few pairs of one batch are looked up once each.
-      const row = (rows[m * outcomes.length + o] ??= this.rpcRow(methods[m] ?? '', outcomes[o] ?? ''))
+      const row = (rows[m * outcomes.length + o] ??= this.#rpcRow(methods[m] ?? '', outcomes[o] ?? ''))
       rpcs.observe(row, (tookMs[i] as number) / 1000)
     }
   }
 
   /** One call; `outcome` is empty for an answer. */
   call(method: string, outcome: string, tookMs: number): void {
-    this.rpcs.observe(this.rpcRow(method, outcome), tookMs / 1000)
+    this.#rpcs.observe(this.#rpcRow(method, outcome), tookMs / 1000)
   }
 
   /** With the first call of a method come the series of all that may become of it. */
-  private rpcRow(method: string, outcome: string): ReturnType<Histograms['row']> {
-    if (!this.methods.has(method)) for (const code of Object.values(CODES)) this.rpcs.row({ method, code })
-    this.methods.add(method)
-    return this.rpcs.row({ method, code: codeOf(outcome) })
+  #rpcRow(method: string, outcome: string): ReturnType<Histograms['row']> {
+    if (!this.#methods.has(method)) for (const code of Object.values(CODES)) this.#rpcs.row({ method, code })
+    this.#methods.add(method)
+    return this.#rpcs.row({ method, code: codeOf(outcome) })
   }
 
   /** So many events were not told because there were too many. */
   notTold(events: number): void {
-    if (events > 0) this.untold.add({}, events)
+    if (events > 0) this.#untold.add({}, events)
   }
 
   hear(event: LabEvent): void {
@@ -117,33 +117,33 @@ export class Counters {
       case 'lookup': {
         const { op, ok, result, hops, timeouts, tookMs } = event.lookup
         const labels = { op, result: ok ? result.replaceAll(' ', '_') : 'failed' }
-        this.requests.observe(this.requests.row(labels), tookMs / 1000)
-        if (ok) this.hops.observe(this.hops.row({ op }), hops)
-        this.timeouts.add({ op }, timeouts)
+        this.#requests.observe(this.#requests.row(labels), tookMs / 1000)
+        if (ok) this.#hops.observe(this.#hops.row({ op }), hops)
+        this.#timeouts.add({ op }, timeouts)
         return
       }
       case 'transfer':
         if (event.phase !== 'confirmed' && event.phase !== 'failed') return
-        this.transfers.observe(
-          this.transfers.row({ cause: event.cause, outcome: event.phase === 'failed' ? 'failed' : 'done' }),
+        this.#transfers.observe(
+          this.#transfers.row({ cause: event.cause, outcome: event.phase === 'failed' ? 'failed' : 'done' }),
           event.tookMs / 1000
         )
-        this.moved.add({ cause: event.cause }, event.moved)
+        this.#moved.add({ cause: event.cause }, event.moved)
         return
       case 'node-state':
         if (event.after === 'running' && (event.before === null || COMING.has(event.before)))
-          this.comings.add({ change: 'joined' })
+          this.#comings.add({ change: 'joined' })
         if (event.after === 'crashed' || event.after === 'left' || event.after === 'hung' || event.after === 'failed')
-          this.comings.add({ change: event.after })
+          this.#comings.add({ change: event.after })
         return
       case 'call-refused':
-        this.refused.add({}, event.count)
+        this.#refused.add({}, event.count)
         return
       case 'record-written':
-        this.written.add({ cause: event.cause, kind: event.deleted ? 'tombstone' : 'value' })
+        this.#written.add({ cause: event.cause, kind: event.deleted ? 'tombstone' : 'value' })
         return
       case 'record-dropped':
-        this.dropped.add({ cause: event.cause })
+        this.#dropped.add({ cause: event.cause })
     }
   }
 
@@ -153,21 +153,25 @@ export class Counters {
     const counter = (name: string, help: string, from: Counts): Metric =>
       family(name, help, 'counter', () => from.samples())
     return [
-      histogram('torus_rpc_duration_seconds', 'Calls between nodes by method and gRPC code.', this.rpcs),
+      histogram('torus_rpc_duration_seconds', 'Calls between nodes by method and gRPC code.', this.#rpcs),
       histogram(
         'torus_request_duration_seconds',
         'Requests for keys by what was asked and what came of it.',
-        this.requests
+        this.#requests
       ),
-      histogram('torus_lookup_hops', 'Forward hops of requests that were answered.', this.hops),
-      counter('torus_lookup_timeouts_total', 'Nodes that did not answer on the way of a request.', this.timeouts),
-      histogram('torus_transfer_duration_seconds', 'Hand-offs of ranges by cause and outcome.', this.transfers),
-      counter('torus_transfer_keys_total', 'Keys moved by hand-offs that ended.', this.moved),
-      counter('torus_node_changes_total', 'Nodes that joined, left, crashed, hung or failed to come up.', this.comings),
-      counter('torus_records_written_total', 'Records stored at a node, as far as they were told.', this.written),
-      counter('torus_records_dropped_total', 'Records that a node let go of, as far as they were told.', this.dropped),
-      counter('torus_calls_refused_total', 'Calls and connections turned away for what they showed.', this.refused),
-      counter('torus_events_dropped_total', 'Events of traffic that a busy stream did not tell.', this.untold)
+      histogram('torus_lookup_hops', 'Forward hops of requests that were answered.', this.#hops),
+      counter('torus_lookup_timeouts_total', 'Nodes that did not answer on the way of a request.', this.#timeouts),
+      histogram('torus_transfer_duration_seconds', 'Hand-offs of ranges by cause and outcome.', this.#transfers),
+      counter('torus_transfer_keys_total', 'Keys moved by hand-offs that ended.', this.#moved),
+      counter(
+        'torus_node_changes_total',
+        'Nodes that joined, left, crashed, hung or failed to come up.',
+        this.#comings
+      ),
+      counter('torus_records_written_total', 'Records stored at a node, as far as they were told.', this.#written),
+      counter('torus_records_dropped_total', 'Records that a node let go of, as far as they were told.', this.#dropped),
+      counter('torus_calls_refused_total', 'Calls and connections turned away for what they showed.', this.#refused),
+      counter('torus_events_dropped_total', 'Events of traffic that a busy stream did not tell.', this.#untold)
     ]
   }
 }

@@ -7,8 +7,8 @@ import { labGauges, nodeGauges } from './gauges'
 
 export class Metrics {
   readonly counters = new Counters()
-  private readonly registry = new Registry()
-  private hasDefaults = false
+  readonly #registry = new Registry()
+  #hasDefaults = false
 
   constructor(gauges: readonly Metric[]) {
     this.add([...this.counters.families(), ...gauges])
@@ -16,19 +16,19 @@ export class Metrics {
 
   /** More metrics, of others. */
   add(families: readonly Metric[]): void {
-    for (const metric of families) this.registry.registerMetric(metric)
+    for (const metric of families) this.#registry.registerMetric(metric)
   }
 
   get contentType(): string {
-    return this.registry.contentType
+    return this.#registry.contentType
   }
 
   /** Everything in Prometheus's text format. */
   text(): Promise<string> {
     // The library's own watch the event loop by a timer, which nobody pays for who is never asked.
-    if (!this.hasDefaults) collectDefaultMetrics({ register: this.registry })
-    this.hasDefaults = true
-    return this.registry.metrics()
+    if (!this.#hasDefaults) collectDefaultMetrics({ register: this.#registry })
+    this.#hasDefaults = true
+    return this.#registry.metrics()
   }
 }
 

@@ -20,17 +20,17 @@ export function family(name: string, help: string, type: Kind, samples: () => It
 
 /** Counts per set of labels. */
 export class Counts {
-  private readonly rows = new Map<string, { labels: Labels; value: number }>()
+  readonly #rows = new Map<string, { labels: Labels; value: number }>()
 
   add(labels: Labels, by = 1): void {
     const key = Object.values(labels).join('\0')
-    const row = this.rows.get(key)
-    if (row === undefined) this.rows.set(key, { labels, value: by })
+    const row = this.#rows.get(key)
+    if (row === undefined) this.#rows.set(key, { labels, value: by })
     else row.value += by
   }
 
   samples(): Iterable<Sample> {
-    return this.rows.values()
+    return this.#rows.values()
   }
 }
 
@@ -44,20 +44,20 @@ interface Row {
 /** Histograms per set of labels. */
 export class Histograms {
   /** Upper bounds in ascending order; above the last one is +Inf. */
-  private readonly bounds: readonly number[]
-  private readonly rows = new Map<string, Row>()
+  readonly #bounds: readonly number[]
+  readonly #rows = new Map<string, Row>()
 
   constructor(bounds: readonly number[]) {
-    this.bounds = bounds
+    this.#bounds = bounds
   }
 
   /** The row of a set of labels, for those who observe often. */
   row(labels: Labels): Row {
     const key = Object.values(labels).join('\0')
-    let row = this.rows.get(key)
+    let row = this.#rows.get(key)
     if (row === undefined) {
-      row = { labels, buckets: new Float64Array(this.bounds.length), sum: 0, count: 0 }
-      this.rows.set(key, row)
+      row = { labels, buckets: new Float64Array(this.#bounds.length), sum: 0, count: 0 }
+      this.#rows.set(key, row)
     }
     return row
   }
@@ -65,7 +65,7 @@ export class Histograms {
   observe(row: Row, value: number): void {
     row.sum += value
     row.count++
-    const { bounds } = this
+    const bounds = this.#bounds
     for (let i = 0; i < bounds.length; i++)
       if (value <= (bounds[i] as number)) {
         row.buckets[i] = (row.buckets[i] as number) + 1
@@ -74,9 +74,9 @@ export class Histograms {
   }
 
   *samples(name: string): Iterable<Sample> {
-    for (const { labels, buckets, sum, count } of this.rows.values()) {
+    for (const { labels, buckets, sum, count } of this.#rows.values()) {
       let below = 0
-      for (const [i, bound] of this.bounds.entries()) {
+      for (const [i, bound] of this.#bounds.entries()) {
         below += buckets[i] as number
         yield { metricName: `${name}_bucket`, labels: { ...labels, le: String(bound) }, value: below }
       }

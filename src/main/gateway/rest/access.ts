@@ -21,16 +21,16 @@ export type Need = 'token' | 'torus' | 'open'
 
 /** Judges requests. Every refusal is a RestError. */
 export class Access {
-  private readonly token: Buffer
-  private readonly allowed: ReadonlySet<string>
-  private readonly trusted: ReadonlySet<string>
-  private readonly hosts: readonly string[]
+  readonly #token: Buffer
+  readonly #allowed: ReadonlySet<string>
+  readonly #trusted: ReadonlySet<string>
+  readonly #hosts: readonly string[]
 
   constructor({ token, allowOrigins = [], trustOrigins = [], allowHosts = [] }: AccessOptions) {
-    this.token = Buffer.from(token)
-    this.trusted = new Set(trustOrigins)
-    this.allowed = new Set([...allowOrigins, ...trustOrigins])
-    this.hosts = allowHosts
+    this.#token = Buffer.from(token)
+    this.#trusted = new Set(trustOrigins)
+    this.#allowed = new Set([...allowOrigins, ...trustOrigins])
+    this.#hosts = allowHosts
   }
 
   /** Checks a request's Host and Origin; throws unless both are known. */
@@ -38,9 +38,9 @@ export class Access {
     const hosts = headersNamed(request, 'host')
     if (hosts.length > 1) throw forbidden(`more than one host: ${hosts.join(', ').slice(0, 200)}`)
     const host = request.headers.host ?? ''
-    if (!this.isOwnHost(request, host)) throw forbidden(`host not allowed: ${host || 'none'}`)
+    if (!this.#isOwnHost(request, host)) throw forbidden(`host not allowed: ${host || 'none'}`)
     const { origin } = request.headers
-    if (origin !== undefined && origin !== `http://${host}` && !this.allowed.has(origin))
+    if (origin !== undefined && origin !== `http://${host}` && !this.#allowed.has(origin))
       throw forbidden(`origin not allowed: ${origin}`)
   }
 
@@ -48,30 +48,30 @@ export class Access {
   checkToken(request: IncomingMessage, need: Need, shown?: string | null): void {
     if (need === 'open') return
     const { origin } = request.headers
-    if (need === 'torus' && origin !== undefined && this.trusted.has(origin)) return
+    if (need === 'torus' && origin !== undefined && this.#trusted.has(origin)) return
     const token = tokenOf(request) ?? shown ?? null
     if (token === null) throw unauthenticated('no token: send it as "authorization: Bearer TOKEN"')
-    if (!this.isToken(token)) throw unauthenticated('wrong token')
+    if (!this.#isToken(token)) throw unauthenticated('wrong token')
   }
 
   /** Headers that let a page of an allowed origin read the answer. */
   corsHeaders(request: IncomingMessage): Record<string, string> {
     const { origin } = request.headers
     // Whether the answer may be read depends on who asks, and a cache must know.
-    if (origin === undefined || !this.allowed.has(origin)) return { vary: 'origin' }
+    if (origin === undefined || !this.#allowed.has(origin)) return { vary: 'origin' }
     return { vary: 'origin', 'access-control-allow-origin': origin }
   }
 
   /** Takes as long for a wrong token as for the right one; its length is no secret. */
-  private isToken(text: string): boolean {
+  #isToken(text: string): boolean {
     const shown = Buffer.from(text)
-    return shown.length === this.token.length && timingSafeEqual(shown, this.token)
+    return shown.length === this.#token.length && timingSafeEqual(shown, this.#token)
   }
 
-  private isOwnHost(request: IncomingMessage, host: string): boolean {
+  #isOwnHost(request: IncomingMessage, host: string): boolean {
     const { localAddress = '', localPort = 0 } = request.socket
     const address = localAddress.replace(/^::ffff:(?=\d+\.)/, '')
-    const names = [isIPv6(address) ? `[${address}]` : address, ...this.hosts]
+    const names = [isIPv6(address) ? `[${address}]` : address, ...this.#hosts]
     if (address === '::1' || address.startsWith('127.')) names.push('localhost')
     return names.some((name) => host === `${name}:${localPort}` || (localPort === 80 && host === name))
   }

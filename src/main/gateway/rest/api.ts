@@ -47,49 +47,49 @@ export interface ApiOptions {
 }
 
 export class Api {
-  private readonly options: ApiOptions
-  private readonly access: Access
-  private readonly routes: readonly Route[]
-  private readonly torusSockets: TorusSockets
-  private readonly sockets = new WebSocketServer({
+  readonly #options: ApiOptions
+  readonly #access: Access
+  readonly #routes: readonly Route[]
+  readonly #torusSockets: TorusSockets
+  readonly #sockets = new WebSocketServer({
     noServer: true,
     maxPayload: MAX_SAID_BYTES,
     perMessageDeflate: false
   })
-  private readonly streams = new Set<() => void>()
-  private readonly readMs: number
+  readonly #streams = new Set<() => void>()
+  readonly #readMs: number
 
   constructor(options: ApiOptions) {
-    this.options = options
-    this.access = new Access(options.access)
+    this.#options = options
+    this.#access = new Access(options.access)
     const json = new TorusJson(options.source, options.httpPortOf)
-    this.readMs = options.readTimeoutMs ?? READ_TIMEOUT_MS
-    this.torusSockets = new TorusSockets(options.source, json, this.readMs)
-    this.routes = [
+    this.#readMs = options.readTimeoutMs ?? READ_TIMEOUT_MS
+    this.#torusSockets = new TorusSockets(options.source, json, this.#readMs)
+    this.#routes = [
       ...torusRoutes(options.source, json),
       ...(options.lab === undefined ? [] : labRoutes(options.lab)),
-      ...this.ownRoutes()
+      ...this.#ownRoutes()
     ]
   }
 
   /** Whether a request's path belongs to this door. */
   owns(request: IncomingMessage): boolean {
     const path = pathOf(request)
-    return path.startsWith('/api/') || path === '/api' || this.routes.some((route) => route.path === path)
+    return path.startsWith('/api/') || path === '/api' || this.#routes.some((route) => route.path === path)
   }
 
   /** Answers one request; `node` is the one whose own door was called. Never throws. */
   async serve(request: IncomingMessage, response: ServerResponse, node: Id | null = null): Promise<void> {
     // A body that nobody reads may break off at any time.
     request.on('error', () => undefined)
-    const headers = { ...BASE_HEADERS, ...this.access.corsHeaders(request) }
+    const headers = { ...BASE_HEADERS, ...this.#access.corsHeaders(request) }
     try {
-      this.access.checkAddress(request)
+      this.#access.checkAddress(request)
       if (request.method === 'OPTIONS' && request.headers.origin !== undefined)
         return send(request, response, 204, { ...headers, ...PREFLIGHT_HEADERS }, '')
-      if (this.isStream(request)) return this.openStream(request, response, headers)
-      const { route, call } = await this.accept(request, node)
-      if (route.need === 'torus') await this.untilStarted()
+      if (this.#isStream(request)) return this.#openStream(request, response, headers)
+      const { route, call } = await this.#accept(request, node)
+      if (route.need === 'torus') await this.#untilStarted()
       const body = await unhurried(response, async () => route.run(call))
       const type = 'contentType' in route.answer ? route.answer.contentType : JSON_TYPE
       const all = { ...headers, 'content-type': type }
@@ -107,32 +107,32 @@ export class Api {
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, node: Id | null = null): void {
     socket.on('error', () => socket.destroy())
     try {
-      const serve = this.acceptSocket(request, node)
-      this.sockets.handleUpgrade(request, socket, head, serve)
+      const serve = this.#acceptSocket(request, node)
+      this.#sockets.handleUpgrade(request, socket, head, serve)
     } catch (cause) {
       const error = errorOf(cause)
-      const headers = { ...BASE_HEADERS, ...this.access.corsHeaders(request), ...error.headers }
+      const headers = { ...BASE_HEADERS, ...this.#access.corsHeaders(request), ...error.headers }
       refuseSocket(socket, error.status, error.body, headers)
     }
   }
 
   /** How many streams and sockets are open. */
   get readers(): number {
-    return this.streams.size + this.sockets.clients.size
+    return this.#streams.size + this.#sockets.clients.size
   }
 
   /** Ends every stream and socket. */
   close(): void {
-    for (const end of this.streams) end()
-    for (const client of this.sockets.clients) client.close(GOING_AWAY, 'the door closes')
+    for (const end of this.#streams) end()
+    for (const client of this.#sockets.clients) client.close(GOING_AWAY, 'the door closes')
   }
 
-  private async accept(request: IncomingMessage, node: Id | null): Promise<{ route: Route; call: Call }> {
+  async #accept(request: IncomingMessage, node: Id | null): Promise<{ route: Route; call: Call }> {
     const path = pathOf(request)
     const method = request.method ?? ''
-    const match = matched(this.routes, method, path)
+    const match = matched(this.#routes, method, path)
     // Who has no token learns of no path.
-    this.access.checkToken(request, 'route' in match ? match.route.need : 'torus')
+    this.#access.checkToken(request, 'route' in match ? match.route.need : 'torus')
     if (!('route' in match))
       throw match.methods.length > 0
         ? refuse.wrongMethod(method, quoted(path))
@@ -144,8 +144,8 @@ export class Api {
   }
 
   /** Who asks as soon as the door is open means the ring that comes with it. */
-  private async untilStarted(): Promise<void> {
-    const toCome = this.options.source.toCome()
+  async #untilStarted(): Promise<void> {
+    const toCome = this.#options.source.toCome()
     if (toCome === null) return
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
@@ -155,38 +155,38 @@ export class Api {
     await Promise.race([toCome.catch(() => undefined), late]).finally(() => clearTimeout(timer))
   }
 
-  private isStream(request: IncomingMessage): boolean {
-    return this.options.lab !== undefined && request.method === 'GET' && pathOf(request) === STREAM_PATH
+  #isStream(request: IncomingMessage): boolean {
+    return this.#options.lab !== undefined && request.method === 'GET' && pathOf(request) === STREAM_PATH
   }
 
-  private openStream(request: IncomingMessage, response: ServerResponse, headers: Record<string, string>): void {
-    this.access.checkToken(request, 'token', shownToken(request))
-    this.checkRoom()
-    const end = streamEvents(response, headers, this.options.lab as DoorLab, this.readMs)
-    this.streams.add(end)
-    response.on('close', () => this.streams.delete(end))
+  #openStream(request: IncomingMessage, response: ServerResponse, headers: Record<string, string>): void {
+    this.#access.checkToken(request, 'token', shownToken(request))
+    this.#checkRoom()
+    const end = streamEvents(response, headers, this.#options.lab as DoorLab, this.#readMs)
+    this.#streams.add(end)
+    response.on('close', () => this.#streams.delete(end))
   }
 
   /** Who serves the socket that a request asks for. */
-  private acceptSocket(request: IncomingMessage, node: Id | null): (socket: WebSocket) => void {
-    this.access.checkAddress(request)
+  #acceptSocket(request: IncomingMessage, node: Id | null): (socket: WebSocket) => void {
+    this.#access.checkAddress(request)
     const path = pathOf(request)
-    const { lab, source } = this.options
-    this.access.checkToken(request, path === SOCKET_PATH ? 'torus' : 'token', shownToken(request))
-    this.checkRoom()
-    if (path === STREAM_PATH && lab !== undefined) return (socket) => streamToSocket(socket, lab, this.readMs)
+    const { lab, source } = this.#options
+    this.#access.checkToken(request, path === SOCKET_PATH ? 'torus' : 'token', shownToken(request))
+    this.#checkRoom()
+    if (path === STREAM_PATH && lab !== undefined) return (socket) => streamToSocket(socket, lab, this.#readMs)
     if (path !== SOCKET_PATH) throw refuse.notFound(`no such socket: ${quoted(path)}`)
     const named = searchOf(request).get('node') ?? undefined
     const whose = node === null && named === undefined ? null : answering(source, node, named).id
-    return (socket) => this.torusSockets.serve(socket, whose)
+    return (socket) => this.#torusSockets.serve(socket, whose)
   }
 
-  private checkRoom(): void {
+  #checkRoom(): void {
     if (this.readers >= MAX_STREAMS) throw refuse.tooMany(`too many streams at once: ${this.readers + 1}`)
   }
 
-  private ownRoutes(): Route[] {
-    const { metrics, lab, version } = this.options
+  #ownRoutes(): Route[] {
+    const { metrics, lab, version } = this.#options
     const document: Route = {
       method: 'GET',
       path: '/openapi.json',
@@ -194,7 +194,7 @@ export class Api {
       summary: 'This document',
       query: noQuery,
       answer: { contentType: JSON_TYPE },
-      run: () => openApi(this.routes, { version, hasLab: lab !== undefined })
+      run: () => openApi(this.#routes, { version, hasLab: lab !== undefined })
     }
     if (metrics === undefined) return [document]
     const text: Route = {

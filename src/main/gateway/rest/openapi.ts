@@ -124,23 +124,23 @@ function nameOf(method: string, path: string): string {
 /** The schemas of the document, each under one name. */
 class Components {
   readonly schemas: Record<string, unknown> = {}
-  private readonly shared = z.registry<{ id: string }>()
+  readonly #shared = z.registry<{ id: string }>()
 
   constructor() {
-    for (const [id, schema] of Object.entries({ Node: nodeBody, ...named })) this.shared.add(schema, { id })
-    const { schemas } = z.toJSONSchema(this.shared, { uri: refOf })
+    for (const [id, schema] of Object.entries({ Node: nodeBody, ...named })) this.#shared.add(schema, { id })
+    const { schemas } = z.toJSONSchema(this.#shared, { uri: refOf })
     for (const [id, schema] of Object.entries(schemas)) this.schemas[id] = bare(schema)
   }
 
   /** Puts a schema under `name` unless it is there, and gives the reference to it. */
   add(name: string, schema: z.ZodType, io: 'input' | 'output' = 'output'): Json {
-    const own = this.shared.get(schema)
+    const own = this.#shared.get(schema)
     if (own !== undefined) return { $ref: refOf(own.id) }
-    this.schemas[name] ??= this.convert(name, schema, io)
+    this.schemas[name] ??= this.#convert(name, schema, io)
     return { $ref: refOf(name) }
   }
 
-  private convert(name: string, schema: z.ZodType, io: 'input' | 'output'): unknown {
+  #convert(name: string, schema: z.ZodType, io: 'input' | 'output'): unknown {
     const registry = z.registry<{ id: string }>()
     // What is asked is described by itself: it differs from what is answered where there are defaults.
     if (io === 'output') for (const [id, one] of Object.entries({ Node: nodeBody, ...named })) registry.add(one, { id })

@@ -20,76 +20,76 @@ export interface RestOptions extends Omit<ApiOptions, 'httpPortOf'> {
 /** A REST door. Whoever owns the HTTP server gives it what `api.owns`; `listen` opens one for it alone. */
 export class Rest {
   readonly api: Api
-  private readonly options: RestOptions
-  private readonly servers = new Map<Id | null, Server>()
-  private readonly ports = new Map<Id, number>()
+  readonly #options: RestOptions
+  readonly #servers = new Map<Id | null, Server>()
+  readonly #ports = new Map<Id, number>()
   /** Port of the door of all, 0 while nobody listens. */
-  private port = 0
-  private unlisten: (() => void) | null = null
-  private closed = false
+  #port = 0
+  #unlisten: (() => void) | null = null
+  #closed = false
 
   constructor(options: RestOptions) {
-    this.options = options
-    this.api = new Api({ ...options, httpPortOf: (node) => this.portOf(node) })
+    this.#options = options
+    this.api = new Api({ ...options, httpPortOf: (node) => this.#portOf(node) })
   }
 
   /** Opens a server for this door alone, on `port` (0 picks one), and resolves with its port. */
   async listen(port: number): Promise<number> {
-    const bound = await this.open(null, port)
+    const bound = await this.#open(null, port)
     this.listening(bound)
     return bound
   }
 
   /** The door of all is reached at this port. From now on the nodes get theirs. */
   listening(port: number): void {
-    this.port = port
-    this.tellPorts()
-    if (!this.options.nodePorts || this.unlisten !== null) return
-    this.unlisten = this.options.source.listen((_events, changed) => changed && this.followNodes())
-    this.followNodes()
+    this.#port = port
+    this.#tellPorts()
+    if (!this.#options.nodePorts || this.#unlisten !== null) return
+    this.#unlisten = this.#options.source.listen((_events, changed) => changed && this.#followNodes())
+    this.#followNodes()
   }
 
   /** Ends every server, socket and stream of this door. */
   async close(): Promise<void> {
-    this.closed = true
-    this.unlisten?.()
+    this.#closed = true
+    this.#unlisten?.()
     this.api.close()
-    for (const end of this.options.onClose) await end()
-    await Promise.all([...this.servers.keys()].map((node) => this.shut(node)))
+    for (const end of this.#options.onClose) await end()
+    await Promise.all([...this.#servers.keys()].map((node) => this.#shut(node)))
   }
 
   /** Nodes without a port of their own are reached at the door of all; those that it does not answer for have none. */
-  private portOf(node: Id): number {
-    return this.ports.get(node) ?? (this.options.source.nodes().some(({ id }) => id === node) ? this.port : 0)
+  #portOf(node: Id): number {
+    return this.#ports.get(node) ?? (this.#options.source.nodes().some(({ id }) => id === node) ? this.#port : 0)
   }
 
-  private followNodes(): void {
-    const live = new Set(liveIds(this.options.source))
-    for (const node of live) if (!this.servers.has(node)) this.open(node, 0).catch(() => this.servers.delete(node))
-    for (const node of this.servers.keys()) if (node !== null && !live.has(node)) void this.shut(node)
+  #followNodes(): void {
+    const live = new Set(liveIds(this.#options.source))
+    for (const node of live) if (!this.#servers.has(node)) this.#open(node, 0).catch(() => this.#servers.delete(node))
+    for (const node of this.#servers.keys()) if (node !== null && !live.has(node)) void this.#shut(node)
   }
 
-  private async open(node: Id | null, wanted: number): Promise<number> {
+  async #open(node: Id | null, wanted: number): Promise<number> {
     const server = boundedServer((request, response) => void this.api.serve(request, response, node))
     server.on('upgrade', (request, socket, head) => this.api.upgrade(request, socket, head, node))
-    this.servers.set(node, server)
-    const port = await listen(server, wanted, this.options.host)
-    if (this.closed || this.servers.get(node) !== server) server.close()
+    this.#servers.set(node, server)
+    const port = await listen(server, wanted, this.#options.host)
+    if (this.#closed || this.#servers.get(node) !== server) server.close()
     else if (node !== null) {
-      this.ports.set(node, port)
-      this.tellPorts()
+      this.#ports.set(node, port)
+      this.#tellPorts()
     }
     return port
   }
 
-  private tellPorts(): void {
-    this.options.tellPorts?.({ all: this.port, own: [...this.ports] })
+  #tellPorts(): void {
+    this.#options.tellPorts?.({ all: this.#port, own: [...this.#ports] })
   }
 
-  private shut(node: Id | null): Promise<void> {
-    const server = this.servers.get(node)
-    this.servers.delete(node)
-    if (node !== null) this.ports.delete(node)
+  #shut(node: Id | null): Promise<void> {
+    const server = this.#servers.get(node)
+    this.#servers.delete(node)
+    if (node !== null) this.#ports.delete(node)
     if (server === undefined || !server.listening) return Promise.resolve()
     return new Promise((resolve) => {
       server.close(() => resolve())

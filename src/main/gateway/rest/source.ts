@@ -38,16 +38,16 @@ type Listener = Parameters<RestSource['listen']>[0]
 
 /** A lab as a source, following its stream from the first time that somebody needs it. */
 export class LabSource implements RestSource {
-  private readonly lab: DoorLab
-  private readonly listeners = new Set<Listener>()
-  private held: LabState | null = null
+  readonly #lab: DoorLab
+  readonly #listeners = new Set<Listener>()
+  #held: LabState | null = null
   /** What came after `held`. */
-  private unread: Batch[] = []
-  private byId: Map<Id, NodeView> | null = null
-  private unsubscribe: (() => void) | null = null
+  #unread: Batch[] = []
+  #byId: Map<Id, NodeView> | null = null
+  #unsubscribe: (() => void) | null = null
 
   constructor(lab: DoorLab) {
-    this.lab = lab
+    this.#lab = lab
   }
 
   get bits(): number {
@@ -63,56 +63,56 @@ export class LabSource implements RestSource {
   }
 
   addressOf(id: Id): string | undefined {
-    this.byId ??= new Map(this.state().nodes.map((node) => [node.id, node]))
-    return this.byId.get(id)?.address
+    this.#byId ??= new Map(this.state().nodes.map((node) => [node.id, node]))
+    return this.#byId.get(id)?.address
   }
 
   toCome(): Promise<unknown> | null {
-    return ringToCome(this.lab)
+    return ringToCome(this.#lab)
   }
 
   ask<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
-    return this.lab.handle(command, request)
+    return this.#lab.handle(command, request)
   }
 
   listen(listener: Listener): () => void {
-    this.follow()
-    this.listeners.add(listener)
-    return () => void this.listeners.delete(listener)
+    this.#follow()
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
   }
 
   /** Lets go of the lab. */
   close(): void {
-    this.unsubscribe?.()
-    this.unsubscribe = null
-    this.listeners.clear()
+    this.#unsubscribe?.()
+    this.#unsubscribe = null
+    this.#listeners.clear()
   }
 
   /** The state of the lab after its newest batch. */
   state(): LabState {
-    this.follow()
-    this.fold()
-    return this.held as LabState
+    this.#follow()
+    this.#fold()
+    return this.#held as LabState
   }
 
-  private follow(): void {
+  #follow(): void {
     // The lab tells its state before `subscribe` returns.
-    this.unsubscribe ??= this.lab.subscribe((update) => {
+    this.#unsubscribe ??= this.#lab.subscribe((update) => {
       const changed = update.kind === 'state' || update.nodes.length + update.removedNodes.length > 0
-      if (changed) this.byId = null
+      if (changed) this.#byId = null
       if (update.kind === 'state') {
-        this.held = update.state
-        this.unread = []
-      } else if (this.unread.push(update) >= MAX_UNREAD) this.fold()
+        this.#held = update.state
+        this.#unread = []
+      } else if (this.#unread.push(update) >= MAX_UNREAD) this.#fold()
       const { events, droppedPulses } = update.kind === 'batch' ? update : NOTHING
-      for (const listener of this.listeners) listener(events, changed, droppedPulses)
+      for (const listener of this.#listeners) listener(events, changed, droppedPulses)
     })
   }
 
   /** A batch comes with nearly every request, and few ask for the state. */
-  private fold(): void {
-    for (const batch of this.unread) this.held = foldBatch(this.held as LabState, batch)
-    this.unread = []
+  #fold(): void {
+    for (const batch of this.#unread) this.#held = foldBatch(this.#held as LabState, batch)
+    this.#unread = []
   }
 }
 

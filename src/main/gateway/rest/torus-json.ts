@@ -15,24 +15,24 @@ export function idBase64(id: Id): string {
 
 /** Writes the nodes of one source. */
 export class TorusJson {
-  private readonly source: RestSource
-  private readonly httpPortOf: HttpPortOf
+  readonly #source: RestSource
+  readonly #httpPortOf: HttpPortOf
 
   constructor(source: RestSource, httpPortOf: HttpPortOf) {
-    this.source = source
-    this.httpPortOf = httpPortOf
+    this.#source = source
+    this.#httpPortOf = httpPortOf
   }
 
   /** A node as others name it; counts are only in its own info. Null when nobody knows where it listens. */
   node(id: Id): NodeBody | null {
-    const address = this.source.addressOf(id)
+    const address = this.#source.addressOf(id)
     if (address === undefined || address === '') return null
     const colon = address.lastIndexOf(':')
     return {
       id: idBase64(id),
       host: address.slice(0, colon),
       port: Number(address.slice(colon + 1)),
-      httpPort: this.httpPortOf(id),
+      httpPort: this.#httpPortOf(id),
       keyCount: 0,
       replicaCount: 0
     }
@@ -52,7 +52,7 @@ export class TorusJson {
 
   /** One entry for each exponent that the node knows a finger of. */
   fingers({ id, fingers }: NodeView): { start: string; node: NodeBody; index: number }[] {
-    const space = idSpace(this.source.bits)
+    const space = idSpace(this.#source.bits)
     return fingers.flatMap(({ from, to, node: target }) => {
       const node = this.node(target)
       if (node === null) return []

@@ -25,62 +25,62 @@ const NODE_ID_DIGITS = 16
 
 /** Gives every open socket the messages of a source. */
 export class TorusSockets {
-  private readonly source: RestSource
-  private readonly json: TorusJson
-  private readonly readMs: number
-  private readonly readers = new Map<WebSocket, Reader>()
-  private unlisten: (() => void) | null = null
-  private told = ''
+  readonly #source: RestSource
+  readonly #json: TorusJson
+  readonly #readMs: number
+  readonly #readers = new Map<WebSocket, Reader>()
+  #unlisten: (() => void) | null = null
+  #told = ''
 
   /** Whoever reads nothing for `readMs` is let go of. */
   constructor(source: RestSource, json: TorusJson, readMs: number) {
-    this.source = source
-    this.readMs = readMs
-    this.json = json
+    this.#source = source
+    this.#readMs = readMs
+    this.#json = json
   }
 
   /** Serves one socket until it closes; `node` is whose rounds it hears of, null for the first live node. */
   serve(socket: WebSocket, node: Id | null): void {
-    const unread = new Unread(this.readMs, () => socket.terminate())
+    const unread = new Unread(this.#readMs, () => socket.terminate())
     const reader: Reader = { node, behind: false, unread }
-    this.readers.set(socket, reader)
+    this.#readers.set(socket, reader)
     const end = (): void => {
-      this.readers.delete(socket)
+      this.#readers.delete(socket)
       unread.end()
-      if (this.readers.size > 0) return
-      this.unlisten?.()
-      this.unlisten = null
+      if (this.#readers.size > 0) return
+      this.#unlisten?.()
+      this.#unlisten = null
     }
     socket.on('close', end)
     // The close event follows; without a listener the error would end the process.
     socket.on('error', end)
-    this.unlisten ??= this.source.listen((events, changed) => this.hear(events, changed))
-    this.told = this.ring()
-    this.send(socket, reader, this.update())
+    this.#unlisten ??= this.#source.listen((events, changed) => this.#hear(events, changed))
+    this.#told = this.#ring()
+    this.#send(socket, reader, this.#update())
   }
 
-  private hear(events: readonly LabEvent[], changed: boolean): void {
+  #hear(events: readonly LabEvent[], changed: boolean): void {
     for (const event of events) {
       const message = messageOf(event)
       if (message === null) continue
-      for (const [socket, reader] of this.readers)
-        if (message.type !== 'stabilization' || this.isHeard(event, reader)) this.send(socket, reader, message)
+      for (const [socket, reader] of this.#readers)
+        if (message.type !== 'stabilization' || this.#isHeard(event, reader)) this.#send(socket, reader, message)
     }
     if (!changed) return
-    const ring = this.ring()
-    if (ring === this.told) return
-    this.told = ring
-    const update = this.update()
-    for (const [socket, reader] of this.readers) this.send(socket, reader, update)
+    const ring = this.#ring()
+    if (ring === this.#told) return
+    this.#told = ring
+    const update = this.#update()
+    for (const [socket, reader] of this.#readers) this.#send(socket, reader, update)
   }
 
   /** Rounds are many: each reader hears of one node's, as at a node of Torus. */
-  private isHeard(event: LabEvent, { node }: Reader): boolean {
-    const whose = node ?? this.source.nodes().find(({ state }) => LIVE_STATES.includes(state))?.id
+  #isHeard(event: LabEvent, { node }: Reader): boolean {
+    const whose = node ?? this.#source.nodes().find(({ state }) => LIVE_STATES.includes(state))?.id
     return 'node' in event && event.node === whose
   }
 
-  private send(socket: WebSocket, reader: Reader, message: RingMessage): void {
+  #send(socket: WebSocket, reader: Reader, message: RingMessage): void {
     if (socket.readyState !== WebSocket.OPEN) return
     if (socket.bufferedAmount > MAX_BUFFERED_BYTES) {
       reader.behind = true
@@ -91,26 +91,26 @@ export class TorusSockets {
       reader.unread.taken()
       if (!reader.behind || socket.bufferedAmount > MAX_BUFFERED_BYTES / 2) return
       reader.behind = false
-      this.send(socket, reader, this.update())
+      this.#send(socket, reader, this.#update())
     })
   }
 
   /** What an update tells, as one text: it is sent when this changes. */
-  private ring(): string {
-    return this.live()
+  #ring(): string {
+    return this.#live()
       .map(({ id, predecessor, successors }) => `${id} ${predecessor} ${successors.join()}`)
       .join('\n')
   }
 
-  private update(): RingMessage {
-    const live = this.live()
-    const nodes = live.map((view) => this.json.info(view))
+  #update(): RingMessage {
+    const live = this.#live()
+    const nodes = live.map((view) => this.#json.info(view))
     const message = live.length === 1 ? '1 node on the ring' : `${live.length} nodes on the ring`
     return { type: 'ring_update', node_id: shortOf(live[0]?.id ?? ''), timestamp: nowSeconds(), message, nodes }
   }
 
-  private live() {
-    return this.source.nodes().filter(({ state }) => LIVE_STATES.includes(state))
+  #live() {
+    return this.#source.nodes().filter(({ state }) => LIVE_STATES.includes(state))
   }
 }
 

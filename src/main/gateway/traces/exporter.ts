@@ -21,79 +21,79 @@ export interface ExporterOptions {
 }
 
 export class SpanExporter {
-  private readonly options: ExporterOptions
-  private waiting: Span[] = []
-  private timer: NodeJS.Timeout | null = null
-  private sending: Promise<void> | null = null
-  private pauseMs = PAUSE_MS
+  readonly #options: ExporterOptions
+  #waiting: Span[] = []
+  #timer: NodeJS.Timeout | null = null
+  #sending: Promise<void> | null = null
+  #pauseMs = PAUSE_MS
   /** How long the collector asked to be left alone, ms. */
-  private askedMs = 0
+  #askedMs = 0
   /** Spans that the collector took, and those that were given up. */
   sent = 0
   dropped = 0
 
   constructor(options: ExporterOptions) {
-    this.options = options
+    this.#options = options
   }
 
   /** Takes spans in; they leave within about a second. */
   add(spans: readonly Span[]): void {
-    this.waiting.push(...spans)
-    const surplus = this.waiting.length - MAX_WAITING
+    this.#waiting.push(...spans)
+    const surplus = this.#waiting.length - MAX_WAITING
     if (surplus > 0) {
       this.dropped += surplus
-      this.waiting.splice(0, surplus)
+      this.#waiting.splice(0, surplus)
     }
-    if (this.waiting.length > 0) this.later()
+    if (this.#waiting.length > 0) this.#later()
   }
 
   /** Sends what waits, once, and ends. */
   async close(): Promise<void> {
-    if (this.timer !== null) clearTimeout(this.timer)
-    await this.sending
-    if (this.timer !== null) clearTimeout(this.timer)
-    if (this.waiting.length > 0) await this.send()
-    if (this.timer !== null) clearTimeout(this.timer)
-    this.dropped += this.waiting.length
-    this.waiting = []
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    await this.#sending
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    if (this.#waiting.length > 0) await this.#send()
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.dropped += this.#waiting.length
+    this.#waiting = []
   }
 
-  private later(): void {
-    if (this.timer !== null || this.sending !== null) return
-    this.timer = setTimeout(
+  #later(): void {
+    if (this.#timer !== null || this.#sending !== null) return
+    this.#timer = setTimeout(
       () => {
-        this.timer = null
-        this.sending = this.send().finally(() => {
-          this.sending = null
-          if (this.waiting.length > 0) this.later()
+        this.#timer = null
+        this.#sending = this.#send().finally(() => {
+          this.#sending = null
+          if (this.#waiting.length > 0) this.#later()
         })
       },
-      Math.max(this.pauseMs, this.askedMs)
+      Math.max(this.#pauseMs, this.#askedMs)
     )
-    this.askedMs = 0
+    this.#askedMs = 0
     // Traces keep no process alive.
-    this.timer.unref()
+    this.#timer.unref()
   }
 
   /** One request at a time, until nothing waits or the collector does not take it. */
-  private async send(): Promise<void> {
-    while (this.waiting.length > 0) {
-      const spans = this.waiting.splice(0, MAX_PER_REQUEST)
-      const outcome = await this.post(spans)
+  async #send(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      const spans = this.#waiting.splice(0, MAX_PER_REQUEST)
+      const outcome = await this.#post(spans)
       if (outcome !== 'later') {
         this.sent += spans.length - outcome.refused
         this.dropped += outcome.refused
       } else {
-        this.waiting.unshift(...spans)
-        this.pauseMs = Math.min(this.pauseMs * 2, MAX_PAUSE_MS)
+        this.#waiting.unshift(...spans)
+        this.#pauseMs = Math.min(this.#pauseMs * 2, MAX_PAUSE_MS)
         return
       }
-      this.pauseMs = PAUSE_MS
+      this.#pauseMs = PAUSE_MS
     }
   }
 
-  private async post(spans: readonly Span[]): Promise<{ refused: number } | 'later'> {
-    const { url, resource, version } = this.options
+  async #post(spans: readonly Span[]): Promise<{ refused: number } | 'later'> {
+    const { url, resource, version } = this.#options
     const attributes = Object.entries(resource).map(([key, value]) => ({ key, value: { stringValue: value } }))
     const scopeSpans = [{ scope: { name: 'torus-lab', version }, spans }]
     try {
@@ -107,7 +107,7 @@ export class SpanExporter {
       const answer = await response.text()
       if (response.ok) return { refused: Math.min(spans.length, refusedIn(answer)) }
       if (!RETRYABLE.has(response.status)) return { refused: spans.length }
-      this.askedMs = Math.min(retryAfterMs(response.headers.get('retry-after')), MAX_ASKED_MS)
+      this.#askedMs = Math.min(retryAfterMs(response.headers.get('retry-after')), MAX_ASKED_MS)
       return 'later'
     } catch {
       return 'later'

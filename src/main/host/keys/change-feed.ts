@@ -55,64 +55,64 @@ const BLANK: Omit<CopyNews, 'what' | 'atUs'> = {
 }
 
 export class CopyFeed {
-  private readonly atMs: () => number
-  private waiting: CopyNews[] = []
+  readonly #atMs: () => number
+  #waiting: CopyNews[] = []
 
   constructor(atMs: () => number) {
-    this.atMs = atMs
+    this.#atMs = atMs
   }
 
   written(node: Id, taken: StoredRecord): void {
-    this.add('written', { node, record: taken })
+    this.#add('written', { node, record: taken })
   }
 
   dropped(node: Id, name: string, to: string): void {
-    this.add('dropped', { node, key: name, to })
+    this.#add('dropped', { node, key: name, to })
   }
 
   gone(node: Id, cause: LossCause): void {
-    this.add('gone', { node, cause })
+    this.#add('gone', { node, cause })
   }
 
   hid(node: Id, isHidden: boolean): void {
-    this.add(isHidden ? 'hidden' : 'shown', { node })
+    this.#add(isHidden ? 'hidden' : 'shown', { node })
   }
 
   asked(name: string): void {
-    this.add('asked', { key: name })
+    this.#add('asked', { key: name })
   }
 
   answered(name: string, write: StoredRecord | null): void {
-    this.add('answered', { key: name, record: write })
+    this.#add('answered', { key: name, record: write })
   }
 
   read(name: string, found: Version | null, sinceMs: number): void {
-    this.add('read', { key: name, version: found, sinceUs: inUs(sinceMs) })
+    this.#add('read', { key: name, version: found, sinceUs: inUs(sinceMs) })
   }
 
   /** A loss of the time before anybody was told: its write, which nobody misses after `expiresAtMs`. */
   lost({ write, expiresAtMs, node, cause, atMs }: Loss): void {
-    this.add('lost', { node, cause, record: { ...write, expiresAtMs }, sinceUs: inUs(atMs) })
+    this.#add('lost', { node, cause, record: { ...write, expiresAtMs }, sinceUs: inUs(atMs) })
   }
 
   get isWaiting(): boolean {
-    return this.waiting.length > 0
+    return this.#waiting.length > 0
   }
 
   clear(): void {
-    this.waiting = []
+    this.#waiting = []
   }
 
   /** What has gathered since the last time; undefined when nothing has. */
   take(space: IdSpace): Uint8Array | undefined {
-    if (this.waiting.length === 0) return undefined
-    const bytes = encode(space, list, { news: this.waiting })
-    this.waiting = []
+    if (this.#waiting.length === 0) return undefined
+    const bytes = encode(space, list, { news: this.#waiting })
+    this.#waiting = []
     return bytes
   }
 
-  private add(what: CopyNews['what'], about: Partial<CopyNews>): void {
-    this.waiting.push(newsOf(what, this.atMs(), about))
+  #add(what: CopyNews['what'], about: Partial<CopyNews>): void {
+    this.#waiting.push(newsOf(what, this.#atMs(), about))
   }
 }
 

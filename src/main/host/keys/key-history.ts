@@ -36,52 +36,52 @@ export interface KeyHistoryBounds {
 const BOUNDS: KeyHistoryBounds = { mostChanges: MAX_KEY_CHANGES, mostBytes: MAX_KEY_CHANGE_BYTES }
 
 export class KeyHistory {
-  private readonly bounds: KeyHistoryBounds
+  readonly #bounds: KeyHistoryBounds
   /** The changes in columns: an object for each would be the garbage collector's most work. */
-  private readonly times: number[] = []
-  private readonly nodes: Id[] = []
-  private readonly befores: (StoredRecord | null)[] = []
-  private readonly afters: (StoredRecord | null)[] = []
+  readonly #times: number[] = []
+  readonly #nodes: Id[] = []
+  readonly #befores: (StoredRecord | null)[] = []
+  readonly #afters: (StoredRecord | null)[] = []
   /** Changes before this place have been forgotten; the columns are cut now and then. */
-  private first = 0
-  private bytes = 0
-  private noted = 0
+  #first = 0
+  #bytes = 0
+  #noted = 0
   /** Lab time from which on every change is known, ms. */
   fromMs: number
   /** Why nothing before that is, where something was; null where the oldest changes made room. */
   reason: string | null = null
-  private kept: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
+  #kept: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
 
   constructor(fromMs: number, bounds: Partial<KeyHistoryBounds> = {}) {
     this.fromMs = fromMs
-    this.bounds = { ...BOUNDS, ...bounds }
+    this.#bounds = { ...BOUNDS, ...bounds }
   }
 
   /** A node's copy of a key is another from `atMs` on; null where it has none. */
   note(atMs: number, node: Id, before: StoredRecord | null, after: StoredRecord | null): void {
-    this.times.push(atMs)
-    this.nodes.push(node)
-    this.befores.push(before)
-    this.afters.push(after)
-    this.noted++
-    this.bytes += sizeOf(before)
-    while (this.times.length - this.first > this.bounds.mostChanges || this.bytes > this.bounds.mostBytes)
-      this.forgetOldest()
+    this.#times.push(atMs)
+    this.#nodes.push(node)
+    this.#befores.push(before)
+    this.#afters.push(after)
+    this.#noted++
+    this.#bytes += sizeOf(before)
+    while (this.#times.length - this.#first > this.#bounds.mostChanges || this.#bytes > this.#bounds.mostBytes)
+      this.#forgetOldest()
   }
 
-  private forgetOldest(): void {
-    const oldest = this.changeAt(this.first)
-    this.bytes -= sizeOf(oldest.before)
+  #forgetOldest(): void {
+    const oldest = this.#changeAt(this.#first)
+    this.#bytes -= sizeOf(oldest.before)
     this.fromMs = oldest.atMs
     this.reason = null
-    this.first++
-    if (this.first < 4096 || this.first * 2 < this.times.length) return
-    for (const column of [this.times, this.nodes, this.befores, this.afters]) column.splice(0, this.first)
-    this.first = 0
+    this.#first++
+    if (this.#first < 4096 || this.#first * 2 < this.#times.length) return
+    for (const column of [this.#times, this.#nodes, this.#befores, this.#afters]) column.splice(0, this.#first)
+    this.#first = 0
   }
 
-  private changeAt(i: number): Change {
-    return { atMs: this.times[i]!, node: this.nodes[i]!, before: this.befores[i]!, after: this.afters[i]! }
+  #changeAt(i: number): Change {
+    return { atMs: this.#times[i]!, node: this.#nodes[i]!, before: this.#befores[i]!, after: this.#afters[i]! }
   }
 
   /**
@@ -90,27 +90,27 @@ export class KeyHistory {
    */
   at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>): Promise<ThenKeys> {
     // The past of a moment stays as it is, unless the moment is so young that more of it may come.
-    const noted = (this.times.at(-1) ?? 0) <= atMs ? this.noted : -1
-    const { kept } = this
+    const noted = (this.#times.at(-1) ?? 0) <= atMs ? this.#noted : -1
+    const kept = this.#kept
     if (kept !== null && kept.atMs === atMs && kept.wallMs === wallMs && kept.noted === noted) return kept.keys
     const keys = keysAt(this.between(atMs, Infinity), wallMs, now())
-    this.kept = { atMs, wallMs, noted, keys }
+    this.#kept = { atMs, wallMs, noted, keys }
     return keys
   }
 
   /** The changes of (afterMs, toMs], oldest first. */
   between(afterMs: number, toMs: number): Change[] {
     const changes: Change[] = []
-    for (let i = this.times.length - 1; i >= this.first && this.times[i]! > afterMs; i--)
-      if (this.times[i]! <= toMs) changes.push(this.changeAt(i))
+    for (let i = this.#times.length - 1; i >= this.#first && this.#times[i]! > afterMs; i--)
+      if (this.#times[i]! <= toMs) changes.push(this.#changeAt(i))
     return changes.reverse()
   }
 
   /** What became of the copies of one key until `toMs`, oldest first, the last `limit` changes of it. */
   lifeOf(key: string, toMs: number, limit: number): KeyChange[] {
     const life: KeyChange[] = []
-    for (let i = this.times.length - 1; i >= this.first && life.length < limit; i--) {
-      const change = this.changeAt(i)
+    for (let i = this.#times.length - 1; i >= this.#first && life.length < limit; i--) {
+      const change = this.#changeAt(i)
       if (change.atMs <= toMs && (change.after ?? change.before)?.key === key) life.push(viewOf(change))
     }
     return life.reverse()

@@ -46,36 +46,36 @@ const byId: Order = (a, b) => (a.keyId < b.keyId ? -1 : 1)
 const bySize: Order = (a, b) => a.record.value.length - b.record.value.length || byKey(a, b)
 
 export class KeyLists {
-  private readonly all: () => Iterable<KeyEntry>
-  private readonly keyOrder = new SortedEntries(byKey)
-  private readonly idOrder = new SortedEntries(byId)
-  private built = false
+  readonly #all: () => Iterable<KeyEntry>
+  readonly #keyOrder = new SortedEntries(byKey)
+  readonly #idOrder = new SortedEntries(byId)
+  #built = false
 
   constructor(all: () => Iterable<KeyEntry>) {
-    this.all = all
+    this.#all = all
   }
 
   added(entry: KeyEntry): void {
-    if (!this.built) return
-    this.keyOrder.add(entry)
-    this.idOrder.add(entry)
+    if (!this.#built) return
+    this.#keyOrder.add(entry)
+    this.#idOrder.add(entry)
   }
 
   removed(): void {
-    this.keyOrder.stale = true
-    this.idOrder.stale = true
+    this.#keyOrder.stale = true
+    this.#idOrder.stale = true
   }
 
   clear(): void {
-    this.built = false
-    this.keyOrder.clear()
-    this.idOrder.clear()
+    this.#built = false
+    this.#keyOrder.clear()
+    this.#idOrder.clear()
   }
 
   /** One page of the live keys. `liveNodes` are the ids of the live nodes in order. */
   page(query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
-    this.build()
-    const sorted = this.sorted(query.sort, liveNodes)
+    this.#build()
+    const sorted = this.#sorted(query.sort, liveNodes)
     const near = query.within === undefined ? sorted : within(sorted, query.sort === 'id', query.within)
     const matches = near.filter(matcher(query))
     if (query.sort === 'size') matches.sort(bySize)
@@ -94,22 +94,22 @@ export class KeyLists {
   /** The largest number behind `prefix` among the live keys, 0 if there is none. */
   lastNumber(prefix: string): number {
     return lastNumberOf(
-      [...this.all()].filter(({ live }) => live),
+      [...this.#all()].filter(({ live }) => live),
       prefix
     )
   }
 
-  private build(): void {
-    if (this.built) return
-    this.built = true
-    for (const entry of this.all()) this.added(entry)
+  #build(): void {
+    if (this.#built) return
+    this.#built = true
+    for (const entry of this.#all()) this.added(entry)
   }
 
-  private sorted(sort: KeyQuery['sort'], liveNodes: readonly Id[]): readonly KeyEntry[] {
-    if (sort === 'id') return this.idOrder.entries()
-    if (sort !== 'owner') return this.keyOrder.entries()
+  #sorted(sort: KeyQuery['sort'], liveNodes: readonly Id[]): readonly KeyEntry[] {
+    if (sort === 'id') return this.#idOrder.entries()
+    if (sort !== 'owner') return this.#keyOrder.entries()
     // Owners follow the circle: keys behind the last node belong to the first one.
-    const entries = this.idOrder.entries()
+    const entries = this.#idOrder.entries()
     const last = liveNodes[liveNodes.length - 1] ?? ''
     const wrap = entries.findIndex((entry) => entry.keyId > last)
     return wrap <= 0 ? entries : [...entries.slice(wrap), ...entries.slice(0, wrap)]
@@ -164,40 +164,40 @@ function matcher({ search, node }: KeyQuery): (entry: KeyEntry) => boolean {
 class SortedEntries {
   /** Some entries are gone. */
   stale = false
-  private readonly order: Order
-  private sorted: KeyEntry[] = []
-  private waiting: KeyEntry[] = []
+  readonly #order: Order
+  #sorted: KeyEntry[] = []
+  #waiting: KeyEntry[] = []
 
   constructor(order: Order) {
-    this.order = order
+    this.#order = order
   }
 
   add(entry: KeyEntry): void {
-    this.waiting.push(entry)
+    this.#waiting.push(entry)
   }
 
   clear(): void {
-    this.sorted = []
-    this.waiting = []
+    this.#sorted = []
+    this.#waiting = []
   }
 
   entries(): readonly KeyEntry[] {
-    if (this.waiting.length > 0 || this.stale) this.merge()
-    return this.sorted
+    if (this.#waiting.length > 0 || this.stale) this.#merge()
+    return this.#sorted
   }
 
-  private merge(): void {
-    const fresh = this.waiting.filter((entry) => !entry.gone).sort(this.order)
+  #merge(): void {
+    const fresh = this.#waiting.filter((entry) => !entry.gone).sort(this.#order)
     const merged: KeyEntry[] = []
     let at = 0
-    for (const entry of this.sorted) {
+    for (const entry of this.#sorted) {
       if (entry.gone) continue
-      while (at < fresh.length && this.order(fresh[at] as KeyEntry, entry) < 0) merged.push(fresh[at++] as KeyEntry)
+      while (at < fresh.length && this.#order(fresh[at] as KeyEntry, entry) < 0) merged.push(fresh[at++] as KeyEntry)
       merged.push(entry)
     }
     while (at < fresh.length) merged.push(fresh[at++] as KeyEntry)
-    this.sorted = merged
-    this.waiting = []
+    this.#sorted = merged
+    this.#waiting = []
     this.stale = false
   }
 }

@@ -54,13 +54,13 @@ export async function stretchOf(
 class Numbered {
   readonly nodes: Id[] = []
   readonly records: StretchRecord[] = []
-  private readonly nodeNumbers = new Map<Id, number>()
-  private readonly recordNumbers = new Map<string, number>()
+  readonly #nodeNumbers = new Map<Id, number>()
+  readonly #recordNumbers = new Map<string, number>()
 
   node(id: Id): number {
-    const known = this.nodeNumbers.get(id)
+    const known = this.#nodeNumbers.get(id)
     if (known !== undefined) return known
-    this.nodeNumbers.set(id, this.nodes.length)
+    this.#nodeNumbers.set(id, this.nodes.length)
     return this.nodes.push(id) - 1
   }
 
@@ -68,9 +68,9 @@ class Numbered {
     const { key, keyId: id, value, expiresAtMs, deleted } = record
     const version = formatVersion(record.version)
     const name = `${version} ${key}`
-    const known = this.recordNumbers.get(name)
+    const known = this.#recordNumbers.get(name)
     if (known !== undefined) return known
-    this.recordNumbers.set(name, this.records.length)
+    this.#recordNumbers.set(name, this.records.length)
     const { encoding, data } = textOf(value)
     const expiresAt = expiresAtMs === 0 ? null : expiresAtMs
     return this.records.push({ key, id, encoding, value: data, version, expiresAt, deleted }) - 1

@@ -35,94 +35,94 @@ export interface LossNews {
 const SAMPLE_KEYS = 5
 
 export class Losses {
-  private readonly byKey = new Map<string, Loss>()
-  private readonly counts = new Map<LossCause, number>()
-  private news = new Map<string, LossNews>()
+  readonly #byKey = new Map<string, Loss>()
+  readonly #counts = new Map<LossCause, number>()
+  #news = new Map<string, LossNews>()
 
   get size(): number {
-    return this.byKey.size
+    return this.#byKey.size
   }
 
   /** Something was lost or came back since `takeNews`. */
   get hasNews(): boolean {
-    return this.news.size > 0
+    return this.#news.size > 0
   }
 
   of(key: string): Loss | undefined {
-    return this.byKey.get(key)
+    return this.#byKey.get(key)
   }
 
   /** The ledger, oldest first. */
   all(): IterableIterator<Loss> {
-    return this.byKey.values()
+    return this.#byKey.values()
   }
 
   /** How many keys are lost, by what happened. */
   byCause(): LossCounts {
-    return Object.fromEntries([...this.counts].filter(([, count]) => count > 0))
+    return Object.fromEntries([...this.#counts].filter(([, count]) => count > 0))
   }
 
   /** A page of the ledger, newest first. */
   page(offset: number, limit: number): { total: number; rows: LossRow[] } {
-    const newest = [...this.byKey.values()].reverse().slice(offset, offset + limit)
+    const newest = [...this.#byKey.values()].reverse().slice(offset, offset + limit)
     const rows = newest.map(({ key, keyId, node, cause, atMs }) => ({ key, id: keyId, node, cause, atMs }))
-    return { total: this.byKey.size, rows }
+    return { total: this.#byKey.size, rows }
   }
 
   /** Enters a loss, or what happened to the same write since. */
   enter(loss: Loss): void {
     const before = this.forget(loss.key)
     const isNews = before === undefined || before.node !== loss.node || before.cause !== loss.cause
-    this.byKey.set(loss.key, isNews ? loss : { ...loss, atMs: before.atMs })
-    this.count(loss.cause, 1)
-    if (isNews) this.tell('keys-lost', loss)
+    this.#byKey.set(loss.key, isNews ? loss : { ...loss, atMs: before.atMs })
+    this.#count(loss.cause, 1)
+    if (isNews) this.#tell('keys-lost', loss)
   }
 
   /** `version` of the key is within reach: if it is the lost one, it came back; if it is newer, it stands in its place. */
   settle(key: string, version: Version): void {
-    const loss = this.byKey.get(key)
+    const loss = this.#byKey.get(key)
     if (loss === undefined) return
     const order = compareVersions(version, loss.write.version)
     if (order < 0) return
     this.forget(key)
-    if (order === 0) this.tell('keys-found', loss)
+    if (order === 0) this.#tell('keys-found', loss)
   }
 
   /** Forgets what would have expired by now. */
   expire(nowMs: number): void {
-    for (const { key, expiresAtMs } of this.byKey.values())
+    for (const { key, expiresAtMs } of this.#byKey.values())
       if (expiresAtMs !== 0 && expiresAtMs <= nowMs) this.forget(key)
   }
 
   takeNews(): LossNews[] {
-    const news = [...this.news.values()]
-    this.news = new Map()
+    const news = [...this.#news.values()]
+    this.#news = new Map()
     return news
   }
 
   clear(): void {
-    this.byKey.clear()
-    this.counts.clear()
-    this.news.clear()
+    this.#byKey.clear()
+    this.#counts.clear()
+    this.#news.clear()
   }
 
   /** Nobody misses it any more. Returns what stood there. */
   forget(key: string): Loss | undefined {
-    const loss = this.byKey.get(key)
+    const loss = this.#byKey.get(key)
     if (loss === undefined) return undefined
-    this.byKey.delete(key)
-    this.count(loss.cause, -1)
+    this.#byKey.delete(key)
+    this.#count(loss.cause, -1)
     return loss
   }
 
-  private count(cause: LossCause, by: number): void {
-    this.counts.set(cause, (this.counts.get(cause) ?? 0) + by)
+  #count(cause: LossCause, by: number): void {
+    this.#counts.set(cause, (this.#counts.get(cause) ?? 0) + by)
   }
 
-  private tell(type: LossNews['type'], { key, node, cause }: Loss): void {
+  #tell(type: LossNews['type'], { key, node, cause }: Loss): void {
     const name = `${type} ${node} ${cause}`
-    let news = this.news.get(name)
-    if (news === undefined) this.news.set(name, (news = { type, node, cause, keys: 0, sample: [] }))
+    let news = this.#news.get(name)
+    if (news === undefined) this.#news.set(name, (news = { type, node, cause, keys: 0, sample: [] }))
     news.keys++
     if (news.sample.length < SAMPLE_KEYS) news.sample.push(key)
   }

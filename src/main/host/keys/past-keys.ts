@@ -13,40 +13,40 @@ import type { KeyQuery, PastTime } from '../protocol'
 import { textOf } from './values'
 
 export class PastKeys {
-  private readonly history: KeyHistory
-  private readonly now: () => Iterable<HeldKey>
+  readonly #history: KeyHistory
+  readonly #now: () => Iterable<HeldKey>
 
   /** `now` gives the copies behind the last change of `history`, which stay as they are. */
   constructor(history: KeyHistory, now: () => Iterable<HeldKey>) {
-    this.history = history
-    this.now = now
+    this.#history = history
+    this.#now = now
   }
 
   /** The keys as they were. Rejects with LabFailure for a moment that is no longer known. */
-  private async at({ atMs, wallMs }: PastTime): Promise<ThenKeys> {
-    const { fromMs, reason } = this.history
+  async #at({ atMs, wallMs }: PastTime): Promise<ThenKeys> {
+    const { fromMs, reason } = this.#history
     if (atMs < fromMs) throw notKnown(atMs, `from ${Math.ceil(fromMs)} ms on`, reason)
-    return this.history.at(atMs, wallMs, this.now)
+    return this.#history.at(atMs, wallMs, this.#now)
   }
 
   async page(query: KeyQuery, past: PastTime): Promise<{ total: number; rows: KeyRow[] }> {
-    return (await this.at(past)).lists.page(query, past.live)
+    return (await this.#at(past)).lists.page(query, past.live)
   }
 
   /** Every record of then, tombstones included, in the order of ids. */
   async records(past: PastTime): Promise<SnapshotRecord[]> {
-    return recordsOf((await this.at(past)).entries)
+    return recordsOf((await this.#at(past)).entries)
   }
 
   /** What became of all copies in a stretch of time; the present is `nowMs`. */
   stretch(query: StretchQuery, nowMs: number): Promise<KeyStretch> {
-    return stretchOf(this.history, query, this.now, nowMs)
+    return stretchOf(this.#history, query, this.#now, nowMs)
   }
 
   /** One key, and the last `limit` changes of its copies until then. */
   async lifeOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView> {
-    const { history } = this
-    const entry = (await this.at(past)).entries.find((one) => one.key === key)
+    const history = this.#history
+    const entry = (await this.#at(past)).entries.find((one) => one.key === key)
     const changes = history.lifeOf(key, past.atMs, limit)
     const { fromMs, reason } = history
     const known = { changes, fromMs, ...(reason === null ? {} : { reason }) }

@@ -12,26 +12,26 @@ interface Open {
 }
 
 export class OpenWrites {
-  private readonly byKey = new Map<string, Open>()
+  readonly #byKey = new Map<string, Open>()
 
   of(key: string): Open | undefined {
-    return this.byKey.get(key)
+    return this.#byKey.get(key)
   }
 
   begin(key: string): void {
-    const open = this.byKey.get(key)
-    if (open === undefined) this.byKey.set(key, { writes: 1 })
+    const open = this.#byKey.get(key)
+    if (open === undefined) this.#byKey.set(key, { writes: 1 })
     else open.writes++
   }
 
   end(key: string): Open | undefined {
-    const open = this.byKey.get(key)
-    if (open !== undefined && --open.writes === 0) this.byKey.delete(key)
+    const open = this.#byKey.get(key)
+    if (open !== undefined && --open.writes === 0) this.#byKey.delete(key)
     return open
   }
 
   clear(): void {
-    this.byKey.clear()
+    this.#byKey.clear()
   }
 }
 

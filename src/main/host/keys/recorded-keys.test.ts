@@ -14,15 +14,15 @@ class Run {
   readonly held = new Map<string, Map<string, StoredRecord>>()
   readonly keys = new PastKeys(this.history, () => this.now())
   readonly truth: { atMs: number; copies: string }[] = []
-  private seed: number
+  #seed: number
 
   constructor(seed: number) {
-    this.seed = seed
+    this.#seed = seed
   }
 
   random(below: number): number {
-    this.seed = (this.seed * 48271) % 2147483647
-    return this.seed % below
+    this.#seed = (this.#seed * 48271) % 2147483647
+    return this.#seed % below
   }
 
   now(): HeldKey[] {

@@ -9,16 +9,16 @@ import { notKnown, PastKeys } from './past-keys'
 /** The keys of a record: one part after the other, where some of their changes are known to nobody. */
 export class KeptKeys {
   /** Oldest first, one at least. */
-  private readonly parts: readonly Replay[]
+  readonly #parts: readonly Replay[]
 
   constructor(parts: readonly Replay[]) {
-    this.parts = parts
+    this.#parts = parts
   }
 
   /** The keys around a lab time. Throws LabFailure for a moment between two parts. */
   at(atMs: number): PastKeys {
-    const begun = this.parts.filter(({ history }) => history.fromMs <= atMs).length
-    const [part, next] = [this.parts[begun - 1], this.parts[begun]]
+    const begun = this.#parts.filter(({ history }) => history.fromMs <= atMs).length
+    const [part, next] = [this.#parts[begun - 1], this.#parts[begun]]
     if (part !== undefined && next !== undefined && atMs > part.toMs) {
       const { fromMs, reason } = next.history
       throw notKnown(atMs, `until ${Math.floor(part.toMs)} ms and from ${Math.ceil(fromMs)} ms on`, reason)
@@ -28,7 +28,7 @@ export class KeptKeys {
 
   /** What became of all copies in a stretch of time, as far as it is known; each part begins with the copies that there were. */
   stretches(fromMs: number, toMs: number): Promise<KeyStretch[]> {
-    const parts = this.parts.filter((part) => part.history.fromMs <= toMs && part.toMs >= fromMs)
+    const parts = this.#parts.filter((part) => part.history.fromMs <= toMs && part.toMs >= fromMs)
     return Promise.all(parts.map((part) => part.keys.stretch({ fromMs, toMs, held: true }, part.toMs)))
   }
 }
@@ -53,19 +53,19 @@ class Replay {
   readonly history: KeyHistory
   readonly keys: PastKeys
   toMs: number
-  private readonly copies = new Map<string, Map<Id, StoredRecord>>()
+  readonly #copies = new Map<string, Map<Id, StoredRecord>>()
 
   constructor(stretch: KeyStretch) {
     this.history = new KeyHistory(stretch.fromMs)
     this.history.reason = stretch.reason ?? null
-    this.keys = new PastKeys(this.history, () => this.entries())
+    this.keys = new PastKeys(this.history, () => this.#entries())
     this.toMs = stretch.fromMs
   }
 
   /** Takes in the copies that the stretch begins with. */
   async begin({ nodes, records: texts, held }: KeyStretch): Promise<void> {
     const records = await storedIn(texts)
-    await eachPaced(held ?? [], ([node, record]) => this.set(nodes[node] as Id, records[record] as StoredRecord, true))
+    await eachPaced(held ?? [], ([node, record]) => this.#set(nodes[node] as Id, records[record] as StoredRecord, true))
   }
 
   /** Takes in what became of them. */
@@ -75,24 +75,24 @@ class Replay {
       if (atMs <= this.toMs) return
       const id = nodes[node] as Id
       const after = records[record] as StoredRecord
-      const before = this.set(id, after, has)
+      const before = this.#set(id, after, has)
       if (has || before !== null) this.history.note(atMs, id, before, has ? after : null)
     })
     this.toMs = Math.max(this.toMs, toMs)
   }
 
   /** Returns what the node had before. */
-  private set(node: Id, record: StoredRecord, has: boolean): StoredRecord | null {
-    let held = this.copies.get(record.key)
-    if (held === undefined) this.copies.set(record.key, (held = new Map()))
+  #set(node: Id, record: StoredRecord, has: boolean): StoredRecord | null {
+    let held = this.#copies.get(record.key)
+    if (held === undefined) this.#copies.set(record.key, (held = new Map()))
     const before = held.get(node) ?? null
     if (has) held.set(node, record)
     else held.delete(node)
     return before
   }
 
-  private *entries(): Generator<HeldKey> {
-    for (const [key, held] of this.copies) yield { key, holders: [...held.keys()], copies: [...held.values()] }
+  *#entries(): Generator<HeldKey> {
+    for (const [key, held] of this.#copies) yield { key, holders: [...held.keys()], copies: [...held.values()] }
   }
 }
 

@@ -10,36 +10,36 @@ import type { KeyEntry } from './key-lists'
 
 export class Copies {
   /** Copies that each key should have now; with one there is nothing to count. */
-  private wanted = 1
-  private readonly short = new Set<KeyEntry>()
+  #wanted = 1
+  readonly #short = new Set<KeyEntry>()
   /** Those of them that had more before. */
-  private readonly hurt = new Set<KeyEntry>()
-  private repaired = 0
-  private acknowledged = 0
-  private staleReads = 0
-  private told = ''
+  readonly #hurt = new Set<KeyEntry>()
+  #repaired = 0
+  #acknowledged = 0
+  #staleReads = 0
+  #told = ''
 
   /** Each key should have so many copies from now on. */
   want(copies: number, entries: Iterable<KeyEntry>): void {
-    if (copies === this.wanted) return
-    this.wanted = copies
-    this.short.clear()
-    this.hurt.clear()
+    if (copies === this.#wanted) return
+    this.#wanted = copies
+    this.#short.clear()
+    this.#hurt.clear()
     for (const entry of entries) this.look(entry)
   }
 
   /** The copies of a key are others than before; `isLoss`: one of them went. */
   look(entry: KeyEntry, isLoss = false): void {
-    if (this.wanted === 1) return
-    if (entry.live && !entry.gone && entry.copies.length < this.wanted) {
-      this.short.add(entry)
-      if (isLoss) this.hurt.add(entry)
-    } else if (this.short.delete(entry) && this.hurt.delete(entry) && entry.live && !entry.gone) this.repaired++
+    if (this.#wanted === 1) return
+    if (entry.live && !entry.gone && entry.copies.length < this.#wanted) {
+      this.#short.add(entry)
+      if (isLoss) this.#hurt.add(entry)
+    } else if (this.#short.delete(entry) && this.#hurt.delete(entry) && entry.live && !entry.gone) this.#repaired++
   }
 
   /** A write was acknowledged to whoever asked for it. */
   wrote(entry: KeyEntry | undefined, { version }: { version: Version }): void {
-    this.acknowledged++
+    this.#acknowledged++
     if (entry === undefined) return
     if (entry.acknowledged === undefined || compareVersions(version, entry.acknowledged) > 0)
       entry.acknowledged = version
@@ -52,22 +52,25 @@ export class Copies {
     const { live, deleted } = entry
     const isThere = live && (deleted === undefined || compareVersions(deleted, before) < 0)
     const isOlder = record === null ? isThere : compareVersions(record.version, before) < 0
-    if (isOlder) this.staleReads++
+    if (isOlder) this.#staleReads++
   }
 
   clear(): void {
-    this.short.clear()
-    this.hurt.clear()
-    this.repaired = this.acknowledged = this.staleReads = 0
+    this.#short.clear()
+    this.#hurt.clear()
+    this.#repaired = this.#acknowledged = this.#staleReads = 0
   }
 
   /** The counts, if they are others than the last ones. */
   take(): CopiesView | undefined {
-    const { wanted, repaired, acknowledged, staleReads } = this
-    const view = { wanted, short: this.short.size, repaired, acknowledged, staleReads }
+    const wanted = this.#wanted
+    const repaired = this.#repaired
+    const acknowledged = this.#acknowledged
+    const staleReads = this.#staleReads
+    const view = { wanted, short: this.#short.size, repaired, acknowledged, staleReads }
     const told = JSON.stringify(view)
-    if (told === this.told) return undefined
-    this.told = told
+    if (told === this.#told) return undefined
+    this.#told = told
     return view
   }
 }

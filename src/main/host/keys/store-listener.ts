@@ -8,10 +8,10 @@ import { STORED, type StoreBudget } from './store-budget'
 
 export class StoreWatch {
   readonly store: HeldStore
-  private readonly node: Id
-  private readonly index: KeyIndex
-  private readonly budget: StoreBudget
-  private readonly wentAbroad: (keyId: Id) => string | null
+  readonly #node: Id
+  readonly #index: KeyIndex
+  readonly #budget: StoreBudget
+  readonly #wentAbroad: (keyId: Id) => string | null
   /** Resolves when what was destroyed has let go of its disk. */
   ended: Promise<void> = Promise.resolve()
 
@@ -27,40 +27,40 @@ export class StoreWatch {
     wentAbroad: (keyId: Id) => string | null = () => null
   ) {
     this.store = store
-    this.node = node
-    this.index = index
-    this.budget = budget
-    this.wentAbroad = wentAbroad
-    for (const record of this.all()) this.changed(undefined, record)
+    this.#node = node
+    this.#index = index
+    this.#budget = budget
+    this.#wentAbroad = wentAbroad
+    for (const record of this.#all()) this.#changed(undefined, record)
     store.budget = budget
-    store.onChange = (before, record) => this.changed(before, record)
+    store.onChange = (before, record) => this.#changed(before, record)
   }
 
-  private changed(before: StoredRecord | undefined, record: StoredRecord | undefined): void {
-    this.budget.changed(before, record)
-    if (record !== undefined) return this.index.written(this.node, record)
+  #changed(before: StoredRecord | undefined, record: StoredRecord | undefined): void {
+    this.#budget.changed(before, record)
+    if (record !== undefined) return this.#index.written(this.#node, record)
     if (before === undefined) return
-    const to = this.wentAbroad(before.keyId)
-    if (to === null) this.index.dropped(this.node, before.key)
-    else this.index.wentAbroad(this.node, before.key, to)
+    const to = this.#wentAbroad(before.keyId)
+    if (to === null) this.#index.dropped(this.#node, before.key)
+    else this.#index.wentAbroad(this.#node, before.key, to)
   }
 
   /** With copies a node holds keys of others as well; its own are those of `views`, which it coordinates. */
   countOwned(views: readonly RangeView[]): void {
-    this.index.owned(this.node, views, this.store)
+    this.#index.owned(this.#node, views, this.store)
   }
 
   /** This node hangs: nobody reaches what it holds, unless a node that the index does not hear of has a copy. */
   hide(): void {
-    this.index.hide(
-      this.node,
-      [...this.all()].filter(({ keyId }) => this.wentAbroad(keyId) === null)
+    this.#index.hide(
+      this.#node,
+      [...this.#all()].filter(({ keyId }) => this.#wentAbroad(keyId) === null)
     )
   }
 
   /** The node answers again, with what it holds. */
   show(): void {
-    this.index.show(this.node, this.all())
+    this.#index.show(this.#node, this.#all())
   }
 
   /**
@@ -68,14 +68,14 @@ export class StoreWatch {
    * lost their newest write by that.
    */
   destroy(cause: LossCause): number {
-    const records = [...this.all()]
+    const records = [...this.#all()]
     this.store.close()
-    for (const record of records) this.budget.changed(record, undefined)
+    for (const record of records) this.#budget.changed(record, undefined)
     this.ended = this.store.end()
-    return this.index.nodeGone(this.node, records, cause, (keyId) => this.wentAbroad(keyId) !== null)
+    return this.#index.nodeGone(this.#node, records, cause, (keyId) => this.#wentAbroad(keyId) !== null)
   }
 
-  private all(): Iterable<StoredRecord> {
-    return this.store.range(this.node, this.node)
+  #all(): Iterable<StoredRecord> {
+    return this.store.range(this.#node, this.#node)
   }
 }

@@ -37,101 +37,101 @@ interface Kept {
 
 export class Journal {
   readonly run: string = randomUUID()
-  private readonly options: JournalOptions
-  private readonly observers = new Set<() => void>()
-  private kept: Kept[] = []
-  private keptBytes = 0
-  private lastNumber = 0
+  readonly #options: JournalOptions
+  readonly #observers = new Set<() => void>()
+  #kept: Kept[] = []
+  #keptBytes = 0
+  #lastNumber = 0
   /** The last batch that an observer took; infinite while none has asked for the changes of copies. */
-  private takenNumber = Infinity
+  #takenNumber = Infinity
   /** When the last observer went; nobody came yet at first. */
-  private leftMs = -Infinity
+  #leftMs = -Infinity
 
   constructor(options: JournalOptions) {
-    this.options = options
+    this.#options = options
   }
 
   /** Number of the last batch. */
   get number(): number {
-    return this.lastNumber
+    return this.#lastNumber
   }
 
   /** Takes a batch in. While nobody observes it is only counted. */
   add({ copyNews, ...batch }: HostBatch): void {
     if (copyNews !== undefined) {
-      this.takenNumber = Math.min(this.takenNumber, this.kept[0]?.number ?? this.lastNumber)
+      this.#takenNumber = Math.min(this.#takenNumber, this.#kept[0]?.number ?? this.#lastNumber)
       for (let at = 0; at < copyNews.length; at += PIECE_BYTES)
-        this.keep({ copyPiece: Buffer.from(copyNews.subarray(at, at + PIECE_BYTES)).toString('base64') })
+        this.#keep({ copyPiece: Buffer.from(copyNews.subarray(at, at + PIECE_BYTES)).toString('base64') })
     }
-    this.keep(batch)
+    this.#keep(batch)
   }
 
-  private keep(batch: HostBatch | CopyPiece): void {
-    this.lastNumber++
-    if (this.observers.size === 0 && this.options.now() - this.leftMs > KEPT_MS) {
-      this.kept = []
-      this.keptBytes = 0
+  #keep(batch: HostBatch | CopyPiece): void {
+    this.#lastNumber++
+    if (this.#observers.size === 0 && this.#options.now() - this.#leftMs > KEPT_MS) {
+      this.#kept = []
+      this.#keptBytes = 0
       return
     }
-    const told = this.tell(batch)
+    const told = this.#tell(batch)
     const bytes = (told.changes as string).length + (told.calls as Uint8Array).length
-    this.kept.push({ number: this.lastNumber, told, bytes })
-    this.keptBytes += bytes
+    this.#kept.push({ number: this.#lastNumber, told, bytes })
+    this.#keptBytes += bytes
     // An index that missed a change would be wrong for good.
-    const mayGo = (): boolean => (this.kept[0]?.number ?? Infinity) <= this.takenNumber
-    while (this.keptBytes > (this.options.keptBytes ?? KEPT_BYTES) && mayGo())
-      this.keptBytes -= this.kept.shift()?.bytes ?? 0
-    for (const wake of this.observers) wake()
+    const mayGo = (): boolean => (this.#kept[0]?.number ?? Infinity) <= this.#takenNumber
+    while (this.#keptBytes > (this.#options.keptBytes ?? KEPT_BYTES) && mayGo())
+      this.#keptBytes -= this.#kept.shift()?.bytes ?? 0
+    for (const wake of this.#observers) wake()
   }
 
   /** Somebody observes from now on; `wake` is called when there is something to take. */
   watch({ run, after }: ObserveRequest__Output, wake: () => void): Watching {
     // A number of another run, or of nobody's, says nothing here.
-    let at = run === this.run && after <= this.lastNumber ? after : null
+    let at = run === this.run && after <= this.#lastNumber ? after : null
     let isLooking = false
     const wakeUp = (): void => {
       // What a look at everything brings to light is in what the look gives.
       if (!isLooking) wake()
     }
-    this.observers.add(wakeUp)
+    this.#observers.add(wakeUp)
     return {
       next: () => {
         isLooking = true
-        const told = at === null || this.isGone(at) ? this.whole(at) : this.after(at)
+        const told = at === null || this.#isGone(at) ? this.#whole(at) : this.#after(at)
         isLooking = false
         if (told !== null) at = told.number as number
-        if (this.takenNumber !== Infinity) this.takenNumber = Math.max(this.takenNumber, at ?? 0)
+        if (this.#takenNumber !== Infinity) this.#takenNumber = Math.max(this.#takenNumber, at ?? 0)
         return told
       },
       end: () => {
-        this.observers.delete(wakeUp)
-        this.leftMs = this.options.now()
+        this.#observers.delete(wakeUp)
+        this.#leftMs = this.#options.now()
       }
     }
   }
 
   /** Whether the batch after this one is not kept any more. */
-  private isGone(at: number): boolean {
-    return at < this.lastNumber && (this.kept[0]?.number ?? Infinity) > at + 1
+  #isGone(at: number): boolean {
+    return at < this.#lastNumber && (this.#kept[0]?.number ?? Infinity) > at + 1
   }
 
-  private after(at: number): Told | null {
-    const first = this.kept[0]?.number ?? 0
-    return at >= this.lastNumber ? null : (this.kept[at + 1 - first]?.told ?? null)
+  #after(at: number): Told | null {
+    const first = this.#kept[0]?.number ?? 0
+    return at >= this.#lastNumber ? null : (this.#kept[at + 1 - first]?.told ?? null)
   }
 
-  private whole(at: number | null): Told {
+  #whole(at: number | null): Told {
     // Looking adds what was waiting; its number is that of the last batch then.
-    const batch = this.options.whole()
-    const missed = at === null ? 0 : this.lastNumber - at
-    return { ...this.tell(batch), whole: true, missed }
+    const batch = this.#options.whole()
+    const missed = at === null ? 0 : this.#lastNumber - at
+    return { ...this.#tell(batch), whole: true, missed }
   }
 
-  private tell({ calls, ...changes }: Partial<HostBatch & CopyPiece>): Told {
+  #tell({ calls, ...changes }: Partial<HostBatch & CopyPiece>): Told {
     return {
-      number: this.lastNumber,
+      number: this.#lastNumber,
       run: this.run,
-      zeroMs: this.options.zeroMs,
+      zeroMs: this.#options.zeroMs,
       changes: JSON.stringify(changes),
       calls: calls === undefined ? NO_BYTES : columnsToBytes(calls)
     }

@@ -31,34 +31,34 @@ export type Enroll = (request: ProcessOps['enroll']['request']) => Promise<Enrol
 
 export class ObservedHost implements Watched {
   readonly credentials: Credentials
-  private readonly options: ObservedHostOptions
-  private readonly long = new LongAnswers()
+  readonly #options: ObservedHostOptions
+  readonly #long = new LongAnswers()
 
   constructor(options: ObservedHostOptions) {
-    this.options = options
+    this.#options = options
     this.credentials = options.credentials
   }
 
   watch(from: ObserveRequest__Output, wake: () => void): Watching {
-    return this.options.journal.watch(from, wake)
+    return this.#options.journal.watch(from, wake)
   }
 
   async ask({ command, request }: AskRequest__Output, roles: readonly Role[]): Promise<Answer> {
-    const { journal } = this.options
+    const { journal } = this.#options
     const stamps = (): Answer => ({ number: journal.number, wallMs: performance.timeOrigin + performance.now() })
     try {
       const role = roles.find((one) => !mayAsk(one, command))
       if (role !== undefined) throw new LabFailure('conflict', `role may not ask for ${command.slice(0, 64)}: ${role}`)
       const asked = parsed(command, request)
-      const part = command === 'rest' ? this.long.next(asked) : this.long.begin(await this.run(command, asked))
+      const part = command === 'rest' ? this.#long.next(asked) : this.#long.begin(await this.#run(command, asked))
       return { ...part, ...stamps() }
     } catch (cause) {
       return { ...failureOf(cause), ...stamps() }
     }
   }
 
-  private run(command: string, request: object): unknown {
-    const { host, crash, leave, enroll } = this.options
+  #run(command: string, request: object): unknown {
+    const { host, crash, leave, enroll } = this.#options
     if (isPassed(command)) return host.call(command, request as never)
     if (command === 'use') return processUse()
     if (command === 'crash') return crash()

@@ -32,49 +32,49 @@ export class Attachment {
   readonly nodes = new Map<Id, AttachedNode>()
   /** Copies of each record, by the word of the node that the ring was found by. */
   copies = 1
-  private readonly options: AttachmentOptions
-  private timer: NodeJS.Timeout | undefined
-  private isClosed = false
+  readonly #options: AttachmentOptions
+  #timer: NodeJS.Timeout | undefined
+  #isClosed = false
 
   constructor(options: AttachmentOptions) {
-    this.options = options
+    this.#options = options
   }
 
   /** Finds the ring. Rejects with LabFailure, naming the address, when no node of such a ring answers there. */
   async begin(address: string): Promise<void> {
-    const first = await this.ask(address).catch(async (cause: unknown) => {
-      const why = await secureRefusal(address, this.options.credentials.tls, ANSWER_MS)
+    const first = await this.#ask(address).catch(async (cause: unknown) => {
+      const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
       throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why))
     })
     this.copies = Math.max(1, first.copies)
     // It is reached by the address that somebody typed, whatever it calls itself.
-    await this.find([{ ref: { id: first.node.id, address }, answer: first }])
-    this.lookAgain()
+    await this.#find([{ ref: { id: first.node.id, address }, answer: first }])
+    this.#lookAgain()
   }
 
   /** Lets go of the ring; its nodes go on. */
   async close(): Promise<void> {
-    this.isClosed = true
-    clearTimeout(this.timer)
+    this.#isClosed = true
+    clearTimeout(this.#timer)
     await Promise.all([...this.nodes.values()].map((node) => node.close()))
   }
 
-  private lookAgain(): void {
-    if (this.isClosed) return
-    this.timer = setTimeout(() => void this.look().finally(() => this.lookAgain()), LOOK_MS)
-    this.timer.unref()
+  #lookAgain(): void {
+    if (this.#isClosed) return
+    this.#timer = setTimeout(() => void this.#look().finally(() => this.#lookAgain()), LOOK_MS)
+    this.#timer.unref()
   }
 
   /** Asks those that tell nothing by themselves, and those that name somebody whom nobody here knows. */
-  private async look(): Promise<void> {
-    const isKnown = (id: Id): boolean => this.nodes.has(id) || this.options.isOurs(id)
+  async #look(): Promise<void> {
+    const isKnown = (id: Id): boolean => this.nodes.has(id) || this.#options.isOurs(id)
     const asked = [...this.nodes.values()].filter(
       ({ view, answers }) => !answers || ![view.predecessor, ...view.successors].every(isKnown)
     )
     const named: Found[] = []
     await inParallel(asked, AT_ONCE, async (node) => {
       try {
-        const answer = await this.ask(node.ref.address)
+        const answer = await this.#ask(node.ref.address)
         if (answer.node.id !== node.ref.id) return node.silent(`another node lives there: ${answer.node.id}`)
         node.see(answer)
         named.push({ ref: node.ref, answer })
@@ -82,36 +82,36 @@ export class Attachment {
         if (!node.answers) node.silent(failureOf(cause).message)
       }
     })
-    await this.find(named)
+    await this.#find(named)
   }
 
   /** Takes in whoever answers, and whomever they name. */
-  private async find(found: Found[]): Promise<void> {
+  async #find(found: Found[]): Promise<void> {
     const tried = new Set(found.map(({ ref }) => ref.id))
     // Lines are opened while the search goes on.
     const opening: Promise<void>[] = []
     let next = found
-    while (next.length > 0 && !this.isClosed) {
-      const fresh = next.filter(({ ref }) => !this.nodes.has(ref.id) && !this.options.isOurs(ref.id))
-      opening.push(inParallel(fresh, AT_ONCE, (one) => this.takeIn(one)))
+    while (next.length > 0 && !this.#isClosed) {
+      const fresh = next.filter(({ ref }) => !this.nodes.has(ref.id) && !this.#options.isOurs(ref.id))
+      opening.push(inParallel(fresh, AT_ONCE, (one) => this.#takeIn(one)))
       const refs = new Map(next.flatMap(({ answer }) => refsIn(answer)).map((ref) => [ref.id, ref]))
       next = []
       const strangers = [...refs.values()].filter(
-        ({ id }) => !tried.has(id) && !this.nodes.has(id) && !this.options.isOurs(id)
+        ({ id }) => !tried.has(id) && !this.nodes.has(id) && !this.#options.isOurs(id)
       )
       await inParallel(strangers, AT_ONCE, async (ref) => {
         tried.add(ref.id)
         // Who is named and does not answer may be gone, or out of reach from here: nothing is known of it.
-        const answer = await this.ask(ref.address).catch(() => null)
+        const answer = await this.#ask(ref.address).catch(() => null)
         if (answer?.node.id === ref.id) next.push({ ref, answer })
       })
     }
     await Promise.all(opening)
   }
 
-  private async takeIn({ ref, answer }: Found): Promise<void> {
-    if (this.nodes.size >= MAX_NODES || this.isClosed) return
-    const { credentials, zeroMs, atMs, send } = this.options
+  async #takeIn({ ref, answer }: Found): Promise<void> {
+    if (this.nodes.size >= MAX_NODES || this.#isClosed) return
+    const { credentials, zeroMs, atMs, send } = this.#options
     const node: AttachedNode = new AttachedNode(ref, answer, {
       credentials,
       zeroMs,
@@ -122,8 +122,8 @@ export class Attachment {
     await node.open()
   }
 
-  private async ask(address: string): Promise<Neighbours> {
-    const { space, credentials } = this.options
+  async #ask(address: string): Promise<Neighbours> {
+    const { space, credentials } = this.#options
     const client = new RingClient(address, { space, timeoutMs: ANSWER_MS, credentials })
     try {
       return await client.neighbours()

@@ -17,12 +17,12 @@ export type Stamped = Timed & EventStamps
 const LATE_MS = 1000
 
 export class CausalOrder {
-  private readonly clockOf: (event: Timed) => EventClock
+  readonly #clockOf: (event: Timed) => EventClock
   /** Time of the last event that was given out, ms. */
-  private lastMs = -Infinity
+  #lastMs = -Infinity
 
   constructor(clockOf: (event: Timed) => EventClock) {
-    this.clockOf = clockOf
+    this.#clockOf = clockOf
   }
 
   /**
@@ -30,15 +30,15 @@ export class CausalOrder {
    * Calls are given out at once, for they stand beside the columns of the record.
    */
   take(told: readonly Timed[], upToMs: number): { ripe: Timed[]; rest: Timed[] } {
-    const placed = new Placing(told, this.clockOf, upToMs)
+    const placed = new Placing(told, this.#clockOf, upToMs)
     let floorMs = -Infinity
     for (const event of placed.ripe) {
       if (event.type === 'rpc') continue
-      if (event.atMs > this.lastMs - LATE_MS) floorMs = Math.max(floorMs, this.lastMs)
+      if (event.atMs > this.#lastMs - LATE_MS) floorMs = Math.max(floorMs, this.#lastMs)
       // Whoever sorts events by their times has to find this order.
       event.atMs = floorMs = Math.max(event.atMs, floorMs)
     }
-    this.lastMs = Math.max(this.lastMs, floorMs)
+    this.#lastMs = Math.max(this.#lastMs, floorMs)
     return placed
   }
 }
@@ -47,44 +47,44 @@ export class CausalOrder {
 class Placing {
   readonly ripe: Timed[] = []
   readonly rest: Timed[] = []
-  private readonly waiting: number[] = []
-  private readonly all: readonly Stamped[]
-  private readonly errors: readonly number[]
-  private readonly mostErrorMs: number
-  private readonly placed: Uint8Array
-  private readonly upToMs: number
+  readonly #waiting: number[] = []
+  readonly #all: readonly Stamped[]
+  readonly #errors: readonly number[]
+  readonly #mostErrorMs: number
+  readonly #placed: Uint8Array
+  readonly #upToMs: number
 
   constructor(told: readonly Timed[], clockOf: (event: Timed) => EventClock, upToMs: number) {
-    this.all = [...told].sort((a, b) => a.atMs - b.atMs)
-    this.errors = this.all.map((event) => clockOf(event).errorMs)
-    this.mostErrorMs = this.errors.reduce((most, one) => Math.max(most, one), 0)
-    this.placed = new Uint8Array(this.all.length)
-    this.upToMs = upToMs
-    for (let i = 0; i < this.all.length; i++) this.place(i, i)
+    this.#all = [...told].sort((a, b) => a.atMs - b.atMs)
+    this.#errors = this.#all.map((event) => clockOf(event).errorMs)
+    this.#mostErrorMs = this.#errors.reduce((most, one) => Math.max(most, one), 0)
+    this.#placed = new Uint8Array(this.#all.length)
+    this.#upToMs = upToMs
+    for (let i = 0; i < this.#all.length; i++) this.#place(i, i)
   }
 
   /** `from`: everything before it has its place. */
-  private place(i: number, from: number): void {
-    if (this.placed[i] === 1) return
-    this.placed[i] = 1
-    const event = this.all[i] as Stamped
-    const untilMs = event.atMs + (this.errors[i] as number) + this.mostErrorMs
+  #place(i: number, from: number): void {
+    if (this.#placed[i] === 1) return
+    this.#placed[i] = 1
+    const event = this.#all[i] as Stamped
+    const untilMs = event.atMs + (this.#errors[i] as number) + this.#mostErrorMs
     // Stamps fall from event to cause, so that this comes to an end.
-    if (event.lamport !== undefined && this.mostErrorMs > 0)
-      for (let j = from; j < this.all.length && (this.all[j] as Stamped).atMs <= untilMs; j++)
-        if (this.placed[j] === 0 && this.mayHaveCaused(j, i)) this.place(j, from)
-    const isOver = event.atMs + (this.errors[i] as number) <= this.upToMs
-    if (event.type === 'rpc' || (isOver && !this.waiting.some((cause) => this.mayHaveCaused(cause, i))))
+    if (event.lamport !== undefined && this.#mostErrorMs > 0)
+      for (let j = from; j < this.#all.length && (this.#all[j] as Stamped).atMs <= untilMs; j++)
+        if (this.#placed[j] === 0 && this.#mayHaveCaused(j, i)) this.#place(j, from)
+    const isOver = event.atMs + (this.#errors[i] as number) <= this.#upToMs
+    if (event.type === 'rpc' || (isOver && !this.#waiting.some((cause) => this.#mayHaveCaused(cause, i))))
       this.ripe.push(event)
     else {
       this.rest.push(event)
-      this.waiting.push(i)
+      this.#waiting.push(i)
     }
   }
 
-  private mayHaveCaused(cause: number, effect: number): boolean {
-    const [a, b] = [this.all[cause] as Stamped, this.all[effect] as Stamped]
+  #mayHaveCaused(cause: number, effect: number): boolean {
+    const [a, b] = [this.#all[cause] as Stamped, this.#all[effect] as Stamped]
     if (a.lamport === undefined || b.lamport === undefined || a.lamport >= b.lamport) return false
-    return a.atMs <= b.atMs + (this.errors[cause] as number) + (this.errors[effect] as number)
+    return a.atMs <= b.atMs + (this.#errors[cause] as number) + (this.#errors[effect] as number)
   }
 }

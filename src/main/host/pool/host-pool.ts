@@ -71,17 +71,17 @@ export class HostPool implements HostConnection {
   inMemory: boolean
   /** What holds for all hosts, those to come included. */
   known: { [O in 'clock' | 'faults' | 'httpPorts']?: HostRequest<O> } = {}
-  private readonly handlers: Handlers = poolCommands(this)
-  private readonly listeners: ((batch: HostBatch) => void)[] = []
-  private readonly exitListeners: ((reason: string) => void)[] = []
-  private readonly totals = new Totals()
+  readonly #handlers: Handlers = poolCommands(this)
+  readonly #listeners: ((batch: HostBatch) => void)[] = []
+  readonly #exitListeners: ((reason: string) => void)[] = []
+  readonly #totals = new Totals()
   /** While there is more than one host. */
-  private stream: OneStream | null = null
+  #stream: OneStream | null = null
   /** How far a start has come, by thread. */
-  private coming = new Map<Thread, number>()
-  private starting: HostBatch['starting'] = null
+  #coming = new Map<Thread, number>()
+  #starting: HostBatch['starting'] = null
   /** Calls that were told of until now. */
-  private calls = 0
+  #calls = 0
   isClosed = false
 
   constructor(options: HostPoolOptions) {
@@ -103,7 +103,7 @@ export class HostPool implements HostConnection {
 
   /** Live nodes of all hosts, in order of ids. */
   get live(): NodeView[] {
-    const nodes = this.nodes.filter(({ state }) => LIVE_STATES.includes(state))
+    const nodes = this.#nodes.filter(({ state }) => LIVE_STATES.includes(state))
     return nodes.sort((a, b) => (a.id < b.id ? -1 : 1))
   }
 
@@ -129,11 +129,11 @@ export class HostPool implements HostConnection {
 
   async call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
     if (op === 'start') checkOpenFiles((request as HostRequest<'start'>).count, this.keeps)
-    this.learn(op, request)
+    this.#learn(op, request)
     const isForProcess = op === 'attach' || (op === 'add' && (request as HostRequest<'add'>).process === true)
     const coming = isForProcess ? 0 : comingBy(op, request)
     if (coming > 0) await this.threads.growFor(coming)
-    const handler = this.handlers[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
+    const handler = this.#handlers[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
     if (handler === undefined || (isForProcess ? this.options.program === undefined : this.isAlone)) {
       const answer = await this.first.call(op, request)
       if (op === 'reset' || op === 'settings') ({ settings: this.settings } = request as HostRequest<'reset'>)
@@ -147,11 +147,11 @@ export class HostPool implements HostConnection {
   }
 
   onBatch(listener: (batch: HostBatch) => void): void {
-    this.listeners.push(listener)
+    this.#listeners.push(listener)
   }
 
   onExit(listener: (reason: string) => void): void {
-    this.exitListeners.push(listener)
+    this.#exitListeners.push(listener)
   }
 
   async close(): Promise<void> {
@@ -160,17 +160,17 @@ export class HostPool implements HostConnection {
     this.notes.isPaused = true
     await this.threads.settled()
     await Promise.all([this.processes.end(), ...this.threads.up.map(({ host }) => host.close())])
-    this.endSpread()
+    this.#endSpread()
   }
 
   /** Resolves when everything that happened until now has been told. */
   async caughtUp(): Promise<void> {
-    await this.stream?.caughtUp()
+    await this.#stream?.caughtUp()
   }
 
   /** Tells a thread of the nodes beside its own, before it brings one up. */
   async introduce(thread: Thread): Promise<void> {
-    const others = this.nodes.filter(({ id }) => this.threads.homeOf(id) !== thread)
+    const others = this.#nodes.filter(({ id }) => this.threads.homeOf(id) !== thread)
     const nodes = others.filter(({ state }) => state === 'running' || state === 'joining')
     const ports = others.filter(({ state }) => DEAD_STATES.includes(state)).map(({ port }) => port)
     const refs = nodes.map(({ id, address }) => ({ id, address }))
@@ -179,9 +179,9 @@ export class HostPool implements HostConnection {
 
   /** A start of `total` nodes is under way; null when it is over. */
   tellStarting(total: number | null): void {
-    this.coming = new Map()
-    this.starting = total === null ? null : { total, up: 0 }
-    this.tell(this.nothing())
+    this.#coming = new Map()
+    this.#starting = total === null ? null : { total, up: 0 }
+    this.#tell(this.#nothing())
   }
 
   /** Back to one thread, without nodes. */
@@ -196,12 +196,12 @@ export class HostPool implements HostConnection {
     } finally {
       this.notes.isPaused = this.isClosed
     }
-    this.endSpread()
+    this.#endSpread()
     const others = up.filter((thread) => thread !== first)
     for (const other of others) other.isUp = false
     await Promise.all(others.map(({ host }) => host.close()))
     this.threads.clear()
-    this.totals.forget(this.threads)
+    this.#totals.forget(this.threads)
     this.notes.clear()
     this.settings = request.settings
     await first.host.call('feed', { threads: 1 })
@@ -210,30 +210,30 @@ export class HostPool implements HostConnection {
   /** Takes in what a process of others told. */
   heard(host: RemoteHost, told: HostBatch): void {
     const batch = ofProcess(told)
-    this.totals.take(host, batch)
-    this.stream ??= this.newStream()
-    this.pass(host, batch)
+    this.#totals.take(host, batch)
+    this.#stream ??= this.#newStream()
+    this.#pass(host, batch)
   }
 
   /** Takes in what a process of the lab told, whose keys the index follows. */
   heardOwn(host: RemoteHost, told: HostBatch): void {
-    this.passFed(host, ofProcess(told), this.spread?.index.newsOfProcess(told, this.options.atMs()))
+    this.#passFed(host, ofProcess(told), this.spread?.index.newsOfProcess(told, this.options.atMs()))
   }
 
   /** These processes are gone, with what they counted; `removed` are nodes that are off the list by that. */
   forget(hosts: readonly RemoteHost[], removed: Id[] = []): void {
     for (const host of hosts) {
-      this.totals.forget(host)
-      if (removed.length > 0) this.pass(host, { ...this.nothing(), removed })
+      this.#totals.forget(host)
+      if (removed.length > 0) this.#pass(host, { ...this.#nothing(), removed })
     }
-    this.endStream()
+    this.#endStream()
   }
 
-  private get nodes(): NodeView[] {
+  get #nodes(): NodeView[] {
     return [...this.threads.views.values(), ...this.processes.views]
   }
 
-  private learn(op: HostOp, request: object): void {
+  #learn(op: HostOp, request: object): void {
     if (op === 'clock' || op === 'faults' || op === 'httpPorts') this.known = { ...this.known, [op]: request }
     if (op !== 'reset') return
     this.inMemory = (request as HostRequest<'reset'>).inMemory === true
@@ -251,28 +251,28 @@ export class HostPool implements HostConnection {
       const [a, b] = [threads.homeOf(from), threads.homeOf(to)]
       return a !== undefined && b !== undefined && a !== b
     })
-    this.spread = { index, received, ticker: setInterval(() => this.tick(), SECOND_MS) }
-    this.stream ??= this.newStream()
+    this.spread = { index, received, ticker: setInterval(() => this.#tick(), SECOND_MS) }
+    this.#stream ??= this.#newStream()
     await this.first.call('feed', { threads: 2 })
     await this.caughtUp()
     index.begin(options.atMs())
   }
 
-  private endSpread(): void {
+  #endSpread(): void {
     if (this.spread === null) return
     clearInterval(this.spread.ticker)
     this.spread = null
-    this.endStream()
+    this.#endStream()
   }
 
   /** Where one thread is left, everything passes through as it is again. */
-  private endStream(): void {
+  #endStream(): void {
     if (this.spread !== null || this.processes.byId.size > 0) return
-    this.stream?.end()
-    this.stream = null
+    this.#stream?.end()
+    this.#stream = null
   }
 
-  private newStream(): OneStream {
+  #newStream(): OneStream {
     const { threads, processes, options } = this
     return new OneStream({
       atMs: options.atMs,
@@ -284,7 +284,7 @@ export class HostPool implements HostConnection {
       ],
       tell: (batch, news) => {
         this.spread?.index.take(news)
-        this.tell(batch)
+        this.#tell(batch)
       }
     })
   }
@@ -295,61 +295,62 @@ export class HostPool implements HostConnection {
     threads.heard(thread, batch)
     this.notes.heard(thread, batch)
     if (spread === null) {
-      this.totals.take(threads, batch)
-      this.starting = batch.starting
-      return this.pass(thread, batch)
+      this.#totals.take(threads, batch)
+      this.#starting = batch.starting
+      return this.#pass(thread, batch)
     }
-    if (batch.starting !== null) this.coming.set(thread, batch.starting.up)
-    this.passFed(thread, batch, spread.index.newsIn(copyNews))
+    if (batch.starting !== null) this.#coming.set(thread, batch.starting.up)
+    this.#passFed(thread, batch, spread.index.newsIn(copyNews))
   }
 
   /** The index of the ring tells of losses. */
-  private passFed(member: Member, batch: HostBatch, news?: readonly CopyNews[]): void {
+  #passFed(member: Member, batch: HostBatch, news?: readonly CopyNews[]): void {
     const events = batch.events.filter(({ type }) => type !== 'keys-lost' && type !== 'keys-found')
-    this.pass(member, { ...batch, events }, news)
+    this.#pass(member, { ...batch, events }, news)
   }
 
-  private pass(member: Member, told: HostBatch, news: readonly CopyNews[] = []): void {
+  #pass(member: Member, told: HostBatch, news: readonly CopyNews[] = []): void {
     member.toldMs = told.atMs - member.errorMs
     const batch = this.tasks.heard(member, named(member.prefix, told))
-    if (this.stream === null) this.tell(batch)
-    else this.stream.take(member, { batch, news })
+    if (this.#stream === null) this.#tell(batch)
+    else this.#stream.take(member, { batch, news })
   }
 
   /** Completes a batch with what is true of the whole ring, and tells it. */
-  private tell(told: HostBatch): void {
+  #tell(told: HostBatch): void {
     // Threads that close take their keys with them one by one, which is no loss.
     if (this.isClosed && this.threads.up.length > 1) return
-    const whole = this.spread === null ? { ...told } : this.joined(told, this.spread)
-    Object.assign(whole, this.totals.news(this.nodes), { starting: this.starting })
+    const whole = this.spread === null ? { ...told } : this.#joined(told, this.spread)
+    Object.assign(whole, this.#totals.news(this.#nodes), { starting: this.#starting })
     if (whole.calls !== undefined) {
       // Numbered through, whoever told of them.
-      whole.calls = { ...whole.calls, first: this.calls + 1 }
-      this.calls += whole.calls.atMs.length
+      whole.calls = { ...whole.calls, first: this.#calls + 1 }
+      this.#calls += whole.calls.atMs.length
     }
-    for (const listener of this.listeners) listener(whole)
+    for (const listener of this.#listeners) listener(whole)
   }
 
   /** Adds what no thread knows of the others: who has which keys, calls from there, and how far a start has come. */
-  private joined(batch: HostBatch, { index, received }: Spread): HostBatch {
-    const { threads, settings, starting } = this
+  #joined(batch: HostBatch, { index, received }: Spread): HostBatch {
+    const { threads, settings } = this
+    const starting = this.#starting
     if (batch.calls !== undefined) received.take(batch.calls)
     const { events, ...counts } = index.counts(settings, this.live.length, this.options.atMs())
-    this.totals.take(threads, counts)
-    const up = [...this.coming.values()].reduce((sum, one) => sum + one, 0)
-    if (starting !== null) this.starting = { ...starting, up: Math.max(starting.up, up) }
+    this.#totals.take(threads, counts)
+    const up = [...this.#coming.values()].reduce((sum, one) => sum + one, 0)
+    if (starting !== null) this.#starting = { ...starting, up: Math.max(starting.up, up) }
     return { ...batch, nodes: received.rating(batch.nodes, threads.views), events: [...batch.events, ...events] }
   }
 
-  private tick(): void {
+  #tick(): void {
     if (this.spread === null) return
     const { received, index } = this.spread
     received.closeSecond()
     index.keys.sweep()
-    if (index.keys.hasChanges) this.tell(this.nothing())
+    if (index.keys.hasChanges) this.#tell(this.#nothing())
   }
 
-  private nothing(): HostBatch {
+  #nothing(): HostBatch {
     const none = { nodes: [], removed: [], events: [], tasks: [], droppedPulses: 0, rpcs: 0 }
     return { ...none, atMs: this.options.atMs(), losses: {}, starting: null }
   }
@@ -359,9 +360,9 @@ export class HostPool implements HostConnection {
     thread.isUp = false
     const { spread, threads, options } = this
     if (spread === null || threads.up.length === 0) {
-      this.endSpread()
+      this.#endSpread()
       void this.processes.end()
-      for (const listener of this.exitListeners) listener(reason)
+      for (const listener of this.#exitListeners) listener(reason)
       return
     }
     const atMs = options.atMs()
@@ -384,7 +385,7 @@ export class HostPool implements HostConnection {
       const lost = nodes.reduce((sum, { id }) => sum + spread.index.ended(id, atMs), 0)
       const ids = nodes.map(({ id }) => id)
       events.push({ type: 'error', text: `${why}; ${nodes.length} nodes and ${lost} keys lost`, nodes: ids, atMs })
-      this.tell({ ...this.nothing(), nodes, events, tasks: this.tasks.ended(thread, reason) })
+      this.#tell({ ...this.#nothing(), nodes, events, tasks: this.tasks.ended(thread, reason) })
     })
   }
 }

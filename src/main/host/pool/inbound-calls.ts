@@ -8,24 +8,24 @@ import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 const KEPT_CALLS = 50_000
 
 export class ReceivedCalls {
-  private readonly isAbroad: (from: Id, to: Id) => boolean
-  private kept: RpcColumns[] = []
-  private keptCalls = 0
-  private now = new Map<Id, number>()
-  private last = new Map<Id, number>()
+  readonly #isAbroad: (from: Id, to: Id) => boolean
+  #kept: RpcColumns[] = []
+  #keptCalls = 0
+  #now = new Map<Id, number>()
+  #last = new Map<Id, number>()
   /** Nodes whose rate is another than was told. */
-  private readonly rated = new Set<Id>()
+  readonly #rated = new Set<Id>()
 
   /** `isAbroad`: whether two nodes live in different threads. */
   constructor(isAbroad: (from: Id, to: Id) => boolean) {
-    this.isAbroad = isAbroad
+    this.#isAbroad = isAbroad
   }
 
   take(calls: RpcColumns): void {
-    this.kept.push(calls)
-    this.keptCalls += calls.atMs.length
-    while (this.keptCalls - (this.kept[0]?.atMs.length ?? 0) > KEPT_CALLS)
-      this.keptCalls -= this.kept.shift()?.atMs.length ?? 0
+    this.#kept.push(calls)
+    this.#keptCalls += calls.atMs.length
+    while (this.#keptCalls - (this.#kept[0]?.atMs.length ?? 0) > KEPT_CALLS)
+      this.#keptCalls -= this.#kept.shift()?.atMs.length ?? 0
     const { nodes, from, to } = calls
     const counts = new Uint32Array(nodes.length)
     const abroad = new Map<number, boolean>()
@@ -33,44 +33,44 @@ export class ReceivedCalls {
       const [a, b] = [from[row] as number, to[row] as number]
       const pair = a * nodes.length + b
       let isAbroad = abroad.get(pair)
-      if (isAbroad === undefined) abroad.set(pair, (isAbroad = this.isAbroad(nodes[a] as Id, nodes[b] as Id)))
+      if (isAbroad === undefined) abroad.set(pair, (isAbroad = this.#isAbroad(nodes[a] as Id, nodes[b] as Id)))
       if (isAbroad) counts[b] = (counts[b] as number) + 1
     }
     counts.forEach((count, i) => {
       const node = nodes[i] as Id
-      if (count > 0) this.now.set(node, (this.now.get(node) ?? 0) + count)
+      if (count > 0) this.#now.set(node, (this.#now.get(node) ?? 0) + count)
     })
   }
 
   /** Closes a second. A rate is no news: it goes with whatever else does. */
   closeSecond(): void {
-    const before = this.last
-    this.last = this.now
-    this.now = new Map()
-    for (const node of [...before.keys(), ...this.last.keys()])
-      if (before.get(node) !== this.last.get(node)) this.rated.add(node)
+    const before = this.#last
+    this.#last = this.#now
+    this.#now = new Map()
+    for (const node of [...before.keys(), ...this.#last.keys()])
+      if (before.get(node) !== this.#last.get(node)) this.#rated.add(node)
   }
 
   /** Views that are to be told, and those of nodes whose rate is another, with the calls of the last whole second. */
   rating(told: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
-    for (const { id } of told) this.rated.delete(id)
-    const others = [...this.rated].flatMap((id) => views.get(id) ?? [])
-    this.rated.clear()
+    for (const { id } of told) this.#rated.delete(id)
+    const others = [...this.#rated].flatMap((id) => views.get(id) ?? [])
+    this.#rated.clear()
     return [...told, ...others].map((node) => ({
       ...node,
-      rpcPerSecond: node.rpcPerSecond + (this.last.get(node.id) ?? 0)
+      rpcPerSecond: node.rpcPerSecond + (this.#last.get(node.id) ?? 0)
     }))
   }
 
   /** The last calls that a node got from other threads, newest first. */
   rowsOf(node: Id, most: number): RpcRow[] {
     const rows: RpcRow[] = []
-    for (const calls of [...this.kept].reverse()) {
+    for (const calls of [...this.#kept].reverse()) {
       const { nodes, methods, from, to, method, startedMs, tookMs, outcome } = calls
       const self = nodes.indexOf(node)
       for (let row = to.length - 1; self >= 0 && row >= 0 && rows.length < most; row--) {
         const peer = nodes[from[row] as number] as Id
-        if (to[row] !== self || !this.isAbroad(peer, node)) continue
+        if (to[row] !== self || !this.#isAbroad(peer, node)) continue
         const [atMs, took] = [startedMs[row] as number, tookMs[row] as number]
         const name = methods[method[row] as number] as string
         rows.push({ atMs, direction: 'in', method: name, peer, tookMs: took, ok: outcome[row] === 0 })

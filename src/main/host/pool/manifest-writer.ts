@@ -7,28 +7,28 @@ import type { Thread } from './threads'
 
 export class SessionNotes {
   /** What the next run would know of nodes in other threads than the first. */
-  private readonly noted = new Map<Id, SessionNode['state']>()
-  private readonly writer: () => HostConnection | null
+  readonly #noted = new Map<Id, SessionNode['state']>()
+  readonly #writer: () => HostConnection | null
   isPaused = false
 
   /** `writer`: the first thread, where it is there and nodes are kept. */
   constructor(writer: () => HostConnection | null) {
-    this.writer = writer
+    this.#writer = writer
   }
 
   heard({ place }: Thread, { nodes: views, removed }: HostBatch): void {
-    for (const id of removed) this.noted.delete(id)
-    const writer = this.writer()
+    for (const id of removed) this.#noted.delete(id)
+    const writer = this.#writer()
     if (place === 0 || this.isPaused || writer === null) return
     // The start of a node may still be given up.
     const nodes = views.filter(({ state }) => state !== 'starting').map(sessionNode)
-    const changed = nodes.filter(({ id, state }) => this.noted.get(id) !== state)
-    for (const { id, state } of changed) this.noted.set(id, state)
+    const changed = nodes.filter(({ id, state }) => this.#noted.get(id) !== state)
+    for (const { id, state } of changed) this.#noted.set(id, state)
     if (changed.length > 0) void writer.call('note', { nodes: changed }).catch(() => undefined)
   }
 
   clear(): void {
-    this.noted.clear()
+    this.#noted.clear()
   }
 }
 

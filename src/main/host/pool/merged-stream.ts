@@ -45,102 +45,103 @@ export interface OneStreamOptions {
 }
 
 export class OneStream {
-  private readonly options: OneStreamOptions
-  private readonly clocks = new WeakMap<Timed, EventClock>()
-  private readonly order = new CausalOrder((event) => this.clocks.get(event) ?? OURS)
-  private parts: Part[] = []
-  private events: Timed[] = []
-  private news: CopyNews[] = []
+  readonly #options: OneStreamOptions
+  readonly #clocks = new WeakMap<Timed, EventClock>()
+  readonly #order = new CausalOrder((event) => this.#clocks.get(event) ?? OURS)
+  #parts: Part[] = []
+  #events: Timed[] = []
+  #news: CopyNews[] = []
   /** Something waits that has to stand in order. */
-  private hasNews = false
+  #hasNews = false
   /** Processes that were asked what they did, and have not answered yet. */
-  private readonly late = new Set<Member>()
-  private round: Promise<void> | null = null
-  private timer: NodeJS.Timeout | undefined
-  private isClosed = false
+  readonly #late = new Set<Member>()
+  #round: Promise<void> | null = null
+  #timer: NodeJS.Timeout | undefined
+  #isClosed = false
   /** How often somebody wanted everything until then, and how many of them have it. */
-  private asked = 0
-  private answered = 0
+  #asked = 0
+  #answered = 0
   /** When the last round began, ms. */
-  private passedMs = -Infinity
+  #passedMs = -Infinity
 
   constructor(options: OneStreamOptions) {
-    this.options = options
+    this.#options = options
   }
 
   take(member: Member, part: Part): void {
     const { events } = part.batch
-    if (member.errorMs > 0) for (const event of events) this.clocks.set(event, member)
-    if (events.some(isNews) || part.news.length > 0) this.hasNews = true
-    this.parts.push(part)
-    if (this.round !== null) return
-    if (this.options.atMs() - this.passedMs >= this.gapMs) void this.begin()
-    else this.passSoon()
+    if (member.errorMs > 0) for (const event of events) this.#clocks.set(event, member)
+    if (events.some(isNews) || part.news.length > 0) this.#hasNews = true
+    this.#parts.push(part)
+    if (this.#round !== null) return
+    if (this.#options.atMs() - this.#passedMs >= this.#gapMs) void this.#begin()
+    else this.#passSoon()
   }
 
   /** Resolves when everything that happened until now has been passed on. */
   async caughtUp(): Promise<void> {
-    const mine = ++this.asked
-    while (this.answered < mine && !this.isClosed) {
-      await (this.round ?? this.begin())
+    const mine = ++this.#asked
+    while (this.#answered < mine && !this.#isClosed) {
+      await (this.#round ?? this.#begin())
       // What clocks may be wrong about is over in a moment.
-      if (this.events.length > 0 && this.answered < mine) await new Promise((resolve) => setTimeout(resolve, SETTLE_MS))
+      if (this.#events.length > 0 && this.#answered < mine)
+        await new Promise((resolve) => setTimeout(resolve, SETTLE_MS))
     }
   }
 
   close(): void {
-    this.isClosed = true
-    clearTimeout(this.timer)
+    this.#isClosed = true
+    clearTimeout(this.#timer)
   }
 
   /** Tells what there is without asking anybody, and closes. */
   end(): void {
-    if (!this.isClosed) this.passOn(Infinity)
+    if (!this.#isClosed) this.#passOn(Infinity)
     this.close()
   }
 
   /** Least time between two rounds that nobody waits for, ms. */
-  private get gapMs(): number {
-    const processes = this.options.processes()
+  get #gapMs(): number {
+    const processes = this.#options.processes()
     return processes === 0 ? 0 : Math.max(PAUSE_MS, (processes * 1000) / QUESTIONS_PER_SECOND)
   }
 
-  private begin(): Promise<void> {
-    clearTimeout(this.timer)
-    this.timer = undefined
-    this.round = this.pass().finally(() => {
-      this.round = null
-      if (this.parts.length + this.events.length + this.news.length > 0) this.passSoon()
+  #begin(): Promise<void> {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#round = this.#pass().finally(() => {
+      this.#round = null
+      if (this.#parts.length + this.#events.length + this.#news.length > 0) this.#passSoon()
     })
-    return this.round
+    return this.#round
   }
 
-  private passSoon(): void {
-    if (this.isClosed) return
-    this.timer ??= setTimeout(() => void this.begin(), Math.max(PAUSE_MS, this.gapMs))
+  #passSoon(): void {
+    if (this.#isClosed) return
+    this.#timer ??= setTimeout(() => void this.#begin(), Math.max(PAUSE_MS, this.#gapMs))
   }
 
-  private async pass(): Promise<void> {
-    const startMs = this.options.atMs()
-    const { asked } = this
-    this.passedMs = startMs
-    const upToMs = await this.sync(startMs, asked > this.answered ? startMs : startMs - RECENT_MS)
-    if (this.isClosed) return
-    this.passOn(upToMs)
-    if (!this.events.some(({ atMs }) => atMs <= startMs)) this.answered = asked
+  async #pass(): Promise<void> {
+    const startMs = this.#options.atMs()
+    const asked = this.#asked
+    this.#passedMs = startMs
+    const upToMs = await this.#sync(startMs, asked > this.#answered ? startMs : startMs - RECENT_MS)
+    if (this.#isClosed) return
+    this.#passOn(upToMs)
+    if (!this.#events.some(({ atMs }) => atMs <= startMs)) this.#answered = asked
   }
 
   /** Asks everybody who has not told everything since then to do so; resolves to the time until which all have, ms. */
-  private async sync(startMs: number, sinceMs: number): Promise<number> {
-    const asked = this.options
-      .asked(this.hasNews || this.asked > this.answered)
-      .filter((member) => !this.late.has(member))
+  async #sync(startMs: number, sinceMs: number): Promise<number> {
+    const asked = this.#options
+      .asked(this.#hasNews || this.#asked > this.#answered)
+      .filter((member) => !this.#late.has(member))
     const times = asked.map(async (member) => {
       if (member.toldMs >= sinceMs) return member.toldMs
-      if (!isThread(member)) this.late.add(member)
+      if (!isThread(member)) this.#late.add(member)
       // Whoever cannot answer has nothing more to say.
       const answer = await member.host.call('sync', {}).catch(() => null)
-      this.late.delete(member)
+      this.#late.delete(member)
       return Math.max(startMs, (answer?.atMs ?? 0) - member.errorMs)
     })
     const boundMs = asked.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
@@ -148,22 +149,22 @@ export class OneStream {
   }
 
   /** Tells what there is and happened until then. */
-  private passOn(upToMs: number): void {
-    const { parts } = this
-    this.parts = []
-    this.events.push(...parts.flatMap(({ batch }) => batch.events))
-    this.news = this.news.concat(...parts.map(({ news }) => news))
-    if (parts.length + this.events.length + this.news.length === 0) return
-    const { ripe, rest } = this.order.take(this.events, upToMs)
-    this.events = rest
+  #passOn(upToMs: number): void {
+    const parts = this.#parts
+    this.#parts = []
+    this.#events.push(...parts.flatMap(({ batch }) => batch.events))
+    this.#news = this.#news.concat(...parts.map(({ news }) => news))
+    if (parts.length + this.#events.length + this.#news.length === 0) return
+    const { ripe, rest } = this.#order.take(this.#events, upToMs)
+    this.#events = rest
     const isRipe = ({ atUs }: CopyNews): boolean => atUs <= upToMs * 1000
-    const news = this.news.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
-    this.news = this.news.filter((one) => !isRipe(one))
-    this.hasNews = rest.length + this.news.length > 0
-    this.options.tell({ ...this.merged(parts.map(({ batch }) => batch)), events: ripe }, news)
+    const news = this.#news.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
+    this.#news = this.#news.filter((one) => !isRipe(one))
+    this.#hasNews = rest.length + this.#news.length > 0
+    this.#options.tell({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, news)
   }
 
-  private merged(batches: readonly HostBatch[]): HostBatch {
+  #merged(batches: readonly HostBatch[]): HostBatch {
     const nodes = new Map<string, NodeView>()
     const removed = new Set<string>()
     for (const batch of batches) {
@@ -180,7 +181,7 @@ export class OneStream {
     const touched = batches.flatMap((one) => one.touched ?? [])
     const calls = batches.flatMap((one) => one.calls ?? [])
     return {
-      atMs: this.options.atMs(),
+      atMs: this.#options.atMs(),
       nodes: [...nodes.values()],
       removed: [...removed],
       events: [],

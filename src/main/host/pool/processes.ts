@@ -25,17 +25,17 @@ export class Processes {
   readonly byId = new Map<Id, RemoteHost>()
   /** What the nodes of the ring that the lab is attached to are shown. */
   shown: Shown | undefined
-  private readonly pool: HostPool
-  private attachment: Attachment | null = null
+  readonly #pool: HostPool
+  #attachment: Attachment | null = null
   /** Those that have not said yet who they are. */
-  private readonly coming = new Set<ProcessHost>()
+  readonly #coming = new Set<ProcessHost>()
 
   constructor(pool: HostPool) {
-    this.pool = pool
+    this.#pool = pool
   }
 
   get isEmpty(): boolean {
-    return this.byId.size + this.coming.size === 0
+    return this.byId.size + this.#coming.size === 0
   }
 
   get views(): NodeView[] {
@@ -48,12 +48,12 @@ export class Processes {
 
   /** Those of a ring of others: the index of the ring hears nothing of their keys. */
   get attached(): RemoteHost[] {
-    return [...(this.attachment?.nodes.values() ?? [])].filter(({ ref }) => this.byId.has(ref.id))
+    return [...(this.#attachment?.nodes.values() ?? [])].filter(({ ref }) => this.byId.has(ref.id))
   }
 
   /** Whether processes that the index does not hear of may have copies of any key. */
   get holdUnseenCopies(): boolean {
-    return this.attachment !== null && (this.pool.settings.replicas ?? 1) > 1
+    return this.#attachment !== null && (this.#pool.settings.replicas ?? 1) > 1
   }
 
   /** The answers of those who answer. One that ends or falls silent meanwhile does not fail the others. */
@@ -72,7 +72,9 @@ export class Processes {
 
   /** Starts a process with a node that joins the ring. */
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
-    const { pool, byId, coming } = this
+    const { byId } = this
+    const pool = this.#pool
+    const coming = this.#coming
     if (pool.isClosed) throw new LabFailure('cancelled', 'host is closed')
     const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + coming.size
     if (count >= MAX_PROCESSES)
@@ -94,7 +96,7 @@ export class Processes {
       if (pool.spread === null) await pool.beginSpread()
       for (let tried = 1; ; tried++) {
         try {
-          return await host.start(this.order(id, port))
+          return await host.start(this.#order(id, port))
         } catch (cause) {
           if (!(cause instanceof TakenId) || id !== null || port !== 0 || tried === IDS_TRIED) throw cause
         }
@@ -106,8 +108,8 @@ export class Processes {
 
   /** Starts the process of a node again. */
   async restart(node: Id): Promise<NodeView> {
-    const host = this.pool.homeOf(node) as RemoteHost
-    return host.start(this.order(node, host.view?.port ?? 0))
+    const host = this.#pool.homeOf(node) as RemoteHost
+    return host.start(this.#order(node, host.view?.port ?? 0))
   }
 
   /** Takes a node off the list, and ends what is left of its process. */
@@ -115,15 +117,15 @@ export class Processes {
     const host = this.byId.get(node) as RemoteHost
     this.byId.delete(node)
     await host.close()
-    this.pool.forget([host], [node])
+    this.#pool.forget([host], [node])
     // The first thread was told whom to join by.
-    if (this.pool.isAlone) await this.pool.introduce(await this.pool.threads.open(0))
+    if (this.#pool.isAlone) await this.#pool.introduce(await this.#pool.threads.open(0))
   }
 
   /** Observes the ring of the node at the address. */
   async attach({ address, token, tls }: HostRequest<'attach'>): Promise<HostResponse<'attach'>> {
-    if (this.attachment !== null) throw new LabFailure('conflict', `lab is attached to a ring already: ${address}`)
-    const { pool } = this
+    if (this.#attachment !== null) throw new LabFailure('conflict', `lab is attached to a ring already: ${address}`)
+    const pool = this.#pool
     const { settings: own } = pool
     const { startedAt: zeroMs, atMs } = pool.options
     const attachment = new Attachment({
@@ -137,12 +139,12 @@ export class Processes {
         pool.heard(node, batch)
       }
     })
-    this.attachment = attachment
+    this.#attachment = attachment
     this.shown = { token, tls }
     try {
       await attachment.begin(address)
     } catch (cause) {
-      this.attachment = null
+      this.#attachment = null
       this.shown = undefined
       throw cause
     }
@@ -156,26 +158,26 @@ export class Processes {
 
   /** The processes of this lab have no disk. They leave, so that the nodes of threads keep their keys for the next run. */
   async handOver(): Promise<void> {
-    if (!this.pool.threads.live().some(({ state }) => state === 'running')) return
+    if (!this.#pool.threads.live().some(({ state }) => state === 'running')) return
     const own = this.answering.filter((host) => host instanceof ProcessHost)
     await inTime(Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
   /** Ends the processes of this lab, and lets go of those of others. */
   async end(): Promise<void> {
-    await this.attachment?.close()
-    this.attachment = null
+    await this.#attachment?.close()
+    this.#attachment = null
     this.shown = undefined
-    const ending = [...this.coming, ...this.byId.values()]
+    const ending = [...this.#coming, ...this.byId.values()]
     this.byId.clear()
-    this.pool.forget(ending)
+    this.#pool.forget(ending)
     await Promise.all(ending.map((host) => host.close()))
   }
 
-  private order(id: Id | null, port: number): NodeOrder {
-    const { live } = this.pool
+  #order(id: Id | null, port: number): NodeOrder {
+    const { live } = this.#pool
     const contacts = live.filter((node) => node.state !== 'leaving' && node.id !== id).map(({ address }) => address)
-    const vouching = [...(this.attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)
+    const vouching = [...(this.#attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)
     const ring = this.shown === undefined ? undefined : { ...this.shown, nodes: vouching }
     return { id, port, contacts: contacts.slice(0, CONTACTS), ring }
   }

@@ -31,20 +31,20 @@ export class RingIndex {
   sinceMs = Infinity
   /** Whether the thread that had all keys until then is still the same. */
   firstKnows = true
-  private readonly space: IdSpace
+  readonly #space: IdSpace
   /** Lab time of the change that is being taken in, ms. */
-  private atMs: number
-  private readonly writes = new WeakMap<KeyEntry, Acknowledged[]>()
-  private readonly lostWith = new Map<Id, number>()
+  #atMs: number
+  readonly #writes = new WeakMap<KeyEntry, Acknowledged[]>()
+  readonly #lostWith = new Map<Id, number>()
   /** By process of the lab: writes that it acknowledged and has not told of. If it is killed it never will. */
-  private readonly untold = new Map<Id, Map<string, StoredRecord>>()
-  private readonly others: Others
+  readonly #untold = new Map<Id, Map<string, StoredRecord>>()
+  readonly #others: Others
 
   constructor(settings: LabSettings, atMs: number, others: Others) {
-    this.atMs = atMs
-    this.others = others
-    this.space = idSpace(settings.bits)
-    this.keys = new KeyIndex({ space: this.space, wall: () => Date.now(), atMs: () => this.atMs })
+    this.#atMs = atMs
+    this.#others = others
+    this.#space = idSpace(settings.bits)
+    this.keys = new KeyIndex({ space: this.#space, wall: () => Date.now(), atMs: () => this.#atMs })
   }
 
   /** All copies that there are have been heard of. What was lost before has been told before. */
@@ -55,12 +55,12 @@ export class RingIndex {
 
   /** What the stores of a thread told. */
   newsIn(news: Uint8Array | undefined): CopyNews[] {
-    return news === undefined ? [] : copyNewsFrom(this.space, news)
+    return news === undefined ? [] : copyNewsFrom(this.#space, news)
   }
 
   /** What the store of a process told, and what became of the process, which it cannot tell. It was heard at `nowMs`. */
   newsOfProcess({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): CopyNews[] {
-    for (const { id } of nodes) if (!this.untold.has(id)) this.untold.set(id, new Map())
+    for (const { id } of nodes) if (!this.#untold.has(id)) this.#untold.set(id, new Map())
     const news = this.newsIn(copyNews).filter(({ what }) => what !== 'gone')
     for (const one of news) {
       // However its clock errs, nothing of it comes after its end.
@@ -81,21 +81,21 @@ export class RingIndex {
   /** Takes changes in, in the order in which they happened. */
   take(news: readonly CopyNews[]): void {
     for (const one of news) {
-      this.atMs = one.atUs / 1000
-      this.enter(one)
+      this.#atMs = one.atUs / 1000
+      this.#enter(one)
     }
   }
 
   /** A node is gone without a word, with all that it held. Returns how many keys lost their newest write by that. */
   ended(node: Id, atMs: number): number {
-    this.atMs = atMs
-    return this.gone(node, 'host')
+    this.#atMs = atMs
+    return this.#gone(node, 'host')
   }
 
   /** How many keys lost their newest write when the node went last. */
   takeLost(node: Id): number {
-    const lost = this.lostWith.get(node) ?? 0
-    this.lostWith.delete(node)
+    const lost = this.#lostWith.get(node) ?? 0
+    this.#lostWith.delete(node)
     return lost
   }
 
@@ -103,7 +103,7 @@ export class RingIndex {
   counts(settings: LabSettings, live: number, atMs: number): Partial<HostBatch> & { events: Timed[] } {
     const { keys } = this
     if (this.sinceMs === Infinity) return { events: [] }
-    this.atMs = atMs
+    this.#atMs = atMs
     keys.sweep()
     keys.copies.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
     const events = keys.losses.takeNews().map((news): Timed => ({ ...news, atMs }))
@@ -111,58 +111,58 @@ export class RingIndex {
     return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
   }
 
-  private enter(news: CopyNews): void {
+  #enter(news: CopyNews): void {
     const { what, node, key, cause, record, version } = news
     const { keys } = this
-    if (what === 'written' && record !== null) this.written(node, record)
-    else if (what === 'dropped') keys.wentAbroad(node, key, this.others.isOurs(news.to) ? '' : news.to)
-    else if (what === 'gone') this.lostWith.set(node, this.gone(node, cause))
-    else if (what === 'hidden') keys.hide(node, this.others.hasUnseenCopies() ? [] : this.heldBy(node))
-    else if (what === 'shown') keys.show(node, this.heldBy(node))
+    if (what === 'written' && record !== null) this.#written(node, record)
+    else if (what === 'dropped') keys.wentAbroad(node, key, this.#others.isOurs(news.to) ? '' : news.to)
+    else if (what === 'gone') this.#lostWith.set(node, this.#gone(node, cause))
+    else if (what === 'hidden') keys.hide(node, this.#others.hasUnseenCopies() ? [] : this.#heldBy(node))
+    else if (what === 'shown') keys.show(node, this.#heldBy(node))
     else if (what === 'asked') keys.asked(key)
-    else if (what === 'answered') this.answered(news)
-    else if (what === 'read') this.read(key, version, news.sinceUs)
-    else if (what === 'lost' && record !== null) this.lost(news, record)
+    else if (what === 'answered') this.#answered(news)
+    else if (what === 'read') this.#read(key, version, news.sinceUs)
+    else if (what === 'lost' && record !== null) this.#lost(news, record)
   }
 
-  private written(node: Id, record: StoredRecord): void {
+  #written(node: Id, record: StoredRecord): void {
     this.keys.written(node, record)
-    const untold = this.untold.get(node)
+    const untold = this.#untold.get(node)
     const write = untold?.get(record.key)
     if (write !== undefined && holds(record, write)) untold?.delete(record.key)
   }
 
-  private gone(node: Id, cause: LossCause): number {
-    for (const write of this.untold.get(node)?.values() ?? []) {
+  #gone(node: Id, cause: LossCause): number {
+    for (const write of this.#untold.get(node)?.values() ?? []) {
       const entry = this.keys.find(write.key)
       if (entry === undefined || !holds(entry.record, write)) this.keys.written(node, write)
     }
-    this.untold.delete(node)
-    return this.keys.nodeGone(node, this.heldBy(node), cause, this.others.hasUnseenCopies)
+    this.#untold.delete(node)
+    return this.keys.nodeGone(node, this.#heldBy(node), cause, this.#others.hasUnseenCopies)
   }
 
-  private lost({ node, cause, sinceUs }: CopyNews, write: StoredRecord): void {
+  #lost({ node, cause, sinceUs }: CopyNews, write: StoredRecord): void {
     const { key, keyId, expiresAtMs } = write
     this.keys.losses.enter({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
   }
 
-  private answered({ key, record, atUs }: CopyNews): void {
+  #answered({ key, record, atUs }: CopyNews): void {
     this.keys.answered(key, record)
     const entry = this.keys.find(key)
     if (record === null) return
-    if (entry === undefined || !holds(entry.record, record)) this.untold.get(record.version.writer)?.set(key, record)
+    if (entry === undefined || !holds(entry.record, record)) this.#untold.get(record.version.writer)?.set(key, record)
     if (entry === undefined) return
-    const writes = this.writes.get(entry) ?? []
+    const writes = this.#writes.get(entry) ?? []
     writes.push({ version: record.version, atUs })
     if (writes.length > REMEMBERED) writes.shift()
-    this.writes.set(entry, writes)
+    this.#writes.set(entry, writes)
   }
 
   /** A read that began at `sinceUs` found this version, or nothing. */
-  private read(key: string, version: Version | null, sinceUs: number): void {
+  #read(key: string, version: Version | null, sinceUs: number): void {
     const entry = this.keys.find(key)
     if (entry === undefined) return
-    const before = (this.writes.get(entry) ?? []).filter(({ atUs }) => atUs <= sinceUs)
+    const before = (this.#writes.get(entry) ?? []).filter(({ atUs }) => atUs <= sinceUs)
     const newest = before.reduce<Version | undefined>(
       (found, one) => (found === undefined || compareVersions(one.version, found) > 0 ? one.version : found),
       undefined
@@ -170,7 +170,7 @@ export class RingIndex {
     this.keys.copies.read({ record: version === null ? null : { ...entry.record, version } }, entry, newest)
   }
 
-  private heldBy(node: Id): StoredRecord[] {
+  #heldBy(node: Id): StoredRecord[] {
     const held: StoredRecord[] = []
     for (const { holders, copies } of this.keys.all()) {
       const at = holders.indexOf(node)

@@ -57,7 +57,7 @@ interface Split {
 
 /** Tasks under way, by name. */
 export class SplitTasks {
-  private readonly running = new Map<string, Split>()
+  readonly #running = new Map<string, Split>()
 
   /** Runs a task in these hosts; resolves to how it ended. `last`: the largest number in use behind a prefix. */
   async run(
@@ -68,7 +68,7 @@ export class SplitTasks {
     const { task, title, source } = request
     const total = source.kind === 'entries' ? source.entries.length : source.count
     const split: Split = { total, members, parts: new Map(), isBegun: false, isCancelled: false }
-    this.running.set(task, split)
+    this.#running.set(task, split)
     try {
       const after = source.kind === 'generate' ? await last(source.prefix) : 0
       if (split.isCancelled) return { task, title, done: 0, total, state: 'cancelled', startedAtMs: 0 }
@@ -81,13 +81,13 @@ export class SplitTasks {
       )
       return wholeOf(ended, total)
     } finally {
-      this.running.delete(task)
+      this.#running.delete(task)
     }
   }
 
   /** Whether the task is under way here; it ends then. */
   async cancel(task: string): Promise<boolean> {
-    const split = this.running.get(task)
+    const split = this.#running.get(task)
     if (split === undefined) return false
     split.isCancelled = true
     // A part that has ended needs no end.
@@ -97,20 +97,20 @@ export class SplitTasks {
 
   /** A host's batch, with whole tasks in the place of their parts. */
   heard(member: Member, batch: HostBatch): HostBatch {
-    if (this.running.size === 0 || batch.tasks.length === 0) return batch
-    return { ...batch, tasks: batch.tasks.map((view) => this.enter(member, view)) }
+    if (this.#running.size === 0 || batch.tasks.length === 0) return batch
+    return { ...batch, tasks: batch.tasks.map((view) => this.#enter(member, view)) }
   }
 
   /** A host is gone: what it had to do of each task is not done. */
   ended(member: Member, reason: string): TaskView[] {
-    return [...this.running.values()].flatMap(({ parts }) => {
+    return [...this.#running.values()].flatMap(({ parts }) => {
       const view = parts.get(member)
-      return view?.state === 'running' ? [this.enter(member, { ...view, state: 'failed', reason })] : []
+      return view?.state === 'running' ? [this.#enter(member, { ...view, state: 'failed', reason })] : []
     })
   }
 
-  private enter(member: Member, view: TaskView): TaskView {
-    const split = this.running.get(view.task)
+  #enter(member: Member, view: TaskView): TaskView {
+    const split = this.#running.get(view.task)
     if (split === undefined) return view
     split.parts.set(member, view)
     const whole = wholeOf([...split.parts.values()], split.total)

@@ -42,14 +42,14 @@ export class Threads {
   readonly all: Thread[] = []
   /** The newest view of each node. */
   readonly views = new Map<Id, NodeView>()
-  private readonly homes = new Map<Id, Thread>()
+  readonly #homes = new Map<Id, Thread>()
   /** Addresses of all nodes that there ever were. */
   readonly addresses = new Set<string>()
-  private readonly pool: HostPool
-  private readonly opening = new Map<number, Promise<Thread>>()
+  readonly #pool: HostPool
+  readonly #opening = new Map<number, Promise<Thread>>()
 
   constructor(pool: HostPool) {
-    this.pool = pool
+    this.#pool = pool
   }
 
   get up(): Thread[] {
@@ -60,17 +60,17 @@ export class Threads {
   async open(place: number): Promise<Thread> {
     const thread = this.all[place]
     if (thread?.isUp === true) return thread
-    let opening = this.opening.get(place)
+    let opening = this.#opening.get(place)
     if (opening === undefined) {
-      opening = this.start(place).finally(() => this.opening.delete(place))
-      this.opening.set(place, opening)
+      opening = this.#start(place).finally(() => this.#opening.delete(place))
+      this.#opening.set(place, opening)
     }
     return opening
   }
 
   /** Starts more of them where `count` nodes to come ask for that. */
   async growFor(count: number): Promise<void> {
-    const { settings, spread, options } = this.pool
+    const { settings, spread, options } = this.#pool
     const threads = options.threadsFor(this.live().length + count, settings)
     if (threads <= 1 && spread === null) return
     await Promise.all(Array.from({ length: threads }, (_, place) => this.open(place)))
@@ -78,7 +78,7 @@ export class Threads {
 
   /** Connects a new thread at a place, which is not up yet. */
   connect(place: number): Thread {
-    const { pool } = this
+    const pool = this.#pool
     const { settings, inMemory } = pool
     const host = pool.options.connect({ settings, isExtra: place > 0, inMemory })
     const prefix = place === 0 ? '' : `${place}.`
@@ -94,8 +94,8 @@ export class Threads {
     return thread
   }
 
-  private async start(place: number): Promise<Thread> {
-    const { pool } = this
+  async #start(place: number): Promise<Thread> {
+    const pool = this.#pool
     if (pool.spread === null) await pool.beginSpread()
     const { settings } = pool
     const thread = this.connect(place)
@@ -117,29 +117,29 @@ export class Threads {
 
   /** Resolves when none is about to start. */
   async settled(): Promise<void> {
-    await Promise.allSettled(this.opening.values())
+    await Promise.allSettled(this.#opening.values())
   }
 
   /** Takes in where nodes are, and who is gone. */
   heard(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
     for (const id of removed) {
-      if (this.homes.get(id) !== thread) continue
+      if (this.#homes.get(id) !== thread) continue
       this.views.delete(id)
-      this.homes.delete(id)
+      this.#homes.delete(id)
     }
     for (const view of nodes) {
       this.views.set(view.id, view)
-      this.homes.set(view.id, thread)
+      this.#homes.set(view.id, thread)
       this.addresses.add(view.address)
     }
   }
 
   homeOf(node: Id): Thread | undefined {
-    return this.homes.get(node)
+    return this.#homes.get(node)
   }
 
   at(thread: Thread): NodeView[] {
-    return [...this.views.values()].filter(({ id }) => this.homes.get(id) === thread)
+    return [...this.views.values()].filter(({ id }) => this.#homes.get(id) === thread)
   }
 
   live(): NodeView[] {
@@ -149,7 +149,7 @@ export class Threads {
   /** Threads in which a request can begin; the first one says why when there is none. */
   serving(): Thread[] {
     const found = new Set(
-      [...this.views.values()].flatMap(({ id, state }) => (state === 'running' ? [this.homes.get(id)] : []))
+      [...this.views.values()].flatMap(({ id, state }) => (state === 'running' ? [this.#homes.get(id)] : []))
     )
     const serving = this.up.filter((thread) => found.has(thread))
     return serving.length > 0 ? serving : this.up.slice(0, 1)
@@ -162,7 +162,7 @@ export class Threads {
 
   clear(): void {
     this.views.clear()
-    this.homes.clear()
+    this.#homes.clear()
     this.addresses.clear()
   }
 }

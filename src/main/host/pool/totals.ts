@@ -9,49 +9,50 @@ const NOTHING: Counts = { keys: 0, density: [], losses: {} }
 
 export class Totals {
   /** By whoever counts: all nodes of the lab are one part of the ring, and each process of others is another. */
-  private readonly parts = new Map<object, Counts>()
-  private copies: CopiesView | undefined
+  readonly #parts = new Map<object, Counts>()
+  #copies: CopiesView | undefined
   /** Where keys have copies: how many keys the nodes own, each of its own. Hosts count those that they hold for others too. */
-  private owned: number | null = null
-  private hasOtherKeys = false
-  private hasOtherCopies = false
+  #owned: number | null = null
+  #hasOtherKeys = false
+  #hasOtherCopies = false
 
   /** Takes in what a part of the ring counted, as far as it says. */
   take(part: object, told: Told): void {
-    const before = this.parts.get(part) ?? NOTHING
+    const before = this.#parts.get(part) ?? NOTHING
     const { keys = before.keys, density = before.density, losses = before.losses, copies } = told
-    if (before === NOTHING || copies !== undefined) this.hasOtherCopies = true
-    if (told.keys !== undefined || told.density !== undefined) this.hasOtherKeys = true
-    this.copies = copies ?? this.copies
-    this.parts.set(part, { keys, density, losses })
+    if (before === NOTHING || copies !== undefined) this.#hasOtherCopies = true
+    if (told.keys !== undefined || told.density !== undefined) this.#hasOtherKeys = true
+    this.#copies = copies ?? this.#copies
+    this.#parts.set(part, { keys, density, losses })
   }
 
   /** A part is gone, with its counts. */
   forget(part: object): void {
-    if (this.parts.delete(part)) this.hasOtherKeys = this.hasOtherCopies = true
+    if (this.#parts.delete(part)) this.#hasOtherKeys = this.#hasOtherCopies = true
   }
 
   /** The losses of the ring, and those counts that are others than the last time; `nodes` are all of it. */
   news(nodes: readonly NodeView[]): Told {
-    const owned = this.parts.size > 1 ? ownedBy(nodes) : null
-    const news: Told = { losses: this.losses() }
-    if (this.hasOtherKeys || owned !== this.owned) Object.assign(news, this.keys(owned))
-    if (this.hasOtherCopies) news.copies = this.copiesTold()
-    this.owned = owned
-    this.hasOtherKeys = this.hasOtherCopies = false
+    const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
+    const news: Told = { losses: this.#losses() }
+    if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(news, this.#keys(owned))
+    if (this.#hasOtherCopies) news.copies = this.#copiesTold()
+    this.#owned = owned
+    this.#hasOtherKeys = this.#hasOtherCopies = false
     return news
   }
 
   /** Which copies a key has in other parts is known to none: of several, nothing is said of how many it should have. */
-  private copiesTold(): CopiesView | undefined {
-    const { copies, parts } = this
+  #copiesTold(): CopiesView | undefined {
+    const copies = this.#copies
+    const parts = this.#parts
     return copies === undefined || parts.size === 1 ? copies : { ...copies, wanted: 1, short: 0 }
   }
 
-  private keys(owned: number | null): Pick<Told, 'keys' | 'density'> {
+  #keys(owned: number | null): Pick<Told, 'keys' | 'density'> {
     const density = Array.from({ length: DENSITY_BINS }, () => 0)
     let sum = 0
-    for (const { keys, density: own } of this.parts.values()) {
+    for (const { keys, density: own } of this.#parts.values()) {
       sum += keys
       own.forEach((count, bin) => {
         const before = density[bin] as number
@@ -62,9 +63,9 @@ export class Totals {
     return { keys: owned ?? sum, density }
   }
 
-  private losses(): LossCounts {
+  #losses(): LossCounts {
     const sum: LossCounts = {}
-    for (const { losses } of this.parts.values())
+    for (const { losses } of this.#parts.values())
       for (const [cause, count] of Object.entries(losses) as [LossCause, number][])
         sum[cause] = (sum[cause] ?? 0) + count
     return sum

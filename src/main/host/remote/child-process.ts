@@ -39,8 +39,8 @@ export class NodeChild {
   readonly running: Promise<void>
   /** Resolves to how the process ended: `exit code 1`, `SIGKILL`. */
   readonly ended: Promise<string>
-  private readonly child: ChildProcess
-  private readonly lines: string[] = []
+  readonly #child: ChildProcess
+  readonly #lines: string[] = []
 
   /**
    * `secret`: what tokens of the node's observers are made with; one of its own when it is left out. `ring`: how it becomes a
@@ -53,26 +53,26 @@ export class NodeChild {
     ring?: RingToEnter
   ) {
     this.token = mintToken(secret, 'admin')
-    this.child = spawn(program.command, [...program.args, 'node', '--json', '--observers', '-', ...args], {
+    this.#child = spawn(program.command, [...program.args, 'node', '--json', '--observers', '-', ...args], {
       env: { ...process.env, ...program.env },
       stdio: ['pipe', 'pipe', 'pipe'],
       windowsHide: true
     })
-    const { stdin, stdout, stderr, pid = 0 } = this.child
+    const { stdin, stdout, stderr, pid = 0 } = this.#child
     guard(pid)
     // It reads the secret here, and sees by the end of this pipe that its parent is gone.
     stdin?.on('error', () => undefined)
     stdin?.write(`${ring === undefined ? secret : JSON.stringify({ secret, ring })}\n`)
-    eachLine(stderr, (line) => this.keep(line))
+    eachLine(stderr, (line) => this.#keep(line))
     this.ended = new Promise((resolve) => {
-      this.child.on('error', (cause) => {
-        this.keep(cause.message)
+      this.#child.on('error', (cause) => {
+        this.#keep(cause.message)
         resolve('it cannot be started')
       })
       // Its last words have been read then.
-      this.child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`))
+      this.#child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`))
     })
-    this.child.on('exit', () => release(pid))
+    this.#child.on('exit', () => release(pid))
     const told = (event: string): Promise<Listening> =>
       new Promise((resolve, reject) => {
         eachLine(stdout, (line) => {
@@ -88,34 +88,34 @@ export class NodeChild {
   }
 
   get pid(): number {
-    return this.child.pid ?? 0
+    return this.#child.pid ?? 0
   }
 
   /** Why it ended, with the last that it said. */
   why(how: string): string {
-    const last = this.lines.length === 0 ? '' : `: ${this.lines.join(' / ')}`
+    const last = this.#lines.length === 0 ? '' : `: ${this.#lines.join(' / ')}`
     return `process ended: ${how}${last}`
   }
 
   kill(): void {
-    this.child.kill('SIGKILL')
+    this.#child.kill('SIGKILL')
   }
 
   /** Stops the process as it stands (SIGSTOP). Throws LabFailure where the system has no such thing. */
   suspend(): void {
     if (process.platform === 'win32')
       throw new LabFailure('conflict', `process cannot be stopped on Windows: ${this.pid}`)
-    this.child.kill('SIGSTOP')
+    this.#child.kill('SIGSTOP')
   }
 
   /** Lets it go on (SIGCONT). */
   resume(): void {
-    this.child.kill('SIGCONT')
+    this.#child.kill('SIGCONT')
   }
 
-  private keep(line: string): void {
-    this.lines.push(line.slice(0, MAX_LINE_CHARS))
-    if (this.lines.length > LAST_LINES) this.lines.shift()
+  #keep(line: string): void {
+    this.#lines.push(line.slice(0, MAX_LINE_CHARS))
+    if (this.#lines.length > LAST_LINES) this.#lines.shift()
   }
 }
 

@@ -32,34 +32,34 @@ export interface Seat {
 export class Enrollment {
   /** Addresses of those of the ring that may be asked. */
   nodes: readonly string[]
-  private readonly shown: Credentials
-  private readonly isSecure: boolean
-  private terms: Promise<{ host?: string; token: string | null }> | null = null
+  readonly #shown: Credentials
+  readonly #isSecure: boolean
+  #terms: Promise<{ host?: string; token: string | null }> | null = null
 
   constructor(nodes: readonly string[], { token, tls }: Shown) {
     this.nodes = nodes
-    this.isSecure = tls !== undefined
-    this.shown = Credentials.showing(token, tls === undefined ? null : new RingTls(tls))
+    this.#isSecure = tls !== undefined
+    this.#shown = Credentials.showing(token, tls === undefined ? null : new RingTls(tls))
   }
 
   /** What the next node of ours needs. Rejects with LabFailure where nobody vouches for it. */
   async seat(): Promise<Seat> {
-    this.terms ??= this.learn().catch((cause: unknown) => {
-      this.terms = null
+    this.#terms ??= this.#learn().catch((cause: unknown) => {
+      this.#terms = null
       throw cause
     })
-    const { host, token } = await this.terms
+    const { host, token } = await this.#terms
     const place = host === undefined ? {} : { host }
     if (token === null) return place
     // A certificate is of one node alone.
-    const certify = this.isSecure ? (address: string): Promise<RingTls> => this.certified(address) : null
+    const certify = this.#isSecure ? (address: string): Promise<RingTls> => this.#certified(address) : null
     return { ...place, credentials: Credentials.enrolled(token, certify) }
   }
 
   /** The token of the ring's nodes, null where it asks for nothing, and where the ring can reach us. */
-  private async learn(): Promise<{ host?: string; token: string | null }> {
+  async #learn(): Promise<{ host?: string; token: string | null }> {
     const far = this.nodes.find((address) => !isLoopback(address))
-    const token = (await this.isAsked()) ? (await this.ask({})).token : null
+    const token = (await this.#isAsked()) ? (await this.#ask({})).token : null
     if (far === undefined) return { token }
     if (token === null)
       throw new LabFailure(
@@ -70,8 +70,8 @@ export class Enrollment {
   }
 
   /** Whether nodes of the ring are asked for anything. */
-  private async isAsked(): Promise<boolean> {
-    if (this.isSecure) return true
+  async #isAsked(): Promise<boolean> {
+    if (this.#isSecure) return true
     const [first] = this.nodes
     if (first === undefined) return false
     const stranger = new RingClient(first, { timeoutMs: ANSWER_MS })
@@ -86,14 +86,14 @@ export class Enrollment {
   }
 
   /** The certificate of our node at the address, made anew while it is in use. */
-  private async certified(address: string): Promise<RingTls> {
-    const tls = new RingTls(await this.certificate(address))
+  async #certified(address: string): Promise<RingTls> {
+    const tls = new RingTls(await this.#certificate(address))
     const inUse = new WeakRef(tls)
     const timer = setInterval(() => {
       const used = inUse.deref()
       if (used === undefined) return clearInterval(timer)
       // What was good goes on until somebody vouches again.
-      this.certificate(address).then(
+      this.#certificate(address).then(
         (material) => used.renew(material),
         () => undefined
       )
@@ -102,18 +102,18 @@ export class Enrollment {
     return tls
   }
 
-  private async certificate(address: string): Promise<TlsMaterial> {
+  async #certificate(address: string): Promise<TlsMaterial> {
     const { publicKey, privateKey: key } = await newKeys()
-    const { tls } = await this.ask({ certify: { address, publicKey } })
+    const { tls } = await this.#ask({ certify: { address, publicKey } })
     if (tls === undefined) throw new LabFailure('conflict', 'ring speaks TLS and made no certificate')
     return { ...tls, key, revoked: new Set(tls.revoked) }
   }
 
   /** Asks one node after the other until one vouches. */
-  private async ask(request: ProcessOps['enroll']['request']): Promise<Enrolled> {
+  async #ask(request: ProcessOps['enroll']['request']): Promise<Enrolled> {
     let why = 'nobody is there'
     for (const address of this.nodes) {
-      const client = new ObserverClient(address, this.shown)
+      const client = new ObserverClient(address, this.#shown)
       try {
         const { code, message, value } = await client.ask('enroll', JSON.stringify(request), ANSWER_MS)
         if (code === '') return JSON.parse(value) as Enrolled

@@ -48,19 +48,19 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   /** It is of this machine, whose clock is ours. */
   readonly clock = null
   view: NodeView | null = null
-  private child: NodeChild | null = null
+  #child: NodeChild | null = null
 
   /** Starts the process; resolves when its node serves. Rejects with LabFailure and the last that the process said. */
   async start(order: NodeOrder): Promise<NodeView> {
     if (this.isClosed) throw new LabFailure('cancelled', 'lab was reset')
-    if (this.child !== null) throw new LabFailure('conflict', `node is starting: ${order.id}`)
+    if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${order.id}`)
     const { options } = this
     const child = new NodeChild(options.program, argsOf(order, options.known().settings), undefined, order.ring)
-    this.child = child
+    this.#child = child
     const isFirst = this.view === null
     const self = await soon(child, (id) => isFirst && options.isTaken(id)).catch((cause: unknown) => {
       child.kill()
-      this.child = null
+      this.#child = null
       throw cause
     })
     this.view = { ...(this.view ?? newRow(self, options.atMs())), process: { pid: child.pid } }
@@ -70,21 +70,21 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
       address: self.address,
       credentials: Credentials.showing(child.token, order.ring?.tls && new RingTls(order.ring.tls)),
       zeroMs: options.zeroMs,
-      batch: (batch, missed) => this.heardOf(child, batch, missed),
+      batch: (batch, missed) => this.#heardOf(child, batch, missed),
       silence: (isSilent) => this.silence(isSilent)
     })
     this.line = line
     const over = child.ended.then((how) => {
-      this.ended(child, how)
+      this.#ended(child, how)
       throw new LabFailure('unavailable', child.why(how))
     })
     over.catch(() => undefined)
-    await Promise.race([over, this.join(child, line)])
-    return this.seen()
+    await Promise.race([over, this.#join(child, line)])
+    return this.#seen()
   }
 
   /** Each thing is looked up when it is told: it may have changed while the process started. */
-  private async join(child: NodeChild, line: RemoteNode): Promise<void> {
+  async #join(child: NodeChild, line: RemoteNode): Promise<void> {
     const { known } = this.options
     await line.ready()
     await line.ask('feed', { threads: 2 })
@@ -100,85 +100,85 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
 
   /** SIGKILL. Resolves when the process is gone; the index of the ring knows what was lost. */
   async crash(): Promise<HostResponse<'crash'>> {
-    const child = this.up()
+    const child = this.#up()
     child.kill()
     await child.ended
-    return { node: this.seen(), keysLost: 0 }
+    return { node: this.#seen(), keysLost: 0 }
   }
 
   /** SIGSTOP. */
   async suspend(): Promise<NodeView> {
-    this.up().suspend()
+    this.#up().suspend()
     this.isSilent = true
     this.enter('hung')
-    return this.seen()
+    return this.#seen()
   }
 
   /** SIGCONT. Resolves when it answers again. */
   async resume(): Promise<NodeView> {
-    this.up().resume()
+    this.#up().resume()
     await this.ask('sync', {})
     this.silence(false)
-    return this.seen()
+    return this.#seen()
   }
 
   /** The process ends when its keys are in other hands; it stays when nobody takes them. */
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
-    const child = this.up()
-    const { id } = this.seen()
+    const child = this.#up()
+    const { id } = this.#seen()
     const answer = await this.ask('leave', { node: id, abandonKeys })
     if (answer.unfinished === undefined) await child.ended
-    return { ...answer, node: this.seen() }
+    return { ...answer, node: this.#seen() }
   }
 
   /** Leaves, or goes on leaving: Ctrl+C in a terminal reaches the process too. */
   async handOver(): Promise<void> {
-    const { ended } = this.up()
+    const { ended } = this.#up()
     await this.leave(false).catch(() => ended)
   }
 
   /** Rejects with LabFailure where the process does not answer. */
   ask<O extends keyof ProcessOps>(op: O, request: ProcessOps[O]['request']): Promise<ProcessOps[O]['response']> {
-    if (this.line === null) return Promise.reject(this.notUp())
+    if (this.line === null) return Promise.reject(this.#notUp())
     return this.line.ask(op, request)
   }
 
   /** Ends the process at once, and tells nobody. */
   override async close(): Promise<void> {
     void super.close()
-    this.child?.kill()
-    await this.child?.ended
+    this.#child?.kill()
+    await this.#child?.ended
   }
 
-  private seen(): NodeView {
+  #seen(): NodeView {
     if (this.view === null) throw new LabFailure('internal', 'process has not said who it is')
     return this.view
   }
 
-  private up(): NodeChild {
-    if (this.child === null || this.line === null) throw this.notUp()
-    return this.child
+  #up(): NodeChild {
+    if (this.#child === null || this.line === null) throw this.#notUp()
+    return this.#child
   }
 
-  private notUp(): LabFailure {
+  #notUp(): LabFailure {
     return new LabFailure('conflict', `node is ${this.view?.state ?? 'starting'}: ${this.view?.id ?? ''}`)
   }
 
-  private heardOf({ pid }: NodeChild, batch: HostBatch, missed: number): void {
+  #heardOf({ pid }: NodeChild, batch: HostBatch, missed: number): void {
     if (!this.isSilent) return this.heard(batch, missed, { process: { pid } })
     // What it says while it is being stopped was true before.
-    const { state, sinceMs } = this.seen()
+    const { state, sinceMs } = this.#seen()
     const events = batch.events.filter(({ type }) => type !== 'node-state')
     this.heard({ ...batch, events }, missed, { state, sinceMs, process: { pid } })
   }
 
   /** The process is gone, whoever ended it. */
-  private ended(child: NodeChild, how: string): void {
+  #ended(child: NodeChild, how: string): void {
     this.line?.close()
     this.line = null
-    this.child = null
+    this.#child = null
     this.isSilent = false
-    const { state } = this.seen()
+    const { state } = this.#seen()
     if (how === 'exit code 0') this.enter('left')
     else this.enter(state === 'starting' || state === 'joining' ? 'failed' : 'crashed', child.why(how))
   }

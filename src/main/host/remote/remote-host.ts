@@ -37,7 +37,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   /** The state that the node itself told last. */
   protected toldState: NodeState = 'running'
   /** What happens to the process itself; all else is asked of its node. */
-  private readonly own: Handlers = {
+  readonly #own: Handlers = {
     crash: () => this.crash(),
     crashMany: () => this.crash(),
     hang: async () => ({ node: await this.suspend() }),
@@ -71,7 +71,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
 
   /** Rejects with LabFailure, also where it does not answer. */
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
-    const own = this.own[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
+    const own = this.#own[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
     return own?.(request) ?? (this.ask(op as keyof ProcessOps, request as never) as Promise<never>)
   }
 

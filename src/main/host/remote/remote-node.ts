@@ -47,46 +47,47 @@ export interface RemoteNodeOptions {
 }
 
 export class RemoteNode {
-  private readonly options: RemoteNodeOptions
-  private readonly client: ObserverClient
-  private run = ''
-  private heard = 0
-  private pauseMs = FIRST_PAUSE_MS
-  private shiftMs = 0
-  private pieces: Buffer[] = []
+  readonly #options: RemoteNodeOptions
+  readonly #client: ObserverClient
+  #run = ''
+  #heard = 0
+  #pauseMs = FIRST_PAUSE_MS
+  #shiftMs = 0
+  #pieces: Buffer[] = []
   /** How far the clock there is ahead; null before it has been asked. */
   clock: ClockOffset | null = null
-  private correctionMs = 0
-  private clockTimer: NodeJS.Timeout | undefined
-  private stop: () => void = () => undefined
-  private timer: NodeJS.Timeout | undefined
-  private silenceTimer: NodeJS.Timeout | undefined
-  private isSilent = false
-  private isClosed = false
-  private waiting: { number: number; done: () => void }[] = []
-  private readonly firstHeard: Promise<void>
-  private tellFirst: { heard: () => void; failed: (cause: Error) => void } = { heard: () => {}, failed: () => {} }
+  #correctionMs = 0
+  #clockTimer: NodeJS.Timeout | undefined
+  #stop: () => void = () => undefined
+  #timer: NodeJS.Timeout | undefined
+  #silenceTimer: NodeJS.Timeout | undefined
+  #isSilent = false
+  #isClosed = false
+  #waiting: { number: number; done: () => void }[] = []
+  readonly #firstHeard: Promise<void>
+  #tellFirst: { heard: () => void; failed: (cause: Error) => void } = { heard: () => {}, failed: () => {} }
 
   constructor(options: RemoteNodeOptions) {
-    this.options = options
-    this.client = new ObserverClient(options.address, options.credentials)
-    this.firstHeard = new Promise((heard, failed) => (this.tellFirst = { heard, failed }))
-    this.firstHeard.catch(() => undefined)
+    this.#options = options
+    this.#client = new ObserverClient(options.address, options.credentials)
+    this.#firstHeard = new Promise((heard, failed) => (this.#tellFirst = { heard, failed }))
+    this.#firstHeard.catch(() => undefined)
     // Whoever refuses says so when it is listened to.
-    void this.compareClocks()
+    void this.#compareClocks()
       .catch(() => undefined)
-      .finally(() => this.listen())
+      .finally(() => this.#listen())
   }
 
   /** How far times of there may be off from ours after their correction, ms. */
   get errorMs(): number {
-    const { clock, correctionMs } = this
+    const { clock } = this
+    const correctionMs = this.#correctionMs
     return clock === null ? 0 : clock.withinMs + Math.abs(clock.aheadMs - correctionMs) + DRIFT_MS
   }
 
   /** Resolves when the first batch has come; rejects when the process refuses us. */
   ready(): Promise<void> {
-    return this.firstHeard
+    return this.#firstHeard
   }
 
   /**
@@ -97,28 +98,28 @@ export class RemoteNode {
     command: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {
-    const asked = this.wholeAnswerOf(command, writeShifted(request, this.shiftMs))
+    const asked = this.#wholeAnswerOf(command, writeShifted(request, this.#shiftMs))
     do {
       const text = await inTime(asked, SILENT_MS)
-      if (text !== undefined) return readShifted(text, this.shiftMs) as ProcessOps[O]['response']
-    } while (!this.isSilent)
-    throw new LabFailure('unavailable', `process is silent: ${this.options.address}`)
+      if (text !== undefined) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
+    } while (!this.#isSilent)
+    throw new LabFailure('unavailable', `process is silent: ${this.#options.address}`)
   }
 
-  private async wholeAnswerOf(command: string, request: string): Promise<string> {
-    const answer = await this.answerOf(command, request)
+  async #wholeAnswerOf(command: string, request: string): Promise<string> {
+    const answer = await this.#answerOf(command, request)
     const values = [answer.value]
     for (let { rest } = answer; rest !== '';) {
-      const more = await this.answerOf('rest', JSON.stringify({ rest }))
+      const more = await this.#answerOf('rest', JSON.stringify({ rest }))
       values.push(more.value)
       rest = more.rest
     }
-    await this.heardUpTo(answer.number)
+    await this.#heardUpTo(answer.number)
     return values.join('')
   }
 
-  private async answerOf(command: string, request: string): Promise<Answer__Output> {
-    const answer = await this.client.ask(command, request, Infinity).catch((cause: unknown) => {
+  async #answerOf(command: string, request: string): Promise<Answer__Output> {
+    const answer = await this.#client.ask(command, request, Infinity).catch((cause: unknown) => {
       const { code, message } = failureOf(cause)
       throw new LabFailure(code, message)
     })
@@ -127,93 +128,93 @@ export class RemoteNode {
   }
 
   close(): void {
-    this.isClosed = true
-    clearTimeout(this.timer)
-    clearTimeout(this.clockTimer)
-    clearTimeout(this.silenceTimer)
-    this.stop()
-    this.client.close()
-    this.tellFirst.failed(new LabFailure('cancelled', `line is closed: ${this.options.address}`))
-    this.letGo(Infinity)
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+    clearTimeout(this.#clockTimer)
+    clearTimeout(this.#silenceTimer)
+    this.#stop()
+    this.#client.close()
+    this.#tellFirst.failed(new LabFailure('cancelled', `line is closed: ${this.#options.address}`))
+    this.#letGo(Infinity)
   }
 
-  private async compareClocks(): Promise<void> {
+  async #compareClocks(): Promise<void> {
     const samples: Sample[] = []
     for (let i = 0; i < CLOCK_QUESTIONS; i++) {
       const sentMs = wallNow()
-      const { wallMs } = await this.client.ask('use', '{}', CLOCK_ANSWER_MS)
+      const { wallMs } = await this.#client.ask('use', '{}', CLOCK_ANSWER_MS)
       const gotMs = wallNow()
       samples.push({ sentMs, theirMs: wallMs, gotMs })
       if (gotMs - sentMs <= QUICK_MS) break
     }
     this.clock = offsetOf(samples)
-    this.correctionMs = correctionOf(this.clock, this.correctionMs)
-    if (this.isClosed) return
-    this.clockTimer = setTimeout(() => void this.compareClocks().catch(() => undefined), CLOCK_EVERY_MS)
-    this.clockTimer.unref()
+    this.#correctionMs = correctionOf(this.clock, this.#correctionMs)
+    if (this.#isClosed) return
+    this.#clockTimer = setTimeout(() => void this.#compareClocks().catch(() => undefined), CLOCK_EVERY_MS)
+    this.#clockTimer.unref()
   }
 
-  private listen(): void {
-    if (this.isClosed) return
-    this.stop = this.client.observe(this.run, this.heard, {
-      told: (told) => this.take(told),
-      over: (why) => this.cut(why)
+  #listen(): void {
+    if (this.#isClosed) return
+    this.#stop = this.#client.observe(this.#run, this.#heard, {
+      told: (told) => this.#take(told),
+      over: (why) => this.#cut(why)
     })
   }
 
-  private cut(why: ChordError): void {
+  #cut(why: ChordError): void {
     // Whoever refuses us now will go on doing so.
     if (why.code === 'refused' || why.code === 'invalid')
-      return this.tellFirst.failed(new LabFailure('conflict', why.message))
+      return this.#tellFirst.failed(new LabFailure('conflict', why.message))
     // What an answer promised comes with the next line, and nobody waits for that.
-    this.letGo(Infinity)
-    if (this.isClosed) return
-    if (this.pauseMs > FIRST_PAUSE_MS) this.options.cut?.(why)
-    this.timer = setTimeout(() => this.listen(), this.pauseMs)
-    this.timer.unref()
-    this.pauseMs = Math.min(LONGEST_PAUSE_MS, this.pauseMs * 2)
+    this.#letGo(Infinity)
+    if (this.#isClosed) return
+    if (this.#pauseMs > FIRST_PAUSE_MS) this.#options.cut?.(why)
+    this.#timer = setTimeout(() => this.#listen(), this.#pauseMs)
+    this.#timer.unref()
+    this.#pauseMs = Math.min(LONGEST_PAUSE_MS, this.#pauseMs * 2)
   }
 
-  private take({ number, run, zeroMs, missed, changes, calls }: Told__Output): void {
-    this.spoke()
-    this.pauseMs = FIRST_PAUSE_MS
-    this.run = run
-    this.heard = number
-    this.shiftMs = zeroMs - this.correctionMs - this.options.zeroMs
-    const batch = readShifted(changes, this.shiftMs) as HostBatch | CopyPiece
-    if ('copyPiece' in batch) return void this.pieces.push(Buffer.from(batch.copyPiece, 'base64'))
-    if (this.pieces.length > 0) batch.copyNews = Buffer.concat(this.pieces.splice(0))
-    batch.copyShiftMs = this.shiftMs
-    if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.shiftMs)
-    this.options.batch(batch, missed)
-    this.tellFirst.heard()
-    this.letGo(number)
+  #take({ number, run, zeroMs, missed, changes, calls }: Told__Output): void {
+    this.#spoke()
+    this.#pauseMs = FIRST_PAUSE_MS
+    this.#run = run
+    this.#heard = number
+    this.#shiftMs = zeroMs - this.#correctionMs - this.#options.zeroMs
+    const batch = readShifted(changes, this.#shiftMs) as HostBatch | CopyPiece
+    if ('copyPiece' in batch) return void this.#pieces.push(Buffer.from(batch.copyPiece, 'base64'))
+    if (this.#pieces.length > 0) batch.copyNews = Buffer.concat(this.#pieces.splice(0))
+    batch.copyShiftMs = this.#shiftMs
+    if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.#shiftMs)
+    this.#options.batch(batch, missed)
+    this.#tellFirst.heard()
+    this.#letGo(number)
   }
 
-  private spoke(): void {
-    const { silence } = this.options
-    if (silence === undefined || this.isClosed) return
-    if (this.isSilent) silence((this.isSilent = false))
+  #spoke(): void {
+    const { silence } = this.#options
+    if (silence === undefined || this.#isClosed) return
+    if (this.#isSilent) silence((this.#isSilent = false))
     const ask = (): void => {
-      this.silenceTimer = setTimeout(() => silence((this.isSilent = true)), SILENT_MS).unref()
+      this.#silenceTimer = setTimeout(() => silence((this.#isSilent = true)), SILENT_MS).unref()
       // A line that breaks is told by `cut`. It may be taken up again without a batch, so the asking goes on.
-      this.client.ask('use', '{}', Infinity).then(() => this.spoke(), askLater)
+      this.#client.ask('use', '{}', Infinity).then(() => this.#spoke(), askLater)
     }
     const askLater = (): void => {
-      clearTimeout(this.silenceTimer)
-      if (!this.isClosed) this.silenceTimer = setTimeout(ask, QUIET_MS).unref()
+      clearTimeout(this.#silenceTimer)
+      if (!this.#isClosed) this.#silenceTimer = setTimeout(ask, QUIET_MS).unref()
     }
     askLater()
   }
 
-  private heardUpTo(number: number): Promise<void> {
-    if (this.heard >= number || this.isClosed) return Promise.resolve()
-    return new Promise((done) => this.waiting.push({ number, done }))
+  #heardUpTo(number: number): Promise<void> {
+    if (this.#heard >= number || this.#isClosed) return Promise.resolve()
+    return new Promise((done) => this.#waiting.push({ number, done }))
   }
 
-  private letGo(upTo: number): void {
-    const ready = this.waiting.filter(({ number }) => number <= upTo)
-    this.waiting = this.waiting.filter(({ number }) => number > upTo)
+  #letGo(upTo: number): void {
+    const ready = this.#waiting.filter(({ number }) => number <= upTo)
+    this.#waiting = this.#waiting.filter(({ number }) => number > upTo)
     for (const { done } of ready) done()
   }
 }

@@ -21,87 +21,87 @@ interface Waiting {
 }
 
 export class WorkerHost implements HostConnection {
-  private readonly worker: Worker
-  private readonly thread: PiecePort<ToHost, FromHost>
-  private readonly waiting = new Map<number, Waiting>()
-  private readonly batchListeners: ((batch: HostBatch) => void)[] = []
-  private readonly exitListeners: ((reason: string) => void)[] = []
-  private calls = 0
-  private state: 'running' | 'closing' | 'ended' = 'running'
-  private failure = ''
-  private onClosed: () => void = () => undefined
+  readonly #worker: Worker
+  readonly #thread: PiecePort<ToHost, FromHost>
+  readonly #waiting = new Map<number, Waiting>()
+  readonly #batchListeners: ((batch: HostBatch) => void)[] = []
+  readonly #exitListeners: ((reason: string) => void)[] = []
+  #calls = 0
+  #state: 'running' | 'closing' | 'ended' = 'running'
+  #failure = ''
+  #onClosed: () => void = () => undefined
 
   /** Starts the thread from `entry`, the bundled worker. */
   constructor(entry: string, options: HostOptions) {
-    this.worker = new Worker(entry, {
+    this.#worker = new Worker(entry, {
       workerData: options,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB }
     })
     // A reset must not come before the keys that somebody put until then.
-    this.thread = new PiecePort(this.worker, (message) => this.receive(message), true)
-    this.worker.on('error', (cause) => {
-      this.failure = cause instanceof Error ? cause.message : String(cause)
+    this.#thread = new PiecePort(this.#worker, (message) => this.#receive(message), true)
+    this.#worker.on('error', (cause) => {
+      this.#failure = cause instanceof Error ? cause.message : String(cause)
     })
-    this.worker.on('exit', (code) => this.ended(this.failure === '' ? `exit code ${code}` : this.failure))
+    this.#worker.on('exit', (code) => this.#ended(this.#failure === '' ? `exit code ${code}` : this.#failure))
   }
 
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
-    if (this.state !== 'running') return Promise.reject(new LabFailure('unavailable', `host is ${this.state}`))
-    const id = ++this.calls
+    if (this.#state !== 'running') return Promise.reject(new LabFailure('unavailable', `host is ${this.#state}`))
+    const id = ++this.#calls
     return new Promise((resolve, reject) => {
-      this.waiting.set(id, { resolve, reject })
-      this.thread.send({ t: 'call', id, op, request })
+      this.#waiting.set(id, { resolve, reject })
+      this.#thread.send({ t: 'call', id, op, request })
     })
   }
 
   onBatch(listener: (batch: HostBatch) => void): void {
-    this.batchListeners.push(listener)
+    this.#batchListeners.push(listener)
   }
 
   onExit(listener: (reason: string) => void): void {
-    this.exitListeners.push(listener)
+    this.#exitListeners.push(listener)
   }
 
   async close(): Promise<void> {
-    if (this.state !== 'running') return
-    this.state = 'closing'
-    const ended = new Promise<void>((resolve) => (this.onClosed = resolve))
-    this.thread.send({ t: 'close' })
-    const timer = setTimeout(() => void this.worker.terminate(), CLOSE_BOUND_MS)
+    if (this.#state !== 'running') return
+    this.#state = 'closing'
+    const ended = new Promise<void>((resolve) => (this.#onClosed = resolve))
+    this.#thread.send({ t: 'close' })
+    const timer = setTimeout(() => void this.#worker.terminate(), CLOSE_BOUND_MS)
     await ended
     clearTimeout(timer)
   }
 
   /** Ends the thread at once, as a fault in it would. */
   async kill(): Promise<void> {
-    await this.worker.terminate()
+    await this.#worker.terminate()
   }
 
-  private receive(message: FromHost): void {
+  #receive(message: FromHost): void {
     if (message.t === 'batch') {
-      this.thread.send({ t: 'taken' })
-      for (const listener of this.batchListeners) listener(message.batch)
+      this.#thread.send({ t: 'taken' })
+      for (const listener of this.#batchListeners) listener(message.batch)
       return
     }
     // Sockets in their last second may keep the thread alive; its nodes have stopped.
-    if (message.t === 'closed') return void this.worker.terminate()
-    const waiting = this.waiting.get(message.id)
-    this.waiting.delete(message.id)
+    if (message.t === 'closed') return void this.#worker.terminate()
+    const waiting = this.#waiting.get(message.id)
+    this.#waiting.delete(message.id)
     if (message.t === 'answer') waiting?.resolve(message.value as never)
     else waiting?.reject(new LabFailure(message.error.code, message.error.message))
   }
 
-  private ended(reason: string): void {
-    const expected = this.state === 'closing'
-    this.state = 'ended'
+  #ended(reason: string): void {
+    const expected = this.#state === 'closing'
+    this.#state = 'ended'
     const error = new LabFailure(
       expected ? 'cancelled' : 'unavailable',
       expected ? 'host is closed' : `host ended: ${reason}`
     )
-    for (const { reject } of this.waiting.values()) reject(error)
-    this.waiting.clear()
-    if (!expected) for (const listener of this.exitListeners) listener(reason)
-    this.onClosed()
+    for (const { reject } of this.#waiting.values()) reject(error)
+    this.#waiting.clear()
+    if (!expected) for (const listener of this.#exitListeners) listener(reason)
+    this.#onClosed()
   }
 }
 

@@ -32,23 +32,23 @@ const AGAIN_MOST_MS = 30_000
 
 /** Lets the living ring follow what is kept, one change after the other: the last one kept is the one that holds. */
 class Pace {
-  private readonly lab: LabContext
-  private turn: Promise<void> = Promise.resolve()
+  readonly #lab: LabContext
+  #turn: Promise<void> = Promise.resolve()
   /** The copies of each record that somebody chose, until the ring has heard of it. */
   copies: number | null = null
 
   constructor(lab: LabContext) {
-    this.lab = lab
+    this.#lab = lab
   }
 
   follow(): Promise<void> {
-    const mine = this.turn.then(() => this.apply())
-    this.turn = mine.catch(() => undefined)
+    const mine = this.#turn.then(() => this.#apply())
+    this.#turn = mine.catch(() => undefined)
     return mine
   }
 
-  private async apply(): Promise<void> {
-    const { model, kept } = this.lab
+  async #apply(): Promise<void> {
+    const { model, kept } = this.#lab
     const { stabilizeIntervalMs, rpcTimeoutMs } = kept.view().kept
     const before = model.settings.replicas ?? 1
     const replicas = this.copies ?? before
@@ -60,27 +60,29 @@ class Pace {
     if (replicas !== before) changes.push(`${replicas === 1 ? 'one copy' : `${replicas} copies`} of each record`)
     if (changes.length === 0) return
     const settings = { ...model.settings, stabilizeIntervalMs, rpcTimeoutMs, replicas }
-    await this.lab.act('settings.set', changes.join(', '), [], () => this.tell(settings))
+    await this.#lab.act('settings.set', changes.join(', '), [], () => this.#tell(settings))
   }
 
   /** While a plain node is on the ring it keeps as many copies as before. */
-  private async tell(settings: LabSettings, againMs = AGAIN_MS): Promise<void> {
-    const { lab } = this
+  async #tell(settings: LabSettings, againMs = AGAIN_MS): Promise<void> {
+    const lab = this.#lab
     const before = lab.model.settings
     const answer = await lab.askIfUp('settings', { settings })
     if (answer?.isKept !== false) return lab.model.setSettings(settings)
     const meanwhile = { ...settings, replicas: before.replicas ?? 1 }
     await lab.askIfUp('settings', { settings: meanwhile })
     lab.model.setSettings(meanwhile)
-    lab.later(againMs, () => this.tryAgain(settings.replicas ?? 1, Math.min(againMs * AGAIN_FACTOR, AGAIN_MOST_MS)))
+    lab.later(againMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(againMs * AGAIN_FACTOR, AGAIN_MOST_MS)))
   }
 
   /** Unless something else was chosen meanwhile. */
-  private tryAgain(replicas: number, againMs: number): void {
-    const { lab } = this
-    this.turn = this.turn
+  #tryAgain(replicas: number, againMs: number): void {
+    const lab = this.#lab
+    this.#turn = this.#turn
       .then(() =>
-        lab.kept.view().kept.replicas === replicas ? this.tell({ ...lab.model.settings, replicas }, againMs) : undefined
+        lab.kept.view().kept.replicas === replicas
+          ? this.#tell({ ...lab.model.settings, replicas }, againMs)
+          : undefined
       )
       .catch(() => undefined)
   }

@@ -19,24 +19,24 @@ export class ForkNode {
   readonly machine: string | undefined
   readonly lives: { count: number } = { count: 0 }
   life: Life | null = null
-  private view: NodeView
+  #view: NodeView
 
   constructor(view: NodeView) {
     this.id = view.id
     this.address = view.address
     this.machine = view.machine
-    this.view = { ...view, rpcPerSecond: 0 }
+    this.#view = { ...view, rpcPerSecond: 0 }
   }
 
   get state(): NodeState {
-    return this.view.state
+    return this.#view.state
   }
 
   /** Enters a state; a hung node stays hung whatever goes on in its head. Returns the state before. */
   enter(state: NodeState, atMs: number, reason?: string): NodeState {
-    const { state: before, reason: _, ...rest } = this.view
+    const { state: before, reason: _, ...rest } = this.#view
     const startedAtMs = state === 'starting' ? atMs : rest.startedAtMs
-    this.view = { ...rest, state, sinceMs: atMs, startedAtMs, ...(reason === undefined ? {} : { reason }) }
+    this.#view = { ...rest, state, sinceMs: atMs, startedAtMs, ...(reason === undefined ? {} : { reason }) }
     return before
   }
 
@@ -46,8 +46,8 @@ export class ForkNode {
     const node = this.life?.node
     const views = node !== undefined && node.copies > 1 ? node.views() : null
     const [keys, held] = [index.ownedBy(this.id), index.heldBy(this.id)]
-    const { views: _, copies: __, ...view } = this.view
-    this.view = { ...view, ...beliefs, keys, ...(views === null ? {} : { views, copies: held - keys }) }
-    return this.view
+    const { views: _, copies: __, ...view } = this.#view
+    this.#view = { ...view, ...beliefs, keys, ...(views === null ? {} : { views, copies: held - keys }) }
+    return this.#view
   }
 }

@@ -16,61 +16,62 @@ interface Look {
 }
 
 export class ForkTeller {
-  private readonly settings: LabSettings
-  private readonly before: LabState
-  private readonly monitor = new HealthMonitor()
-  private readonly transfers = new Transfers()
-  private changedTransfers = new Map<string, TransferView>()
-  private events: Recorded[] = []
-  private seq: number
-  private health = ''
-  private keys = 0
-  private live = 0
+  readonly #settings: LabSettings
+  readonly #before: LabState
+  readonly #monitor = new HealthMonitor()
+  readonly #transfers = new Transfers()
+  #changedTransfers = new Map<string, TransferView>()
+  #events: Recorded[] = []
+  #seq: number
+  #health = ''
+  #keys = 0
+  #live = 0
 
   constructor(settings: LabSettings, before: LabState) {
-    this.settings = settings
-    this.before = before
-    this.seq = before.seq
+    this.#settings = settings
+    this.#before = before
+    this.#seq = before.seq
   }
 
   tell(event: LabEvent, atMs: number): number {
-    const recorded: Recorded = { ...event, seq: ++this.seq, atMs }
-    this.events.push(recorded)
+    const recorded: Recorded = { ...event, seq: ++this.#seq, atMs }
+    this.#events.push(recorded)
     if (recorded.type === 'transfer') {
-      const view = this.transfers.enter(recorded, { keys: this.keys, nodes: this.live })
-      this.changedTransfers.set(view.transfer, view)
+      const view = this.#transfers.enter(recorded, { keys: this.#keys, nodes: this.#live })
+      this.#changedTransfers.set(view.transfer, view)
     }
-    return this.seq
+    return this.#seq
   }
 
   /** What nodes told while they were put together is no news of the fork. */
   forget(): void {
-    this.events = []
-    this.changedTransfers.clear()
-    this.seq = this.before.seq
+    this.#events = []
+    this.#changedTransfers.clear()
+    this.#seq = this.#before.seq
   }
 
   /** The state that the fork begins with. */
   begin(nodes: NodeView[], { keys, density }: { keys: number; density: number[] }): LabState {
-    const { before, settings } = this
-    this.keys = keys
-    this.live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
-    const health = this.look(nodes, before.atMs, {})
-    this.health = JSON.stringify(health)
+    const before = this.#before
+    const settings = this.#settings
+    this.#keys = keys
+    this.#live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
+    const health = this.#look(nodes, before.atMs, {})
+    this.#health = JSON.stringify(health)
     return { ...before, settings, nodes, transfers: [], tasks: [], health, keys, density }
   }
 
-  private look(nodes: NodeView[], atMs: number, losses: LossCounts): LabState['health'] {
-    const { clock, health } = this.before
+  #look(nodes: NodeView[], atMs: number, losses: LossCounts): LabState['health'] {
+    const { clock, health } = this.#before
     // What was lost before the moment stays lost.
     const lost = Object.values(losses).reduce((sum, count) => sum + count, health.lostKeys)
-    return this.monitor.look(
+    return this.#monitor.look(
       {
         nodes,
-        settings: this.settings,
+        settings: this.#settings,
         clock,
-        transfers: this.transfers.all(),
-        keys: this.keys,
+        transfers: this.#transfers.all(),
+        keys: this.#keys,
         losses: { keys: lost, by: losses, areNews: false },
         starting: null,
         atMs
@@ -81,23 +82,23 @@ export class ForkTeller {
 
   /** What was told since the batch before, and what changed; null when nothing did. */
   batch(atMs: number, { changed, nodes, rpcs, losses, keys, density }: Look): Batch | null {
-    const firstSeq = this.seq - this.events.length + 1
-    this.keys = keys
-    this.live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
-    this.monitor.note(this.events)
-    const health = this.look(nodes, atMs, losses)
+    const firstSeq = this.#seq - this.#events.length + 1
+    this.#keys = keys
+    this.#live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
+    this.#monitor.note(this.#events)
+    const health = this.#look(nodes, atMs, losses)
     const text = JSON.stringify(health)
-    const isOther = text !== this.health
-    this.health = text
-    const { events } = this
+    const isOther = text !== this.#health
+    this.#health = text
+    const events = this.#events
     if (changed.length === 0 && events.length === 0 && !isOther && rpcs === 0) return null
-    this.events = []
-    const transfers = [...this.changedTransfers.values()]
-    this.changedTransfers = new Map()
+    this.#events = []
+    const transfers = [...this.#changedTransfers.values()]
+    this.#changedTransfers = new Map()
     return {
       kind: 'batch',
       firstSeq,
-      lastSeq: this.seq,
+      lastSeq: this.#seq,
       atMs,
       nodes: changed,
       removedNodes: [],

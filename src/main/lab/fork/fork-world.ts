@@ -58,133 +58,133 @@ const CONTACTS = 3
 const UNTOLD: ReadonlySet<LabEvent['type']> = new Set(['rpc', 'rpc-started', 'record-written', 'record-dropped'])
 
 export class ForkWorld {
-  private readonly setup: ForkSetup
-  private readonly space: IdSpace
-  private readonly clock = new SimClock()
-  private readonly faults = new FaultTable(this.clock)
-  private readonly network: SimNetwork
-  private readonly index: KeyIndex
-  private readonly nodes = new Map<Id, ForkNode>()
-  private readonly teller: ForkTeller
-  private readonly dirty = new Set<ForkNode>()
+  readonly #setup: ForkSetup
+  readonly #space: IdSpace
+  readonly #clock = new SimClock()
+  readonly #faults = new FaultTable(this.#clock)
+  readonly #network: SimNetwork
+  readonly #index: KeyIndex
+  readonly #nodes = new Map<Id, ForkNode>()
+  readonly #teller: ForkTeller
+  readonly #dirty = new Set<ForkNode>()
   /** Of its own: what is simulated takes no room from real nodes. */
-  private readonly budget = new StoreBudget(Infinity)
-  private rpcs = 0
+  readonly #budget = new StoreBudget(Infinity)
+  #rpcs = 0
 
   constructor(setup: ForkSetup) {
-    this.setup = setup
-    this.space = idSpace(setup.settings.bits)
+    this.#setup = setup
+    this.#space = idSpace(setup.settings.bits)
     const conditions = { leastMs: LEAST_MS, mostMs: MOST_MS, inOrder: true }
-    this.network = new SimNetwork(this.clock, this.random('network'), new Trace(), this.faults, conditions)
-    this.index = new KeyIndex({ space: this.space, wall: () => this.wallMs(), atMs: () => this.atMs() })
-    for (const view of setup.state.nodes) this.nodes.set(view.id, new ForkNode(view))
-    this.teller = new ForkTeller(setup.settings, setup.state)
+    this.#network = new SimNetwork(this.#clock, this.#random('network'), new Trace(), this.#faults, conditions)
+    this.#index = new KeyIndex({ space: this.#space, wall: () => this.#wallMs(), atMs: () => this.#atMs() })
+    for (const view of setup.state.nodes) this.#nodes.set(view.id, new ForkNode(view))
+    this.#teller = new ForkTeller(setup.settings, setup.state)
   }
 
   /** Runs to the end of its time. The same setup gives the same run. */
   async run(): Promise<ForkRun> {
-    const { forMs, acts } = this.setup
-    this.begin()
-    this.teller.forget()
-    const state = this.stateAtStart()
+    const { forMs, acts } = this.#setup
+    this.#begin()
+    this.#teller.forget()
+    const state = this.#stateAtStart()
     const batches: Batch[] = []
-    for (const act of acts) this.clock.deadline(act.afterMs, () => this.act(act))
+    for (const act of acts) this.#clock.deadline(act.afterMs, () => this.#act(act))
     for (let at = LOOK_EVERY_MS; at <= forMs; at += LOOK_EVERY_MS) {
-      await this.clock.run(at - this.clock.now())
-      const batch = this.look()
+      await this.#clock.run(at - this.#clock.now())
+      const batch = this.#look()
       if (batch !== null) batches.push(batch)
     }
-    for (const { life } of this.nodes.values()) life?.node.halt()
+    for (const { life } of this.#nodes.values()) life?.node.halt()
     return { state, batches }
   }
 
-  private random(concern: string): SimRandom {
-    return new SimRandom(`fork ${this.setup.seed}/${concern}`)
+  #random(concern: string): SimRandom {
+    return new SimRandom(`fork ${this.#setup.seed}/${concern}`)
   }
 
-  private atMs(): number {
-    return this.setup.state.atMs + this.clock.now()
+  #atMs(): number {
+    return this.#setup.state.atMs + this.#clock.now()
   }
 
-  private wallMs(): number {
-    return this.setup.state.startedAt + this.atMs()
+  #wallMs(): number {
+    return this.#setup.state.startedAt + this.#atMs()
   }
 
   /** Every node that was up starts in the middle of its life; then the keys, and those that hung. */
-  private begin(): void {
-    const { state, records } = this.setup
+  #begin(): void {
+    const { state, records } = this.#setup
     const up = state.nodes.filter(({ state: one }) => UP.has(one))
-    this.setFaults()
-    for (const view of up) this.boot(this.nodes.get(view.id) as ForkNode)
-    for (const view of up) this.start(view)
+    this.#setFaults()
+    for (const view of up) this.#boot(this.#nodes.get(view.id) as ForkNode)
+    for (const view of up) this.#start(view)
     const ring = up.map(({ id }) => id).sort()
     for (const { record, holders } of records)
-      for (const holder of this.holdersNow(record.keyId, holders, ring))
-        this.nodes.get(holder)?.life?.records.store.set(record)
-    for (const view of up) if (view.state === 'leaving') this.leave(this.nodes.get(view.id) as ForkNode)
+      for (const holder of this.#holdersNow(record.keyId, holders, ring))
+        this.#nodes.get(holder)?.life?.records.store.set(record)
+    for (const view of up) if (view.state === 'leaving') this.#leave(this.#nodes.get(view.id) as ForkNode)
   }
 
   /** Where each key has one copy in the fork, the spare ones of then would hide what a crash loses: its owner has it alone. */
-  private holdersNow(keyId: Id, holders: readonly Id[], ring: readonly Id[]): readonly Id[] {
-    const { settings, state } = this.setup
+  #holdersNow(keyId: Id, holders: readonly Id[], ring: readonly Id[]): readonly Id[] {
+    const { settings, state } = this.#setup
     const keepsOne = (settings.replicas ?? 1) === 1 && (state.settings.replicas ?? 1) > 1
     const owner = ownerOf(ring, keyId)
     return keepsOne && owner !== undefined && holders.some((one) => ring.includes(one)) ? [owner] : holders
   }
 
   /** The faults of the fork; and nodes that are shown as hung stand still. */
-  private setFaults(): void {
-    const { faults, seed } = this.setup
-    const hung = [...this.nodes.values()].filter(({ state }) => state === 'hung')
+  #setFaults(): void {
+    const { faults, seed } = this.#setup
+    const hung = [...this.#nodes.values()].filter(({ state }) => state === 'hung')
     const pauses = hung.map(({ id }): ActiveFault => ({ fault: id, what: { kind: 'pause', nodes: id }, flap: null }))
-    this.faults.set([...faults, ...pauses], seed)
+    this.#faults.set([...faults, ...pauses], seed)
   }
 
-  private start(view: NodeView): void {
-    const node = this.nodes.get(view.id) as ForkNode
+  #start(view: NodeView): void {
+    const node = this.#nodes.get(view.id) as ForkNode
     const { predecessor, successors, fingers, servedFrom } = view
-    const ref = (id: Id): NodeRef => ({ id, address: this.nodes.get(id)?.address ?? '' })
+    const ref = (id: Id): NodeRef => ({ id, address: this.#nodes.get(id)?.address ?? '' })
     const others = [...new Set([predecessor, ...successors, ...fingers.map((one) => one.node)])]
     const chord = node.life?.node as ChordNode
-    if (servedFrom === null) return this.join(node, chord)
+    if (servedFrom === null) return this.#join(node, chord)
     if (successors.every((id) => id === view.id)) return chord.bootstrap()
     chord.place({
       predecessor: ref(predecessor),
-      successors: successors.slice(0, this.setup.settings.successors).map(ref),
-      others: others.filter((id) => id !== view.id && this.nodes.has(id)).map(ref),
+      successors: successors.slice(0, this.#setup.settings.successors).map(ref),
+      others: others.filter((id) => id !== view.id && this.#nodes.has(id)).map(ref),
       servedFrom,
-      views: this.viewsOf(view.id),
-      calm: this.setup.state.health.level === 'ideal'
+      views: this.#viewsOf(view.id),
+      calm: this.#setup.state.health.level === 'ideal'
     })
   }
 
   /** The views of which the node is a member: with the members of then, in the lives that they have here. */
-  private viewsOf(id: Id): View[] {
-    const all = this.setup.state.nodes.flatMap(({ views = [] }) => views)
+  #viewsOf(id: Id): View[] {
+    const all = this.#setup.state.nodes.flatMap(({ views = [] }) => views)
     return all
       .filter(({ members }) => members.some((one) => one.id === id))
       .map(({ start, end, epoch, members }) => ({
         ...{ start, end, epoch, ...NO_PAST },
         members: members.map(({ id: member, life }) => {
-          const node = this.nodes.get(member)
+          const node = this.#nodes.get(member)
           return { id: member, life: node?.life?.node.life ?? life, address: node?.address ?? '' }
         })
       }))
   }
 
-  private boot(node: ForkNode): NonNullable<ForkNode['life']> {
-    const { settings, state } = this.setup
+  #boot(node: ForkNode): NonNullable<ForkNode['life']> {
+    const { settings, state } = this.#setup
     const self = { id: node.id, address: node.address }
     const life = ++node.lives.count
-    const skewMs = Math.round(state.startedAt + state.atMs - this.clock.wall() + this.clock.now())
-    const process = new Process({ id: node.id, clock: this.clock, faults: this.faults, wallSkewMs: skewMs })
-    const transport = new SimTransport(this.network, self, process)
-    const endpoint = this.network.open(self, process, transport)
-    const records = new StoreWatch(new MemoryStore(), node.id, this.index, this.budget)
+    const skewMs = Math.round(state.startedAt + state.atMs - this.#clock.wall() + this.#clock.now())
+    const process = new Process({ id: node.id, clock: this.#clock, faults: this.#faults, wallSkewMs: skewMs })
+    const transport = new SimTransport(this.#network, self, process)
+    const endpoint = this.#network.open(self, process, transport)
+    const records = new StoreWatch(new MemoryStore(), node.id, this.#index, this.#budget)
     const chord = new ChordNode(
       {
         self,
-        space: this.space,
+        space: this.#space,
         successors: settings.successors,
         replicas: settings.replicas ?? 1,
         machine: machineDigits(state.startedAt, node.machine),
@@ -193,132 +193,132 @@ export class ForkWorld {
       },
       {
         transport,
-        clock: new NodeClock(process, this.faults, node.id),
-        random: this.random(`node ${node.id} ${life}`),
+        clock: new NodeClock(process, this.#faults, node.id),
+        random: this.#random(`node ${node.id} ${life}`),
         store: records.store,
-        hash: (text) => hashId(this.space, text),
+        hash: (text) => hashId(this.#space, text),
         emit: (event) => {
-          if (process.alive) this.heard(node, event)
+          if (process.alive) this.#heard(node, event)
         },
-        onCall: () => this.rpcs++
+        onCall: () => this.#rpcs++
       }
     )
-    endpoint.handler = afflicted(chord, node.id, this.faults, process)
+    endpoint.handler = afflicted(chord, node.id, this.#faults, process)
     node.life = { node: chord, endpoint, records }
     return node.life
   }
 
-  private join(node: ForkNode, chord: ChordNode): void {
-    const contacts = [...this.nodes.values()]
+  #join(node: ForkNode, chord: ChordNode): void {
+    const contacts = [...this.#nodes.values()]
       .filter((one) => one !== node && one.life?.node.isOnRing === true && one.state !== 'hung')
       .slice(0, CONTACTS)
       .map(({ id, address }) => ({ id, address }))
     if (contacts.length === 0) return chord.bootstrap()
     chord.join(contacts).catch((cause: unknown) => {
       if (node.life?.node !== chord) return
-      this.end(node, 'failed', cause instanceof Error ? cause.message : String(cause))
+      this.#end(node, 'failed', cause instanceof Error ? cause.message : String(cause))
     })
   }
 
-  private act({ do: what, node: id }: ForkAct): void {
-    const node = this.nodes.get(id)
+  #act({ do: what, node: id }: ForkAct): void {
+    const node = this.#nodes.get(id)
     const { life } = node ?? { life: null }
     if (what === 'join') {
       if (life !== null) return
-      const fresh = node ?? new ForkNode(unborn(id, this.nodes.size))
-      this.nodes.set(id, fresh)
-      this.enter(fresh, 'starting')
-      return this.join(fresh, this.boot(fresh).node)
+      const fresh = node ?? new ForkNode(unborn(id, this.#nodes.size))
+      this.#nodes.set(id, fresh)
+      this.#enter(fresh, 'starting')
+      return this.#join(fresh, this.#boot(fresh).node)
     }
     if (node === undefined || life === null) return
-    if (what === 'crash') return this.end(node, 'crashed')
-    if (what === 'leave') return this.leave(node)
+    if (what === 'crash') return this.#end(node, 'crashed')
+    if (what === 'leave') return this.#leave(node)
     if (what === 'hang' && node.state === 'running') {
       life.records.hide()
-      return this.enter(node, 'hung')
+      return this.#enter(node, 'hung')
     }
     if (what !== 'resume' || node.state !== 'hung') return
     life.records.show()
-    this.enter(node, 'running')
+    this.#enter(node, 'running')
   }
 
-  private leave(node: ForkNode): void {
+  #leave(node: ForkNode): void {
     const { life } = node
     if (life === null) return
     life.node.leave(LEAVE_MS).then(
       (outcome) => {
         if (node.life !== life) return
-        if (outcome.stays) this.enter(node, 'running', outcome.reason)
-        else this.end(node, 'left')
+        if (outcome.stays) this.#enter(node, 'running', outcome.reason)
+        else this.#end(node, 'left')
       },
       () => {}
     )
   }
 
   /** A node goes, and its memory with it. */
-  private end(node: ForkNode, state: 'crashed' | 'left' | 'failed', reason?: string): void {
+  #end(node: ForkNode, state: 'crashed' | 'left' | 'failed', reason?: string): void {
     const { life } = node
     if (life === null) return
-    this.network.close(life.endpoint, false)
+    this.#network.close(life.endpoint, false)
     life.node.halt()
     life.records.destroy(state === 'left' ? 'left' : 'crashed')
     node.life = null
-    this.enter(node, state, reason)
+    this.#enter(node, state, reason)
   }
 
-  private enter(node: ForkNode, state: NodeView['state'], reason?: string): void {
-    const before = node.enter(state, this.atMs(), reason)
-    if (before === 'hung' || state === 'hung') this.setFaults()
-    this.dirty.add(node)
+  #enter(node: ForkNode, state: NodeView['state'], reason?: string): void {
+    const before = node.enter(state, this.#atMs(), reason)
+    if (before === 'hung' || state === 'hung') this.#setFaults()
+    this.#dirty.add(node)
     const { id, address } = node
-    this.teller.tell(
+    this.#teller.tell(
       { type: 'node-state', node: id, address, before, after: state, ...(reason === undefined ? {} : { reason }) },
-      this.atMs()
+      this.#atMs()
     )
   }
 
-  private heard(node: ForkNode, event: NodeEvent): void {
-    this.dirty.add(node)
+  #heard(node: ForkNode, event: NodeEvent): void {
+    this.#dirty.add(node)
     if (event.type === 'view-changed' || event.type === 'view-ended' || event.type === 'served-changed')
       node.life?.records.countOwned(node.life.node.views())
     if (event.type === 'node-state') {
       if (node.state === 'hung' || node.state === event.after) return
-      node.enter(event.after, this.atMs(), event.reason)
+      node.enter(event.after, this.#atMs(), event.reason)
     }
-    if (!UNTOLD.has(event.type)) this.teller.tell(event, this.atMs())
+    if (!UNTOLD.has(event.type)) this.#teller.tell(event, this.#atMs())
   }
 
-  private views(): NodeView[] {
-    return inRingOrder([...this.nodes.values()].map((node) => node.look(this.index)))
+  #views(): NodeView[] {
+    return inRingOrder([...this.#nodes.values()].map((node) => node.look(this.#index)))
   }
 
-  private stateAtStart(): LabState {
-    const nodes = this.views()
-    this.dirty.clear()
-    this.index.takeChanges()
-    return this.teller.begin(nodes, { keys: this.index.keys, density: [...this.index.density] })
+  #stateAtStart(): LabState {
+    const nodes = this.#views()
+    this.#dirty.clear()
+    this.#index.takeChanges()
+    return this.#teller.begin(nodes, { keys: this.#index.keys, density: [...this.#index.density] })
   }
 
   /** What changed since the last look, as a batch; null when nothing did. */
-  private look(): Batch | null {
-    this.index.sweep()
-    for (const news of this.index.losses.takeNews()) this.teller.tell(news, this.atMs())
-    const changes = this.index.takeChanges()
+  #look(): Batch | null {
+    this.#index.sweep()
+    for (const news of this.#index.losses.takeNews()) this.#teller.tell(news, this.#atMs())
+    const changes = this.#index.takeChanges()
     for (const id of changes.nodes) {
-      const node = this.nodes.get(id)
-      if (node !== undefined) this.dirty.add(node)
+      const node = this.#nodes.get(id)
+      if (node !== undefined) this.#dirty.add(node)
     }
-    const changed = [...this.dirty].map((node) => node.look(this.index))
-    this.dirty.clear()
-    const { rpcs } = this
-    this.rpcs = 0
-    return this.teller.batch(this.atMs(), {
+    const changed = [...this.#dirty].map((node) => node.look(this.#index))
+    this.#dirty.clear()
+    const rpcs = this.#rpcs
+    this.#rpcs = 0
+    return this.#teller.batch(this.#atMs(), {
       changed,
-      nodes: [...this.nodes.values()].map((node) => node.look(this.index)),
+      nodes: [...this.#nodes.values()].map((node) => node.look(this.#index)),
       rpcs,
-      losses: this.index.losses.byCause(),
-      keys: this.index.keys,
-      ...(changes.keys ? { density: [...this.index.density] } : {})
+      losses: this.#index.losses.byCause(),
+      keys: this.#index.keys,
+      ...(changes.keys ? { density: [...this.#index.density] } : {})
     })
   }
 }

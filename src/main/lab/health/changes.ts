@@ -7,18 +7,18 @@ import type { Timed } from '../../host/protocol'
 const NAMED_NODES = 32
 
 export class HealthNews {
-  private told: string
+  #told: string
 
   /** `health` is known to everybody already. */
   constructor(health: HealthView) {
-    this.told = signature(health)
+    this.#told = signature(health)
   }
 
   /** The event that tells of `health`; null when it says what was told last. `loss`: the newest loss that is still news. */
   of(health: HealthView, loss: { seq: number; node: Id } | null, atMs: number): Timed | null {
     const now = signature(health)
-    if (now === this.told) return null
-    this.told = now
+    if (now === this.#told) return null
+    this.#told = now
     const { level, sentence, broken, behind } = health
     const cause = level === 'lost' ? loss : null
     const about = cause === null ? behind.filter(isRingBehind).map((one) => one.node) : [cause.node]

@@ -35,12 +35,12 @@ function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = 
 class Watch {
   readonly said: (InvariantEvent & { seq: number })[] = []
   health!: HealthView
-  private readonly monitor = new HealthMonitor()
-  private atMs = 0
-  private seq = 0
+  readonly #monitor = new HealthMonitor()
+  #atMs = 0
+  #seq = 0
 
   look(views: NodeView[], atMs: number, changes: Partial<HealthInput> = {}): HealthView {
-    this.atMs = atMs
+    this.#atMs = atMs
     const input = {
       nodes: views,
       settings,
@@ -49,19 +49,19 @@ class Watch {
       keys: 0,
       losses: NO_LOSSES
     }
-    const record = (event: InvariantEvent) => this.said.push({ ...event, seq: ++this.seq }) && this.seq
-    this.health = this.monitor.look({ ...input, starting: null, atMs, ...changes }, { record })
+    const record = (event: InvariantEvent) => this.said.push({ ...event, seq: ++this.#seq }) && this.#seq
+    this.health = this.#monitor.look({ ...input, starting: null, atMs, ...changes }, { record })
     return this.health
   }
 
   /** Looks every half second until `untilMs`. */
   lookOn(views: NodeView[], untilMs: number, changes: Partial<HealthInput> = {}): void {
-    while (this.atMs < untilMs) this.look(views, Math.min(untilMs, this.atMs + 500), changes)
+    while (this.#atMs < untilMs) this.look(views, Math.min(untilMs, this.#atMs + 500), changes)
   }
 
   note(event: Partial<Recorded>, atMs: number): number {
-    this.monitor.note([{ ...event, atMs, seq: ++this.seq } as Recorded])
-    return this.seq
+    this.#monitor.note([{ ...event, atMs, seq: ++this.#seq } as Recorded])
+    return this.#seq
   }
 
   of(name: PredicateName): PredicateView {

@@ -53,47 +53,47 @@ export function stuckAfterPeriods(successors: number, live: number): number {
 /** Follows the predicates from one look to the next. */
 export class InvariantMonitor {
   regime: HealthView['regime'] = 'empty'
-  private views: PredicateView[] | null = null
+  #views: PredicateView[] | null = null
   /** Whether the ring has been Ideal with r + 1 nodes since it last had fewer. */
-  private grown = false
+  #grown = false
   /** Time as maintenance counts it: it stands still while the clock is paused, ms. */
-  private protocolMs = 0
-  private lastAtMs: number | null = null
-  private members = ''
-  private membersSinceMs = 0
-  private changing = false
-  private live = 0
+  #protocolMs = 0
+  #lastAtMs: number | null = null
+  #members = ''
+  #membersSinceMs = 0
+  #changing = false
+  #live = 0
   /** When each predicate stopped holding: by lab time, and by protocol time. */
-  private readonly left = new Map<PredicateName, { atMs: number; protocolMs: number }>()
-  private firstChange: Change | null = null
-  private lastChange: Change | null = null
+  readonly #left = new Map<PredicateName, { atMs: number; protocolMs: number }>()
+  #firstChange: Change | null = null
+  #lastChange: Change | null = null
 
   /** Keeps in mind which events changed the ring: the first is what broke an Ideal one, the last what made it Ideal. */
   note(events: readonly Recorded[]): void {
     for (const event of events) {
       if (!changesRing(event)) continue
-      this.firstChange ??= event
-      this.lastChange = event
+      this.#firstChange ??= event
+      this.#lastChange = event
     }
   }
 
   /** Begins a look: what time it is for the nodes, who came or went, and in which regime the ring is. */
   begin({ nodes, settings, clock, ideal, atMs }: Surroundings): void {
     // A look that comes late, as after a stall of this process, says little about how much time the nodes had.
-    const passedMs = Math.min(atMs - (this.lastAtMs ?? atMs), settings.stabilizeIntervalMs)
-    this.protocolMs += clock.paused ? 0 : passedMs * clock.rate
-    this.lastAtMs = atMs
+    const passedMs = Math.min(atMs - (this.#lastAtMs ?? atMs), settings.stabilizeIntervalMs)
+    this.#protocolMs += clock.paused ? 0 : passedMs * clock.rate
+    this.#lastAtMs = atMs
     const present = nodes.filter(({ state }) => LIVE_STATES.includes(state) || COMING_OR_GOING.includes(state))
     const members = present.map((node) => node.id + (COMING_OR_GOING.includes(node.state) ? node.state : '')).join()
-    if (members !== this.members) this.membersSinceMs = this.protocolMs
-    this.members = members
-    const quietMs = this.protocolMs - this.membersSinceMs
+    if (members !== this.#members) this.#membersSinceMs = this.#protocolMs
+    this.#members = members
+    const quietMs = this.#protocolMs - this.#membersSinceMs
     const moving = present.some(({ state }) => COMING_OR_GOING.includes(state))
-    this.changing = moving || quietMs < settings.stabilizeIntervalMs
-    this.live = present.filter(({ state }) => LIVE_STATES.includes(state)).length
+    this.#changing = moving || quietMs < settings.stabilizeIntervalMs
+    this.#live = present.filter(({ state }) => LIVE_STATES.includes(state)).length
     // Full lists alone prove nothing about a ring that is still growing together; having been Ideal does.
-    this.grown = this.live > settings.successors && (this.grown || ideal)
-    this.regime = this.live === 0 ? 'empty' : this.grown ? 'full' : 'bootstrap'
+    this.#grown = this.#live > settings.successors && (this.#grown || ideal)
+    this.regime = this.#live === 0 ? 'empty' : this.#grown ? 'full' : 'bootstrap'
   }
 
   /**
@@ -108,51 +108,46 @@ export class InvariantMonitor {
   ): PredicateView[] {
     const found = new Map(broken.map((one) => [one.predicate, one.nodes]))
     const hasMachines = nodes.some(({ machine }) => machine !== undefined)
-    this.views = (hasMachines ? [...NAMES, 'M1' as const] : NAMES).map((name) =>
-      this.next(name, found.get(name), settings, record)
+    this.#views = (hasMachines ? [...NAMES, 'M1' as const] : NAMES).map((name) =>
+      this.#next(name, found.get(name), settings, record)
     )
-    if (judged) this.firstChange = this.lastChange = null
-    return this.views
+    if (judged) this.#firstChange = this.#lastChange = null
+    return this.#views
   }
 
-  private next(
-    name: PredicateName,
-    nodes: Id[] | undefined,
-    settings: LabSettings,
-    record: RecordEvent
-  ): PredicateView {
-    const atMs = this.lastAtMs ?? 0
+  #next(name: PredicateName, nodes: Id[] | undefined, settings: LabSettings, record: RecordEvent): PredicateView {
+    const atMs = this.#lastAtMs ?? 0
     const title = TITLES[name]
     const fresh: PredicateView = { name, title, level: 'holds', sinceMs: atMs, seq: null, nodes: [] }
-    const before = this.views?.find((one) => one.name === name) ?? fresh
-    if (nodes === undefined) return before.level === 'holds' ? before : this.restored(before, record)
-    if (before.level === 'holds') this.left.set(name, { atMs: this.changedAt('first'), protocolMs: this.protocolMs })
-    const level = this.levelOf(before, settings)
+    const before = this.#views?.find((one) => one.name === name) ?? fresh
+    if (nodes === undefined) return before.level === 'holds' ? before : this.#restored(before, record)
+    if (before.level === 'holds') this.#left.set(name, { atMs: this.#changedAt('first'), protocolMs: this.#protocolMs })
+    const level = this.#levelOf(before, settings)
     if (level === before.level) return { ...before, nodes }
-    const cause = before.level === 'holds' ? this.firstChange : null
+    const cause = before.level === 'holds' ? this.#firstChange : null
     const sinceMs = cause?.atMs ?? atMs
     const seq = record({ type: 'invariant-broken', name, level, nodes, since: sinceMs, cause: cause?.seq ?? null })
     return { name, title, level, sinceMs, seq: cause?.seq ?? seq, nodes }
   }
 
-  private levelOf({ name, level }: PredicateView, settings: LabSettings): 'healing' | 'broken' {
+  #levelOf({ name, level }: PredicateView, settings: LabSettings): 'healing' | 'broken' {
     if (level === 'broken') return 'broken'
-    const sinceMs = Math.max(this.left.get(name)?.protocolMs ?? this.protocolMs, this.membersSinceMs)
-    const boundMs = stuckAfterPeriods(settings.successors, this.live) * settings.stabilizeIntervalMs
-    if (this.protocolMs - sinceMs > boundMs) return 'broken'
-    return name === 'L0' || name === 'M1' || this.regime !== 'full' || this.changing ? 'healing' : 'broken'
+    const sinceMs = Math.max(this.#left.get(name)?.protocolMs ?? this.#protocolMs, this.#membersSinceMs)
+    const boundMs = stuckAfterPeriods(settings.successors, this.#live) * settings.stabilizeIntervalMs
+    if (this.#protocolMs - sinceMs > boundMs) return 'broken'
+    return name === 'L0' || name === 'M1' || this.regime !== 'full' || this.#changing ? 'healing' : 'broken'
   }
 
-  private restored(before: PredicateView, record: RecordEvent): PredicateView {
+  #restored(before: PredicateView, record: RecordEvent): PredicateView {
     const { name, title, nodes } = before
-    const since = this.left.get(name)?.atMs ?? before.sinceMs
-    const cause = this.lastChange
+    const since = this.#left.get(name)?.atMs ?? before.sinceMs
+    const cause = this.#lastChange
     const seq = record({ type: 'invariant-restored', name, nodes, since, cause: cause?.seq ?? null })
-    return { name, title, level: 'holds', sinceMs: this.changedAt('last'), seq: cause?.seq ?? seq, nodes: [] }
+    return { name, title, level: 'holds', sinceMs: this.#changedAt('last'), seq: cause?.seq ?? seq, nodes: [] }
   }
 
-  private changedAt(which: 'first' | 'last'): number {
-    return (which === 'first' ? this.firstChange : this.lastChange)?.atMs ?? this.lastAtMs ?? 0
+  #changedAt(which: 'first' | 'last'): number {
+    return (which === 'first' ? this.#firstChange : this.#lastChange)?.atMs ?? this.#lastAtMs ?? 0
   }
 }
 

@@ -82,22 +82,22 @@ const NO_RING: RingView = new Map()
 
 /** Keeps the condition from one look to the next: since when it heals, and what needs no second look. */
 export class HealthMonitor {
-  private truthNow: Truth | null = null
-  private sinceMs: number | null = null
-  private readonly invariants = new InvariantMonitor()
-  private readonly machines = new MachineWatch()
-  private safety: Broken[] = []
-  private judgeAgainAtMs = 0
-  private readonly looked = new WeakMap<NodeView, { truth: Truth; behind: BehindView | null }>()
+  #truthNow: Truth | null = null
+  #sinceMs: number | null = null
+  readonly #invariants = new InvariantMonitor()
+  readonly #machines = new MachineWatch()
+  #safety: Broken[] = []
+  #judgeAgainAtMs = 0
+  readonly #looked = new WeakMap<NodeView, { truth: Truth; behind: BehindView | null }>()
 
   /** What the nodes of the last look should believe. */
   truth(settings: LabSettings): Truth {
-    return this.truthNow ?? new Truth(idSpace(settings.bits), settings.successors, [])
+    return this.#truthNow ?? new Truth(idSpace(settings.bits), settings.successors, [])
   }
 
   /** Keeps in mind what has happened since the last look. */
   note(events: readonly Recorded[]): void {
-    this.invariants.note(events)
+    this.#invariants.note(events)
   }
 
   /** Looks at the whole ring. */
@@ -106,29 +106,29 @@ export class HealthMonitor {
     const live = [...input.nodes].filter((node) => LIVE_STATES.includes(node.state))
     const ours = new Set(live.map((node) => node.id))
     const strangers = strangersOf(live, ours, input.reports)
-    const truth = this.truthFor([...ours, ...strangers.map(({ id }) => id)], input.settings)
-    const behind = live.map((node) => this.behind(node, truth)).filter((one) => one !== null)
+    const truth = this.#truthFor([...ours, ...strangers.map(({ id }) => id)], input.settings)
+    const behind = live.map((node) => this.#behind(node, truth)).filter((one) => one !== null)
     const ring: RingView = new Map(live.map((node) => [node.id, { succ: node.successors, pred: node.predecessor }]))
     // Zave's predicates speak of a whole ring; of one with strangers we see our part, and look at our own lists.
     const isMixed = strangers.length > 0
     const astray = isMixed ? behind.filter(isRingBehind).map((one) => one.node) : notIdeal(ring, settings.successors)
     const ideal = astray.length === 0
-    if (ideal || live.length === 0) this.sinceMs = null
-    else this.sinceMs ??= input.atMs
+    if (ideal || live.length === 0) this.#sinceMs = null
+    else this.#sinceMs ??= input.atMs
     const nodes = [...input.nodes]
-    this.invariants.begin({ nodes, settings, clock, ideal, atMs })
-    const judged = this.judge(isMixed ? NO_RING : ring, ideal, input, costClock)
-    const broken = ideal ? [] : [...this.safety, { predicate: 'L0' as const, nodes: astray }]
-    const crowded = this.machines.look(nodes, live)
+    this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
+    const judged = this.#judge(isMixed ? NO_RING : ring, ideal, input, costClock)
+    const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: astray }]
+    const crowded = this.#machines.look(nodes, live)
     const unheld = crowded.length === 0 ? broken : [...broken, { predicate: 'M1' as const, nodes: crowded }]
     const view = {
       live: live.length,
       joining: [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining').length,
       behind,
-      sinceMs: this.sinceMs,
+      sinceMs: this.#sinceMs,
       broken: broken.map((one) => one.predicate),
-      predicates: this.invariants.end(unheld, { settings, nodes }, judged, record),
-      regime: this.invariants.regime,
+      predicates: this.#invariants.end(unheld, { settings, nodes }, judged, record),
+      regime: this.#invariants.regime,
       lostKeys: input.losses.keys,
       lostBy: input.losses.by
     }
@@ -144,31 +144,31 @@ export class HealthMonitor {
   }
 
   /** Judges the safety predicates, unless that was done a moment ago; an Ideal ring keeps all of them. */
-  private judge(ring: RingView, ideal: boolean, input: HealthInput, costClock: () => number): boolean {
-    if (!ideal && input.atMs < this.judgeAgainAtMs) return false
-    this.safety = []
-    this.judgeAgainAtMs = 0
+  #judge(ring: RingView, ideal: boolean, input: HealthInput, costClock: () => number): boolean {
+    if (!ideal && input.atMs < this.#judgeAgainAtMs) return false
+    this.#safety = []
+    this.#judgeAgainAtMs = 0
     if (ideal || ring.size === 0) return true
     const startMs = costClock()
-    const regime = this.invariants.regime
-    this.safety = brokenSafety(ring, input.settings.successors, regime)
-    this.judgeAgainAtMs = input.atMs + (costClock() - startMs) / JUDGING_SHARE
+    const regime = this.#invariants.regime
+    this.#safety = brokenSafety(ring, input.settings.successors, regime)
+    this.#judgeAgainAtMs = input.atMs + (costClock() - startMs) / JUDGING_SHARE
     return true
   }
 
-  private truthFor(live: Id[], settings: LabSettings): Truth {
-    const old = this.truthNow
+  #truthFor(live: Id[], settings: LabSettings): Truth {
+    const old = this.#truthNow
     if (old !== null && old.live.length === live.length && live.every((id) => old.isLive(id))) return old
-    this.truthNow = new Truth(idSpace(settings.bits), settings.successors, live)
-    return this.truthNow
+    this.#truthNow = new Truth(idSpace(settings.bits), settings.successors, live)
+    return this.#truthNow
   }
 
   /** A node is looked at again only when its view or the truth is another one. */
-  private behind(node: NodeView, truth: Truth): BehindView | null {
-    const last = this.looked.get(node)
+  #behind(node: NodeView, truth: Truth): BehindView | null {
+    const last = this.#looked.get(node)
     if (last !== undefined && last.truth === truth) return last.behind
     const behind = behindOf(node, truth)
-    this.looked.set(node, { truth, behind })
+    this.#looked.set(node, { truth, behind })
     return behind
   }
 }

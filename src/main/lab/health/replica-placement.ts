@@ -5,18 +5,18 @@ import { sharesMachine } from '../../invariants/machine-predicate'
 
 export class MachineWatch {
   /** A node is looked at again only when its view is another one: nobody changes machines. */
-  private readonly looked = new WeakMap<NodeView, boolean>()
+  readonly #looked = new WeakMap<NodeView, boolean>()
 
   /** Live nodes with a range whose copies share a machine without need. */
   look(nodes: readonly NodeView[], live: readonly NodeView[]): Id[] {
     const machines = new Map<Id, string>()
     for (const { id, machine } of nodes) if (machine !== undefined) machines.set(id, machine)
     if (machines.size === 0) return []
-    return live.filter((node) => this.isCrowded(node, (id) => machines.get(id))).map(({ id }) => id)
+    return live.filter((node) => this.#isCrowded(node, (id) => machines.get(id))).map(({ id }) => id)
   }
 
-  private isCrowded(node: NodeView, machineOf: (id: Id) => string | undefined): boolean {
-    const known = this.looked.get(node)
+  #isCrowded(node: NodeView, machineOf: (id: Id) => string | undefined): boolean {
+    const known = this.#looked.get(node)
     if (known !== undefined) return known
     const { views = [], successors } = node
     const isCrowded = views.some(({ members }) =>
@@ -26,7 +26,7 @@ export class MachineWatch {
         machineOf
       )
     )
-    this.looked.set(node, isCrowded)
+    this.#looked.set(node, isCrowded)
     return isCrowded
   }
 }

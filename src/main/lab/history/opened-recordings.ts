@@ -14,25 +14,25 @@ interface Opened {
 }
 
 export class OpenedRecords {
-  private readonly records = new Map<string, Opened>()
-  private count = 0
+  readonly #records = new Map<string, Opened>()
+  #count = 0
 
   /** Takes a record in; null when not one of its blocks is whole. */
   add({ blocks, keys, flaws }: ReadRecord): OpenedRecord | null {
     if (blocks.length === 0) return null
     const record = Record.ofBlocks(blocks)
-    const of = `opened-${++this.count}`
+    const of = `opened-${++this.#count}`
     let made: Promise<KeptKeys | null> | undefined
-    this.records.set(of, {
+    this.#records.set(of, {
       record,
       keys: () => (made ??= readKeys(keys))
     })
-    for (const [oldest] of this.records) if (this.records.size > OPENED_RECORDS) this.records.delete(oldest)
+    for (const [oldest] of this.#records) if (this.#records.size > OPENED_RECORDS) this.#records.delete(oldest)
     return { ...record.info, of, flaws, hasKeys: keys.length > 0 }
   }
 
   get(of: string): Opened | undefined {
-    return this.records.get(of)
+    return this.#records.get(of)
   }
 }
 

@@ -25,88 +25,91 @@ type AskKeys = (query: StretchQuery) => Promise<KeyStretch | undefined>
 
 export class RecordShelf {
   /** Null: this lab has no place of its own. */
-  private readonly folder: string | null
-  private readonly model: LabModel
-  private readonly run: string
-  private readonly askKeys: AskKeys
-  private keeper: KeptRun | null = null
-  private changing: Promise<void> = Promise.resolve()
+  readonly #folder: string | null
+  readonly #model: LabModel
+  readonly #run: string
+  readonly #askKeys: AskKeys
+  #keeper: KeptRun | null = null
+  #changing: Promise<void> = Promise.resolve()
   /** Up to when the keys are written, ms. */
-  private keysToMs = 0
-  private keysTimer: NodeJS.Timeout | undefined
-  private keysWritten: Promise<void> = Promise.resolve()
-  private deafen: () => void = () => undefined
+  #keysToMs = 0
+  #keysTimer: NodeJS.Timeout | undefined
+  #keysWritten: Promise<void> = Promise.resolve()
+  #deafen: () => void = () => undefined
 
   constructor(folder: string | null, model: LabModel, startedAt: number, askKeys: AskKeys) {
-    this.folder = folder
-    this.model = model
-    this.run = runName(startedAt, process.pid)
-    this.askKeys = askKeys
+    this.#folder = folder
+    this.#model = model
+    this.#run = runName(startedAt, process.pid)
+    this.#askKeys = askKeys
   }
 
   /** Begins or ends keeping this run. Resolves when that holds. */
   keep(keeps: boolean): Promise<void> {
-    const { folder, model } = this
-    if (folder !== null && keeps !== (this.keeper !== null)) {
+    const folder = this.#folder
+    const model = this.#model
+    if (folder !== null && keeps !== (this.#keeper !== null)) {
       const bounds = { mostBytes: MAX_KEPT_RECORD_BYTES, fileBytes: FILE_BYTES }
       const told = (reason: string): void =>
         model.tell({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
       const keysWritten = this.keepKeys()
-      this.deafen()
-      this.keeper = keeps ? new KeptRun(folder, this.run, bounds, told) : null
+      this.#deafen()
+      this.#keeper = keeps ? new KeptRun(folder, this.#run, bounds, told) : null
       // What the record had before is kept too, and so are its keys.
-      this.keysToMs = model.record.info.fromMs
-      if (keeps) this.deafen = model.subscribe(() => this.keepKeysSoon())
-      this.changing = Promise.all([this.changing, keysWritten, model.record.keepIn(this.keeper)]).then(() => undefined)
+      this.#keysToMs = model.record.info.fromMs
+      if (keeps) this.#deafen = model.subscribe(() => this.#keepKeysSoon())
+      this.#changing = Promise.all([this.#changing, keysWritten, model.record.keepIn(this.#keeper)]).then(
+        () => undefined
+      )
     }
-    return this.changing
+    return this.#changing
   }
 
-  private keepKeysSoon(): void {
+  #keepKeysSoon(): void {
     // One after the other: a busy host would be asked for the same changes again and again.
-    const keep = (): void => void this.keysWritten.then(() => this.keepKeys())
-    this.keysTimer ??= setTimeout(keep, KEYS_EVERY_MS).unref()
+    const keep = (): void => void this.#keysWritten.then(() => this.keepKeys())
+    this.#keysTimer ??= setTimeout(keep, KEYS_EVERY_MS).unref()
   }
 
   /** Writes what became of the keys since the last time. */
   keepKeys(): Promise<void> {
-    clearTimeout(this.keysTimer)
-    this.keysTimer = undefined
-    const { keeper } = this
-    if (keeper === null) return this.keysWritten
+    clearTimeout(this.#keysTimer)
+    this.#keysTimer = undefined
+    const keeper = this.#keeper
+    if (keeper === null) return this.#keysWritten
     const held = keeper.wantsHeld
-    const asked = this.askKeys({ fromMs: this.keysToMs, held }).catch((cause: unknown) => this.refuseKeys(cause))
-    this.keysWritten = this.keysWritten.then(async () => {
+    const asked = this.#askKeys({ fromMs: this.#keysToMs, held }).catch((cause: unknown) => this.#refuseKeys(cause))
+    this.#keysWritten = this.#keysWritten.then(async () => {
       const stretch = await asked
       if (stretch === undefined) return
       const isQuiet = stretch.held === null && stretch.changes.length === 0
-      if (isQuiet && stretch.toMs - this.keysToMs < UNCHANGED_EVERY_MS) return
-      this.keysToMs = stretch.toMs
+      if (isQuiet && stretch.toMs - this.#keysToMs < UNCHANGED_EVERY_MS) return
+      this.#keysToMs = stretch.toMs
       await keeper.addKeys(await keysLineOf(stretch), stretch.held !== null)
     })
-    return this.keysWritten
+    return this.#keysWritten
   }
 
   /** A host that ends is followed by another. What it refuses it would refuse again. */
-  private refuseKeys(cause: unknown): undefined {
+  #refuseKeys(cause: unknown): undefined {
     const { code, message } = failureOf(cause)
     if (code !== 'invalid') return
-    this.deafen()
-    this.model.tell({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
+    this.#deafen()
+    this.#model.tell({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
   }
 
   /** What there is of earlier runs. */
   async view(): Promise<KeptRecords> {
-    const { folder } = this
+    const folder = this.#folder
     const runs = folder === null ? [] : await keptRuns(folder).catch(refuse)
-    return { folder, mostBytes: MAX_KEPT_RECORD_BYTES, runs: runs.filter(({ run }) => run !== this.run) }
+    return { folder, mostBytes: MAX_KEPT_RECORD_BYTES, runs: runs.filter(({ run }) => run !== this.#run) }
   }
 
   /** Reads an earlier run. Rejects with LabFailure. */
   async read(run: string, reader: TextReader): Promise<ReadRecord> {
     const isKnown = isRun(run) && (await this.view()).runs.some((one) => one.run === run)
-    if (this.folder === null || !isKnown) throw new LabFailure('not-found', `no such run on disk: ${quoted(run)}`)
-    return reader.read('run', { folder: join(this.folder, run) })
+    if (this.#folder === null || !isKnown) throw new LabFailure('not-found', `no such run on disk: ${quoted(run)}`)
+    return reader.read('run', { folder: join(this.#folder, run) })
   }
 }
 

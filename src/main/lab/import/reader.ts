@@ -44,39 +44,39 @@ const STOPPED = 'writing was stopped'
 const BOUNDS: ReaderBounds = { mostMs: MAX_READ_MS, memoryMb: MAX_READER_MEMORY_MB }
 
 class ThreadedReader implements TextReader {
-  private readonly entry: string
-  private readonly bounds: ReaderBounds
+  readonly #entry: string
+  readonly #bounds: ReaderBounds
   /** One text at a time: each may take the memory that is allowed. */
-  private turn: Promise<unknown> = Promise.resolve()
-  private worker: Worker | null = null
-  private closed = false
+  #turn: Promise<unknown> = Promise.resolve()
+  #worker: Worker | null = null
+  #closed = false
 
   constructor(entry: string, bounds: ReaderBounds) {
-    this.entry = entry
-    this.bounds = bounds
+    this.#entry = entry
+    this.#bounds = bounds
   }
 
   read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: Watch): Promise<Reads[K]['result']> {
-    const mine = this.turn.then(() => this.readNow(kind, request, watch))
-    this.turn = mine.catch(() => undefined)
+    const mine = this.#turn.then(() => this.#readNow(kind, request, watch))
+    this.#turn = mine.catch(() => undefined)
     return mine
   }
 
   async close(): Promise<void> {
-    this.closed = true
-    await this.worker?.terminate()
+    this.#closed = true
+    await this.#worker?.terminate()
   }
 
-  private async readNow<K extends ReadKind>(
+  async #readNow<K extends ReadKind>(
     kind: K,
     request: Reads[K]['request'],
     watch: Watch | undefined
   ): Promise<Reads[K]['result']> {
-    if (this.closed) throw new LabFailure('cancelled', 'lab is closing')
+    if (this.#closed) throw new LabFailure('cancelled', 'lab is closing')
     if (watch?.stop.aborted === true) throw new LabFailure('cancelled', STOPPED)
-    const { mostMs, memoryMb } = this.bounds
-    const worker = new Worker(this.entry, { resourceLimits: { maxOldGenerationSizeMb: memoryMb } })
-    this.worker = worker
+    const { mostMs, memoryMb } = this.#bounds
+    const worker = new Worker(this.#entry, { resourceLimits: { maxOldGenerationSizeMb: memoryMb } })
+    this.#worker = worker
     let timer: NodeJS.Timeout | undefined
     try {
       return await new Promise((resolve, reject) => {
@@ -97,7 +97,7 @@ class ThreadedReader implements TextReader {
     } finally {
       clearTimeout(timer)
       await worker.terminate()
-      this.worker = null
+      this.#worker = null
     }
   }
 }

@@ -12,14 +12,14 @@ type LossEvent = Recorded<Extract<LabEvent, { type: 'keys-lost' }>>
 
 export class ToldLosses {
   /** By the host that runs now. */
-  private counts: LossCounts = {}
+  #counts: LossCounts = {}
   /** Keys that went with hosts before it. */
-  private withHosts = 0
-  private newest: LossEvent | null = null
+  #withHosts = 0
+  #newest: LossEvent | null = null
 
   /** By cause, with those that went with hosts. */
   get by(): LossCounts {
-    return this.withHosts === 0 ? this.counts : { ...this.counts, host: this.withHosts + (this.counts.host ?? 0) }
+    return this.#withHosts === 0 ? this.#counts : { ...this.#counts, host: this.#withHosts + (this.#counts.host ?? 0) }
   }
 
   get keys(): number {
@@ -28,39 +28,40 @@ export class ToldLosses {
 
   /** The newest loss that is still news at `atMs`. */
   newsAt(atMs: number): LossEvent | null {
-    if (this.newest === null || this.keys === 0 || atMs - this.newest.atMs >= LOSS_NEWS_MS) return null
-    return this.newest
+    if (this.#newest === null || this.keys === 0 || atMs - this.#newest.atMs >= LOSS_NEWS_MS) return null
+    return this.#newest
   }
 
   /** Takes the host's counts; true when they are others than before. */
   count(counts: LossCounts): boolean {
-    const before = totalOf(this.counts)
-    const changed = before !== totalOf(counts) || causesOf(counts).some((cause) => counts[cause] !== this.counts[cause])
-    this.counts = counts
+    const before = totalOf(this.#counts)
+    const changed =
+      before !== totalOf(counts) || causesOf(counts).some((cause) => counts[cause] !== this.#counts[cause])
+    this.#counts = counts
     return changed
   }
 
   /** Takes an event in; true when it tells of a loss. */
   heard(event: Recorded): boolean {
     if (event.type !== 'keys-lost') return false
-    this.newest = event
+    this.#newest = event
     return true
   }
 
   acknowledge(): void {
-    this.newest = null
+    this.#newest = null
   }
 
   /** The host ended with `keys` keys; what was lost before in it stays lost. */
   hostEnded(keys: number): void {
-    this.withHosts += totalOf(this.counts) + keys
-    this.counts = {}
+    this.#withHosts += totalOf(this.#counts) + keys
+    this.#counts = {}
   }
 
   clear(): void {
-    this.counts = {}
-    this.withHosts = 0
-    this.newest = null
+    this.#counts = {}
+    this.#withHosts = 0
+    this.#newest = null
   }
 }
 

@@ -19,25 +19,25 @@ const COPY_METHODS: ReadonlySet<string> = new Set(['confirm', 'replicate'])
 type Known = Pick<LabModel, 'nodes' | 'truth' | 'health' | 'requests'>
 
 export class RequestStories {
-  private readonly model: Known
-  private recent: RpcColumns[] = []
-  private readonly nextTrace = processNumbers({ next: Math.random })
+  readonly #model: Known
+  #recent: RpcColumns[] = []
+  readonly #nextTrace = processNumbers({ next: Math.random })
 
   constructor(model: Known & Pick<LabModel, 'listenCalls' | 'atMs'>) {
-    this.model = model
+    this.#model = model
     model.listenCalls((calls) => {
-      this.recent = [...this.endedAfter(model.atMs() - REMEMBERED_MS), calls]
+      this.#recent = [...this.#endedAfter(model.atMs() - REMEMBERED_MS), calls]
     })
   }
 
-  private endedAfter(sinceMs: number): RpcColumns[] {
-    return this.recent.filter(({ atMs }) => (atMs[atMs.length - 1] ?? 0) > sinceMs)
+  #endedAfter(sinceMs: number): RpcColumns[] {
+    return this.#recent.filter(({ atMs }) => (atMs[atMs.length - 1] ?? 0) > sinceMs)
   }
 
   /** Runs a request under a trace of its own, so that messages of it that are held meanwhile can be told by it. */
   async during<T>(request: RequestRef, work: (trace: number) => Promise<T>): Promise<T> {
-    const trace = this.nextTrace()
-    const { requests } = this.model
+    const trace = this.#nextTrace()
+    const { requests } = this.#model
     requests.set(trace, request)
     return work(trace).finally(() => requests.delete(trace))
   }
@@ -45,20 +45,20 @@ export class RequestStories {
   /** The request as everybody is told of it. */
   whole(lookup: LookupView): LookupView {
     const asked = this.asked(lookup)
-    return lookup.ok ? { ...lookup, asked } : { ...lookup, asked, stopped: stopOf(lookup, this.model) }
+    return lookup.ok ? { ...lookup, asked } : { ...lookup, asked, stopped: stopOf(lookup, this.#model) }
   }
 
   /** Who was asked, as far as their calls were told by now: those to copies mostly are a moment after the answer. */
   asked(lookup: LookupView): AskedView[] {
-    return [...nodesOnTheWay(lookup), ...this.copiesAsked(lookup)]
+    return [...nodesOnTheWay(lookup), ...this.#copiesAsked(lookup)]
   }
 
-  private copiesAsked({ trace, target, owner, atMs }: LookupView): AskedView[] {
+  #copiesAsked({ trace, target, owner, atMs }: LookupView): AskedView[] {
     if (trace === undefined || owner === null) return []
-    const members = holdersOf(target, owner, this.model.nodes).slice(1)
+    const members = holdersOf(target, owner, this.#model.nodes).slice(1)
     if (members.length === 0) return []
     const calls = new Map<Id, AskedView>()
-    for (const columns of this.endedAfter(atMs - CLOCK_ERROR_MS))
+    for (const columns of this.#endedAfter(atMs - CLOCK_ERROR_MS))
       for (let row = columns.trace.indexOf(trace); row >= 0; row = columns.trace.indexOf(trace, row + 1)) {
         const { from, to, method, ok, error, tookMs } = tracedRpcAt(columns, row)
         if (from !== owner || !COPY_METHODS.has(method) || !members.includes(to)) continue

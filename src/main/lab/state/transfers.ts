@@ -7,15 +7,15 @@ import { DEAD_STATES } from '../../host/protocol'
 type TransferEvent = Extract<LabEvent, { type: 'transfer' }>
 
 export class Transfers {
-  private views: TransferView[] = []
+  #views: TransferView[] = []
 
   /** Oldest first. */
   all(): TransferView[] {
-    return this.views
+    return this.#views
   }
 
   clear(): void {
-    this.views = []
+    this.#views = []
   }
 
   /** Takes in what happened, in order; gives the entries that are others than before. `ring` is the state of the lab. */
@@ -32,7 +32,7 @@ export class Transfers {
 
   /** Enters what a node told; `ring` is the state of the lab at that moment. Gives the entry as it is now. */
   enter(event: Recorded<TransferEvent>, ring: { keys: number; nodes: number }): TransferView {
-    const before = this.views.find((one) => one.transfer === event.transfer)
+    const before = this.#views.find((one) => one.transfer === event.transfer)
     const view: TransferView = {
       transfer: event.transfer,
       from: event.from,
@@ -51,16 +51,16 @@ export class Transfers {
     if (event.reason !== undefined) view.reason = event.reason
     if (event.brings !== undefined) view.brings = event.brings
     if (before?.state === 'done' && before.tookMs !== null) view.tookMs = before.tookMs
-    this.views = foldTransfers(this.views, [view])
+    this.#views = foldTransfers(this.#views, [view])
     return view
   }
 
   /** Ends every transfer that a dead node takes part in, with the reason. */
   abandon(node: string, reason: string): TransferView[] {
-    const failed = this.views
+    const failed = this.#views
       .filter((view) => view.state === 'moving' && (view.from === node || view.to === node))
       .map((view): TransferView => ({ ...view, state: 'failed', reason }))
-    this.views = foldTransfers(this.views, failed)
+    this.#views = foldTransfers(this.#views, failed)
     return failed
   }
 }

@@ -14,15 +14,15 @@ import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from '
 
 /** A host whose end can be brought about. */
 class MortalHost extends InlineHost {
-  private readonly onEnd: ((reason: string) => void)[] = []
+  readonly #onEnd: ((reason: string) => void)[] = []
 
   override onExit(listener?: (reason: string) => void): void {
-    if (listener !== undefined) this.onEnd.push(listener)
+    if (listener !== undefined) this.#onEnd.push(listener)
   }
 
   async die(): Promise<void> {
     await this.close()
-    for (const listener of this.onEnd) listener('out of memory')
+    for (const listener of this.#onEnd) listener('out of memory')
   }
 }
 

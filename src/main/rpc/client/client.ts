@@ -19,9 +19,9 @@ const NOBODY = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolu
 /** Calls end with the answer or with a ChordError. Unlike a peer it needs to know nothing but an address. */
 export class RingClient {
   readonly address: string
-  private readonly client: Client
-  private readonly space: IdSpace
-  private readonly timeoutMs: number
+  readonly #client: Client
+  readonly #space: IdSpace
+  readonly #timeoutMs: number
 
   /** `address` is `host:port`; `timeoutMs` is the deadline of each call unless it names its own, `credentials` what the node is shown. */
   constructor(
@@ -29,9 +29,9 @@ export class RingClient {
     options: { space?: IdSpace; timeoutMs?: number; credentials?: Credentials | undefined } = {}
   ) {
     this.address = address
-    this.space = options.space ?? SPACE_160
-    this.timeoutMs = options.timeoutMs ?? 5000
-    this.client = clientTo(address, options.credentials)
+    this.#space = options.space ?? SPACE_160
+    this.#timeoutMs = options.timeoutMs ?? 5000
+    this.#client = clientTo(address, options.credentials)
   }
 
   ping(): Promise<ResponseOf<'ping'>> {
@@ -64,15 +64,15 @@ export class RingClient {
   }
 
   /** Any unary method by its name. */
-  call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.timeoutMs): Promise<ResponseOf<M>> {
+  call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.#timeoutMs): Promise<ResponseOf<M>> {
     const spec = METHODS[method]
     return new Promise((resolve, reject) => {
-      const bytes = encode(this.space, spec.request, request)
+      const bytes = encode(this.#space, spec.request, request)
       const deadline = timeoutMs === Infinity ? Infinity : Date.now() + timeoutMs
-      this.client.makeUnaryRequest(spec.path, asIs, asIs, bytes, { deadline }, (error, reply) => {
-        if (error !== null) return reject(this.failure(error))
+      this.#client.makeUnaryRequest(spec.path, asIs, asIs, bytes, { deadline }, (error, reply) => {
+        if (error !== null) return reject(this.#failure(error))
         try {
-          resolve(readAsClient(() => decode(this.space, spec.response, reply!)))
+          resolve(readAsClient(() => decode(this.#space, spec.response, reply!)))
         } catch (cause) {
           reject(ChordError.from(cause))
         }
@@ -81,10 +81,10 @@ export class RingClient {
   }
 
   close(): void {
-    this.client.close()
+    this.#client.close()
   }
 
-  private failure(error: ServiceError): ChordError {
+  #failure(error: ServiceError): ChordError {
     const { code, message } = errorOf(error.code, error.details)
     if (NOBODY.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
     // Only an answer has headers. A node that says "unavailable" speaks of others.

@@ -16,17 +16,17 @@ export interface Hearing {
 
 export class ObserverClient {
   readonly address: string
-  private readonly client: Client
+  readonly #client: Client
 
   constructor(address: string, credentials: Credentials) {
     this.address = address
-    this.client = clientTo(address, credentials)
+    this.#client = clientTo(address, credentials)
   }
 
   /** Listens from the batch after `after` of `run` on, until the returned function is called or the stream is over. */
   observe(run: string, after: number, { told, over }: Hearing): () => void {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Observe
-    const stream: ClientReadableStream<Told__Output> = this.client.makeServerStreamRequest(
+    const stream: ClientReadableStream<Told__Output> = this.#client.makeServerStreamRequest(
       path,
       requestSerialize,
       responseDeserialize,
@@ -40,7 +40,7 @@ export class ObserverClient {
       over(why)
     }
     stream.on('data', told)
-    stream.on('error', (cause: ServiceError) => end(this.failure(cause)))
+    stream.on('error', (cause: ServiceError) => end(this.#failure(cause)))
     stream.on('end', () => end(new ChordError('unavailable', `stream ended: ${this.address}`)))
     return () => {
       isOver = true
@@ -52,14 +52,14 @@ export class ObserverClient {
   ask(command: string, request: string, timeoutMs: number): Promise<Answer__Output> {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Ask
     return new Promise((resolve, reject) => {
-      this.client.makeUnaryRequest(
+      this.#client.makeUnaryRequest(
         path,
         requestSerialize,
         responseDeserialize,
         { command, request },
         { deadline: timeoutMs === Infinity ? Infinity : Date.now() + timeoutMs },
         (error, answer) => {
-          if (error !== null) reject(this.failure(error))
+          if (error !== null) reject(this.#failure(error))
           else resolve(answer as Answer__Output)
         }
       )
@@ -67,10 +67,10 @@ export class ObserverClient {
   }
 
   close(): void {
-    this.client.close()
+    this.#client.close()
   }
 
-  private failure({ code, details }: ServiceError): ChordError {
+  #failure({ code, details }: ServiceError): ChordError {
     const { code: ours, message } = errorOf(code, details)
     return new ChordError(ours, `${message}: ${this.address}`)
   }

@@ -36,65 +36,65 @@ export interface AdmissionOptions {
 /** Watches over the calls of one server. */
 export class Admission {
   /** Accepts and never answers, whatever service is asked. Links that come meanwhile are taken up afterwards. */
-  private silent = false
-  private held: (() => void)[] = []
-  private readonly halfMessageMs: number
-  private readonly readMs: number
-  private readonly credentials: Credentials
-  private readonly onRefused: (refused: Refused) => void
-  private readonly named: (peer: string) => Named | null | undefined
-  private readonly hasObservers: () => boolean
+  #silent = false
+  #held: (() => void)[] = []
+  readonly #halfMessageMs: number
+  readonly #readMs: number
+  readonly #credentials: Credentials
+  readonly #onRefused: (refused: Refused) => void
+  readonly #named: (peer: string) => Named | null | undefined
+  readonly #hasObservers: () => boolean
 
   constructor(options: AdmissionOptions = {}) {
     const { halfMessageMs, readMs, credentials, onRefused, named, hasObservers } = options
-    this.halfMessageMs = halfMessageMs ?? HALF_MESSAGE_TIMEOUT_MS
-    this.readMs = readMs ?? READ_TIMEOUT_MS
-    this.credentials = credentials ?? Credentials.none
-    this.onRefused = onRefused ?? (() => undefined)
-    this.named = named ?? (() => undefined)
-    this.hasObservers = hasObservers ?? (() => false)
+    this.#halfMessageMs = halfMessageMs ?? HALF_MESSAGE_TIMEOUT_MS
+    this.#readMs = readMs ?? READ_TIMEOUT_MS
+    this.#credentials = credentials ?? Credentials.none
+    this.#onRefused = onRefused ?? (() => undefined)
+    this.#named = named ?? (() => undefined)
+    this.#hasObservers = hasObservers ?? (() => false)
   }
 
   readonly interceptor: ServerInterceptor = ({ path, requestStream }, call) => {
-    endWhenUnread(call, this.readMs)
+    endWhenUnread(call, this.#readMs)
     // What is asked of a hung server is never answered, not even after it was resumed. Who hangs it can resume it.
-    if (this.silent && path !== LINK_PATH && !path.startsWith(OBSERVER_PATHS))
+    if (this.#silent && path !== LINK_PATH && !path.startsWith(OBSERVER_PATHS))
       return new ServerInterceptingCall(call, { start: () => undefined })
     // Links look after themselves: a hello has its own time, and silence of a proved peer is nothing wrong.
-    const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.halfMessageMs)
-    const isHeld = this.silent && path === LINK_PATH
+    const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.#halfMessageMs)
+    const isHeld = this.#silent && path === LINK_PATH
     const hearsMessages = requestStream && waitAgain !== null
     // To stand between a call and its handler costs an eighth of a unary call.
-    if (!isHeld && !hearsMessages && !this.credentials.asks) return call as ServerInterceptingCall
+    if (!isHeld && !hearsMessages && !this.#credentials.asks) return call as ServerInterceptingCall
     const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
-      waitAgain?.(IDLE_FACTOR * this.halfMessageMs)
+      waitAgain?.(IDLE_FACTOR * this.#halfMessageMs)
       pass(message)
     }
-    const listener = { ...this.guard(path, call), ...(hearsMessages ? { onReceiveMessage } : {}) }
+    const listener = { ...this.#guard(path, call), ...(hearsMessages ? { onReceiveMessage } : {}) }
     return new ServerInterceptingCall(call, {
-      start: (next) => (isHeld ? void this.held.push(() => next(listener)) : next(listener))
+      start: (next) => (isHeld ? void this.#held.push(() => next(listener)) : next(listener))
     })
   }
 
   get hung(): boolean {
-    return this.silent
+    return this.#silent
   }
 
   set hung(hung: boolean) {
-    this.silent = hung
-    if (!hung) for (const next of this.held.splice(0)) next()
+    this.#silent = hung
+    if (!hung) for (const next of this.#held.splice(0)) next()
   }
 
   /** Asks for credentials before anything else of the call is looked at. */
-  private guard(path: string, call: Call): { onReceiveMetadata?: Listener } {
-    if (!this.credentials.asks) return {}
+  #guard(path: string, call: Call): { onReceiveMetadata?: Listener } {
+    if (!this.#credentials.asks) return {}
     return {
       onReceiveMetadata: (metadata, pass) => {
-        if (path.startsWith(OBSERVER_PATHS) && this.hasObservers()) return pass(metadata)
-        const refusal = this.credentials.refusal(path, metadata, this.named(call.getPeer()))
+        if (path.startsWith(OBSERVER_PATHS) && this.#hasObservers()) return pass(metadata)
+        const refusal = this.#credentials.refusal(path, metadata, this.#named(call.getPeer()))
         if (refusal === null) return pass(metadata)
         call.sendStatus(refusal)
-        this.onRefused({ ...refusal, path, peer: call.getPeer() })
+        this.#onRefused({ ...refusal, path, peer: call.getPeer() })
       }
     }
   }

@@ -39,29 +39,29 @@ class Connection {
   readonly named: Named | null | undefined
   readonly certificate: PeerCertificate | undefined
   readonly socket: Socket
-  private readonly own = new Turns(MAX_VALUES_PER_CONNECTION)
-  private readonly unread: Unread
+  readonly #own = new Turns(MAX_VALUES_PER_CONNECTION)
+  readonly #unread: Unread
 
   constructor(socket: Socket, readMs: number, certificate: PeerCertificate | undefined) {
     this.socket = socket
     this.certificate = certificate
     this.named = certificate === undefined ? undefined : namedBy(certificate)
-    this.unread = new Unread(readMs, () => socket.destroy())
-    socket.on('close', () => this.unread.end())
+    this.#unread = new Unread(readMs, () => socket.destroy())
+    socket.on('close', () => this.#unread.end())
   }
 
   /** Resolves when there is room for one more large answer, with what to call when the peer has it. */
   async room(): Promise<() => void> {
-    const endOwn = await this.own.take()
+    const endOwn = await this.#own.take()
     const end = await everybody.take()
-    this.unread.sent()
+    this.#unread.sent()
     let ended = false
     return () => {
       if (ended) return
       ended = true
       end()
       endOwn()
-      this.unread.taken()
+      this.#unread.taken()
     }
   }
 }
@@ -69,11 +69,11 @@ class Connection {
 /** Listens for a server that gets its connections handed in. */
 export class Connections {
   readonly port: number
-  private readonly server: Server
-  private readonly open = new Map<string, Connection>()
-  private readonly sockets = new Set<Socket>()
-  private readonly waiting: Socket[] = []
-  private inject: ((socket: Socket) => void) | null = null
+  readonly #server: Server
+  readonly #open = new Map<string, Connection>()
+  readonly #sockets = new Set<Socket>()
+  readonly #waiting: Socket[] = []
+  #inject: ((socket: Socket) => void) | null = null
 
   /**
    * Binds; `port` 0 picks a free one. Rejects with the system's error. `certify` is given the port, and says what the peers
@@ -111,21 +111,21 @@ export class Connections {
 
   private constructor(server: Server, port: number, patience: Patience, guard: Guard | null) {
     const { halfMessageMs = HALF_MESSAGE_TIMEOUT_MS, readMs = READ_TIMEOUT_MS } = patience
-    this.server = server
+    this.#server = server
     this.port = port
-    if (guard === null) server.on('connection', (socket) => this.take(socket, halfMessageMs, readMs, undefined))
-    else this.takeSecure(guard, halfMessageMs, readMs)
+    if (guard === null) server.on('connection', (socket) => this.#take(socket, halfMessageMs, readMs, undefined))
+    else this.#takeSecure(guard, halfMessageMs, readMs)
   }
 
   /** Lets those in who show a certificate of the ring. */
-  private takeSecure({ tls, onRefused }: Guard, halfMessageMs: number, readMs: number): void {
+  #takeSecure({ tls, onRefused }: Guard, halfMessageMs: number, readMs: number): void {
     const turnAway = (socket: Socket, why: string): void => {
       onRefused(why, `${socket.remoteAddress}:${socket.remotePort}`)
       socket.destroy()
     }
     const options = tls.serve((renewed) => {
       entrance.setSecureContext(renewed)
-      for (const { certificate, socket } of this.open.values()) {
+      for (const { certificate, socket } of this.#open.values()) {
         const why = certificate === undefined ? null : tls.refusal(certificate)
         if (why !== null) turnAway(socket, why)
       }
@@ -133,7 +133,7 @@ export class Connections {
     const entrance = createTlsServer({ ...options, handshakeTimeout: halfMessageMs }, (socket) => {
       const certificate = socket.getPeerCertificate()
       const why = socket.authorized ? tls.refusal(certificate) : whyNotTaken(socket.authorizationError, certificate)
-      if (why === null) this.take(socket, halfMessageMs, readMs, certificate)
+      if (why === null) this.#take(socket, halfMessageMs, readMs, certificate)
       else turnAway(socket, why)
     })
     entrance.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
@@ -141,52 +141,52 @@ export class Connections {
       if (error.code === 'ECONNRESET') socket.destroy()
       else turnAway(socket, `no TLS: ${reasonOf(error)}`)
     })
-    this.server.on('connection', (socket) => {
+    this.#server.on('connection', (socket) => {
       socket.on('error', () => socket.destroy())
-      this.sockets.add(socket)
-      socket.on('close', () => this.sockets.delete(socket))
+      this.#sockets.add(socket)
+      socket.on('close', () => this.#sockets.delete(socket))
       entrance.emit('connection', socket)
     })
   }
 
-  private take(socket: Socket, halfMessageMs: number, readMs: number, certificate: PeerCertificate | undefined): void {
+  #take(socket: Socket, halfMessageMs: number, readMs: number, certificate: PeerCertificate | undefined): void {
     // A listener of our own: a broken socket is nobody's uncaught error.
     socket.on('error', () => socket.destroy())
-    this.sockets.add(socket)
+    this.#sockets.add(socket)
     const name = `${socket.remoteAddress}:${socket.remotePort}`
-    this.open.set(name, new Connection(socket, readMs, certificate))
+    this.#open.set(name, new Connection(socket, readMs, certificate))
     const preface = setTimeout(() => {
       if (socket.bytesRead < PREFACE_BYTES) socket.destroy()
     }, halfMessageMs).unref()
     socket.on('close', () => {
       clearTimeout(preface)
-      this.sockets.delete(socket)
-      this.open.delete(name)
+      this.#sockets.delete(socket)
+      this.#open.delete(name)
     })
-    if (this.inject === null) this.waiting.push(socket)
-    else this.inject(socket)
+    if (this.#inject === null) this.#waiting.push(socket)
+    else this.#inject(socket)
   }
 
   /** Hands connections in from now on, or null keeps them waiting without an answer. */
   handTo(inject: ((socket: Socket) => void) | null): void {
-    this.inject = inject
-    if (inject !== null) for (const socket of this.waiting.splice(0)) if (!socket.destroyed) inject(socket)
+    this.#inject = inject
+    if (inject !== null) for (const socket of this.#waiting.splice(0)) if (!socket.destroyed) inject(socket)
   }
 
   /** The connection of a peer, as gRPC names peers. */
   of(peer: string): Connection | undefined {
-    return this.open.get(peer)
+    return this.#open.get(peer)
   }
 
   /** Takes no new connections. */
   shut(): void {
-    if (this.server.listening) this.server.close()
+    if (this.#server.listening) this.#server.close()
   }
 
   /** Ends every connection at once. */
   destroy(): void {
     this.shut()
-    for (const socket of this.sockets) socket.destroy()
+    for (const socket of this.#sockets) socket.destroy()
   }
 }
 

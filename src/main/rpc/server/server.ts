@@ -75,17 +75,17 @@ export class RingServer {
   /** What callers have to show, and the node that it serves shows itself. */
   readonly credentials: Credentials | undefined
 
-  private readonly server: Server
-  private readonly connections: Connections
-  private readonly admission: Admission
-  private readonly space: IdSpace
-  private readonly health: HealthImplementation
-  private handler: Handler | null = null
-  private links: LinkTransport | null = null
-  private readonly inject: (socket: Socket) => void
-  private torus: TorusMethods | null = null
-  private watched: Watched | null = null
-  private crashed = false
+  readonly #server: Server
+  readonly #connections: Connections
+  readonly #admission: Admission
+  readonly #space: IdSpace
+  readonly #health: HealthImplementation
+  #handler: Handler | null = null
+  #links: LinkTransport | null = null
+  readonly #inject: (socket: Socket) => void
+  #torus: TorusMethods | null = null
+  #watched: Watched | null = null
+  #crashed = false
   /** Told of each call or connection that was turned away for what it showed. */
   onRefused: (refused: Refused) => void = () => undefined
 
@@ -112,14 +112,14 @@ export class RingServer {
 
   private constructor(connections: Connections, options: RingServerOptions) {
     const { space, host = LOOPBACK, patience, torusToken = '', credentials } = options
-    this.connections = connections
+    this.#connections = connections
     this.credentials = credentials
-    this.admission = new Admission({
+    this.#admission = new Admission({
       ...patience,
       credentials,
       onRefused: (refused) => this.onRefused(refused),
       named: (peer) => connections.of(peer)?.named,
-      hasObservers: () => this.watched !== null && this.watched.credentials !== credentials
+      hasObservers: () => this.#watched !== null && this.#watched.credentials !== credentials
     })
     // Channelz stays on for servers: without it grpc-js does not know its sessions, and could not end them at once.
     const server = new Server({
@@ -128,106 +128,106 @@ export class RingServer {
       'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
       // Whoever connects and asks nothing makes room for others.
       'grpc.max_connection_idle_ms': IDLE_CONNECTION_MS,
-      interceptors: [this.admission.interceptor]
+      interceptors: [this.#admission.interceptor]
     })
-    this.server = server
-    this.space = space
+    this.#server = server
+    this.#space = space
     this.port = connections.port
     this.address = addressOf({ host, port: this.port })
     const injector = server.createConnectionInjector(ServerCredentials.createInsecure())
-    this.inject = (socket) => injector.injectConnection(socket)
-    connections.handTo(this.inject)
-    this.health = new HealthImplementation(
+    this.#inject = (socket) => injector.injectConnection(socket)
+    connections.handTo(this.#inject)
+    this.#health = new HealthImplementation(
       Object.fromEntries([...HEALTH_NAMES, READY].map((name) => [name, 'NOT_SERVING']))
     )
-    server.addService(rawService('Ring'), this.implementation('Ring'))
-    server.addService(rawService('Storage'), this.implementation('Storage'))
-    server.addService(rawService('Replicas'), this.implementation('Replicas'))
-    server.addService(rawService('Services'), this.implementation('Services'))
+    server.addService(rawService('Ring'), this.#implementation('Ring'))
+    server.addService(rawService('Storage'), this.#implementation('Storage'))
+    server.addService(rawService('Replicas'), this.#implementation('Replicas'))
+    server.addService(rawService('Services'), this.#implementation('Services'))
     const torus = torusImplementation({
-      methods: () => this.torus,
-      gone: () => this.crashed,
-      room: (call) => this.room(call),
+      methods: () => this.#torus,
+      gone: () => this.#crashed,
+      room: (call) => this.#room(call),
       token: torusToken
     })
     server.addService(rawTorusService(), torus)
     server.addService(
       observerDefinition(),
       observerImplementation(
-        () => this.watched,
+        () => this.#watched,
         (peer) => connections.of(peer)?.named
       )
     )
-    this.health.addToServer(server)
+    this.#health.addToServer(server)
     for (const service of reflectionServices()) server.addService(...service)
   }
 
   /** Answers from now on: requests go to `handler`, links to `links`. */
   serve(handler: Handler, links: LinkTransport): void {
-    this.handler = handler
-    this.links = links
+    this.#handler = handler
+    this.#links = links
     links.serve(handler)
-    for (const name of HEALTH_NAMES) this.health.setStatus(name, 'SERVING')
+    for (const name of HEALTH_NAMES) this.#health.setStatus(name, 'SERVING')
   }
 
   /** Whether health says that others may count on the node. */
   set ready(ready: boolean) {
-    this.health.setStatus(READY, ready ? 'SERVING' : 'NOT_SERVING')
+    this.#health.setStatus(READY, ready ? 'SERVING' : 'NOT_SERVING')
   }
 
   /** Answers Torus's service from now on; until then it says that the node is starting. */
   serveTorus(methods: TorusMethods): void {
-    this.torus = methods
+    this.#torus = methods
   }
 
   /** Tells observers from now on, and does what they ask; until then it refuses them. */
   serveObservers(watched: Watched): void {
-    this.watched = watched
+    this.#watched = watched
   }
 
   /** Answers nothing and nobody while it hangs, as a stuck process: neither its own methods nor health nor reflection. */
   set hung(hung: boolean) {
-    this.admission.hung = hung
-    this.connections.handTo(hung ? null : this.inject)
+    this.#admission.hung = hung
+    this.#connections.handTo(hung ? null : this.#inject)
   }
 
   /** Stops answering at once, as a process that dies does: connections break, and new ones are refused. */
   crash(): void {
-    this.crashed = true
-    this.connections.shut()
-    this.server.forceShutdown()
-    this.connections.destroy()
+    this.#crashed = true
+    this.#connections.shut()
+    this.#server.forceShutdown()
+    this.#connections.destroy()
   }
 
   /** Takes no new calls, lets those under way end for at most `boundMs`, then breaks what is left. */
   async close(boundMs: number): Promise<void> {
-    for (const name of HEALTH_NAMES) this.health.setStatus(name, 'NOT_SERVING')
-    this.connections.shut()
+    for (const name of HEALTH_NAMES) this.#health.setStatus(name, 'NOT_SERVING')
+    this.#connections.shut()
     let timer: NodeJS.Timeout | undefined
     await Promise.race([
-      new Promise<void>((resolve) => this.server.tryShutdown(() => resolve())),
+      new Promise<void>((resolve) => this.#server.tryShutdown(() => resolve())),
       new Promise<void>((resolve) => (timer = setTimeout(resolve, boundMs)))
     ])
     clearTimeout(timer)
-    this.server.forceShutdown()
-    this.connections.destroy()
+    this.#server.forceShutdown()
+    this.#connections.destroy()
   }
 
-  private implementation(service: OwnService): UntypedServiceImplementation {
+  #implementation(service: OwnService): UntypedServiceImplementation {
     const methods: UntypedServiceImplementation = {}
     for (const spec of Object.values(METHODS) as MethodSpec[]) {
       const [, owner, method] = spec.path.split(/[/.]/).slice(1) as [string, string, string]
-      if (owner === service) methods[method] = this.unaryMethod(spec)
+      if (owner === service) methods[method] = this.#unaryMethod(spec)
     }
-    if (service === 'Ring') methods.Link = (stream: ServerDuplexStream<Buffer, Buffer>) => this.link(stream)
+    if (service === 'Ring') methods.Link = (stream: ServerDuplexStream<Buffer, Buffer>) => this.#link(stream)
     return methods
   }
 
-  private unaryMethod(spec: MethodSpec): handleUnaryCall<Buffer, Buffer> {
-    return (call, callback) => void this.unary(spec, call, callback)
+  #unaryMethod(spec: MethodSpec): handleUnaryCall<Buffer, Buffer> {
+    return (call, callback) => void this.#unary(spec, call, callback)
   }
 
-  private async unary(
+  async #unary(
     spec: MethodSpec,
     call: ServerUnaryCall<Buffer, Buffer>,
     callback: sendUnaryData<Buffer>
@@ -235,18 +235,18 @@ export class RingServer {
     try {
       // A call by itself says nothing of its caller.
       if (MEMBERS_ONLY.has(spec.name)) throw new ChordError('refused', `asked over links alone: ${spec.path}`)
-      const request = decode(this.space, spec.request, call.request)
-      if (LARGE_ANSWERS.has(spec.name)) await this.room(call)
-      const reply = await this.serving().handle(spec.name, request, timeLeftMs(call), traceOf(call.metadata))
-      if (!this.crashed) callback(null, encode(this.space, spec.response, reply))
+      const request = decode(this.#space, spec.request, call.request)
+      if (LARGE_ANSWERS.has(spec.name)) await this.#room(call)
+      const reply = await this.#serving().handle(spec.name, request, timeLeftMs(call), traceOf(call.metadata))
+      if (!this.#crashed) callback(null, encode(this.#space, spec.response, reply))
     } catch (cause) {
-      if (!this.crashed) callback(statusObject(cause))
+      if (!this.#crashed) callback(statusObject(cause))
     }
   }
 
   /** Waits until the caller has read enough of its earlier answers. */
-  private async room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
-    const end = await this.connections.of(call.getPeer())?.room()
+  async #room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
+    const end = await this.#connections.of(call.getPeer())?.room()
     if (end === undefined) return
     // Told once the answer has left for good, or the call has ended some other way.
     call.once('cancelled', end)
@@ -255,17 +255,17 @@ export class RingServer {
     throw new ChordError('cancelled', `caller gave up: ${call.getPath()}`)
   }
 
-  private link(stream: ServerDuplexStream<Buffer, Buffer>): void {
-    if (this.links === null) stream.emit('error', statusObject(this.starting()))
-    else this.links.accept(stream, this.connections.of(stream.getPeer())?.named)
+  #link(stream: ServerDuplexStream<Buffer, Buffer>): void {
+    if (this.#links === null) stream.emit('error', statusObject(this.#starting()))
+    else this.#links.accept(stream, this.#connections.of(stream.getPeer())?.named)
   }
 
-  private serving(): Handler {
-    if (this.handler === null) throw this.starting()
-    return this.handler
+  #serving(): Handler {
+    if (this.#handler === null) throw this.#starting()
+    return this.#handler
   }
 
-  private starting(): ChordError {
+  #starting(): ChordError {
     return new ChordError('unavailable', `node is starting: ${this.address}`)
   }
 }

@@ -25,29 +25,29 @@ afterEach(async () => {
 
 /** Real time with a hand on the deadlines: `skip` makes it later, and runs what is due. */
 class SkippedClock extends LabClock {
-  private skippedMs = 0
-  private readonly timers = new Map<() => void, number>()
+  #skippedMs = 0
+  readonly #timers = new Map<() => void, number>()
 
   override now(): number {
-    return super.now() + this.skippedMs
+    return super.now() + this.#skippedMs
   }
 
   override deadline(delayMs: number, task: () => void): Cancel {
-    const cancel = super.deadline(delayMs, () => this.run(task))
-    this.timers.set(task, this.now() + delayMs)
+    const cancel = super.deadline(delayMs, () => this.#run(task))
+    this.#timers.set(task, this.now() + delayMs)
     return () => {
       cancel()
-      this.timers.delete(task)
+      this.#timers.delete(task)
     }
   }
 
   skip(ms: number): void {
-    this.skippedMs += ms
-    for (const [task, atMs] of [...this.timers]) if (atMs <= this.now()) this.run(task)
+    this.#skippedMs += ms
+    for (const [task, atMs] of [...this.#timers]) if (atMs <= this.now()) this.#run(task)
   }
 
-  private run(task: () => void): void {
-    if (this.timers.delete(task)) task()
+  #run(task: () => void): void {
+    if (this.#timers.delete(task)) task()
   }
 }
 

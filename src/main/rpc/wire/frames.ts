@@ -30,19 +30,19 @@ const SERVED_TAG = tagOf(10, LENGTH)
 
 /** Collects frames until they are taken as one `Frames` message. A frame that cannot be written leaves no trace. */
 export class FrameWriter {
-  private readonly wire: WireWriter
+  readonly #wire: WireWriter
 
   constructor(width: IdWidth) {
-    this.wire = new WireWriter(width)
+    this.#wire = new WireWriter(width)
   }
 
   /** Bytes waiting. */
   get length(): number {
-    return this.wire.length
+    return this.#wire.length
   }
 
   take(): Buffer {
-    return this.wire.take()
+    return this.#wire.take()
   }
 
   request<M extends Method>(
@@ -52,10 +52,10 @@ export class FrameWriter {
     request: RequestOf<M>,
     trace?: Incoming
   ): void {
-    const wire = this.wire
+    const wire = this.#wire
     const before = wire.length
     try {
-      const frame = this.begin(KIND.request, id)
+      const frame = this.#begin(KIND.request, id)
       wire.uint32(METHOD_TAG)
       wire.uint32(spec.number)
       if (timeLeftMs < 0xffffffff) {
@@ -68,7 +68,7 @@ export class FrameWriter {
         writeTrace(wire, trace)
         wire.end(start)
       }
-      this.body(spec.request, request)
+      this.#body(spec.request, request)
       wire.end(frame)
     } catch (cause) {
       wire.length = before
@@ -77,47 +77,47 @@ export class FrameWriter {
   }
 
   reply<T>(id: number, shape: Shape<T>, reply: T, served?: Served): void {
-    const before = this.wire.length
+    const before = this.#wire.length
     try {
-      const frame = this.begin(KIND.reply, id)
-      if (served !== undefined) this.served(served)
-      this.body(shape, reply)
-      this.wire.end(frame)
+      const frame = this.#begin(KIND.reply, id)
+      if (served !== undefined) this.#served(served)
+      this.#body(shape, reply)
+      this.#wire.end(frame)
     } catch (cause) {
-      this.wire.length = before
+      this.#wire.length = before
       throw cause
     }
   }
 
   error(id: number, code: number, message: string, served?: Served): void {
-    const frame = this.begin(KIND.error, id)
-    if (served !== undefined) this.served(served)
-    this.wire.uint32(CODE_TAG)
-    this.wire.uint32(code)
-    this.wire.uint32(MESSAGE_TAG)
-    this.wire.text(clip(message))
-    this.wire.end(frame)
+    const frame = this.#begin(KIND.error, id)
+    if (served !== undefined) this.#served(served)
+    this.#wire.uint32(CODE_TAG)
+    this.#wire.uint32(code)
+    this.#wire.uint32(MESSAGE_TAG)
+    this.#wire.text(clip(message))
+    this.#wire.end(frame)
   }
 
   cancel(id: number): void {
-    this.wire.end(this.begin(KIND.cancel, id))
+    this.#wire.end(this.#begin(KIND.cancel, id))
   }
 
   goodbye(): void {
-    this.wire.end(this.begin(KIND.goodbye, 0))
+    this.#wire.end(this.#begin(KIND.goodbye, 0))
   }
 
   hello(node: NodeRef, to: Id, proof: Partial<Omit<Hello, 'node' | 'to'>> = {}): void {
-    const frame = this.begin(KIND.hello, 0)
-    this.wire.uint32(HELLO_TAG)
-    const start = this.wire.begin()
-    helloMessage.write(this.wire, { node, to, nonce: '', vouch: '', vouched: false, release: SPEAKS_AS, ...proof })
-    this.wire.end(start)
-    this.wire.end(frame)
+    const frame = this.#begin(KIND.hello, 0)
+    this.#wire.uint32(HELLO_TAG)
+    const start = this.#wire.begin()
+    helloMessage.write(this.#wire, { node, to, nonce: '', vouch: '', vouched: false, release: SPEAKS_AS, ...proof })
+    this.#wire.end(start)
+    this.#wire.end(frame)
   }
 
-  private begin(kind: number, id: number): number {
-    const wire = this.wire
+  #begin(kind: number, id: number): number {
+    const wire = this.#wire
     wire.uint32(FRAMES_FRAME)
     const frame = wire.begin()
     wire.uint32(KIND_TAG)
@@ -129,18 +129,18 @@ export class FrameWriter {
     return frame
   }
 
-  private served(served: Served): void {
-    this.wire.uint32(SERVED_TAG)
-    const start = this.wire.begin()
-    writeServed(this.wire, served)
-    this.wire.end(start)
+  #served(served: Served): void {
+    this.#wire.uint32(SERVED_TAG)
+    const start = this.#wire.begin()
+    writeServed(this.#wire, served)
+    this.#wire.end(start)
   }
 
-  private body<T>(shape: Shape<T>, value: T): void {
-    this.wire.uint32(BODY_TAG)
-    const start = this.wire.begin()
-    shape.write(this.wire, value)
-    this.wire.end(start)
+  #body<T>(shape: Shape<T>, value: T): void {
+    this.#wire.uint32(BODY_TAG)
+    const start = this.#wire.begin()
+    shape.write(this.#wire, value)
+    this.#wire.end(start)
   }
 }
 
@@ -163,16 +163,16 @@ export interface FrameHead {
 
 /** Reads the frames of received messages, one after the other. */
 export class FrameReader {
-  private readonly wire: WireReader
-  private readonly head: FrameHead = blankHead()
+  readonly #wire: WireReader
+  readonly #head: FrameHead = blankHead()
 
   constructor(width: IdWidth) {
-    this.wire = new WireReader(width)
+    this.#wire = new WireReader(width)
   }
 
   /** Gives each frame of `message` to `visit`, in order. The head is valid only during the visit. */
   each(message: Buffer, visit: (head: FrameHead) => void): void {
-    const wire = this.wire
+    const wire = this.#wire
     wire.open(message)
     while (wire.position < message.length) {
       const tag = wire.uint32()
@@ -182,8 +182,8 @@ export class FrameReader {
       }
       const size = wire.size()
       const end = wire.position + size
-      this.readHead(end)
-      visit(this.head)
+      this.#readHead(end)
+      visit(this.#head)
       wire.position = end
       wire.end = message.length
     }
@@ -191,13 +191,14 @@ export class FrameReader {
 
   /** The message in the body of the frame being visited. */
   body<T>(head: FrameHead, shape: Shape<T>): T {
-    this.wire.position = head.bodyStart
-    this.wire.end = head.bodyEnd
-    return shape.read(this.wire, head.bodyEnd)
+    this.#wire.position = head.bodyStart
+    this.#wire.end = head.bodyEnd
+    return shape.read(this.#wire, head.bodyEnd)
   }
 
-  private readHead(end: number): void {
-    const { wire, head } = this
+  #readHead(end: number): void {
+    const wire = this.#wire
+    const head = this.#head
     resetHead(head, wire.position)
     while (wire.position < end) {
       const tag = wire.uint32()

@@ -37,22 +37,22 @@ export function idWidth(space: IdSpace): IdWidth {
 
 /** Appends fields to a growing buffer. */
 export class WireWriter {
-  private buffer = Buffer.allocUnsafeSlow(1024)
-  private readonly width: IdWidth
+  #buffer = Buffer.allocUnsafeSlow(1024)
+  readonly #width: IdWidth
   /** Number of bytes written. */
   length = 0
 
   constructor(width: IdWidth) {
-    this.width = width
+    this.#width = width
   }
 
   /** What was written so far, copied out; the writer is empty again. */
   take(): Buffer {
     const bytes = Buffer.allocUnsafe(this.length)
-    this.buffer.copy(bytes, 0, 0, this.length)
+    this.#buffer.copy(bytes, 0, 0, this.length)
     this.length = 0
     // A writer that once carried a large value must not hold its memory for good.
-    if (this.buffer.length > 64 * 1024) this.buffer = Buffer.allocUnsafeSlow(1024)
+    if (this.#buffer.length > 64 * 1024) this.#buffer = Buffer.allocUnsafeSlow(1024)
     return bytes
   }
 
@@ -61,8 +61,8 @@ export class WireWriter {
   }
 
   uint32(value: number): void {
-    if (this.buffer.length - this.length < 5) this.grow(5)
-    const buffer = this.buffer
+    if (this.#buffer.length - this.length < 5) this.#grow(5)
+    const buffer = this.#buffer
     let at = this.length
     let rest = value >>> 0
     while (rest > 127) {
@@ -78,9 +78,9 @@ export class WireWriter {
     if (value < TWO_32 && value >= 0 && value >>> 0 === value) return this.uint32(value)
     if (!Number.isSafeInteger(value) || value < 0) throw new ChordError('invalid', `not an unsigned integer: ${value}`)
     // Four groups of seven bits, each with a bit that more follow; what is left fits into 32 bits.
-    if (this.buffer.length - this.length < 8) this.grow(8)
+    if (this.#buffer.length - this.length < 8) this.#grow(8)
     const low = value % TWO_28
-    for (let shift = 0; shift < 28; shift += 7) this.buffer[this.length++] = ((low >> shift) & 127) | 128
+    for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.length++] = ((low >> shift) & 127) | 128
     this.uint32(Math.floor(value / TWO_28))
   }
 
@@ -90,10 +90,10 @@ export class WireWriter {
 
   /** The bytes of an id, with their length. */
   id(id: Id): void {
-    const { digits, bytes } = this.width
+    const { digits, bytes } = this.#width
     if (id.length !== digits) throw new ChordError('invalid', `id is not ${digits} hex digits: ${id}`)
-    if (this.buffer.length - this.length < bytes + 1) this.grow(bytes + 1)
-    const buffer = this.buffer
+    if (this.#buffer.length - this.length < bytes + 1) this.#grow(bytes + 1)
+    const buffer = this.#buffer
     let at = this.length
     buffer[at++] = bytes
     let digit = 0
@@ -109,24 +109,24 @@ export class WireWriter {
   /** UTF-8 with its length. */
   text(value: string): void {
     const length = value.length
-    if (length < 48 && this.shortAscii(value, length)) return
+    if (length < 48 && this.#shortAscii(value, length)) return
     const bytes = Buffer.byteLength(value)
     this.uint32(bytes)
-    if (this.buffer.length - this.length < bytes) this.grow(bytes)
-    this.buffer.write(value, this.length, bytes, 'utf8')
+    if (this.#buffer.length - this.length < bytes) this.#grow(bytes)
+    this.#buffer.write(value, this.length, bytes, 'utf8')
     this.length += bytes
   }
 
   bytes(value: Uint8Array): void {
     this.uint32(value.length)
-    if (this.buffer.length - this.length < value.length) this.grow(value.length)
-    this.buffer.set(value, this.length)
+    if (this.#buffer.length - this.length < value.length) this.#grow(value.length)
+    this.#buffer.set(value, this.length)
     this.length += value.length
   }
 
   /** Starts a nested message; give what it returns to `end`. */
   begin(): number {
-    if (this.buffer.length - this.length < 1) this.grow(1)
+    if (this.#buffer.length - this.length < 1) this.#grow(1)
     return this.length++
   }
 
@@ -134,21 +134,21 @@ export class WireWriter {
   end(start: number): void {
     const size = this.length - start - 1
     if (size < 128) {
-      this.buffer[start] = size
+      this.#buffer[start] = size
       return
     }
     const more = size < 1 << 14 ? 1 : size < 1 << 21 ? 2 : 3
-    if (this.buffer.length - this.length < more) this.grow(more)
-    this.buffer.copyWithin(start + 1 + more, start + 1, this.length)
+    if (this.#buffer.length - this.length < more) this.#grow(more)
+    this.#buffer.copyWithin(start + 1 + more, start + 1, this.length)
     const end = this.length + more
     this.length = start
     this.uint32(size)
     this.length = end
   }
 
-  private shortAscii(value: string, length: number): boolean {
-    if (this.buffer.length - this.length < length + 1) this.grow(length + 1)
-    const buffer = this.buffer
+  #shortAscii(value: string, length: number): boolean {
+    if (this.#buffer.length - this.length < length + 1) this.#grow(length + 1)
+    const buffer = this.#buffer
     const at = this.length + 1
     for (let i = 0; i < length; i++) {
       const unit = value.charCodeAt(i)
@@ -160,35 +160,35 @@ export class WireWriter {
     return true
   }
 
-  private grow(more: number): void {
-    const next = Buffer.allocUnsafeSlow(Math.max(this.buffer.length * 2, this.length + more))
-    this.buffer.copy(next, 0, 0, this.length)
-    this.buffer = next
+  #grow(more: number): void {
+    const next = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, this.length + more))
+    this.#buffer.copy(next, 0, 0, this.length)
+    this.#buffer = next
   }
 }
 
 /** Reads fields from a received message. Throws ChordError 'invalid' on anything malformed. */
 export class WireReader {
-  private readonly width: IdWidth
-  private buffer: Buffer = Buffer.alloc(0)
+  readonly #width: IdWidth
+  #buffer: Buffer = Buffer.alloc(0)
   position = 0
   end = 0
   /** False where nobody dials what is read. */
   checksAddresses = true
 
   constructor(width: IdWidth) {
-    this.width = width
+    this.#width = width
   }
 
   /** Starts over on `buffer`. */
   open(buffer: Buffer): void {
-    this.buffer = buffer
+    this.#buffer = buffer
     this.position = 0
     this.end = buffer.length
   }
 
   uint32(): number {
-    const buffer = this.buffer
+    const buffer = this.#buffer
     let byte = buffer[this.position++]
     if (byte === undefined) throw truncated()
     if (byte < 128) return byte
@@ -207,13 +207,13 @@ export class WireReader {
     let value = 0
     // Most numbers are small: so far a shift will do.
     for (let shift = 0; shift < 28; shift += 7) {
-      const byte = this.buffer[this.position++]
+      const byte = this.#buffer[this.position++]
       if (byte === undefined) throw truncated()
       value |= (byte & 127) << shift
       if (byte < 128) return value
     }
     for (let i = 4, scale = TWO_28; i < 10; i++, scale *= 128) {
-      const byte = this.buffer[this.position++]
+      const byte = this.#buffer[this.position++]
       if (byte === undefined) throw truncated()
       value += (byte & 127) * scale
       if (byte >= 128) continue
@@ -239,28 +239,29 @@ export class WireReader {
   id(): Id {
     const size = this.size()
     if (size === 0) return ''
-    const { bytes, digits, topBits } = this.width
+    const { bytes, digits, topBits } = this.#width
     if (size !== bytes) throw new ChordError('invalid', `id is not ${bytes} bytes: ${size}`)
     const at = this.position
-    const hex = this.buffer.toString('hex', at, at + size)
+    const hex = this.#buffer.toString('hex', at, at + size)
     this.position = at + size
-    if (topBits < 8 && this.buffer[at]! >> topBits !== 0) throw new ChordError('invalid', `id does not fit: ${hex}`)
+    if (topBits < 8 && this.#buffer[at]! >> topBits !== 0) throw new ChordError('invalid', `id does not fit: ${hex}`)
     return hex.length === digits ? hex : hex.slice(1)
   }
 
   /** As `id`. The same few come in every message and stay with every record, so they share their strings. */
   nodeId(): Id {
-    const place = this.buffer[this.position + this.width.bytes] ?? 0
+    const place = this.#buffer[this.position + this.#width.bytes] ?? 0
     const known = NODE_IDS[place]!
-    if (!this.isNext(known)) return (NODE_IDS[place] = this.id())
-    this.position += 1 + this.width.bytes
+    if (!this.#isNext(known)) return (NODE_IDS[place] = this.id())
+    this.position += 1 + this.#width.bytes
     return known
   }
 
   /** Whether this id comes next, with its length. */
-  private isNext(id: Id): boolean {
-    const { buffer, position } = this
-    const { bytes, topBits } = this.width
+  #isNext(id: Id): boolean {
+    const { position } = this
+    const buffer = this.#buffer
+    const { bytes, topBits } = this.#width
     if (topBits < 8 || id.length !== 2 * bytes || buffer[position] !== bytes || position + bytes >= this.end)
       return false
     for (let i = 0; i < bytes; i++) {
@@ -281,9 +282,9 @@ export class WireReader {
     const at = this.position
     this.position = at + size
     if (size === 0) return ''
-    const text = this.buffer.toString('utf8', at, at + size)
+    const text = this.#buffer.toString('utf8', at, at + size)
     // What is no UTF-8 reads as U+FFFD: two keys that differ in bytes would become one.
-    if (text.includes('\uFFFD') && !isUtf8(this.buffer.subarray(at, at + size))) {
+    if (text.includes('\uFFFD') && !isUtf8(this.#buffer.subarray(at, at + size))) {
       throw new ChordError('invalid', `text is not UTF-8: ${JSON.stringify(text.slice(0, 60))}`)
     }
     return text
@@ -293,29 +294,29 @@ export class WireReader {
   bytes(max: number): Uint8Array {
     const size = this.size()
     if (size > max) throw new ChordError('invalid', `value is longer than ${max} bytes: ${size}`)
-    const at = this.buffer.byteOffset + this.position
+    const at = this.#buffer.byteOffset + this.position
     this.position += size
-    return new Uint8Array(this.buffer.buffer, at, size)
+    return new Uint8Array(this.#buffer.buffer, at, size)
   }
 
   /** Steps over a field that this version does not know. */
   skip(wireType: number): void {
-    if (wireType === VARINT) this.varintSkip()
-    else if (wireType === LENGTH) this.lengthSkip()
+    if (wireType === VARINT) this.#varintSkip()
+    else if (wireType === LENGTH) this.#lengthSkip()
     else if (wireType === 1) this.position += 8
     else if (wireType === 5) this.position += 4
     else throw new ChordError('invalid', `message is malformed: wire type ${wireType}`)
     if (this.position > this.end) throw truncated()
   }
 
-  private lengthSkip(): void {
+  #lengthSkip(): void {
     // Not `position += size()`: that would add to the position before the length was read.
     const size = this.size()
     this.position += size
   }
 
-  private varintSkip(): void {
-    while (this.buffer[this.position++]! > 127);
+  #varintSkip(): void {
+    while (this.#buffer[this.position++]! > 127);
   }
 }
 

@@ -42,29 +42,29 @@ interface History {
 
 export class LoadRun {
   readonly ended: Promise<void>
-  private readonly world: LoadWorld
-  private readonly options: Accepted<'load.start'>
-  private readonly tell: (view: WorkloadView) => void
-  private readonly random: SeededRandom
-  private readonly prefix: string
-  private readonly weights: number[]
-  private readonly histories = new Map<string, History>()
-  private readonly freshness = new Freshness()
-  private staleReads = 0
-  private readonly latencies: number[] = []
-  private readonly errors: Record<string, number> = {}
-  private readonly startMs: number
-  private readonly startedAtMs: number
-  private operations = 0
-  private writes = 0
-  private begun = 0
-  private answered = 0
-  private failed = 0
-  private isStopped = false
-  private isOver = false
-  private second: { atMs: number; ended: number; rate: number }
-  private tookMs = 0
-  private verdict: WorkloadView['verdict'] = null
+  readonly #world: LoadWorld
+  readonly #options: Accepted<'load.start'>
+  readonly #tell: (view: WorkloadView) => void
+  readonly #random: SeededRandom
+  readonly #prefix: string
+  readonly #weights: number[]
+  readonly #histories = new Map<string, History>()
+  readonly #freshness = new Freshness()
+  #staleReads = 0
+  readonly #latencies: number[] = []
+  readonly #errors: Record<string, number> = {}
+  readonly #startMs: number
+  readonly #startedAtMs: number
+  #operations = 0
+  #writes = 0
+  #begun = 0
+  #answered = 0
+  #failed = 0
+  #isStopped = false
+  #isOver = false
+  #second: { atMs: number; ended: number; rate: number }
+  #tookMs = 0
+  #verdict: WorkloadView['verdict'] = null
 
   /** `number` keeps the keys of two loads apart; `startedAtMs` is what views are stamped by. `from` of the options are ids. */
   constructor(
@@ -73,35 +73,40 @@ export class LoadRun {
     { number, startedAtMs }: { number: number; startedAtMs: number },
     tell: (view: WorkloadView) => void = () => undefined
   ) {
-    this.world = world
-    this.options = options
-    this.tell = tell
-    this.random = new SeededRandom(`${options.seed}/load`)
-    this.prefix = `load:${number}:`
-    this.startedAtMs = startedAtMs
-    this.startMs = world.now()
-    this.second = { atMs: this.startMs, ended: 0, rate: 0 }
-    this.weights = weightsOf(options)
-    this.ended = this.run(options.from ?? [])
+    this.#world = world
+    this.#options = options
+    this.#tell = tell
+    this.#random = new SeededRandom(`${options.seed}/load`)
+    this.#prefix = `load:${number}:`
+    this.#startedAtMs = startedAtMs
+    this.#startMs = world.now()
+    this.#second = { atMs: this.#startMs, ended: 0, rate: 0 }
+    this.#weights = weightsOf(options)
+    this.ended = this.#run(options.from ?? [])
   }
 
   /** No request begins any more. */
   stop(): void {
-    this.isStopped = true
+    this.#isStopped = true
   }
 
   view(state: WorkloadView['state'] = 'running'): WorkloadView {
-    const sorted = [...this.latencies].sort((a, b) => a - b)
-    const { answered, failed, errors, staleReads, startedAtMs, verdict } = this
+    const sorted = [...this.#latencies].sort((a, b) => a - b)
+    const answered = this.#answered
+    const failed = this.#failed
+    const errors = this.#errors
+    const staleReads = this.#staleReads
+    const startedAtMs = this.#startedAtMs
+    const verdict = this.#verdict
     const isOver = state !== 'running'
-    const tookMs = isOver ? this.tookMs : this.world.now() - this.startMs
+    const tookMs = isOver ? this.#tookMs : this.#world.now() - this.#startMs
     return {
       state,
       startedAtMs,
       tookMs,
       answered,
       failed,
-      perSecond: isOver ? ((answered + failed) / Math.max(1, tookMs)) * 1000 : this.second.rate,
+      perSecond: isOver ? ((answered + failed) / Math.max(1, tookMs)) * 1000 : this.#second.rate,
       p50Ms: quantile(sorted, 0.5),
       p95Ms: quantile(sorted, 0.95),
       p99Ms: quantile(sorted, 0.99),
@@ -111,92 +116,92 @@ export class LoadRun {
     }
   }
 
-  private async run(from: readonly string[]): Promise<void> {
-    void this.keepTelling()
-    const clients = Array.from({ length: this.options.inFlight }, () => this.client(from))
+  async #run(from: readonly string[]): Promise<void> {
+    void this.#keepTelling()
+    const clients = Array.from({ length: this.#options.inFlight }, () => this.#client(from))
     await Promise.all(clients)
-    this.isOver = true
-    this.tookMs = this.world.now() - this.startMs
-    this.tell(this.view('judging'))
-    await this.judge()
-    this.tell(this.view(this.isStopped ? 'stopped' : 'done'))
+    this.#isOver = true
+    this.#tookMs = this.#world.now() - this.#startMs
+    this.#tell(this.view('judging'))
+    await this.#judge()
+    this.#tell(this.view(this.#isStopped ? 'stopped' : 'done'))
   }
 
-  private async keepTelling(): Promise<void> {
+  async #keepTelling(): Promise<void> {
     for (;;) {
-      await this.world.pause(TELL_MS)
-      if (this.isOver) return
-      this.tell(this.view())
+      await this.#world.pause(TELL_MS)
+      if (this.#isOver) return
+      this.#tell(this.view())
     }
   }
 
-  private async client(from: readonly string[]): Promise<void> {
-    const { forMs, ratePerSecond } = this.options
-    const { world } = this
-    while (!this.isStopped && world.now() - this.startMs < forMs) {
-      const n = this.begun++
+  async #client(from: readonly string[]): Promise<void> {
+    const { forMs, ratePerSecond } = this.#options
+    const world = this.#world
+    while (!this.#isStopped && world.now() - this.#startMs < forMs) {
+      const n = this.#begun++
       if (ratePerSecond !== undefined) {
-        const pauseMs = this.startMs + (n * 1000) / ratePerSecond - world.now()
-        if (world.now() + pauseMs > this.startMs + forMs) return
+        const pauseMs = this.#startMs + (n * 1000) / ratePerSecond - world.now()
+        if (world.now() + pauseMs > this.#startMs + forMs) return
         if (pauseMs > 0) await world.pause(pauseMs)
       }
-      await this.request(from)
+      await this.#request(from)
     }
   }
 
-  private async request(from: readonly string[]): Promise<void> {
-    const key = `${this.prefix}${this.pickKey()}`
-    const op = this.pickOp()
-    const start = from.length === 0 ? null : (from[Math.floor(this.random.next() * from.length)] as string)
-    const data = op === 'put' ? `${++this.writes} `.padEnd(this.options.valueBytes, '.') : null
-    const startMs = this.world.now()
-    const isStale = op === 'get' ? this.freshness.reads(key) : null
-    const wrote = op === 'get' ? null : this.freshness.writes(key, data, startMs)
-    const isKept = this.keeps(key, startMs)
-    const { code, value: read } = await this.world.request(start, op, key, data)
-    const endMs = this.world.now()
-    this.note(endMs - startMs, code)
+  async #request(from: readonly string[]): Promise<void> {
+    const key = `${this.#prefix}${this.#pickKey()}`
+    const op = this.#pickOp()
+    const start = from.length === 0 ? null : (from[Math.floor(this.#random.next() * from.length)] as string)
+    const data = op === 'put' ? `${++this.#writes} `.padEnd(this.#options.valueBytes, '.') : null
+    const startMs = this.#world.now()
+    const isStale = op === 'get' ? this.#freshness.reads(key) : null
+    const wrote = op === 'get' ? null : this.#freshness.writes(key, data, startMs)
+    const isKept = this.#keeps(key, startMs)
+    const { code, value: read } = await this.#world.request(start, op, key, data)
+    const endMs = this.#world.now()
+    this.#note(endMs - startMs, code)
     if (code === null) {
       wrote?.(endMs)
-      if (isStale?.(read) === true) this.staleReads++
+      if (isStale?.(read) === true) this.#staleReads++
     }
     if (!isKept) return
-    const operations = this.histories.get(key)?.operations
+    const operations = this.#histories.get(key)?.operations
     // A write that failed may have taken effect, or may yet.
     if (op !== 'get') operations?.push({ kind: 'write', value: data, startMs, endMs: code === null ? endMs : Infinity })
     else if (code === null) operations?.push({ kind: 'read', value: read, startMs, endMs })
   }
 
   /** Whether an operation that begins now is kept; the first that is not ends the history of its key. */
-  private keeps(key: string, startMs: number): boolean {
-    let history = this.histories.get(key)
-    if (history === undefined) this.histories.set(key, (history = { operations: [], untilMs: Infinity }))
+  #keeps(key: string, startMs: number): boolean {
+    let history = this.#histories.get(key)
+    if (history === undefined) this.#histories.set(key, (history = { operations: [], untilMs: Infinity }))
     if (history.untilMs !== Infinity) return false
-    if (this.operations < MAX_OPERATIONS && history.operations.length < MAX_OPERATIONS_OF_KEY) {
-      this.operations++
+    if (this.#operations < MAX_OPERATIONS && history.operations.length < MAX_OPERATIONS_OF_KEY) {
+      this.#operations++
       return true
     }
     history.untilMs = startMs
     return false
   }
 
-  private note(tookMs: number, code: string | null): void {
+  #note(tookMs: number, code: string | null): void {
     if (code === null) {
-      this.latencies[this.answered++ % KEPT_LATENCIES] = tookMs
+      this.#latencies[this.#answered++ % KEPT_LATENCIES] = tookMs
     } else {
-      this.failed++
-      this.errors[code] = (this.errors[code] ?? 0) + 1
+      this.#failed++
+      this.#errors[code] = (this.#errors[code] ?? 0) + 1
     }
-    const { second } = this
+    const second = this.#second
     second.ended++
-    const sinceMs = this.world.now() - second.atMs
-    if (sinceMs >= 1000) this.second = { atMs: this.world.now(), ended: 0, rate: (second.ended / sinceMs) * 1000 }
+    const sinceMs = this.#world.now() - second.atMs
+    if (sinceMs >= 1000) this.#second = { atMs: this.#world.now(), ended: 0, rate: (second.ended / sinceMs) * 1000 }
   }
 
-  private async judge(): Promise<void> {
+  async #judge(): Promise<void> {
     const verdict = { keys: 0, operations: 0, wrongReads: 0, undecidedKeys: 0, sample: [] as string[] }
     let judgedReads = 0
-    for (const [key, history] of this.histories) {
+    for (const [key, history] of this.#histories) {
       const operations = judged(history)
       // What nobody answered is known to the search, and proves nothing.
       const answered = operations.filter(({ endMs }) => endMs !== Infinity)
@@ -209,27 +214,27 @@ export class LoadRun {
       if (undecided) verdict.undecidedKeys++
       if (violations.length > 0 && verdict.sample.length < MAX_SAMPLE) verdict.sample.push(key)
       // Others have their turn between two keys.
-      await this.world.pause(0)
+      await this.#world.pause(0)
     }
     // Only a read can be wrong: without one every history has an order.
-    this.verdict = judgedReads + verdict.wrongReads === 0 ? null : verdict
+    this.#verdict = judgedReads + verdict.wrongReads === 0 ? null : verdict
   }
 
-  private pickOp(): ClientOp {
-    const { get, put, delete: remove } = this.options.mix
-    const drawn = this.random.next() * (get + put + remove)
+  #pickOp(): ClientOp {
+    const { get, put, delete: remove } = this.#options.mix
+    const drawn = this.#random.next() * (get + put + remove)
     return drawn < get ? 'get' : drawn < get + put ? 'put' : 'delete'
   }
 
-  private pickKey(): number {
-    const { keys, distribution } = this.options
-    if (distribution === 'uniform') return Math.floor(this.random.next() * keys)
-    if (distribution === 'hot') return this.random.chance(HOT_SHARE) ? 0 : Math.floor(this.random.next() * keys)
-    const drawn = this.random.next() * (this.weights.at(-1) ?? 0)
-    let [low, high] = [0, this.weights.length - 1]
+  #pickKey(): number {
+    const { keys, distribution } = this.#options
+    if (distribution === 'uniform') return Math.floor(this.#random.next() * keys)
+    if (distribution === 'hot') return this.#random.chance(HOT_SHARE) ? 0 : Math.floor(this.#random.next() * keys)
+    const drawn = this.#random.next() * (this.#weights.at(-1) ?? 0)
+    let [low, high] = [0, this.#weights.length - 1]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.weights[middle] as number) > drawn) high = middle
+      if ((this.#weights[middle] as number) > drawn) high = middle
       else low = middle + 1
     }
     return low

@@ -23,38 +23,38 @@ export function groupRefusal(nodes: readonly Member[], load: Accepted<'load.star
 }
 
 export class GroupLoad {
-  private readonly names = new Set<string>()
-  private readonly nodes: () => Iterable<Member>
-  private readonly order: (node: Id, order: Asked) => Promise<RaftAnswer>
-  private turn = 0
+  readonly #names = new Set<string>()
+  readonly #nodes: () => Iterable<Member>
+  readonly #order: (node: Id, order: Asked) => Promise<RaftAnswer>
+  #turn = 0
 
   /** `order` rejects where it was not done. */
   constructor(nodes: () => Iterable<Member>, order: (node: Id, order: Asked) => Promise<RaftAnswer>) {
-    this.nodes = nodes
-    this.order = order
+    this.#nodes = nodes
+    this.#order = order
   }
 
   /** Asks `from`, or one member after the other; resolves to what was read. */
   async request(from: Id | null, op: ClientOp, key: string, value: Value): Promise<Value> {
     const name = `config/${key}`
-    this.names.add(name)
+    this.#names.add(name)
     const order = {
       get: { do: 'get', name },
       put: { do: 'set', name, value: value ?? '' },
       delete: { do: 'delete', name }
     } as const
-    const { found } = await this.order(from ?? this.next(), order[op])
+    const { found } = await this.#order(from ?? this.#next(), order[op])
     return found[0]?.value ?? null
   }
 
   /** Takes the settings back: a group has no room for those of many loads. */
   async clear(): Promise<void> {
-    for (const name of this.names) await this.order(this.next(), { do: 'delete', name })
+    for (const name of this.#names) await this.#order(this.#next(), { do: 'delete', name })
   }
 
-  private next(): Id {
-    const members = membersUp([...this.nodes()])
-    const member = members[this.turn++ % members.length]
+  #next(): Id {
+    const members = membersUp([...this.#nodes()])
+    const member = members[this.#turn++ % members.length]
     if (member === undefined) throw new ChordError('unavailable', 'no member of the group is up')
     return member.id
   }

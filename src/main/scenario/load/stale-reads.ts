@@ -17,11 +17,11 @@ interface Key {
 }
 
 export class Freshness {
-  private readonly keys = new Map<string, Key>()
+  readonly #keys = new Map<string, Key>()
 
   /** A write begins; what is returned is told when it was acknowledged, and never when it failed. */
   writes(name: string, value: Value, startMs: number): (endMs: number) => void {
-    const key = this.keyOf(name)
+    const key = this.#keyOf(name)
     if (value === null) key.deletesUnderWay++
     else key.endedMs.set(value, Infinity)
     for (const old of key.endedMs.keys()) {
@@ -37,7 +37,7 @@ export class Freshness {
 
   /** A read begins; what is returned says of its answer whether it is stale. */
   reads(name: string): (value: Value) => boolean {
-    const key = this.keyOf(name)
+    const key = this.#keyOf(name)
     const { newestMs } = key
     return (value) => {
       if (value === null && key.deletesUnderWay > 0) return false
@@ -46,11 +46,11 @@ export class Freshness {
     }
   }
 
-  private keyOf(name: string): Key {
-    let key = this.keys.get(name)
+  #keyOf(name: string): Key {
+    let key = this.#keys.get(name)
     // Before the first write there is nothing, as if that had been written long ago.
     if (key === undefined)
-      this.keys.set(name, (key = { endedMs: new Map([[null, -Infinity]]), deletesUnderWay: 0, newestMs: -Infinity }))
+      this.#keys.set(name, (key = { endedMs: new Map([[null, -Infinity]]), deletesUnderWay: 0, newestMs: -Infinity }))
     return key
   }
 }

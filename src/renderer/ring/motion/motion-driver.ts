@@ -26,73 +26,73 @@ const MOST_LATE_MS = 300
 export class MotionDriver {
   readonly field = new MotionField()
   readonly meter = new TrafficMeter()
-  private scene: MotionScene | null = null
-  private frame = 0
-  private pause: ReturnType<typeof setTimeout> | undefined
+  #scene: MotionScene | null = null
+  #frame = 0
+  #pause: ReturnType<typeof setTimeout> | undefined
   /** The last frame drew streams. */
-  private hasFlows = false
+  #hasFlows = false
   /** What a resting window shows of the last second, without moving. */
-  private traces: readonly Trace[] = []
+  #traces: readonly Trace[] = []
   /** Messages shown already when they set out, by flow and method: their end is not drawn again. */
-  private readonly underway = new Map<string, number>()
+  readonly #underway = new Map<string, number>()
 
   /** From lab time to when a motion sets out, by the clock of the page. */
-  private playsLaterMs = 0
+  #playsLaterMs = 0
 
-  private readonly board: MoveBoard
+  readonly #board: MoveBoard
 
   constructor(board: MoveBoard) {
-    this.board = board
+    this.#board = board
   }
 
   /** What is drawn from now on; redraws at once when the ring moved under the motions. */
   show(scene: MotionScene | null): void {
-    this.scene = scene
-    this.wake()
+    this.#scene = scene
+    this.#wake()
   }
 
   /** Takes one batch of events. */
   take({ events, dropped, atMs, resting }: Pulses): void {
     const nowMs = performance.now()
     this.meter.addDropped(dropped, nowMs)
-    const scene = this.scene
+    const scene = this.#scene
     if (scene === null || scene.still) return
-    this.traces = resting && scene.traffic ? tracesOf(events.flatMap(motionsOf)) : []
-    if (resting) return this.wake()
-    this.keepUp(events[0]?.atMs ?? atMs, nowMs)
+    this.#traces = resting && scene.traffic ? tracesOf(events.flatMap(motionsOf)) : []
+    if (resting) return this.#wake()
+    this.#keepUp(events[0]?.atMs ?? atMs, nowMs)
     for (const event of events) {
-      const startMs = Math.max(nowMs, Math.min(nowMs + MOST_LATE_MS, event.atMs + this.playsLaterMs))
-      const followed = (event.type === 'rpc' || event.type === 'rpc-started') && this.isSecondHalf(event)
-      if (!followed) for (const motion of motionsOf(event)) this.admit(motion, startMs, scene)
+      const startMs = Math.max(nowMs, Math.min(nowMs + MOST_LATE_MS, event.atMs + this.#playsLaterMs))
+      const followed = (event.type === 'rpc' || event.type === 'rpc-started') && this.#isSecondHalf(event)
+      if (!followed) for (const motion of motionsOf(event)) this.#admit(motion, startMs, scene)
     }
     // What came is drawn with the frame that is due soon, unless it is more than what was drawn until now.
-    if (this.pause === undefined || !(this.hasFlows || this.field.isRoutine)) this.wake()
+    if (this.#pause === undefined || !(this.#hasFlows || this.field.isRoutine)) this.#wake()
   }
 
   /**
    * Events arrive in lots. They set out as far apart as they happened, so that they can be told apart; the delay that this
    * takes grows at once when a lot comes late, and shrinks little by little.
    */
-  private keepUp(firstAtMs: number, nowMs: number): void {
-    const slackMs = firstAtMs + this.playsLaterMs - nowMs
-    if (slackMs < 0 || slackMs > MOST_LATE_MS) this.playsLaterMs -= slackMs
-    else this.playsLaterMs -= slackMs / 8
+  #keepUp(firstAtMs: number, nowMs: number): void {
+    const slackMs = firstAtMs + this.#playsLaterMs - nowMs
+    if (slackMs < 0 || slackMs > MOST_LATE_MS) this.#playsLaterMs -= slackMs
+    else this.#playsLaterMs -= slackMs / 8
   }
 
-  private isSecondHalf(event: { type: string; from: string; to: string; method: string; latencyMs?: number }): boolean {
+  #isSecondHalf(event: { type: string; from: string; to: string; method: string; latencyMs?: number }): boolean {
     const key = `${event.from}>${event.to}>${event.method}`
-    const count = this.underway.get(key) ?? 0
+    const count = this.#underway.get(key) ?? 0
     if (event.type === 'rpc-started') {
-      if ((event.latencyMs ?? 0) >= 40 && this.underway.size < 2000) this.underway.set(key, count + 1)
+      if ((event.latencyMs ?? 0) >= 40 && this.#underway.size < 2000) this.#underway.set(key, count + 1)
       return false
     }
     if (count === 0) return false
-    if (count === 1) this.underway.delete(key)
-    else this.underway.set(key, count - 1)
+    if (count === 1) this.#underway.delete(key)
+    else this.#underway.set(key, count - 1)
     return true
   }
 
-  private admit(motion: Motion, startMs: number, scene: MotionScene): void {
+  #admit(motion: Motion, startMs: number, scene: MotionScene): void {
     // Between the sides of a split a pointer that is turned says nothing that their colours do not.
     if (motion.kind === 'pointer' && (scene.ring.model.sides ?? []).length > 0) return
     const isTraffic = motion.kind === 'pulse' || motion.kind === 'tick' || motion.kind === 'spark'
@@ -109,39 +109,40 @@ export class MotionDriver {
   }
 
   stop(): void {
-    cancelAnimationFrame(this.frame)
-    clearTimeout(this.pause)
-    this.frame = 0
-    this.scene = null
-    this.traces = []
+    cancelAnimationFrame(this.#frame)
+    clearTimeout(this.#pause)
+    this.#frame = 0
+    this.#scene = null
+    this.#traces = []
     this.field.clear()
   }
 
-  private wake(): void {
-    clearTimeout(this.pause)
-    this.pause = undefined
-    if (this.frame === 0) this.frame = requestAnimationFrame(this.step)
+  #wake(): void {
+    clearTimeout(this.#pause)
+    this.#pause = undefined
+    if (this.#frame === 0) this.#frame = requestAnimationFrame(this.#step)
   }
 
-  private readonly step = (): void => {
-    this.frame = 0
-    const { scene, traces } = this
+  readonly #step = (): void => {
+    this.#frame = 0
+    const scene = this.#scene
+    const traces = this.#traces
     if (scene === null) return
     const { width, height } = scene.ring.frame
     const context = cleared(scene.canvas, width, height)
     if (context === null) return
     const nowMs = performance.now()
     const flows = scene.traffic && !scene.still ? this.meter.flows(nowMs) : []
-    const moves = scene.still ? [] : this.board.shown()
+    const moves = scene.still ? [] : this.#board.shown()
     this.field.draw(context, scene.ring, { nowMs, palette: scene.palette, flows, moves, traces })
-    this.hasFlows = flows.length > 0
+    this.#hasFlows = flows.length > 0
     const pace = paceAfter({
       airborne: moves.reduce((sum, move) => sum + move.airborne.length, 0),
       flows: flows.length,
       motions: this.field.size,
       isRoutine: this.field.isRoutine
     })
-    if (pace === 'next') this.wake()
-    if (pace === 'soon') this.pause = setTimeout(() => this.wake(), PAUSE_MS)
+    if (pace === 'next') this.#wake()
+    if (pace === 'soon') this.#pause = setTimeout(() => this.#wake(), PAUSE_MS)
   }
 }

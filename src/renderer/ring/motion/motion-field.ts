@@ -44,23 +44,23 @@ const isRoutine = ({ kind, tone }: Motion): boolean => (kind === 'pulse' || kind
 
 /** The motions in the air, and how they are drawn at a moment. */
 export class MotionField {
-  private running: Running[] = []
+  #running: Running[] = []
 
   add(motion: Motion, startMs: number): void {
-    if (this.running.length < MAX_RUNNING) this.running.push({ motion, startMs })
+    if (this.#running.length < MAX_RUNNING) this.#running.push({ motion, startMs })
   }
 
   clear(): void {
-    this.running = []
+    this.#running = []
   }
 
   get size(): number {
-    return this.running.length
+    return this.#running.length
   }
 
   /** Whether something moves, and all of it is maintenance that found everything in place. */
   get isRoutine(): boolean {
-    return this.running.length > 0 && this.running.every(({ motion }) => isRoutine(motion))
+    return this.#running.length > 0 && this.#running.every(({ motion }) => isRoutine(motion))
   }
 
   /** Draws one frame. `context` is cleared and scaled to CSS pixels already. */
@@ -81,11 +81,11 @@ export class MotionField {
       traces: readonly Trace[]
     }
   ): void {
-    this.running = this.running.filter(({ motion, startMs }) => nowMs - startMs < motion.durationMs)
+    this.#running = this.#running.filter(({ motion, startMs }) => nowMs - startMs < motion.durationMs)
     drawFlows(context, ring, flows, palette)
     drawTraces(context, ring, traces, palette)
     const pulses = new Map<Token, Pulses>()
-    for (const { motion, startMs } of this.running) {
+    for (const { motion, startMs } of this.#running) {
       const share = Math.max(0, (nowMs - startMs) / motion.durationMs)
       if (motion.kind === 'pulse') collectPulse(ring, motion, share, pulses)
       else drawMark(context, ring, motion, share, palette)

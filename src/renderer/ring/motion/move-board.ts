@@ -24,29 +24,29 @@ export interface Move {
 
 /** The moves that are shown, newest last. */
 export class MoveBoard {
-  private readonly moves = new Map<string, Move>()
-  private readonly seen = new Set<string>()
-  private primed = false
+  readonly #moves = new Map<string, Move>()
+  readonly #seen = new Set<string>()
+  #primed = false
 
   /** Takes the newest views. What was over before the first call is history, and not shown. */
   take(views: readonly TransferView[], nowMs: number): void {
     for (const view of views) {
-      const move = this.moves.get(view.transfer)
+      const move = this.#moves.get(view.transfer)
       if (move !== undefined) {
         move.view = view
         move.keysPerDot = Math.max(move.keysPerDot, keysPerDot(view.total))
-      } else if (!this.seen.has(view.transfer) && (this.primed || view.state === 'moving')) this.begin(view, nowMs)
-      this.seen.add(view.transfer)
+      } else if (!this.#seen.has(view.transfer) && (this.#primed || view.state === 'moving')) this.#begin(view, nowMs)
+      this.#seen.add(view.transfer)
     }
-    this.primed = true
-    if (this.seen.size > 4 * MAX_ENTRIES)
-      for (const key of this.seen) if (!views.some((view) => view.transfer === key)) this.seen.delete(key)
+    this.#primed = true
+    if (this.#seen.size > 4 * MAX_ENTRIES)
+      for (const key of this.#seen) if (!views.some((view) => view.transfer === key)) this.#seen.delete(key)
   }
 
-  private begin(view: TransferView, nowMs: number): void {
+  #begin(view: TransferView, nowMs: number): void {
     // A ring without keys has nothing to move: sixteen nodes starting at once are not sixteen moves.
     if (view.ringKeys === 0 && view.total === 0) return
-    this.moves.set(view.transfer, {
+    this.#moves.set(view.transfer, {
       view,
       keysPerDot: keysPerDot(view.total),
       airborne: [],
@@ -55,21 +55,21 @@ export class MoveBoard {
       lastLaunchMs: nowMs - KEY_DOT_GAP_MS,
       endedAtMs: null
     })
-    const oldest = this.moves.keys().next().value
-    if (this.moves.size > MAX_ENTRIES && oldest !== undefined) this.moves.delete(oldest)
+    const oldest = this.#moves.keys().next().value
+    if (this.#moves.size > MAX_ENTRIES && oldest !== undefined) this.#moves.delete(oldest)
   }
 
   /** Launches and lands dots up to `nowMs`. With `still`, nothing flies: keys are done when they are. */
   advance(nowMs: number, still = false): void {
     let airborne = 0
-    for (const move of this.moves.values()) {
+    for (const move of this.#moves.values()) {
       const landing = move.airborne.findIndex((start) => nowMs - start < KEY_DOT_MS)
       const landed = landing === -1 ? move.airborne.length : landing
       move.landed += landed
       move.airborne.splice(0, landed)
       airborne += move.airborne.length
     }
-    for (const move of this.moves.values()) {
+    for (const move of this.#moves.values()) {
       const due = Math.ceil(move.view.moved / move.keysPerDot)
       if (still) Object.assign(move, { launched: due, landed: due, airborne: [] })
       while (!still && move.launched < due && airborne < MAX_KEY_DOTS && nowMs - move.lastLaunchMs >= KEY_DOT_GAP_MS) {
@@ -80,25 +80,25 @@ export class MoveBoard {
         airborne++
       }
       if (move.endedAtMs === null && move.view.state !== 'moving' && move.landed >= due) move.endedAtMs = nowMs
-      if (move.endedAtMs !== null && nowMs - move.endedAtMs > MOVE_STAYS_MS) this.moves.delete(move.view.transfer)
+      if (move.endedAtMs !== null && nowMs - move.endedAtMs > MOVE_STAYS_MS) this.#moves.delete(move.view.transfer)
     }
   }
 
   /** Moves shown now. */
   shown(): readonly Move[] {
-    return [...this.moves.values()]
+    return [...this.#moves.values()]
   }
 
   /** Whether time alone changes what is shown. */
   get busy(): boolean {
-    return this.moves.size > 0
+    return this.#moves.size > 0
   }
 
   /** Forgets everything: another ring is shown. */
   clear(): void {
-    this.moves.clear()
-    this.seen.clear()
-    this.primed = false
+    this.#moves.clear()
+    this.#seen.clear()
+    this.#primed = false
   }
 }
 

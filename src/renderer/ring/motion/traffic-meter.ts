@@ -26,25 +26,25 @@ const SLOT_MS = WINDOW_MS / SLOTS
 
 /** Sliding count of one second in ten slots. */
 export class TrafficMeter {
-  private readonly slots = Array.from({ length: SLOTS }, () => ({ slot: -1, drawn: 0, seen: 0 }))
-  private readonly byFlow = new Map<string, Flow>()
-  private fadedAtMs = 0
+  readonly #slots = Array.from({ length: SLOTS }, () => ({ slot: -1, drawn: 0, seen: 0 }))
+  readonly #byFlow = new Map<string, Flow>()
+  #fadedAtMs = 0
 
   /** Counts one message; true when it may be drawn by itself. */
   admit(from: Id, to: Id, nowMs: number): boolean {
-    const slot = this.slotAt(nowMs)
+    const slot = this.#slotAt(nowMs)
     slot.seen++
     if (this.read(nowMs).drawn < MAX_PULSES_PER_SECOND) {
       slot.drawn++
       return true
     }
-    this.addToFlow(from, to)
+    this.#addToFlow(from, to)
     return false
   }
 
   /** Counts messages that were not sent to the window. */
   addDropped(count: number, nowMs: number): void {
-    this.slotAt(nowMs).seen += count
+    this.#slotAt(nowMs).seen += count
   }
 
   /** Counts of the last second. */
@@ -52,7 +52,7 @@ export class TrafficMeter {
     const oldest = Math.floor(nowMs / SLOT_MS) - SLOTS
     let drawn = 0
     let seen = 0
-    for (const slot of this.slots)
+    for (const slot of this.#slots)
       if (slot.slot > oldest) {
         drawn += slot.drawn
         seen += slot.seen
@@ -62,25 +62,25 @@ export class TrafficMeter {
 
   /** The summed flows, after fading to `nowMs`: half of a flow is gone after a quarter of a second. */
   flows(nowMs: number): Flow[] {
-    const factor = 0.5 ** (Math.max(0, nowMs - this.fadedAtMs) / 250)
-    this.fadedAtMs = nowMs
-    for (const [key, flow] of this.byFlow) {
+    const factor = 0.5 ** (Math.max(0, nowMs - this.#fadedAtMs) / 250)
+    this.#fadedAtMs = nowMs
+    for (const [key, flow] of this.#byFlow) {
       flow.weight *= factor
-      if (flow.weight < 0.25) this.byFlow.delete(key)
+      if (flow.weight < 0.25) this.#byFlow.delete(key)
     }
-    return [...this.byFlow.values()]
+    return [...this.#byFlow.values()]
   }
 
-  private addToFlow(from: Id, to: Id): void {
+  #addToFlow(from: Id, to: Id): void {
     const key = `${from}>${to}`
-    const flow = this.byFlow.get(key)
+    const flow = this.#byFlow.get(key)
     if (flow !== undefined) flow.weight++
-    else if (this.byFlow.size < MAX_FLOWS) this.byFlow.set(key, { from, to, weight: 1 })
+    else if (this.#byFlow.size < MAX_FLOWS) this.#byFlow.set(key, { from, to, weight: 1 })
   }
 
-  private slotAt(nowMs: number): { slot: number; drawn: number; seen: number } {
+  #slotAt(nowMs: number): { slot: number; drawn: number; seen: number } {
     const number = Math.floor(nowMs / SLOT_MS)
-    const slot = this.slots[number % SLOTS] ?? { slot: number, drawn: 0, seen: 0 }
+    const slot = this.#slots[number % SLOTS] ?? { slot: number, drawn: 0, seen: 0 }
     if (slot.slot !== number) Object.assign(slot, { slot: number, drawn: 0, seen: 0 })
     return slot
   }
