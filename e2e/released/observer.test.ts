@@ -3,7 +3,7 @@
  * way. The type checker fails here, and names the field, when a released field or string value is renamed or removed.
  */
 import { expectTypeOf, test } from 'vitest'
-import type { Kept } from '../../src/main/chord/services/raft/state'
+import type { PersistentState } from '../../src/main/chord/services/raft/state'
 import type { Session } from '../../src/main/host/data/manifest'
 import type { ProcessOps } from '../../src/main/host/observer/commands'
 import type { HostBatch } from '../../src/main/host/protocol'
@@ -29,6 +29,6 @@ type None<Missing extends never> = Missing
 test('the released JSON fields are still there', () => {
   expectTypeOf<None<Exclude<Released.Batch, Fields<HostBatch, 'batch'>>>>().toBeNever()
   expectTypeOf<None<Exclude<Released.Commands, Fields<ProcessOps, 'op'>>>>().toBeNever()
-  expectTypeOf<None<Exclude<Released.RaftState, Fields<Kept, 'raft'>>>>().toBeNever()
+  expectTypeOf<None<Exclude<Released.RaftState, Fields<PersistentState, 'raft'>>>>().toBeNever()
   expectTypeOf<None<Exclude<Released.Manifest, Fields<Session, 'manifest'>>>>().toBeNever()
 })

@@ -32,7 +32,7 @@ export const RING = [
       'test/records/departure',
       'the answer of a node that has left: it is not on the ring'
     ],
-    ['a farewell is not heard', 'peers.heardGoodbye(node.id)', '', 'test/records/departure']
+    ['a farewell is not heard', 'peers.onGoodbye(node.id)', '', 'test/records/departure']
   ]),
   ...rowsOf('ring/ring-merge.ts', [
     [

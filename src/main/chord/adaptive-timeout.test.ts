@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { Patience } from './adaptive-timeout'
+import { AdaptiveTimeout } from './adaptive-timeout'
 
 function after(...answers: number[]): number {
-  const patience = new Patience(300)
+  const patience = new AdaptiveTimeout(300)
   for (const tookMs of answers) patience.answered(tookMs)
   return patience.timeoutMs
 }
@@ -17,7 +17,7 @@ describe('how long an answer may take', () => {
 
   test('more than the answers of a busy ring take, before they take longer than the least', () => {
     // Answers that grow slower step by step, as they do while a queue grows: each comes within the deadline before it.
-    const patience = new Patience(300)
+    const patience = new AdaptiveTimeout(300)
     for (let tookMs = 1; tookMs < 900; tookMs *= 1.05) {
       expect(patience.timeoutMs).toBeGreaterThan(tookMs)
       patience.answered(tookMs)
@@ -40,7 +40,7 @@ describe('how long an answer may take', () => {
   })
 
   test('the least may change meanwhile', () => {
-    const patience = new Patience(300)
+    const patience = new AdaptiveTimeout(300)
     patience.answered(1)
     patience.leastMs = 100
     expect(patience.timeoutMs).toBe(100)

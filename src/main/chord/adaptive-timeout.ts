@@ -18,7 +18,7 @@ const FIRST = 3
 /** Who waits before it answers does so for this share of its caller's time, and leaves the rest for the way back. */
 export const WAIT_SHARE = 0.8
 
-export class Patience {
+export class AdaptiveTimeout {
   /** Deadline on a quiet network, ms. */
   leastMs: number
   /** Null before the first answer. */

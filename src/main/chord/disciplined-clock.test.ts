@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { SteeredClock } from './disciplined-clock'
+import { DisciplinedClock } from './disciplined-clock'
 
 /** A clock that ticks in milliseconds, as those of machines do, and can be turned. */
 function steered() {
   const time = { ms: 1_000_000, turnedMs: 0 }
   const nothing = () => () => {}
-  const clock = new SteeredClock({
+  const clock = new DisciplinedClock({
     now: () => time.ms,
     wall: () => Math.floor(time.ms) + time.turnedMs,
     schedule: nothing,

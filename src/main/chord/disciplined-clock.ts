@@ -6,7 +6,7 @@ export const STEP_MS = 128
 /** How much of each second a slow correction gains or loses. */
 const SLEW = 0.05
 
-export class SteeredClock implements Clock {
+export class DisciplinedClock implements Clock {
   readonly #clock: Clock
   /** The correction at `#fromMs`, and where it is going. */
   #start = 0
@@ -35,7 +35,7 @@ export class SteeredClock implements Clock {
   }
 
   /** As it would be without corrections. */
-  plainWall(): number {
+  uncorrectedWall(): number {
     return this.#clock.wall()
   }
 

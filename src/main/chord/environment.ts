@@ -2,11 +2,11 @@
 import type { NodeEvent } from '../../shared/events'
 import type { Id, IdSpace } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { Answers } from './handlers'
+import type { RpcHandlers } from './handlers'
 import type { Arc } from './arcs'
 import type { PeersDeps } from './peers'
 import type { Numbers, Tracing } from './tracing'
-import type { Cells, Clock, Random, Store, Transport } from './ports'
+import type { DurableState, Clock, Random, Store, Transport } from './ports'
 
 /** What one node is: its place, its ring, and its pace. */
 export interface NodeOptions {
@@ -40,11 +40,11 @@ export interface NodeEnvironment {
   hash(text: string): Id
   emit(event: NodeEvent): void
   /** Where services keep what must outlive the process; left out, nothing does. */
-  readonly cells?: Cells | undefined
+  readonly durableState?: DurableState | undefined
   /** What the node's services show is not what it was. */
   servicesChanged?(): void
   /** What the root does beside the core with what is asked; nothing when it is left out. */
-  gate?(answers: Answers, tracing: Tracing): Answers
+  gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
   /** Called before a peer is asked what it holds of an arc: what this node has of it beside the store goes ahead. */
   giveAhead?(to: NodeRef, arc: Arc, onAnswer: () => void): Promise<void>
   /** Told of each call to a peer when it has ended, with what travelled with it. */

@@ -20,7 +20,7 @@ export function isSignOfDeath({ code }: ChordError): boolean {
 }
 
 /** Whether somebody listens there; null where nothing is heard. */
-export async function signOfLife(
+export async function probeLiveness(
   transport: Transport,
   ref: NodeRef,
   timeoutMs: number

@@ -2,7 +2,7 @@
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import { formatVersion } from './records/records'
-import { checkExpiry, checkOperation, checkPlace, checkValue } from './records/validation'
+import { checkExpiry, checkOperation, checkKeyAndId, checkValue } from './records/validation'
 import { ChordError } from './errors'
 import type { Method, Neighbours, ReplicaMethod, RequestOf, ResponseOf } from './messages'
 import type { NodeParts } from './parts'
@@ -14,7 +14,7 @@ import { SERVICE_METHODS, type ServiceMethod } from './services/methods'
 const NO_BYTES = new Uint8Array(0)
 
 /** One function for each method that peers and clients may call. */
-export type Answers = {
+export type RpcHandlers = {
   [M in Method]: (request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
 }
 
@@ -36,7 +36,7 @@ export interface ClientRequests {
 }
 
 /** All answers of a node; `requests` does what clients ask for. */
-export function answersOf(parts: NodeParts, requests: ClientRequests): Answers {
+export function answersOf(parts: NodeParts, requests: ClientRequests): RpcHandlers {
   return {
     ...ringAnswers(parts),
     ...dataAnswers(parts),
@@ -47,7 +47,7 @@ export function answersOf(parts: NodeParts, requests: ClientRequests): Answers {
 }
 
 /** What this node says of its place on the ring and of its range. */
-export function placeOf({ ring, storage }: NodeParts): Neighbours {
+export function positionOf({ ring, storage }: NodeParts): Neighbours {
   return ring.neighbours(storage.servedFrom)
 }
 
@@ -62,15 +62,15 @@ function member<A, B>(
   }
 }
 
-function ringAnswers(parts: NodeParts): Pick<Answers, RingMethod> {
+function ringAnswers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
   const { self, life, peers, ring, fingers, lookup, membership, maintenance } = parts
   return {
     ping: () => ({ node: self, life }),
-    neighbours: member(parts, () => placeOf(parts)),
+    neighbours: member(parts, () => positionOf(parts)),
     notify: member(parts, ({ node, life: theirs, copies }: RequestOf<'notify'>) => {
       peers.admit(node)
       checkNeighbour(ring.copies, node, copies)
-      peers.heardLife(node.id, theirs)
+      peers.onIncarnation(node.id, theirs)
       return ring.rectify(node).then(() => ({}))
     }),
     changed: (place) => {
@@ -90,18 +90,18 @@ function ringAnswers(parts: NodeParts): Pick<Answers, RingMethod> {
     })),
     fingers: () => ({ nodes: fingers.refs() }),
     leaving: member(parts, (request: RequestOf<'leaving'>) => {
-      membership.heardFarewell(request)
+      membership.onFarewell(request)
       return {}
     })
   }
 }
 
-function dataAnswers(parts: NodeParts): Pick<Answers, DataMethod> {
+function dataAnswers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
   const { ranges, check } = parts
   const { clock, hash } = parts.environment
   return {
     write: (request, timeoutMs) => {
-      checkPlace(request.keyId, request.key, hash)
+      checkKeyAndId(request.keyId, request.key, hash)
       checkValue(request.value)
       checkExpiry(request.expiresAtMs, clock.wall())
       checkOperation(request.operation)
@@ -113,13 +113,13 @@ function dataAnswers(parts: NodeParts): Pick<Answers, DataMethod> {
       const { range } = request
       return range === null
         ? ranges.serving.bringHome(request, timeoutMs)
-        : ranges.gifts.take({ ...request, range }, timeoutMs)
+        : ranges.foreignImport.take({ ...request, range }, timeoutMs)
     }
   }
 }
 
 /** What is said about views. */
-function replicaAnswers(parts: NodeParts): Pick<Answers, ReplicaMethod> {
+function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
   const { ranges } = parts
   const { replica } = ranges
   return {
@@ -142,15 +142,15 @@ function replicaAnswers(parts: NodeParts): Pick<Answers, ReplicaMethod> {
 }
 
 /** What is said to the protocols beside the ring. */
-function serviceAnswers({ services }: NodeParts): Pick<Answers, ServiceMethod> {
+function serviceAnswers({ services }: NodeParts): Pick<RpcHandlers, ServiceMethod> {
   const answers = SERVICE_METHODS.map((method) => [
     method,
     (request: RequestOf<typeof method>, timeoutMs: number) => services.answer(method, request, timeoutMs)
   ])
-  return Object.fromEntries(answers) as Pick<Answers, ServiceMethod>
+  return Object.fromEntries(answers) as Pick<RpcHandlers, ServiceMethod>
 }
 
-function clientAnswers(parts: NodeParts, requests: ClientRequests): Pick<Answers, ClientMethod> {
+function clientAnswers(parts: NodeParts, requests: ClientRequests): Pick<RpcHandlers, ClientMethod> {
   const pathOf = (outcome: RequestOutcome): NodeRef[] => pathThrough(parts, outcome)
   const boundedMs = (timeoutMs: number): number => Math.min(timeoutMs, REQUEST_TIMEOUT_MS)
   return {

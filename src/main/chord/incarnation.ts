@@ -1,7 +1,7 @@
 import type { Id } from '../../shared/ids'
 
 /** A node in one of its lives: a process that starts again under the same id is another party. */
-export interface Party {
+export interface Incarnation {
   readonly id: Id
   /** At least 96 random bits in lower-case hex. */
   readonly life: string
@@ -17,6 +17,6 @@ export function machineOf(life: string): string | null {
 }
 
 /** Whether both are the same process. */
-export function sameParty(a: Party, b: Party): boolean {
+export function sameIncarnation(a: Incarnation, b: Incarnation): boolean {
   return a.id === b.id && a.life === b.life
 }

@@ -5,7 +5,7 @@
 import type { Id } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
-import type { Party } from './incarnation'
+import type { Incarnation } from './incarnation'
 import type { Accepted, Ballot, Verdict } from './replication/acceptor-steps'
 import type { ServiceMethods } from './services/methods'
 import type { View, ViewName } from './replication/view'
@@ -83,7 +83,7 @@ export type DataReply =
   | { kind: 'unreachable'; start: Id; end: Id; reached: number; copies: number }
 
 /** Where a record lies on the circle: several keys may share one id. Places are ordered by id, then by key. */
-export interface Place {
+export interface RecordPosition {
   readonly keyId: Id
   readonly key: string
 }
@@ -130,7 +130,7 @@ export interface ViewAnswer {
 
 /** Records on their way to who holds copies of (start, end], or will. */
 export interface PushRequest {
-  from: Party
+  from: Incarnation
   start: Id
   end: Id
   records: readonly StoredRecord[]
@@ -177,14 +177,14 @@ export interface Methods extends ServiceMethods {
    * `range` they are on their way from or to a plain node, and the range becomes yours.
    */
   bringHome: {
-    request: { from: Party; records: readonly StoredRecord[]; range: GivenRange | null }
+    request: { from: Incarnation; records: readonly StoredRecord[]; range: GivenRange | null }
     response: { refused: number[] }
   }
   /** Views (docs/replication.md). The coordinator brings records to a member of its view. */
   replicate: {
     request: {
       view: ViewName
-      from: Party
+      from: Incarnation
       ceilingMs: number
       records: readonly StoredRecord[]
       /** What they replaced: the member may have to answer retries of that one day. */
@@ -196,14 +196,17 @@ export interface Methods extends ServiceMethods {
    * The coordinator asks whether its view still holds, with versions up to the ceiling. Nodes behind the members are told the
    * same: should all members die, whoever begins the range anew has to give later versions.
    */
-  confirm: { request: { view: ViewName; from: Party; ceilingMs: number }; response: ViewAnswer }
+  confirm: { request: { view: ViewName; from: Incarnation; ceilingMs: number }; response: ViewAnswer }
   /** Support nobody in this view any more, and tell what you accepted: a proposer's first question about the next one. */
   prepare: {
-    request: { view: View; from: Party; ballot: Ballot }
+    request: { view: View; from: Incarnation; ballot: Ballot }
     response: { answer: ViewAnswer; accepted: Accepted | null; ceilingMs: number }
   }
   /** Accept these as the next views, unless you promised a higher ballot. */
-  accept: { request: { view: ViewName; from: Party; ballot: Ballot; next: readonly View[] }; response: ViewAnswer }
+  accept: {
+    request: { view: ViewName; from: Incarnation; ballot: Ballot; next: readonly View[] }
+    response: ViewAnswer
+  }
   /** These views were decided. */
   install: { request: { views: readonly View[] }; response: { life: string } }
   /** These are records of an arc that you hold copies of, or will, and what else there is to know of it. */
@@ -214,7 +217,7 @@ export interface Methods extends ServiceMethods {
     response: { branches: { bytes: Uint8Array }[] }
   }
   /** Your records of these ids, behind `after`; `more` when the answer has not all of them. */
-  fetch: { request: { ids: Id[]; after: Place | null }; response: { records: StoredRecord[]; more: boolean } }
+  fetch: { request: { ids: Id[]; after: RecordPosition | null }; response: { records: StoredRecord[]; more: boolean } }
   /** Writes of (start, end] that were replaced a moment ago, behind `after`; `more` when these are not all. */
   replacedWrites: {
     request: { start: Id; end: Id; after: ReplacedWrite | null }
@@ -229,7 +232,7 @@ export interface Methods extends ServiceMethods {
     response: { views: readonly View[]; hasSilent: boolean; ceilingMs: number }
   }
   /** I leave: go on without me where you coordinate a view of mine. */
-  retire: { request: { from: Party }; response: Record<string, never> }
+  retire: { request: { from: Incarnation }; response: Record<string, never> }
 
   /** What a client outside the ring says: this node looks the owner up and asks it. */
   put: {

@@ -151,7 +151,7 @@ describe('keys', () => {
     expect(outcome).toEqual({
       handedOver: 0,
       complete: false,
-      keysAtStake: 3,
+      keysAtRisk: 3,
       stays: true,
       reason: 'no other node to hand over to'
     })

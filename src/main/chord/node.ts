@@ -5,7 +5,7 @@
 import type { Id } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
 import type { FingerSpan, NodeRef, RangeView } from '../../shared/model'
-import { type Answers, answersOf, placeOf } from './handlers'
+import { type RpcHandlers, answersOf, positionOf } from './handlers'
 import { checkKey, checkTtl, checkValue } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
 import { ChordError } from './errors'
@@ -34,7 +34,7 @@ export class ChordNode implements Handler {
   readonly #environment: NodeEnvironment
   readonly #parts: NodeParts
   readonly #rounds: Rounds
-  readonly #answers: Answers
+  readonly #answers: RpcHandlers
   /** True while pointers are set that the neighbours know already. */
   #skipsAnnouncements = false
   #operations = 0
@@ -66,11 +66,11 @@ export class ChordNode implements Handler {
   }
 
   #successorsChanged(before: RingState): void {
-    const { ring, fingers, fingerNews, peers, ranges, maintenance } = this.#parts
+    const { ring, fingers, fingerInvalidation, peers, ranges, maintenance } = this.#parts
     fingers.setSuccessors(ring.state.succ)
     const [head] = before.succ
     // Those whose fingers name a head that is down are told.
-    if (head !== undefined && head !== ring.head && peers.isDown(head)) fingerNews.headDown(head)
+    if (head !== undefined && head !== ring.head && peers.isDown(head)) fingerInvalidation.headDown(head)
     if (head !== ring.head) ranges.headChanged()
     if (ring.concernsPredecessor(before)) this.#announceTo(ring.state.pred)
     maintenance.shortenPauses()
@@ -101,7 +101,7 @@ export class ChordNode implements Handler {
   /** Tells a peer this node's place and range, as the answer to its next question would. */
   #announceTo(peer: Id): void {
     const { ring, peers } = this.#parts
-    if (ring.isOnRing && !this.#skipsAnnouncements) peers.tell(peer, 'changed', placeOf(this.#parts))
+    if (ring.isOnRing && !this.#skipsAnnouncements) peers.send(peer, 'changed', positionOf(this.#parts))
   }
 
   get state(): MemberState {
@@ -134,10 +134,10 @@ export class ChordNode implements Handler {
   }
 
   /** Whether a neighbour is a plain node, which knows no views: then there can be one copy of each record alone. */
-  get meetsPlain(): boolean {
+  get hasForeignNeighbour(): boolean {
     const { ring, peers } = this.#parts
     const { pred, succ } = ring.state
-    return [pred, ...succ].some((id) => peers.isPlain(id) && !peers.isDead(id))
+    return [pred, ...succ].some((id) => peers.isForeign(id) && !peers.isDead(id))
   }
 
   /** How many copies of each record this node sees to. */
@@ -202,7 +202,7 @@ export class ChordNode implements Handler {
     if (maintain) this.#rounds.start(beliefs.calm)
   }
 
-  /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `finishFounding` follows. */
+  /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `finishBootstrap` follows. */
   placeAsFounder(beliefs: Placed): void {
     this.#skipsAnnouncements = true
     this.#parts.peers.learn(...beliefs.others)
@@ -211,7 +211,7 @@ export class ChordNode implements Handler {
   }
 
   /** The first round of a founder, which asks its successor. Resolves when this node serves its range. */
-  async finishFounding(): Promise<void> {
+  async finishBootstrap(): Promise<void> {
     this.#skipsAnnouncements = false
     await this.#rounds.startAmongFounders()
     this.#parts.membership.enter('placed')
@@ -339,7 +339,7 @@ export class ChordNode implements Handler {
   }
 
   /** The address of another member of the key's view that is not down and passes `isOne`; null if there is none. */
-  keptAt(keyId: Id, isOne: (address: string) => boolean): string | null {
+  replicaAddressOf(keyId: Id, isOne: (address: string) => boolean): string | null {
     const { ranges, peers } = this.#parts
     const members = ranges.replica.knownAt(keyId)?.members ?? []
     const isThere = (id: Id): boolean => id !== this.self.id && !peers.isDown(id)

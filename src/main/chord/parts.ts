@@ -7,16 +7,16 @@ import { checkRecord } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
 import type { StoredRecord } from './messages'
 import { MAX_VIEWS } from './replication/merges'
-import { Ranges } from './replication/range-manager'
+import { RangeManager } from './replication/range-manager'
 import { Peers } from './peers'
 import { Maintenance, type Pace } from './ring/maintenance'
 import { Membership } from './ring/membership'
 import { Ring } from './ring/ring'
-import { CellTable } from './services/durable-state'
+import { MemoryDurableState } from './services/durable-state'
 import { Services } from './services/services'
-import { SteeredClock } from './disciplined-clock'
+import { DisciplinedClock } from './disciplined-clock'
 import { Tracing } from './tracing'
-import { FingerNews } from './routing/finger-invalidation'
+import { FingerInvalidation } from './routing/finger-invalidation'
 import { FingerTable } from './routing/finger-table'
 import { find, type LookupDeps, resolve } from './routing/lookup'
 
@@ -28,7 +28,7 @@ export interface NodeParts {
   readonly peers: Peers
   readonly ring: Ring
   readonly fingers: FingerTable
-  readonly fingerNews: FingerNews
+  readonly fingerInvalidation: FingerInvalidation
   readonly lookup: LookupDeps
   readonly storage: Storage
   /** Throws ChordError `invalid` for a record that may not be taken in. */
@@ -36,7 +36,7 @@ export interface NodeParts {
   /** Tells an event of this node, with what the node is about. */
   emit(event: NodeEvent): void
   /** Answers for the ranges of this node, and keeps them in step with the ring. */
-  readonly ranges: Ranges
+  readonly ranges: RangeManager
   readonly membership: Membership
   readonly services: Services
   readonly maintenance: Maintenance
@@ -49,10 +49,18 @@ export function makeParts(
   surroundings: NodeEnvironment,
   round: (pace: Pace) => Promise<boolean>
 ): NodeParts {
-  const clock = new SteeredClock(surroundings.clock)
+  const clock = new DisciplinedClock(surroundings.clock)
   const environment = { ...surroundings, clock }
   const { self, space, tombstoneMs = TOMBSTONE_MS, maxViews = MAX_VIEWS } = options
-  const { transport, random, store, hash, onCall, giveAhead, cells = new CellTable(life) } = environment
+  const {
+    transport,
+    random,
+    store,
+    hash,
+    onCall,
+    giveAhead,
+    durableState: cells = new MemoryDurableState(life)
+  } = environment
   const tracing = new Tracing(environment.numbers)
   const emit = (event: NodeEvent): void => environment.emit(tracing.stamp(event))
   const { hashedIds = false, rpcTimeoutMs: timeoutMs } = options
@@ -68,13 +76,13 @@ export function makeParts(
     routes: () => fingers.routes,
     met: (id) => fingers.consider(id)
   }
-  const fingerNews = new FingerNews({
+  const fingerInvalidation = new FingerInvalidation({
     space,
     self: self.id,
     firstFar: () => fingers.firstFar(),
     tracing,
     owner: (target) => resolve(lookup, target),
-    nudge: (peer) => peers.tell(peer, 'nudge', {})
+    nudge: (peer) => peers.send(peer, 'nudge', {})
   })
   const maintenance = new Maintenance(clock, random, options.stabilizeIntervalMs, round, tracing)
   const wake = (): void => maintenance.wake()
@@ -82,10 +90,10 @@ export function makeParts(
   const storage = new Storage(self.id, store, clock, emit)
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
   const shared = { self, life, peers, ring, lookup, membership, storage, transport, clock, random }
-  const ranges = new Ranges({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
+  const ranges = new RangeManager({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
   const changed = (): void => environment.servicesChanged?.()
-  const services = new Services({ self, clock, random, space, hash, cells, peers, emit, changed })
-  const routing = { tracing, peers, ring, fingers, fingerNews, lookup }
+  const services = new Services({ self, clock, random, space, hash, durableState: cells, peers, emit, changed })
+  const routing = { tracing, peers, ring, fingers, fingerInvalidation, lookup }
   return { ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance }, ...routing }
 }
 

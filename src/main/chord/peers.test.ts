@@ -51,7 +51,7 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
   peers.onDown((_, evidence) => verdicts.push(evidence))
   peers.learn(PEER)
   const ask = async (): Promise<unknown> => {
-    const answer = peers.ask(PEER.id, 'neighbours', {})
+    const answer = peers.callUntilDead(PEER.id, 'neighbours', {})
     await clock.run(2000)
     return answer
   }
@@ -120,7 +120,7 @@ test('answers that take longer than a deadline from one moment on are waited for
   peers.onDown((_, evidence) => verdicts.push(evidence))
   peers.learn(PEER)
   const ask = async (): Promise<unknown> => {
-    const answer = peers.ask(PEER.id, 'neighbours', {})
+    const answer = peers.callUntilDead(PEER.id, 'neighbours', {})
     await clock.run(5000)
     return answer
   }
@@ -135,7 +135,7 @@ test('whoever speaks lives, whatever was thought of it', async () => {
   const { peers, ask } = peersOf({ there: ['silent'] })
   await ask()
   expect([peers.isDown('20'), peers.evidenceOf('20')]).toEqual([true, 'timeout'])
-  peers.heardFrom(PEER)
+  peers.markAlive(PEER)
   expect([peers.isDown('20'), peers.evidenceOf('20'), peers.hasSilent]).toEqual([false, null, false])
 })
 
@@ -143,8 +143,8 @@ test('another life of a peer is news, once', () => {
   const { peers } = peersOf({})
   const ended: string[] = []
   peers.onNewLife((id) => ended.push(id))
-  for (const life of ['a', 'a', 'b']) peers.heardLife('20', life)
-  expect([ended, peers.partyOf('20')]).toEqual([['20'], { id: '20', life: 'b' }])
+  for (const life of ['a', 'a', 'b']) peers.onIncarnation('20', life)
+  expect([ended, peers.incarnationOf('20')]).toEqual([['20'], { id: '20', life: 'b' }])
 })
 
 test('a peer is dead only when nobody answers at the second address that it was said to have either', async () => {

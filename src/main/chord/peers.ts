@@ -9,10 +9,10 @@ import type { NodeEvent } from '../../shared/events'
 import { keepNewest } from '../../shared/util/bounded-map'
 import { ADDRESS_BOOK_SIZE, AddressBook } from './address-book'
 import { ChordError } from './errors'
-import { type Evidence, isProof, isSignOfDeath, signOfLife } from './failure-evidence'
+import { type Evidence, isProof, isSignOfDeath, probeLiveness } from './failure-evidence'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from './messages'
-import type { Party } from './incarnation'
-import { Patience } from './adaptive-timeout'
+import type { Incarnation } from './incarnation'
+import { AdaptiveTimeout } from './adaptive-timeout'
 import { type Activity, type CallEvent, callEvent, type CallTrace, Tracing } from './tracing'
 import type { Clock, Transport } from './ports'
 import { insist } from './timers'
@@ -44,7 +44,7 @@ export class Peers {
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
   readonly #onCall: PeersDeps['onCall']
-  readonly #patience: Patience
+  readonly #patience: AdaptiveTimeout
   readonly #book: AddressBook
   readonly #down = new Map<Id, { sinceMs: number; evidence: Evidence }>()
   readonly #verdicts = new Map<Id, Promise<boolean>>()
@@ -67,7 +67,7 @@ export class Peers {
     this.#emit = (event) => deps.emit(event)
     this.#onCall = deps.onCall
     this.#book = new AddressBook(self, (ref) => deps.isGenuine?.(ref) ?? true)
-    this.#patience = new Patience(deps.timeoutMs)
+    this.#patience = new AdaptiveTimeout(deps.timeoutMs)
     transport.onLateAnswer((peer, tookMs) => this.#answeredLate(peer.id, tookMs))
     transport.onLinkLost((peer) => void this.suspect(peer.id, new ChordError('unavailable', 'link ended')))
   }
@@ -119,7 +119,7 @@ export class Peers {
   }
 
   /** The peer said which of its lives it is in. */
-  heardLife(id: Id, life: string): void {
+  onIncarnation(id: Id, life: string): void {
     this.#onLife(id, life)
     const before = this.#lives.get(id)
     if (before === life) return
@@ -129,13 +129,13 @@ export class Peers {
   }
 
   /** The peer in the life that it last spoke of; an empty life is any. */
-  partyOf(id: Id): Party {
+  incarnationOf(id: Id): Incarnation {
     return { id, life: this.#lives.get(id) ?? '' }
   }
 
   /** Whether a peer that was asked something turned out to be a plain node, which knows no views (proto/own-node.proto). */
-  isPlain(id: Id): boolean {
-    return this.#transport.isPlain?.(this.ref(id)) ?? false
+  isForeign(id: Id): boolean {
+    return this.#transport.isForeign?.(this.ref(id)) ?? false
   }
 
   /** Others have heard from the peer: that it was silent here a moment ago says nothing any more. */
@@ -216,7 +216,7 @@ export class Peers {
   }
 
   /** The peer spoke, so it is not down. */
-  heardFrom(ref: NodeRef): void {
+  markAlive(ref: NodeRef): void {
     this.#book.met(ref)
     this.#noteAlive(ref.id)
   }
@@ -290,7 +290,7 @@ export class Peers {
    * Asks a peer until it answers or is found dead; null is that verdict, and it is never an old one: a peer that died a
    * moment ago may be back. A verdict that is being worked out is waited for. Only codes that are no sign of death throw.
    */
-  async ask<M extends Method>(id: Id, method: M, request: RequestOf<M>): Promise<ResponseOf<M> | null> {
+  async callUntilDead<M extends Method>(id: Id, method: M, request: RequestOf<M>): Promise<ResponseOf<M> | null> {
     const by = this.tracing.current
     if ((await this.#verdicts.get(id)) === true) return null
     if (this.isDown(id) && (this.#wasJustSilent(id) || !(await this.#isBack(id)))) return null
@@ -348,7 +348,7 @@ export class Peers {
 
   #probe(ref: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | null> {
     // A node that has stopped judges nobody.
-    return this.#closed ? Promise.resolve('alive') : signOfLife(this.#transport, ref, timeoutMs)
+    return this.#closed ? Promise.resolve('alive') : probeLiveness(this.#transport, ref, timeoutMs)
   }
 
   /** What came back: an answer, or an error that is none of silence. */
@@ -364,7 +364,7 @@ export class Peers {
   }
 
   /** The peer says that it has left. */
-  heardGoodbye(id: Id): void {
+  onGoodbye(id: Id): void {
     this.#book.dropOther(id)
     this.#foundDown(id, 'told', this.tracing.current)
   }
@@ -390,7 +390,7 @@ export class Peers {
   }
 
   /** Sends a message that needs no answer and may be lost. */
-  tell<M extends Method>(id: Id, method: M, request: RequestOf<M>): void {
+  send<M extends Method>(id: Id, method: M, request: RequestOf<M>): void {
     if (id === this.#self.id || this.isDown(id)) return
     this.call(id, method, request).catch(() => {})
   }

@@ -6,7 +6,7 @@ import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { RangeTree } from './records/merkle-tree'
 import type { CallTrace, Incoming } from './tracing'
-import type { Forgotten, Method, Place, RequestOf, ResponseOf, StoredRecord } from './messages'
+import type { Forgotten, Method, RecordPosition, RequestOf, ResponseOf, StoredRecord } from './messages'
 
 /**
  * Asks peers. A call ends exactly once: with the answer, or with a ChordError — `unavailable` when nobody listens (`Unsent`)
@@ -35,7 +35,7 @@ export interface Transport {
   /** For how long the deadlines of this trace stood still, as somebody had a message of it in hand, ms. Left out where nobody can. */
   heldMs?(trace: number): number
   /** Whether the peer turned out to be a node of another program. Left out where there are none. */
-  isPlain?(peer: NodeRef): boolean
+  isForeign?(peer: NodeRef): boolean
   /** Whether there is an open connection to the peer, so that asking it costs no dial. */
   isLinked(id: Id): boolean
   /** Ends every connection; calls under way fail with `cancelled`. */
@@ -78,7 +78,7 @@ export interface Random {
 }
 
 /** What services keep that must outlive the process: a small text each. */
-export interface Cells {
+export interface DurableState {
   /** Names the place where they lie: an emptied one has another name. */
   readonly disk: string
   read(name: string): string | null
@@ -95,7 +95,7 @@ export interface Store {
    * Records with ids in the arc (start, end], in clockwise order of their places from start; start = end means all. With
    * `after`, a place in the arc that need not be there any more, only those behind it.
    */
-  range(start: Id, end: Id, after?: Place): Iterable<StoredRecord>
+  range(start: Id, end: Id, after?: RecordPosition): Iterable<StoredRecord>
   /** Number of records, tombstones included. */
   readonly size: number
   /** The Merkle tree of what is held, up to date after each write. */

@@ -7,7 +7,7 @@ import { ChordError } from './errors'
 import type { NodeParts } from './parts'
 import type { Cancel } from './ports'
 import type { Pace } from './ring/maintenance'
-import { FingerUpkeep } from './routing/fix-fingers'
+import { FixFingers } from './routing/fix-fingers'
 import type { Activity } from './tracing'
 
 /** How often expired records and old tombstones are looked for, ms of protocol time. */
@@ -17,14 +17,14 @@ const BUSY_MS = 20
 
 export class Rounds {
   readonly #parts: NodeParts
-  readonly #fingers: FingerUpkeep
+  readonly #fingers: FixFingers
   #cancelSweep: Cancel = () => {}
   #isOver = false
 
   constructor(parts: NodeParts) {
     this.#parts = parts
     const neighbour = (): Id | null => (parts.ring.isAlone ? null : parts.ring.head)
-    this.#fingers = new FingerUpkeep(parts.fingers, neighbour, (cause) => this.#failed(cause))
+    this.#fingers = new FixFingers(parts.fingers, neighbour, (cause) => this.#failed(cause))
   }
 
   /** Begins; in a `calm` ring as seldom as such a ring needs it. */
@@ -60,7 +60,7 @@ export class Rounds {
 
   /** One round. Resolves to whether another one should follow at once. */
   async run(pace: Pace): Promise<boolean> {
-    const { ring, peers, tracing, fingerNews, environment, emit, self } = this.#parts
+    const { ring, peers, tracing, fingerInvalidation, environment, emit, self } = this.#parts
     const { clock } = environment
     const startedMs = clock.now()
     const by = tracing.current
@@ -70,9 +70,9 @@ export class Rounds {
       const tookMs = clock.now() - startedMs
       tracing.within(by, () => {
         emit({ type: 'stabilized', node: self.id, successor: ring.head, changed, tookMs })
-        void fingerNews.spread()
+        void fingerInvalidation.spread()
         if (changed || pace === 'hurried') this.#fingers.unsettle()
-        else tracing.start('fingers', () => this.#fingers.look(pace, tookMs > BUSY_MS))
+        else tracing.start('fingers', () => this.#fingers.check(pace, tookMs > BUSY_MS))
       })
       // A new successor has a predecessor to ask about. What changed further down the list is told by nudges.
       return ring.head !== head && !peers.isDown(ring.head)

@@ -35,7 +35,7 @@ test('Lamport stamps grow along messages and between events', () => {
   const [a, b] = [new Tracing(), new Tracing()]
   for (let i = 0; i < 5; i++) b.tick()
   const call = a.call(null)
-  const heard = b.hear(call.lamportSent)
+  const heard = b.receive(call.lamportSent)
   expect(heard).toBe(6)
   call.answered({ arrivedMs: 1, queueMs: 0, handlerMs: 2, lamport: b.tick() })
   expect(call.lamportReceived).toBe(8)

@@ -100,7 +100,7 @@ export class Tracing {
   /** Does `work` for a request; one that brings no trace begins one of this kind. */
   serve<T>(call: Incoming | undefined, kind: TraceKind, work: () => T): T {
     if (call === undefined) return this.within(this.begin(kind, null), work)
-    this.hear(call.lamportSent)
+    this.receive(call.lamportSent)
     const { trace, rpc, hop } = call
     return this.within({ trace, kind: traceKindOf(call.kind), parent: rpc, hop: hop + 1, last: NO_RPC }, work)
   }
@@ -116,7 +116,7 @@ export class Tracing {
   }
 
   /** A message with this Lamport stamp came. Returns the stamp of its arrival. */
-  hear(stamp: number): number {
+  receive(stamp: number): number {
     this.#lamport = Math.max(this.#lamport, stamp) + 1
     return this.#lamport
   }
@@ -160,7 +160,7 @@ class Call implements CallTrace {
 
   answered(served: Served): void {
     this.served = served
-    this.lamportReceived = this.#tracing.hear(served.lamport)
+    this.lamportReceived = this.#tracing.receive(served.lamport)
   }
 }
 

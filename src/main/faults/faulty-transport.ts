@@ -56,7 +56,7 @@ export function faulty(transport: Transport, options: FaultyOptions): Transport 
       transport.onLateAnswer(listener)
     },
     heldMs: (trace) => faults.tray.standstill.heldMs(trace),
-    isPlain: (peer) => transport.isPlain?.(peer) ?? false,
+    isForeign: (peer) => transport.isForeign?.(peer) ?? false,
     isLinked: (id) => transport.isLinked(id),
     close: () => transport.close()
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { Answers } from '../chord/handlers'
+import type { RpcHandlers } from '../chord/handlers'
 import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import { Tracing } from '../chord/tracing'
@@ -14,10 +14,10 @@ const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
 const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
 
 /** A gate before a core that says what it was asked; `lives` is who answers at the peer's address. */
-function gateBefore(core: Partial<Answers>, lives: NodeRef): { answers: Answers; refused: string[] } {
+function gateBefore(core: Partial<RpcHandlers>, lives: NodeRef): { answers: RpcHandlers; refused: string[] } {
   const call = () => Promise.resolve({ node: lives, life: 'a1' })
   const refused: string[] = []
-  const answers = gated(core as Answers, new Tracing(), {
+  const answers = gated(core as RpcHandlers, new Tracing(), {
     self: SELF,
     transport: { call: call as unknown as Transport['call'], isLinked: () => false },
     plain: new PlainPeers(SPACE_160, Credentials.none, SELF),
@@ -28,7 +28,7 @@ function gateBefore(core: Partial<Answers>, lives: NodeRef): { answers: Answers;
 
 test('whoever introduces itself is heard where it lives at the address that it names, and else answered in vain', async () => {
   const heard: string[] = []
-  const core: Partial<Answers> = {
+  const core: Partial<RpcHandlers> = {
     notify: ({ node }) => {
       heard.push(node.address)
       throw new ChordError('refused', 'it keeps 3 copies')

@@ -3,7 +3,7 @@
  * and are answered by the core alone.
  */
 import type { NodeRef } from '../../shared/model'
-import type { Answers } from '../chord/handlers'
+import type { RpcHandlers } from '../chord/handlers'
 import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import type { Tracing } from '../chord/tracing'
@@ -22,9 +22,13 @@ export interface GateDeps {
 }
 
 /** The answers of the core with what `deps` add to them. */
-export function gated(answers: Answers, tracing: Tracing, { self, transport, plain, refused }: GateDeps): Answers {
+export function gated(
+  answers: RpcHandlers,
+  tracing: Tracing,
+  { self, transport, plain, refused }: GateDeps
+): RpcHandlers {
   const isGenuine = introductions(self, transport)
-  const notify: Answers['notify'] = (request, timeoutMs) => {
+  const notify: RpcHandlers['notify'] = (request, timeoutMs) => {
     try {
       return answers.notify(request, timeoutMs)
     } catch (cause) {

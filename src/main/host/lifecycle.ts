@@ -91,7 +91,7 @@ export class Lifecycle {
       if (row.state !== 'running' || running === null) throw notIn(row)
       const outcome = await running.lifetime.unlessOver(running.node.leave(LEAVE_TIMEOUT_MS, options))
       if (outcome.stays) {
-        const unfinished = { reason: outcome.reason ?? 'nobody took its range', keys: outcome.keysAtStake }
+        const unfinished = { reason: outcome.reason ?? 'nobody took its range', keys: outcome.keysAtRisk }
         return { node: reporter.view(row), keysHandedOver: outcome.handedOver, unfinished }
       }
       this.#count(row)

@@ -5,7 +5,7 @@ import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { FingerSpan, NodeRef, NodeState, NodeView, RangeView, StrangerRef } from '../../shared/model'
 import type { ServicesView } from '../../shared/services'
-import { CellTable } from '../chord/services/durable-state'
+import { MemoryDurableState } from '../chord/services/durable-state'
 import type { DeadNode } from './protocol'
 import { RingBuffer } from '../util/ring-buffer'
 import type { RunningNode } from './running-node'
@@ -34,7 +34,7 @@ export class NodeRow {
   /** Live keys in its folder on disk; undefined where it keeps none there. */
   kept: number | undefined
   /** What services keep outlives the node's process here, where it has no disk. */
-  readonly cells = new CellTable(randomUUID())
+  readonly cells = new MemoryDurableState(randomUUID())
   /** Its machine, where that has other places. */
   machine: string | undefined
   #beliefs: Beliefs

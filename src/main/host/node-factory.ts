@@ -189,7 +189,7 @@ export class NodeFactory {
   setPeriods(next: LabSettings, up: readonly ChordNode[]): boolean {
     const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1 } = next
     const before = this.settings
-    const isKept = replicas === 1 || !up.some((node) => node.meetsPlain)
+    const isKept = replicas === 1 || !up.some((node) => node.hasForeignNeighbour)
     const periods = { ...before, stabilizeIntervalMs, rpcTimeoutMs }
     this.settings = isKept ? { ...periods, replicas } : periods
     for (const node of up) {

@@ -11,7 +11,7 @@ import type { CellView, PingView } from '../../shared/api/fault'
 import type { Decision, HeldChange } from '../../shared/api/held-messages'
 import type { MessageCondition } from '../../shared/formats/condition'
 import type { KeyStretch } from '../../shared/recording/key-span'
-import type { Member } from '../chord/replication/view'
+import type { ViewMember } from '../chord/replication/view'
 import type { ActiveFault } from '../faults/rules'
 import type { TlsMaterial } from '../rpc/security/ring-tls'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
@@ -148,7 +148,7 @@ export interface HostOps {
     response: { nodes: Id[]; troubles?: FolderTrouble[] }
   }
   /** A step of a ring that the nodes of several threads begin together: `founders` have their servers, then they serve. */
-  found: { request: FoundingStep; response: { founders: Member[] } }
+  found: { request: FoundingStep; response: { founders: ViewMember[] } }
   /** Finds the ring that the node at the address is on, and observes it. `settings`: with what its nodes show of theirs. */
   attach: {
     request: { address: string; token: string; tls?: TlsMaterial | undefined }
@@ -254,7 +254,7 @@ export interface HostOps {
 export type FoundingStep =
   | { step: 'bind'; count: number; ids: (Id | null)[]; ports: number[]; machines?: Machines | undefined }
   /** All founders, those of other threads too. */
-  | { step: 'place'; founders: Member[] }
+  | { step: 'place'; founders: ViewMember[] }
   | { step: 'verify' }
   /** Another thread could not. */
   | { step: 'undo' }

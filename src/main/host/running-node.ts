@@ -7,7 +7,7 @@ import type { LabSettings, NodeRef, StrangerRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
-import type { Cells, Clock, Handler, Random, Transport } from '../chord/ports'
+import type { DurableState, Clock, Handler, Random, Transport } from '../chord/ports'
 import type { CallTrace, Numbers } from '../chord/tracing'
 import { afflicted, NodeClock } from '../faults/faulty-node'
 import { faulty } from '../faults/faulty-transport'
@@ -60,7 +60,7 @@ export interface NodeDeps {
   /** Where the node keeps its records; in memory when it is left out. */
   store?: HeldStore | undefined
   /** Where its services keep what outlives the process, unless its store keeps that. */
-  cells?: Cells | undefined
+  cells?: DurableState | undefined
   /** What the services of a node show is not what it was. */
   servicesChanged?: (node: Id) => void
   /** Whether the index hears of what the node at this address holds; of all that are no strangers when it is left out. */
@@ -138,7 +138,7 @@ export class RunningNode {
       random,
       store,
       hash,
-      cells: store.cells ?? deps.cells,
+      durableState: store.cells ?? deps.cells,
       servicesChanged: () => deps.servicesChanged?.(self.id),
       emit,
       onCall: emit,
@@ -167,7 +167,7 @@ export class RunningNode {
 
   /** Address of a node that has a key, its range or a copy, where the index knows nothing of that node. */
   #wentAbroad(keyId: Id): string | null {
-    return this.node.keptAt(
+    return this.node.replicaAddressOf(
       keyId,
       (address) =>
         !this.#isObserved(address) || this.#links.plain.knows(address) || this.#torus.strangers.isTorus(address)

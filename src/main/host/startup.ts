@@ -6,8 +6,8 @@
 import type { Id } from '../../shared/ids'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import type { ChordNode } from '../chord/node'
-import type { Member } from '../chord/replication/view'
-import { Founding } from '../chord/ring/static-bootstrap'
+import type { ViewMember } from '../chord/replication/view'
+import { StaticBootstrap } from '../chord/ring/static-bootstrap'
 import { FolderFailure } from './data/data-folder'
 import { failureOf, LabFailure } from './failure'
 import type { NodeFactory } from './node-factory'
@@ -90,7 +90,7 @@ export class Starts {
   }
 
   /** One step of founding a ring together with other threads. Returns the founders with their servers, then those that serve. */
-  async found(request: FoundingStep): Promise<Member[]> {
+  async found(request: FoundingStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const turns = await this.#deps.begin()
       const coming = await this.#prepareAll(turns, request)
@@ -158,27 +158,27 @@ export class Starts {
     endTurn()
   }
 
-  #refsOf(coming: readonly Coming[]): Member[] {
+  #refsOf(coming: readonly Coming[]): ViewMember[] {
     return coming.flatMap(({ row: { ref, running } }) =>
       running === null ? [] : [{ ...ref, life: running.node.life }]
     )
   }
 
   /** Gives each founder that is here its place among all of them. */
-  #place(founders: readonly Member[]): void {
+  #place(founders: readonly ViewMember[]): void {
     const { space, settings } = this.#deps.factory
     const { successors, replicas = 1 } = settings
-    const founding = new Founding(founders, { space, successors, replicas })
+    const founding = new StaticBootstrap(founders, { space, successors, replicas })
     const coming = this.#founders?.coming ?? []
     this.#wait(coming, PATIENCE)
-    for (const { row } of coming) row.running?.node.placeAsFounder(founding.placeOf(row.id))
+    for (const { row } of coming) row.running?.node.placeAsFounder(founding.pointersOf(row.id))
   }
 
   async #verify(came: () => void): Promise<Id[]> {
     const coming = this.#founders?.coming ?? []
     this.#founders = null
     const up: Id[] = []
-    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.#comeUp(one, up, came, (node) => node.finishFounding()))
+    await inParallel(coming, VERIFIED_AT_ONCE, (one) => this.#comeUp(one, up, came, (node) => node.finishBootstrap()))
     this.#wait(coming, 1)
     return up
   }

@@ -7,8 +7,8 @@ import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
-import type { Cancel, Cells, Clock } from '../chord/ports'
-import { CellTable } from '../chord/services/durable-state'
+import type { Cancel, DurableState, Clock } from '../chord/ports'
+import { MemoryDurableState } from '../chord/services/durable-state'
 import { claimFor, type Disk, type DiskWrite, openDisk } from './disk'
 import { diskError, reasonOf } from './disk-error'
 import { MemoryStore } from './memory-store'
@@ -127,7 +127,7 @@ export class DiskStore extends MemoryStore {
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
   #hasLetGo = false
-  #cells = new CellTable(randomUUID(), undefined, (cell, text) => this.#keep(cell, text))
+  #cells = new MemoryDurableState(randomUUID(), undefined, (cell, text) => this.#keep(cell, text))
 
   constructor(disk: Disk, { onTrouble, later = inRealTime }: DiskStoreOptions) {
     super()
@@ -151,14 +151,14 @@ export class DiskStore extends MemoryStore {
     for await (const [name, bytes] of this.#disk.entries(CELLS)) texts.set(name, decodeJson(CELLS + name, bytes))
     const name = texts.get(NAME)
     const isWhole = name != null && ![...texts.values()].includes(null)
-    this.#cells = new CellTable(
+    this.#cells = new MemoryDurableState(
       isWhole ? name : randomUUID(),
       isWhole ? (texts as Map<string, string>) : undefined,
       (cell, text) => this.#keep(cell, text)
     )
   }
 
-  override get cells(): Cells {
+  override get cells(): DurableState {
     return this.#cells
   }
 

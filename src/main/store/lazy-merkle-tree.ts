@@ -2,10 +2,10 @@
 import type { Id } from '../../shared/ids'
 import { MerkleTree, type RangeTree, type Sum } from '../chord/records/merkle-tree'
 import type { IdDigest } from '../chord/records/tree-branch'
-import type { Place, StoredRecord, Version } from '../chord/messages'
+import type { RecordPosition, StoredRecord, Version } from '../chord/messages'
 
 /** Where a record lies; it outlives the versions of the record. */
-export interface Shelf extends Place {
+export interface Shelf extends RecordPosition {
   /** Null once the key was deleted: another shelf takes its place if the key comes back. */
   record: StoredRecord | null
   /** The version that the tree knows, if any. */

@@ -1,6 +1,6 @@
 import type { Id } from '../../shared/ids'
 import type { StoredRecord } from '../chord/messages'
-import type { Cells, Store } from '../chord/ports'
+import type { DurableState, Store } from '../chord/ports'
 
 /** Where values lie that have no name: the first who asks for one by its name makes a record of it. */
 export interface Beside {
@@ -19,7 +19,7 @@ export interface HeldStore extends Store {
   /** What lies beside the records; null while nothing does. */
   beside: Beside | null
   /** Where services keep what outlives the process; null where that is not with the records. */
-  readonly cells: Cells | null
+  readonly cells: DurableState | null
   /** Takes nothing more: what a stopped node still writes is as gone as the node. */
   close(): void
   /** Lets go of everything. */

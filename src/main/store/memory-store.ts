@@ -1,7 +1,7 @@
 /** Records in memory: gone with the process, as fast as a map. */
 import { firstAbove, type Id } from '../../shared/ids'
-import type { Forgotten, Place, StoredRecord } from '../chord/messages'
-import type { Cells } from '../chord/ports'
+import type { Forgotten, RecordPosition, StoredRecord } from '../chord/messages'
+import type { DurableState } from '../chord/ports'
 import type { HeldStore } from './managed-store'
 import { type Shelf, ShelfTree } from './lazy-merkle-tree'
 
@@ -23,7 +23,7 @@ export class MemoryStore implements HeldStore {
   #added: Shelf[] = []
   #deleted = 0
 
-  get cells(): Cells | null {
+  get cells(): DurableState | null {
     return null
   }
 
@@ -83,7 +83,7 @@ export class MemoryStore implements HeldStore {
    * The keys of the arc are settled at the first step; records written or deleted while the loop runs are seen as they
    * stand when it gets there, and keys that come later are not.
    */
-  *range(start: Id, end: Id, after?: Place): Iterable<StoredRecord> {
+  *range(start: Id, end: Id, after?: RecordPosition): Iterable<StoredRecord> {
     const shelves = this.#ordered()
     const first = firstAbove(shelves, start, idOf)
     const last = firstAbove(shelves, end, idOf)
@@ -151,7 +151,7 @@ function merged(known: readonly Shelf[], added: readonly Shelf[]): Shelf[] {
 }
 
 /** The index of the first shelf behind a place that need not be there any more. */
-function firstBehind(shelves: readonly Shelf[], place: Place): number {
+function firstBehind(shelves: readonly Shelf[], place: RecordPosition): number {
   let low = 0
   let high = shelves.length
   while (low < high) {
@@ -162,7 +162,7 @@ function firstBehind(shelves: readonly Shelf[], place: Place): number {
   return low
 }
 
-function byPlace(a: Place, b: Place): number {
+function byPlace(a: RecordPosition, b: RecordPosition): number {
   if (a.keyId !== b.keyId) return a.keyId < b.keyId ? -1 : 1
   return a.key < b.key ? -1 : a.key > b.key ? 1 : 0
 }

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import type { ReplacedWrite, StoredRecord } from '../messages'
 import { recordWith } from '../test/testing'
-import { MAX_REPLACED, replaced, ReplacedWrites, RETRY_MS } from './dedup-log'
+import { MAX_REPLACED, replaced, DedupLog, RETRY_MS } from './dedup-log'
 
 /** What an operation wrote at a moment. */
 const record = (operation: string, wallMs = 1, keyId = '50'): StoredRecord =>
   recordWith({ operation, keyId, version: { wallMs, counter: 0, writer: '99' } })
 
-const notes = (...pairs: [StoredRecord, StoredRecord | null][]): ReplacedWrites => {
-  const writes = new ReplacedWrites()
+const notes = (...pairs: [StoredRecord, StoredRecord | null][]): DedupLog => {
+  const writes = new DedupLog()
   for (const [before, by] of pairs) writes.add(replaced(before, by?.version ?? null), 0)
   return writes
 }
@@ -63,7 +63,7 @@ test('notes that lead in a circle, which nobody makes, are no riddle without an 
 })
 
 test('it is forgotten when nobody may ask for it any more, and not before: then there is no room for others', () => {
-  const writes = new ReplacedWrites()
+  const writes = new DedupLog()
   for (let i = 0; i < MAX_REPLACED; i++)
     writes.add(replaced(record(`${i}`, i), { ...record('').version, wallMs: i + 1 }), 0)
   const held = record('now', 1)
@@ -73,7 +73,7 @@ test('it is forgotten when nobody may ask for it any more, and not before: then 
 })
 
 test('they are told page by page, those of an arc alone', () => {
-  const writes = new ReplacedWrites()
+  const writes = new DedupLog()
   const all = ['50', '70', '55', '50', '60'].map((keyId, i) =>
     replaced(record(`${i}`, i, keyId), { wallMs: i, counter: 1, writer: '99' })
   )

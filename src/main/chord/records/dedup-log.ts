@@ -28,7 +28,7 @@ interface Past {
   readonly hashes: number[]
 }
 
-export class ReplacedWrites {
+export class DedupLog {
   readonly #pasts = new Map<Id, Past>()
   #size = 0
   #tidyAtMs = 0

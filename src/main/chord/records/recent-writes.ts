@@ -2,7 +2,7 @@
 import { type Id, inArc } from '../../../shared/ids'
 import type { Arc } from '../arcs'
 import type { WriteRequest } from '../messages'
-import { ReplacedWrites, RETRY_MS } from './dedup-log'
+import { DedupLog, RETRY_MS } from './dedup-log'
 
 /** A range that began anew, as the memory of who served it is gone. */
 interface BegunAnew extends Arc {
@@ -10,7 +10,7 @@ interface BegunAnew extends Arc {
 }
 
 export class RecentWrites {
-  readonly replaced = new ReplacedWrites()
+  readonly replaced = new DedupLog()
   #begunAnew: readonly BegunAnew[] = []
 
   /** The range begins anew: nobody is left who could say which writes were done in it a moment ago. */

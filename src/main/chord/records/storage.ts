@@ -17,7 +17,7 @@ export const TOMBSTONE_MS = 10 * 60_000
 const MAX_FORGOTTEN = 64
 const NO_BYTES = new Uint8Array(0)
 
-type KeptListener = (record: StoredRecord, past: ReplacedWrite | null) => void
+type StoredListener = (record: StoredRecord, past: ReplacedWrite | null) => void
 
 export class Storage {
   readonly store: Store
@@ -34,7 +34,7 @@ export class Storage {
   /** The latest wall time of a version that was ever kept here; null before somebody asks for the first time. */
   #latestMs: number | null = null
   #onServed: () => void = () => {}
-  #onKept: KeptListener = () => {}
+  #onKept: StoredListener = () => {}
 
   constructor(self: Id, store: Store, clock: Clock, emit: (event: NodeEvent) => void) {
     this.#self = self
@@ -53,7 +53,7 @@ export class Storage {
   }
 
   /** `listener` is told of each record that is kept from now on, whoever wrote it, and of what a write here replaced. */
-  onKept(listener: KeptListener): void {
+  onStored(listener: StoredListener): void {
     this.#onKept = listener
   }
 
@@ -162,7 +162,7 @@ export class Storage {
   }
 
   /** Keeps a record that comes from outside of its view, if it is newer than the one here. */
-  keepStray(record: StoredRecord): void {
+  storeOrphan(record: StoredRecord): void {
     const held = this.store.get(record.keyId, record.key)
     if (!replaces(record, held)) return
     if (held !== undefined) this.#noteReplaced(held, record)

@@ -15,7 +15,7 @@ import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 
 /** A ceiling lies a little above the versions that it bounds, ms. */
-const CEILING_ROOM_MS = 60_000
+const CEILING_MARGIN_MS = 60_000
 
 /** A key is 1 to 1,024 bytes of UTF-8, without halves of surrogate pairs, which UTF-8 cannot carry. */
 export function checkKey(key: string): void {
@@ -44,7 +44,7 @@ export function checkExpiry(expiresAtMs: number, wallMs: number): void {
 }
 
 /** The key and its id, by which others find it: an id is never taken on another's word. */
-export function checkPlace(keyId: Id, key: string, hash: (text: string) => Id): void {
+export function checkKeyAndId(keyId: Id, key: string, hash: (text: string) => Id): void {
   checkKey(key)
   if (hash(key) !== keyId) throw invalid('id is not the hash of its key', keyId)
 }
@@ -52,7 +52,7 @@ export function checkPlace(keyId: Id, key: string, hash: (text: string) => Id): 
 /** A record that another node wrote. `wallMs` is the time here. */
 export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wallMs: number): void {
   const { version } = record
-  checkPlace(record.keyId, record.key, hash)
+  checkKeyAndId(record.keyId, record.key, hash)
   checkValue(record.value)
   checkExpiry(record.expiresAtMs, wallMs)
   checkOperation(record.operation)
@@ -72,7 +72,7 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
  * a view that began above it could write nothing.
  */
 export function plausibleCeiling(ceilingMs: number, wallMs: number): number {
-  return ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_ROOM_MS ? 0 : ceilingMs
+  return ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_MARGIN_MS ? 0 : ceilingMs
 }
 
 /** The name of a write, by which its retry is known; empty for none. */

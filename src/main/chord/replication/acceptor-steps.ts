@@ -5,7 +5,7 @@
  */
 import type { Id } from '../../../shared/ids'
 import { type Arc, overlaps, without } from '../arcs'
-import { type Party, sameParty } from '../incarnation'
+import { type Incarnation, sameIncarnation } from '../incarnation'
 import { coordinatorOf, isMember, sameView, type View, type ViewName, textOf } from './view'
 
 /** Orders the proposals of one decision: by round, then by who makes them. */
@@ -39,7 +39,7 @@ export interface Known {
 
 /** All that a node knows of views. Never changed in place; arcs of its own views, and of known ones, do not overlap. */
 export interface ReplicaState {
-  readonly self: Party
+  readonly self: Incarnation
   readonly acceptors: readonly Acceptor[]
   /**
    * Views for which only some of the next views are known. This node stays their acceptor, so that the rest can be recovered
@@ -88,7 +88,7 @@ export const TIE_ROUND = 0
 export const MERGE_EPOCHS = 16
 
 /** A node that is a member of nothing and has heard of nothing. */
-export function noViews(self: Party): ReplicaState {
+export function noViews(self: Incarnation): ReplicaState {
   return { self, acceptors: [], ending: [], known: [] }
 }
 
@@ -157,10 +157,11 @@ function untied(state: ReplicaState, views: readonly View[]): ReplicaState {
 }
 
 /** The coordinator asks for support: to take records in, or to confirm that its view holds. */
-export function support(state: ReplicaState, from: Party, name: ViewName, ceilingMs: number): MemberStep {
+export function support(state: ReplicaState, from: Incarnation, name: ViewName, ceilingMs: number): MemberStep {
   const acceptor = acceptorOf(state, name)
   if (acceptor === undefined) return refuse(state, name)
-  if (!sameParty(coordinatorOf(acceptor.view), from)) return answer(state, 'superseded', { newer: [acceptor.view] })
+  if (!sameIncarnation(coordinatorOf(acceptor.view), from))
+    return answer(state, 'superseded', { newer: [acceptor.view] })
   if (acceptor.promised !== null) return answer(state, 'fenced', { promised: acceptor.promised })
   const raised = ceilingMs > acceptor.ceilingMs ? withAcceptor(state, { ...acceptor, ceilingMs }) : state
   return answer(raised, 'granted')
@@ -245,7 +246,7 @@ function left(one: Known, view: View): Known[] {
   return without(one, view).map((arc) => ({ ...arc, view: one.view }))
 }
 
-function bounded(known: readonly Known[], self: Party): readonly Known[] {
+function bounded(known: readonly Known[], self: Incarnation): readonly Known[] {
   if (known.length <= MAX_KNOWN) return known
   const at = known.findIndex((one) => !isMember(one.view, self))
   return at < 0 ? known : known.filter((_, i) => i !== at)

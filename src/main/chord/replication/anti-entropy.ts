@@ -7,12 +7,12 @@ import type { Id } from '../../../shared/ids'
 import { type Arc, idBefore } from '../arcs'
 import { CHUNK_BYTES, CHUNK_RECORDS, chunksOf } from '../records/chunks'
 import type { NodeEnvironment } from '../environment'
-import type { Party } from '../incarnation'
+import type { Incarnation } from '../incarnation'
 import { PAGE } from '../records/dedup-log'
 import { buried, replaces } from '../records/records'
 import type { Storage } from '../records/storage'
 import { differingIds } from '../records/tree-compare'
-import type { Method, Place, ReplacedWrite, RequestOf, ResponseOf, StoredRecord } from '../messages'
+import type { Method, RecordPosition, ReplacedWrite, RequestOf, ResponseOf, StoredRecord } from '../messages'
 import type { Peers } from '../peers'
 import type { Clock, Store } from '../ports'
 import type { Activity } from '../tracing'
@@ -30,8 +30,8 @@ const SMALL_ID_DIGITS = 8
 /** An arc of a view, and what that view has forgotten. */
 export type Held = Arc & Pick<View, 'epoch' | 'forgottenMs'>
 
-export interface SyncDeps extends Pick<NodeEnvironment, 'giveAhead'> {
-  readonly party: Party
+export interface AntiEntropyDeps extends Pick<NodeEnvironment, 'giveAhead'> {
+  readonly incarnation: Incarnation
   readonly storage: Storage
   readonly peers: Peers
   readonly clock: Clock
@@ -41,25 +41,25 @@ export interface SyncDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   check(record: StoredRecord): void
 }
 
-export class Sync {
-  readonly #deps: SyncDeps
+export class AntiEntropy {
+  readonly #deps: AntiEntropyDeps
   readonly #by: Activity | null
   readonly #onAnswer: () => void
 
-  constructor(deps: SyncDeps, by: Activity | null = null, onAnswer = () => {}) {
+  constructor(deps: AntiEntropyDeps, by: Activity | null = null, onAnswer = () => {}) {
     this.#deps = deps
     this.#by = by
     this.#onAnswer = onAnswer
   }
 
   /** The same, as a part of `activity`. */
-  within(activity: Activity): Sync {
-    return new Sync(this.#deps, activity)
+  within(activity: Activity): AntiEntropy {
+    return new AntiEntropy(this.#deps, activity)
   }
 
   /** The same, and `listener` is told of each answer of the peer. */
-  watched(listener: () => void): Sync {
-    return new Sync(this.#deps, this.#by, listener)
+  watched(listener: () => void): AntiEntropy {
+    return new AntiEntropy(this.#deps, this.#by, listener)
   }
 
   /** Ids in the arc whose records are not the same here and there. */
@@ -140,7 +140,7 @@ export class Sync {
     const { check } = this.#deps
     for (let at = 0; at < ids.length; at += CHUNK_IDS) {
       const some = ids.slice(at, at + CHUNK_IDS)
-      for (let after: Place | null = null; ;) {
+      for (let after: RecordPosition | null = null; ;) {
         const answer: ResponseOf<'fetch'> = await this.#call(peer, 'fetch', { ids: some, after })
         answer.records.forEach(check)
         yield answer.records
@@ -186,7 +186,7 @@ export class Sync {
   /** Tombstones for what the peer holds of these ids and was deleted long ago. */
   async #gravesFor(peer: Id, view: Held, ids: readonly Id[]): Promise<StoredRecord[]> {
     if (view.forgottenMs === 0) return []
-    const { storage, party } = this.#deps
+    const { storage, incarnation: party } = this.#deps
     const graves: StoredRecord[] = []
     // Of a record that is here the peer gets the newest version anyway.
     const unknown = ids.filter(
@@ -212,7 +212,7 @@ export class Sync {
   }
 
   async #send(peer: Id, { start, end }: Arc, records: StoredRecord[], replaced: ReplacedWrite[]): Promise<void> {
-    const { party } = this.#deps
+    const { incarnation: party } = this.#deps
     await this.#call(peer, 'push', { from: party, start, end, records, replaced })
   }
 }
@@ -229,7 +229,7 @@ function* recordsIn(store: Store, ids: readonly Id[]): Iterable<StoredRecord> {
 }
 
 /** One answer to `fetch`: records of these ids, in the order of the ids and then of the keys, behind `after`. */
-export function recordsOf(store: Store, ids: readonly Id[], after: Place | null): ResponseOf<'fetch'> {
+export function recordsOf(store: Store, ids: readonly Id[], after: RecordPosition | null): ResponseOf<'fetch'> {
   const records: StoredRecord[] = []
   let bytes = 0
   const from = after === null ? 0 : ids.indexOf(after.keyId)

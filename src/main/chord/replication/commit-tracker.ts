@@ -9,14 +9,14 @@ import type { StoredRecord, Version } from '../messages'
 import { deferred } from '../timers'
 
 /** `enough` members have the record, or confirmed the view; the view `ended` first; or too many are `unreachable`. */
-export type Outcome = 'enough' | 'ended' | 'unreachable'
+export type CommitOutcome = 'enough' | 'ended' | 'unreachable'
 
 /** Somebody waits until `need` members hold a version, or a newer one. */
 interface Waiting {
   readonly version: Version
   readonly need: number
-  readonly outcome: Promise<Outcome>
-  readonly end: (outcome: Outcome) => void
+  readonly outcome: Promise<CommitOutcome>
+  readonly end: (outcome: CommitOutcome) => void
 }
 
 /** The copies of one key. */
@@ -27,7 +27,7 @@ interface Holding {
   waiting: readonly Waiting[]
 }
 
-export class Holdings {
+export class CommitTracker {
   readonly #majority: number
   readonly #keys = new Map<string, Holding>()
   /** Members that hold all that lay at the coordinator when the view began. */
@@ -60,18 +60,18 @@ export class Holdings {
   }
 
   /** Resolves when `need` members hold the record or a newer one; it has to be on its way to them. */
-  wait({ key, version }: Pick<StoredRecord, 'key' | 'version'>, need: number): Promise<Outcome> {
+  wait({ key, version }: Pick<StoredRecord, 'key' | 'version'>, need: number): Promise<CommitOutcome> {
     const holding = this.#keys.get(key)
     if (holding === undefined || count(holding, version) >= need) return Promise.resolve('enough')
     const same = holding.waiting.find((one) => one.need === need && compareVersions(one.version, version) === 0)
     if (same !== undefined) return same.outcome
-    const { promise: outcome, resolve: end } = deferred<Outcome>()
+    const { promise: outcome, resolve: end } = deferred<CommitOutcome>()
     holding.waiting = [...holding.waiting, { version, need, outcome, end }]
     return outcome
   }
 
   /** As `wait` for a majority, for each key whose copies are being counted. */
-  waitForAll(): Promise<Outcome>[] {
+  waitForAll(): Promise<CommitOutcome>[] {
     return [...this.#keys].map(([key, { newest }]) => this.wait({ key, version: newest }, this.#majority))
   }
 

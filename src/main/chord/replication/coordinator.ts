@@ -6,7 +6,7 @@
  */
 import type { Id } from '../../../shared/ids'
 import { majorityOf } from '../../../shared/consistency'
-import type { Party } from '../incarnation'
+import type { Incarnation } from '../incarnation'
 import { aged } from '../records/recent-writes'
 import { isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
@@ -16,15 +16,15 @@ import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import { deferred, inTime, pause } from '../timers'
-import { Holdings, type Outcome } from './commit-tracker'
-import { Outbox } from './replication-queue'
-import { CEILING_LEAD_MS, type Member, nameOf, type View } from './view'
+import { CommitTracker, type CommitOutcome } from './commit-tracker'
+import { ReplicationQueue } from './replication-queue'
+import { CEILING_LEAD_MS, type ViewMember, nameOf, type View } from './view'
 
 /** Pause before a majority that was out of reach is asked again, ms. */
 const PAUSE_MS = 25
 
 export interface CoordinatorDeps {
-  readonly party: Party
+  readonly incarnation: Incarnation
   readonly peers: Peers
   readonly storage: Storage
   readonly clock: Clock
@@ -33,16 +33,16 @@ export interface CoordinatorDeps {
   /** Neighbours that are no members. One of them begins the range anew if all members die. */
   neighbours(view: View): readonly Id[]
   /** A member said something else than yes: it is in another view, another life, or a change of this view is on its way. */
-  onRefused(view: View, member: Member, answer: ViewAnswer): void
+  onRefused(view: View, member: ViewMember, answer: ViewAnswer): void
 }
 
 export class Coordinator {
   readonly view: View
   readonly #deps: CoordinatorDeps
-  readonly #others: readonly Member[]
+  readonly #others: readonly ViewMember[]
   readonly #majority: number
-  readonly #outboxes: readonly Outbox[]
-  readonly #holdings: Holdings
+  readonly #outboxes: readonly ReplicationQueue[]
+  readonly #holdings: CommitTracker
   /** The highest ceiling that a majority knows, ms: no version may pass it. */
   #confirmedCeilingMs: number
   /** The highest wall time that a waiting write needs, ms. It is ahead of this clock if a faster one wrote the key before. */
@@ -50,20 +50,20 @@ export class Coordinator {
   /** The highest ceiling that the neighbours know, ms. */
   #neighboursCeilingMs: number
   /** The confirmation under way, and the one that begins after it. */
-  #round: Promise<Outcome> | null = null
-  #nextRound: Promise<Outcome> | null = null
+  #round: Promise<CommitOutcome> | null = null
+  #nextRound: Promise<CommitOutcome> | null = null
   /** Members that failed to answer the last question, or answered in another life. */
   readonly #unreached = new Set<Id>()
   #closed = false
   /** One function for each round of questions under way: it ends that round. */
-  readonly #openRounds = new Set<(outcome: Outcome) => void>()
+  readonly #openRounds = new Set<(outcome: CommitOutcome) => void>()
 
   constructor(view: View, deps: CoordinatorDeps) {
     this.view = view
     this.#deps = deps
     this.#others = view.members.slice(1)
     this.#majority = majorityOf(view.members.length)
-    this.#holdings = new Holdings(this.#majority)
+    this.#holdings = new CommitTracker(this.#majority)
     this.#neighboursCeilingMs = view.floorMs
     this.#confirmedCeilingMs = this.isAlone ? Number.POSITIVE_INFINITY : view.floorMs
     this.#outboxes = this.#others.map((one, place) => this.#outboxOf(one, place))
@@ -173,7 +173,7 @@ export class Coordinator {
   }
 
   /** Resolves when `copies` members hold a record that is here, this node included. */
-  awaitCopies(record: StoredRecord, copies = this.#majority): Promise<Outcome> {
+  awaitCopies(record: StoredRecord, copies = this.#majority): Promise<CommitOutcome> {
     if (this.#isClosedOrFenced) return Promise.resolve('ended')
     if (this.isAlone) return Promise.resolve('enough')
     // A record whose copies are not counted is sent again, unless it is committed and a majority is enough.
@@ -183,7 +183,7 @@ export class Coordinator {
   }
 
   /** One promise for each record that is not committed. */
-  awaitUncommitted(): Promise<Outcome>[] {
+  awaitUncommitted(): Promise<CommitOutcome>[] {
     return this.#holdings.waitForAll()
   }
 
@@ -191,16 +191,16 @@ export class Coordinator {
    * Upkeep has made a member hold the same as this node. That counts only if the member is not fenced, which an empty
    * `replicate` shows. Once a majority has passed, the records from before this view are committed.
    */
-  async noteInSync(member: Member): Promise<void> {
+  async noteInSync(member: ViewMember): Promise<void> {
     if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.noteInSync(member.id)
   }
 
   /** Neighbours that are no members refuse `confirm` but note its ceiling. If the range is lost, they begin it above that. */
   #tellNeighbours(): void {
-    const { peers, party, neighbours } = this.#deps
+    const { peers, incarnation: party, neighbours } = this.#deps
     this.#neighboursCeilingMs = this.#nextCeilingMs()
     const request = { view: nameOf(this.view), from: party, ceilingMs: this.#neighboursCeilingMs }
-    for (const id of neighbours(this.view)) peers.tell(id, 'confirm', request)
+    for (const id of neighbours(this.view)) peers.send(id, 'confirm', request)
   }
 
   /** A majority hears of the next ceiling before this one is reached: no write has to wait for it. */
@@ -208,11 +208,11 @@ export class Coordinator {
     if (this.#nextCeilingMs() > this.#confirmedCeilingMs + CEILING_LEAD_MS / 2) void this.confirm()
   }
 
-  #outboxOf(member: Member, place: number): Outbox {
+  #outboxOf(member: ViewMember, place: number): ReplicationQueue {
     const { clock } = this.#deps
-    return new Outbox({
+    return new ReplicationQueue({
       send: (records, replaced) => this.#send(member, records, replaced),
-      onKept: (record) => this.#holdings.holds(place, record),
+      onReplicated: (record) => this.#holdings.holds(place, record),
       isRecent: (write) => this.#deps.storage.recent.replaced.remembers(write),
       pause: (ms) => pause(clock, ms),
       soon: (task) => void Promise.resolve().then(task)
@@ -220,11 +220,11 @@ export class Coordinator {
   }
 
   #send(
-    member: Member,
+    member: ViewMember,
     records: readonly StoredRecord[],
     replaced: readonly ReplacedWrite[]
   ): Promise<ViewAnswer | null> {
-    const { party } = this.#deps
+    const { incarnation: party } = this.#deps
     const ceilingMs = this.#nextCeilingMs()
     const view = nameOf(this.view)
     return this.#answerOf(member, 'replicate', { view, from: party, ceilingMs, records, replaced })
@@ -237,7 +237,7 @@ export class Coordinator {
   }
 
   async #answerOf<M extends 'replicate' | 'confirm'>(
-    member: Member,
+    member: ViewMember,
     method: M,
     request: RequestOf<M>
   ): Promise<ViewAnswer | null> {
@@ -263,7 +263,7 @@ export class Coordinator {
   }
 
   /** Resolves when a majority has confirmed the view by questions that are asked from now on. */
-  confirm(): Promise<Outcome> {
+  confirm(): Promise<CommitOutcome> {
     if (this.#closed) return Promise.resolve('ended')
     if (this.isAlone) return Promise.resolve('enough')
     if (this.#round === null) return (this.#round = this.#ask())
@@ -275,12 +275,12 @@ export class Coordinator {
     return this.#nextRound
   }
 
-  #ask(): Promise<Outcome> {
+  #ask(): Promise<CommitOutcome> {
     const ceilingMs = this.#nextCeilingMs()
-    const request = { view: nameOf(this.view), from: this.#deps.party, ceilingMs }
+    const request = { view: nameOf(this.view), from: this.#deps.incarnation, ceilingMs }
     let granted = 1
     let left = this.#others.length
-    const { promise: outcome, resolve: end } = deferred<Outcome>()
+    const { promise: outcome, resolve: end } = deferred<CommitOutcome>()
     this.#openRounds.add(end)
     for (const one of this.#others) {
       void this.#answerOf(one, 'confirm', request).then((answer) => {
@@ -302,7 +302,7 @@ export class Coordinator {
   }
 
   /** Resolves to null when the deadline comes first. */
-  #within(awaited: Promise<Outcome>, deadlineMs: number): Promise<Outcome | null> {
+  #within(awaited: Promise<CommitOutcome>, deadlineMs: number): Promise<CommitOutcome | null> {
     const { clock } = this.#deps
     return inTime(clock, awaited, deadlineMs - clock.now())
   }

@@ -11,12 +11,12 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
-import type { Claims } from './takeover'
-import type { ViewUpkeep } from './reconciler'
-import type { Serving } from './request-router'
-import type { Strays } from './orphans'
+import type { Takeover } from './takeover'
+import type { ViewReconciler } from './reconciler'
+import type { RequestRouter } from './request-router'
+import type { Orphans } from './orphans'
 import type { Replica } from './replica'
-import { coordinatorOf, type Member, type View } from './view'
+import { coordinatorOf, type ViewMember, type View } from './view'
 
 /** What a leave may cost. */
 export interface LeaveOptions {
@@ -32,7 +32,7 @@ export interface LeaveOutcome {
   /** Live keys that are in other hands now. */
   readonly handedOver: number
   /** Live keys that only this node holds as far as it knows; those that are lost if it goes. */
-  readonly keysAtStake: number
+  readonly keysAtRisk: number
   /** Whether the node is still on the ring. */
   readonly stays: boolean
   readonly reason?: string
@@ -45,29 +45,29 @@ const TELL_MS = 250
 /** Coordinators behind which this node lies, at most, that are told: as many as there may be copies. */
 const COORDINATORS = 8
 
-export interface RetirementDeps {
+export interface DecommissionDeps {
   readonly replica: Replica
   readonly ring: Ring
   readonly peers: Peers
   readonly storage: Storage
   readonly membership: Membership
-  readonly upkeep: ViewUpkeep
-  readonly claims: Claims
-  readonly strays: Strays
-  readonly serving: Serving
+  readonly upkeep: ViewReconciler
+  readonly claims: Takeover
+  readonly orphans: Orphans
+  readonly serving: RequestRouter
   readonly clock: Clock
   wake(): void
 }
 
-export class Retirement {
-  readonly #deps: RetirementDeps
+export class Decommission {
+  readonly #deps: DecommissionDeps
   #leaves = false
   #together: readonly Id[] = []
   #toldAtMs = Number.NEGATIVE_INFINITY
   /** The next node when they were told last: a new one has to hear it before it gets a range. */
   #toldHead: Id | null = null
 
-  constructor(deps: RetirementDeps) {
+  constructor(deps: DecommissionDeps) {
     this.#deps = deps
   }
 
@@ -107,21 +107,21 @@ export class Retirement {
     const shared = reason === null ? [] : await membership.unlessStopped(this.#sharedViews())
     // It may have been let go while the others were asked.
     reason = this.#reason()
-    const keysAtStake = reason === null ? 0 : this.#keysAtStake(shared)
-    const handedOver = Math.max(0, before - keysAtStake)
+    const keysAtRisk = reason === null ? 0 : this.#keysAtRisk(shared)
+    const handedOver = Math.max(0, before - keysAtRisk)
     // Tombstones count as well. Who is alone because the others are silent is not the last one.
     const others = !ring.isAlone || peers.hasSilent
-    if (reason !== null && !abandonKeys && (keysAtStake > 0 || (others && !this.#isHeldByOthers(shared)))) {
+    if (reason !== null && !abandonKeys && (keysAtRisk > 0 || (others && !this.#isHeldByOthers(shared)))) {
       this.#leaves = false
       membership.enter('stays')
       wake()
-      return { complete: false, handedOver, keysAtStake, stays: true, reason }
+      return { complete: false, handedOver, keysAtRisk, stays: true, reason }
     }
     // The goodbye takes a while. What was written here meanwhile would go with this node.
     serving.close()
     await membership.farewell()
-    const outcome = { complete: keysAtStake === 0, handedOver, keysAtStake, stays: false }
-    return reason === null || keysAtStake === 0 ? outcome : { ...outcome, reason }
+    const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
+    return reason === null || keysAtRisk === 0 ? outcome : { ...outcome, reason }
   }
 
   /**
@@ -129,13 +129,13 @@ export class Retirement {
    * as long as it is there nobody else does.
    */
   async #begun(untilMs: number): Promise<void> {
-    const { membership, replica, strays, ring, clock } = this.#deps
+    const { membership, replica, orphans: strays, ring, clock } = this.#deps
     while (!strays.none && replica.state.acceptors.length === 0 && !ring.isAlone && clock.now() < untilMs)
       await membership.pause(PAUSE_MS)
   }
 
   #giveAway(): void {
-    const { replica, upkeep, claims, strays, ring, clock } = this.#deps
+    const { replica, upkeep, claims, orphans: strays, ring, clock } = this.#deps
     if (clock.now() >= this.#toldAtMs + TELL_MS || ring.head !== this.#toldHead) {
       this.#toldAtMs = clock.now()
       this.#toldHead = ring.head
@@ -153,17 +153,17 @@ export class Retirement {
   #tell(): void {
     const { replica, peers, ring } = this.#deps
     const { acceptors, known } = replica.state
-    const behind = [...known].sort((a, b) => clockwiseFrom(replica.party.id)(b.end, a.end))
+    const behind = [...known].sort((a, b) => clockwiseFrom(replica.incarnation.id)(b.end, a.end))
     const coordinators = [...acceptors, ...behind.slice(0, COORDINATORS)].map(({ view }) => coordinatorOf(view).id)
     const members = acceptors.flatMap(({ view }) => view.members.map(({ id }) => id))
     for (const id of new Set([...coordinators, ...members, ...ring.state.succ])) {
-      if (id !== replica.party.id) peers.tell(id, 'retire', { from: replica.party })
+      if (id !== replica.incarnation.id) peers.send(id, 'retire', { from: replica.incarnation })
     }
   }
 
   /** What stands in the way, or null when nothing does. */
   #reason(): string | null {
-    const { replica, ring, strays, storage } = this.#deps
+    const { replica, ring, orphans: strays, storage } = this.#deps
     if (ring.isAlone) return storage.store.size === 0 ? null : 'no other node to hand over to'
     const [acceptor] = replica.state.acceptors
     if (acceptor !== undefined) return `a view still needs this node: (${acceptor.view.start}, ${acceptor.view.end}]`
@@ -171,7 +171,7 @@ export class Retirement {
   }
 
   #isHeldByOthers(shared: readonly View[]): boolean {
-    const { replica, strays } = this.#deps
+    const { replica, orphans: strays } = this.#deps
     return strays.none && replica.state.acceptors.every(({ view }) => shared.includes(view))
   }
 
@@ -184,8 +184,8 @@ export class Retirement {
     const views = replica.state.acceptors.map(({ view }) => view)
     const areShared = await Promise.all(
       views.map(async (view) => {
-        const others = view.members.filter((one) => one.id !== replica.party.id && !upkeep.retires(one.id))
-        const knows = ({ id, life }: Member): Promise<boolean> =>
+        const others = view.members.filter((one) => one.id !== replica.incarnation.id && !upkeep.retires(one.id))
+        const knows = ({ id, life }: ViewMember): Promise<boolean> =>
           peers.call(id, 'install', { views: [view] }).then(
             (answer) => answer.life === life,
             () => false
@@ -198,10 +198,10 @@ export class Retirement {
   }
 
   /** Live keys of which nobody else is known to hold a copy. */
-  #keysAtStake(shared: readonly View[]): number {
+  #keysAtRisk(shared: readonly View[]): number {
     const { replica, storage, clock } = this.#deps
     let count = 0
-    for (const record of storage.store.range(replica.party.id, replica.party.id)) {
+    for (const record of storage.store.range(replica.incarnation.id, replica.incarnation.id)) {
       const view = replica.acceptorAt(record.keyId)?.view
       if ((view === undefined || !shared.includes(view)) && isVisible(record, clock.wall())) count++
     }

@@ -4,7 +4,7 @@ import type { Id } from '../../../shared/ids'
 import { SimClock } from '../../sim/clock'
 import { ChordError } from '../errors'
 import type { GivenRange } from '../messages'
-import { Handover } from './foreign-export'
+import { ForeignExport } from './foreign-export'
 
 const HEIR = { id: '60', life: 'a1', address: 'heir' }
 const ARC = { start: '20', end: '40' }
@@ -16,7 +16,7 @@ async function give(...turns: Turn[]) {
   const [clock, said] = [new SimClock(), [] as string[]]
   let turn: Turn = ['silent']
   const peers = {
-    ask: () => {
+    callUntilDead: () => {
       turn = turns.shift() ?? ['silent']
       const place = { life: turn[0] === 'restarted' ? 'b2' : 'a1', servedFrom: turn[0], predecessor: { id: '50' } }
       return Promise.resolve(turn[0] === 'silent' || turn[0] === 'dead' ? null : place)
@@ -28,7 +28,7 @@ async function give(...turns: Turn[]) {
     isDead: () => turn[0] === 'dead',
     learn: () => {}
   }
-  const handover = new Handover({ peers, clock, replica: { party: { id: '80' } } } as never)
+  const handover = new ForeignExport({ peers, clock, replica: { incarnation: { id: '80' } } } as never)
   let outcome = 'waits'
   void handover.give(HEIR, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
   await clock.run(60_000)

@@ -12,28 +12,28 @@ import type { Clock } from '../ports'
 import type { Storage } from '../records/storage'
 import { pause } from '../timers'
 import type { Replica } from './replica'
-import type { Member } from './view'
+import type { ViewMember } from './view'
 
 /** Pause before a last call that got no answer is made again, ms. */
 const AGAIN_MS = 50
 /** Refusals that are remembered. */
 const MAX_REFUSALS = 64
 
-export interface HandoverDeps {
+export interface ForeignExportDeps {
   readonly replica: Replica
   readonly peers: Peers
   readonly storage: Storage
   readonly clock: Clock
 }
 
-export class Handover {
-  readonly #deps: HandoverDeps
+export class ForeignExport {
+  readonly #deps: ForeignExportDeps
   /** The predecessors of plain nodes that refused a range. */
   readonly #before = new Map<Id, Id>()
   /** Who refused an arc last, by its end. */
   readonly #refusers = new Map<Id, Id>()
 
-  constructor(deps: HandoverDeps) {
+  constructor(deps: ForeignExportDeps) {
     this.#deps = deps
   }
 
@@ -44,7 +44,7 @@ export class Handover {
   /** Who should get the arc up to `end`: the predecessor, or one before it, since a plain node takes only what lies beside its range. */
   heirOf(end: Id, predecessor: Id, isThere: (id: Id) => boolean): Id {
     const before = this.#before.get(predecessor)
-    const { id } = this.#deps.replica.party
+    const { id } = this.#deps.replica.incarnation
     if (before === undefined || end === id || !between(end, predecessor, id) || !isThere(before)) return predecessor
     return before === end || between(end, before, predecessor) ? this.heirOf(end, before, isThere) : predecessor
   }
@@ -53,11 +53,11 @@ export class Handover {
    * Tells a plain node that holds the records of an arc to serve it. Resolves to false if the range stays here. Silence is neither
    * a yes nor a no: the node may serve the range already.
    */
-  async give(to: Member, { start, end }: Arc, isWanted: () => boolean): Promise<boolean> {
+  async give(to: ViewMember, { start, end }: Arc, isWanted: () => boolean): Promise<boolean> {
     const arc = { start, end }
     const { peers, replica, clock } = this.#deps
     for (let range: GivenRange | null = null; isWanted(); await pause(clock, AGAIN_MS)) {
-      const place = await peers.ask(to.id, 'neighbours', {}).catch(() => null)
+      const place = await peers.callUntilDead(to.id, 'neighbours', {}).catch(() => null)
       if (place === null ? peers.isDead(to.id) : place.life !== to.life) return false
       if (place === null) continue
       const missing = place.servedFrom === null ? [arc] : without(arc, { start: place.servedFrom, end: to.id })
@@ -66,7 +66,7 @@ export class Handover {
       // It may have begun a part by itself, because its predecessor was gone.
       range ??= { ...(missing[0] ?? arc), whole: true }
       const said = await peers
-        .call(to.id, 'bringHome', { from: replica.party, records: [], range })
+        .call(to.id, 'bringHome', { from: replica.incarnation, records: [], range })
         .catch(ChordError.from)
       if (!(said instanceof ChordError)) return true
       if (said.code !== 'refused' && said.code !== 'invalid') continue

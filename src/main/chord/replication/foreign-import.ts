@@ -9,23 +9,23 @@ import { type Arc, overlaps } from '../arcs'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { GivenRange, RequestOf, ResponseOf } from '../messages'
-import type { Party } from '../incarnation'
+import type { Incarnation } from '../incarnation'
 import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import { inTime } from '../timers'
-import { learnNewest, type NewestDeps } from './view-discovery'
-import type { Serving } from './request-router'
-import { epochAfterPlain, type Member, NO_PAST } from './view'
+import { discoverViews, type ViewDiscoveryDeps } from './view-discovery'
+import type { RequestRouter } from './request-router'
+import { epochAfterForeign, type ViewMember, NO_PAST } from './view'
 
-export interface GiftsDeps extends NewestDeps {
+export interface ForeignImportDeps extends ViewDiscoveryDeps {
   readonly self: NodeRef
   readonly ring: Ring
   readonly storage: Storage
-  readonly serving: Serving
+  readonly serving: RequestRouter
   readonly clock: Clock
   leaves(): boolean
   /** The plain node gave all that it had, for it leaves: it must not get it back. */
-  gaveAll(party: Party): void
+  gaveAll(party: Incarnation): void
 }
 
 type Gift = RequestOf<'bringHome'> & { readonly range: GivenRange }
@@ -39,19 +39,19 @@ export const GONE_MS = 10_000
 /** Leavers that are remembered. */
 const MAX_LEFT = 64
 
-export class Gifts {
-  readonly #deps: GiftsDeps
+export class ForeignImport {
+  readonly #deps: ForeignImportDeps
   /** What is being brought, by its end, and when the last of it came. Both neighbours may bring a range at once. */
   readonly #coming = new Map<Id, Arc & { readonly atMs: number }>()
   /** When the range of a leaver was taken, by its life, ms. */
   readonly #left = new Map<string, number>()
 
-  constructor(deps: GiftsDeps) {
+  constructor(deps: ForeignImportDeps) {
     this.#deps = deps
   }
 
   /** The ranges that are being brought: what lies here of them is nobody else's to have. */
-  get coming(): Arc[] {
+  get incoming(): Arc[] {
     const sinceMs = this.#deps.clock.now() - COMING_MS
     for (const [end, { atMs }] of this.#coming) if (atMs <= sinceMs) this.#coming.delete(end)
     return [...this.#coming.values()]
@@ -99,9 +99,9 @@ export class Gifts {
   }
 
   /** This node's own range, unless it leaves: its heir would give back what it got. Or that of its predecessor, which leaves. */
-  #isForUs(end: Id, from: Party): boolean {
+  #isForUs(end: Id, from: Incarnation): boolean {
     const { ring, self } = this.#deps
-    if (this.coming.some((arc) => arc.end === end)) return true
+    if (this.incoming.some((arc) => arc.end === end)) return true
     if (end === self.id) return !this.#deps.leaves()
     return end === from.id && (ring.state.pred === from.id || ring.owns(end))
   }
@@ -109,18 +109,18 @@ export class Gifts {
   async #begin(arc: Arc): Promise<void> {
     const { replica, self, storage, peers, audience } = this.#deps
     // Others may know of views from before the plain node had the range: this one has to come after them.
-    await inTime(this.#deps.clock, learnNewest(this.#deps, arc), AROUND_MS)
+    await inTime(this.#deps.clock, discoverViews(this.#deps, arc), AROUND_MS)
     this.#checkStays()
     // The giver has asked again meanwhile, and that call came first.
     if (replica.acceptorAt(arc.end) !== undefined) return
     const known = replica.state.known.map(({ view }) => view)
     const partedMs = Math.max(0, ...known.filter((one) => overlaps(one, arc)).map((one) => one.partedMs))
-    const epoch = epochAfterPlain(this.#deps.clock.wall(), known)
-    const member: Member = { ...replica.party, address: self.address }
+    const epoch = epochAfterForeign(this.#deps.clock.wall(), known)
+    const member: ViewMember = { ...replica.incarnation, address: self.address }
     const floorMs = storage.raiseClock(Math.max(replica.ceilingMs, storage.latestMs))
     const { start, end } = arc
     const view = { start, end, epoch, members: [member], ...NO_PAST, floorMs, partedMs }
     replica.install([view])
-    for (const id of new Set(audience())) if (id !== self.id) peers.tell(id, 'install', { views: [view] })
+    for (const id of new Set(audience())) if (id !== self.id) peers.send(id, 'install', { views: [view] })
   }
 }

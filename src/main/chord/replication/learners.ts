@@ -9,8 +9,8 @@ import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import type { Held, Sync } from './anti-entropy'
-import type { Member } from './view'
+import type { Held, AntiEntropy } from './anti-entropy'
+import type { ViewMember } from './view'
 
 /** A learner that misses no more than this is ready: the change of view brings the rest while writes wait. */
 const READY_IDS = 64
@@ -25,7 +25,7 @@ export interface LearnersDeps {
   readonly self: Id
   readonly peers: Peers
   readonly storage: Storage
-  readonly sync: Sync
+  readonly sync: AntiEntropy
   readonly clock: Clock
   emit(event: NodeEvent): void
   wake(): void
@@ -36,7 +36,7 @@ type Transfer = NodeEvent & { type: 'transfer' }
 interface Learner {
   readonly arc: Held
   readonly id: Id
-  member: Member | null
+  member: ViewMember | null
   untilMs: number
 }
 
@@ -52,7 +52,7 @@ export class Learners {
   }
 
   /** The node as a member to come, once it holds copies of the arc. */
-  learned(id: Id, { start, end }: Arc): Member | null {
+  learned(id: Id, { start, end }: Arc): ViewMember | null {
     const now = this.#deps.clock.now()
     this.#learners = this.#learners.filter((one) => one.untilMs > now)
     const known = this.#learners.find((one) => one.id === id && one.arc.start === start && one.arc.end === end)
@@ -95,7 +95,7 @@ export class Learners {
     tell('started', total)
     try {
       const { life } = await peers.call(id, 'ping', {}, peers.timeoutMs, by)
-      peers.heardLife(id, life)
+      peers.onIncarnation(id, life)
       const onMoved = (count: number): void => {
         moved += count
         tell('progress', Math.max(total, moved))

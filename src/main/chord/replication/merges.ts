@@ -6,7 +6,7 @@
 import type { Storage } from '../records/storage'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import type { Changer } from './view-change'
+import type { ViewChange } from './view-change'
 import { TIE_ROUND, MERGE_EPOCHS } from './acceptor-steps'
 import type { Replica } from './replica'
 import { isMember, nameOf, type View } from './view'
@@ -20,12 +20,12 @@ export interface MergesDeps {
   readonly replica: Replica
   readonly peers: Peers
   readonly storage: Storage
-  readonly changer: Changer
+  readonly changer: ViewChange
   readonly clock: Clock
   readonly maxViews: number
   /** Whether all members of a view answer, and no change of it is due. */
   isSettled(view: View): boolean
-  lookAgain(): void
+  recheck(): void
 }
 
 export class Merges {
@@ -61,7 +61,7 @@ export class Merges {
     if (own.some(({ promised }) => promised !== null)) return false
     // A node's own id stays the end of a view.
     const isBefore = (first: View, second: View): boolean =>
-      first.end === second.start && first.end !== replica.party.id
+      first.end === second.start && first.end !== replica.incarnation.id
     const fits = (one: View): boolean =>
       (isBefore(one, view) || isBefore(view, one)) &&
       one.members.length === view.members.length &&
@@ -81,7 +81,7 @@ export class Merges {
   }
 
   async #run(view: View, change: () => Promise<boolean>): Promise<void> {
-    const { clock, lookAgain } = this.#deps
+    const { clock, recheck: lookAgain } = this.#deps
     this.#changing = view
     if (!(await change())) this.#pausedUntilMs = clock.now() + PAUSE_MS
     this.#changing = null
@@ -96,10 +96,10 @@ export class Merges {
   /** Resolves to whether every member has tied the view, and so is fenced in it. */
   async #tie(view: View, to: View): Promise<boolean> {
     const { replica, peers } = this.#deps
-    const { party } = replica
+    const { incarnation: party } = replica
     const request = { view: nameOf(view), from: party, ballot: { round: TIE_ROUND, proposer: party.id }, next: [to] }
     if (replica.accept(request).verdict !== 'granted') return false
-    const asked = view.members.slice(1).map(({ id }) => peers.ask(id, 'accept', request).catch(() => null))
+    const asked = view.members.slice(1).map(({ id }) => peers.callUntilDead(id, 'accept', request).catch(() => null))
     return (await Promise.all(asked)).every((answer) => answer?.verdict === 'granted')
   }
 }

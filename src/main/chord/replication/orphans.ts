@@ -10,7 +10,7 @@ import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 import { find, type LookupDeps } from '../routing/lookup'
 import type { Replica } from './replica'
-import type { Sync } from './anti-entropy'
+import type { AntiEntropy } from './anti-entropy'
 import { coordinatorOf, type View } from './view'
 
 /** Arcs that are sent home at once. */
@@ -24,19 +24,19 @@ interface Part {
   readonly to: Id
 }
 
-export interface StraysDeps extends LookupDeps {
+export interface OrphansDeps extends LookupDeps {
   readonly storage: Storage
   readonly replica: Replica
-  readonly sync: Sync
+  readonly sync: AntiEntropy
   /** Ranges that somebody is bringing here. */
-  coming(): readonly Arc[]
+  incoming(): readonly Arc[]
 }
 
-export class Strays {
-  readonly #deps: StraysDeps
+export class Orphans {
+  readonly #deps: OrphansDeps
   #sending: Promise<boolean> | null = null
 
-  constructor(deps: StraysDeps) {
+  constructor(deps: OrphansDeps) {
     this.#deps = deps
   }
 
@@ -83,7 +83,7 @@ export class Strays {
     const { replica, self, storage, peers } = this.#deps
     const parts: Part[] = []
     let arcs = this.#outside()
-    for (const coming of this.#deps.coming()) arcs = arcs.flatMap((one) => without(one, coming))
+    for (const coming of this.#deps.incoming()) arcs = arcs.flatMap((one) => without(one, coming))
     for (const outside of arcs) {
       for (let left: Arc | null = outside; left !== null && parts.length < AT_ONCE;) {
         const first = firstOf(storage.store.range(left.start, left.end))
@@ -113,10 +113,10 @@ export class Strays {
     const asked = new Set([owner.id, ...this.#heirs(keyId)])
     asked.delete(self.id)
     const arc = { start: idBefore(keyId), end: keyId }
-    const answers = await Promise.all([...asked].map((id) => peers.ask(id, 'viewsOf', arc).catch(() => null)))
+    const answers = await Promise.all([...asked].map((id) => peers.callUntilDead(id, 'viewsOf', arc).catch(() => null)))
     for (const answer of answers) if (answer !== null) replica.install(answer.views)
     // Plain nodes pass ranges on among themselves, and no decided view tells of that.
-    const plain = answers.flatMap((answer, i) => (peers.isPlain([...asked][i] as Id) ? (answer?.views ?? []) : []))
+    const plain = answers.flatMap((answer, i) => (peers.isForeign([...asked][i] as Id) ? (answer?.views ?? []) : []))
     return { owner: owner.id, view: plain.find(({ start, end }) => inArc(start, keyId, end)) ?? replica.knownAt(keyId) }
   }
 
@@ -155,7 +155,7 @@ export class Strays {
       if (!(await this.#bring(to, records))) return false
     if (replica.wasTouched(part)) return false
     // A plain node may have begun to bring the range back meanwhile: what it brought is what lies here.
-    if (this.#deps.coming().some((coming) => overlaps(coming, part))) return false
+    if (this.#deps.incoming().some((coming) => overlaps(coming, part))) return false
     for (const record of held) {
       const isSame = storage.store.get(record.keyId, record.key) === record
       if (isSame && replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
@@ -165,7 +165,7 @@ export class Strays {
 
   async #bring(to: Id, records: StoredRecord[]): Promise<boolean> {
     const { peers, replica } = this.#deps
-    const request = { from: replica.party, records, range: null }
+    const request = { from: replica.incarnation, records, range: null }
     const { refused } = await peers.call(to, 'bringHome', request, ROUNDS * peers.timeoutMs)
     return refused.length === 0
   }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { type Facts, planOf } from './plan-steps'
-import { type Member, NO_PAST, type View } from './view'
+import { type PlanInput, planOf } from './plan-steps'
+import { type ViewMember, NO_PAST, type View } from './view'
 
-const member = (id: string, life = 'a'): Member => ({ id, life, address: `${id}:1` })
+const member = (id: string, life = 'a'): ViewMember => ({ id, life, address: `${id}:1` })
 const view = (start: string, end: string, ids: string, epoch = 3): View => ({
   start,
   end,
@@ -11,12 +11,12 @@ const view = (start: string, end: string, ids: string, epoch = 3): View => ({
   ...NO_PAST
 })
 /** Whoever is dead is proven dead, unless it is said otherwise. */
-const facts = (self: string, more: Partial<Facts> = {}): Facts => ({
+const facts = (self: string, more: Partial<PlanInput> = {}): PlanInput => ({
   self: member(self),
   predecessor: null,
   successors: [],
   replicas: 3,
-  isPlain: () => false,
+  isForeign: () => false,
   leaves: false,
   machineOf: () => null,
   isDown: () => false,
@@ -40,7 +40,7 @@ describe('the coordinator', () => {
   })
 
   test('lets newcomers learn first, and leaves the dead out at once', () => {
-    const isDown = (one: Member): boolean => one.id === '7'
+    const isDown = (one: ViewMember): boolean => one.id === '7'
     const plan = planOf(whole, facts('5', { predecessor: '1', successors: ['9', 'b'], isDown, learned: () => null }))
     expect(plan).toMatchObject({ do: 'learn', arc: { start: '1', end: '5' }, who: ['b'] })
     expect(plan.do === 'learn' && shown(plan.change ?? [])).toEqual(['(1,5]@4 59'])
@@ -62,7 +62,7 @@ describe('the coordinator', () => {
     ['gives its predecessor what lies before it, where the heir is plain', view('0', '1', '5'), '(0,1]@4 1']
   ])('%s', (_, own, next) => {
     const leaver = { predecessor: '1', successors: ['7', '9'], replicas: 1, leaves: true }
-    const plan = planOf(own, facts('5', { ...leaver, isPlain: (id) => id === '7' }))
+    const plan = planOf(own, facts('5', { ...leaver, isForeign: (id) => id === '7' }))
     expect(plan.do === 'change' && shown(plan.next)).toEqual([next])
   })
 
@@ -85,8 +85,8 @@ describe('the coordinator', () => {
   })
 
   test('takes a member that started again for a newcomer', () => {
-    const isDown = (one: Member): boolean => one.id === '7'
-    const learned = (id: string): Member => member(id, 'b')
+    const isDown = (one: ViewMember): boolean => one.id === '7'
+    const learned = (id: string): ViewMember => member(id, 'b')
     const plan = planOf(whole, facts('5', { predecessor: '1', successors: ['7', '9'], isDown, learned }))
     expect(plan.do === 'change' && plan.next[0]?.members.map((one) => one.life)).toEqual(['a', 'b', 'a'])
   })
@@ -119,7 +119,7 @@ describe('machines with several places', () => {
 })
 
 describe('the other members', () => {
-  const dead = (ids: string) => (one: Member) => ids.includes(one.id)
+  const dead = (ids: string) => (one: ViewMember) => ids.includes(one.id)
 
   test('leave a living coordinator alone', () => {
     expect(planOf(view('1', '5', '579'), facts('7'))).toEqual({ do: 'nothing' })

@@ -8,12 +8,12 @@ import { majorityOf } from '../../../shared/consistency'
 import { between, type Id, inArc } from '../../../shared/ids'
 import { MAX_REPLICAS } from '../../../shared/limits'
 import type { Arc } from '../arcs'
-import { sameParty } from '../incarnation'
-import { coordinatorOf, type Member, NO_PAST, type View } from './view'
+import { sameIncarnation } from '../incarnation'
+import { coordinatorOf, type ViewMember, NO_PAST, type View } from './view'
 
 /** What a node knows that decides what it wants. */
-export interface Facts {
-  readonly self: Member
+export interface PlanInput {
+  readonly self: ViewMember
   /** The predecessor, if it is believed to live; null otherwise, or when there is none. */
   readonly predecessor: Id | null
   /** The next nodes that are believed to live and to take copies, nearest first, this one not among them. */
@@ -23,19 +23,19 @@ export interface Facts {
   /** This node leaves: everything goes to its successors. */
   readonly leaves: boolean
   /** Whether a node is a plain one, which knows no views. */
-  isPlain(id: Id): boolean
+  isForeign(id: Id): boolean
   /** The machine of a node; null while that is not known. */
   machineOf(id: Id): string | null
   /** Whether the member is dead or silent. */
-  isDown(member: Member): boolean
+  isDown(member: ViewMember): boolean
   /** Whether it is proven that its process has ended. */
-  isDead(member: Member): boolean
+  isDead(member: ViewMember): boolean
   /** The node as a member to come, once it holds copies of the arc; null before. */
-  learned(id: Id, arc: Arc): Member | null
+  learned(id: Id, arc: Arc): ViewMember | null
 }
 
 /** What a node knows of the silence of members. */
-export type Silence = Pick<Facts, 'isDown' | 'isDead'>
+export type Silence = Pick<PlanInput, 'isDown' | 'isDead'>
 
 /** What should be done for a view now. */
 export type Plan =
@@ -51,13 +51,13 @@ interface Part {
 }
 
 /** What a member wants for its view. Only the coordinator plans, or the first member that lives behind dead ones. */
-export function planOf(view: View, facts: Facts): Plan {
-  return sameParty(coordinatorOf(view), facts.self) ? keep(view, facts) : takeOver(view, facts)
+export function planOf(view: View, facts: PlanInput): Plan {
+  return sameIncarnation(coordinatorOf(view), facts.self) ? keep(view, facts) : takeOver(view, facts)
 }
 
-function takeOver(view: View, facts: Facts): Plan {
+function takeOver(view: View, facts: PlanInput): Plan {
   const { self, isDown } = facts
-  const at = view.members.findIndex((one) => sameParty(one, self))
+  const at = view.members.findIndex((one) => sameIncarnation(one, self))
   if (at < 0 || !view.members.slice(0, at).every(isDown)) return { do: 'nothing' }
   const others = view.members.slice(at + 1).filter((one) => !isDown(one))
   const change = [nextOf(view, view, enough(view, [self, ...others], facts))]
@@ -71,21 +71,21 @@ function takeOver(view: View, facts: Facts): Plan {
  * The next view has at least as many members as a majority of this one: where too few answer, silent members stay in it. If
  * their silence was an error, the records are still with many nodes.
  */
-export function enough(view: View, members: readonly Member[], { isDown, isDead }: Silence): readonly Member[] {
+export function enough(view: View, members: readonly ViewMember[], { isDown, isDead }: Silence): readonly ViewMember[] {
   const silent = view.members.filter((one) => isDown(one) && !isDead(one) && !members.some(({ id }) => id === one.id))
   return [...members, ...silent.slice(0, Math.max(0, majorityOf(view.members.length) - members.length))]
 }
 
-function nextOf(view: View, { start, end }: Arc, members: readonly Member[]): View {
+function nextOf(view: View, { start, end }: Arc, members: readonly ViewMember[]): View {
   return { start, end, epoch: view.epoch + 1, members, ...NO_PAST }
 }
 
-function keep(view: View, facts: Facts): Plan {
+function keep(view: View, facts: PlanInput): Plan {
   const planned = partsOf(view, facts)
   // A plain node gets a range only from a node that decides on it alone.
-  const isShared = view.members.length > 1 && planned.some(({ wanted }) => wanted.some(facts.isPlain))
+  const isShared = view.members.length > 1 && planned.some(({ wanted }) => wanted.some(facts.isForeign))
   const parts = isShared ? [{ arc: view, wanted: [facts.self.id] }] : planned
-  const memberOf = (id: Id, arc: Arc): Member | null =>
+  const memberOf = (id: Id, arc: Arc): ViewMember | null =>
     view.members.find((one) => one.id === id && !facts.isDown(one)) ?? facts.learned(id, arc)
   for (const { arc, wanted } of parts) {
     const who = wanted.filter((id) => memberOf(id, arc) === null)
@@ -97,7 +97,7 @@ function keep(view: View, facts: Facts): Plan {
       arc,
       enough(
         view,
-        wanted.map((id) => memberOf(id, arc) as Member),
+        wanted.map((id) => memberOf(id, arc) as ViewMember),
         facts
       )
     )
@@ -106,7 +106,7 @@ function keep(view: View, facts: Facts): Plan {
 }
 
 /** Without the dead, at once: the fewer members, the fewer must die before something is lost. */
-function shrunk(view: View, facts: Facts): readonly View[] | null {
+function shrunk(view: View, facts: PlanInput): readonly View[] | null {
   const living = view.members.filter((one) => !facts.isDown(one))
   const alive = enough(view, living, facts)
   return alive.length === view.members.length ? null : [nextOf(view, view, alive)]
@@ -122,7 +122,7 @@ function isAsBefore(view: View, next: View): boolean {
   )
 }
 
-function partsOf(view: View, facts: Facts): Part[] {
+function partsOf(view: View, facts: PlanInput): Part[] {
   const { self, predecessor: p, successors, leaves } = facts
   const { start, end } = view
   const others = (...first: Id[]): Id[] => first.concat(successors.filter((id) => !first.includes(id)))
@@ -134,7 +134,7 @@ function partsOf(view: View, facts: Facts): Part[] {
   }
   const isBefore = p !== null && p !== self.id && (p === end || (end !== self.id && between(end, p, self.id)))
   // A plain heir refuses what does not lie beside its range.
-  if (leaves && !(isBefore && successors.slice(0, 1).some(facts.isPlain)))
+  if (leaves && !(isBefore && successors.slice(0, 1).some(facts.isForeign)))
     return [{ arc: view, wanted: heirs(view, facts) }]
   const own = others(self.id)
   if (p === null || p === self.id) return [part(view, own)]
@@ -149,9 +149,9 @@ function partsOf(view: View, facts: Facts): Part[] {
  * Who takes over from a leaver. If nobody else decides with it, nobody else knows of the next view. So the leaver stays the
  * last member of that view until the new coordinator, which knows of it by then, lets it go. A plain node shares no view.
  */
-function heirs(view: View, facts: Facts): readonly Id[] {
-  const { self, successors, isPlain } = facts
-  if (successors.slice(0, 1).some(isPlain)) return successors.slice(0, 1)
+function heirs(view: View, facts: PlanInput): readonly Id[] {
+  const { self, successors, isForeign: isForeign } = facts
+  if (successors.slice(0, 1).some(isForeign)) return successors.slice(0, 1)
   const next = apart(successors, facts.replicas, facts.machineOf)
   return decidesAlone(view, facts) || next.length === 0 ? withLast(next, self.id) : next
 }
@@ -159,7 +159,7 @@ function heirs(view: View, facts: Facts): readonly Id[] {
 /** One more member at the end. It replaces the last one where the view is as large as a view can be. */
 const withLast = (ids: readonly Id[], last: Id): Id[] => [...ids.slice(0, MAX_REPLICAS - 1), last]
 
-const decidesAlone = ({ members }: View, { self, isDown }: Facts): boolean =>
+const decidesAlone = ({ members }: View, { self, isDown }: PlanInput): boolean =>
   members.every((one) => one.id === self.id || isDown(one))
 
 /**

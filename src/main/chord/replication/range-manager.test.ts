@@ -143,7 +143,7 @@ describe('a ring with copies', () => {
     for (const one of others) ring.crash(one)
     const outcome = await ring.finish(owner.leave(1000))
     expect(outcome).toMatchObject({ complete: false, stays: true })
-    expect(outcome.keysAtStake).toBeGreaterThan(0)
+    expect(outcome.keysAtRisk).toBeGreaterThan(0)
     ring.network.lose = () => false
     await quiet(ring)
     expect(await missing(ring, [keys[0] as string])).toEqual([])

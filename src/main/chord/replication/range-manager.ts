@@ -7,7 +7,7 @@ import type { NodeEvent } from '../../../shared/events'
 import type { NodeRef, RangeView } from '../../../shared/model'
 import { coveredFrom, overlaps } from '../arcs'
 import type { NodeEnvironment } from '../environment'
-import type { Party } from '../incarnation'
+import type { Incarnation } from '../incarnation'
 import { RETRY_MS } from '../records/dedup-log'
 import type { Storage } from '../records/storage'
 import type { StoredRecord } from '../messages'
@@ -16,28 +16,28 @@ import type { Clock, Random, Transport } from '../ports'
 import type { Membership } from '../ring/membership'
 import type { LookupDeps } from '../routing/lookup'
 import type { Ring } from '../ring/ring'
-import { Changer } from './view-change'
-import { Claims } from './takeover'
+import { ViewChange } from './view-change'
+import { Takeover } from './takeover'
 import { Coordinator } from './coordinator'
-import { ViewUpkeep } from './reconciler'
-import { Gifts } from './foreign-import'
-import { Handover } from './foreign-export'
+import { ViewReconciler } from './reconciler'
+import { ForeignImport } from './foreign-import'
+import { ForeignExport } from './foreign-export'
 import { Learners } from './learners'
-import { Lives } from './member-liveness'
+import { MemberLiveness } from './member-liveness'
 import { type Acceptor, acceptorOf, type ReplicaState } from './acceptor-steps'
-import { SilentPeers } from './suspects'
-import { Strays } from './orphans'
+import { Suspects } from './suspects'
+import { Orphans } from './orphans'
 import { Replica } from './replica'
-import { type LeaveOptions, type LeaveOutcome, Retirement } from './decommission'
-import { Sync } from './anti-entropy'
-import { Serving } from './request-router'
+import { type LeaveOptions, type LeaveOutcome, Decommission } from './decommission'
+import { AntiEntropy } from './anti-entropy'
+import { RequestRouter } from './request-router'
 import { Tombstones } from './tombstones'
-import { coordinatorOf, type Member, NO_PAST, unknownPast, type View } from './view'
+import { coordinatorOf, type ViewMember, NO_PAST, unknownPast, type View } from './view'
 
 /** Nodes behind the members that are told of new views: they know them if all members die at once. */
 const AUDIENCE = 2
 
-export interface RangesDeps extends Pick<NodeEnvironment, 'giveAhead'> {
+export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly self: NodeRef
   readonly life: string
   readonly lookup: LookupDeps
@@ -59,83 +59,87 @@ export interface RangesDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   wake(): void
 }
 
-export class Ranges {
-  readonly #deps: RangesDeps
+export class RangeManager {
+  readonly #deps: RangeManagerDeps
   readonly replica: Replica
-  readonly #upkeep: ViewUpkeep
-  readonly #changer: Changer
+  readonly #upkeep: ViewReconciler
+  readonly #changer: ViewChange
   readonly #learners: Learners
-  readonly #strays: Strays
-  readonly #claims: Claims
-  readonly #retirement: Retirement
+  readonly #strays: Orphans
+  readonly #claims: Takeover
+  readonly #retirement: Decommission
   readonly #tombstones: Tombstones
-  readonly #lives: Lives
-  readonly #silent: SilentPeers
+  readonly #lives: MemberLiveness
+  readonly #silent: Suspects
   /** Takes ranges from plain nodes. */
-  readonly gifts: Gifts
+  readonly foreignImport: ForeignImport
   /** Answers requests. */
-  readonly serving: Serving
+  readonly serving: RequestRouter
   /** Those of the views that this node coordinates. */
   #coordinators: readonly Coordinator[] = []
   #closed = false
 
-  constructor(deps: RangesDeps) {
+  constructor(deps: RangeManagerDeps) {
     this.#deps = deps
     const { self, peers, storage } = deps
     this.replica = new Replica({
       ...deps,
-      hasSilent: () => silent.askAgain(),
-      heard: ({ life }) => lives.spoke(life),
+      hasSilent: () => silent.probe(),
+      onContact: ({ life }) => lives.spoke(life),
       probeCoordinator: (view) => lives.probe([coordinatorOf(view)]),
       onConfirmed: (view) => this.#upkeep.confirmed(view)
     })
     const replica = this.replica
-    const silent = new SilentPeers({ ...deps, heard: (views) => replica.install(views) })
-    const lives = new Lives({ ...deps, party: replica.party, onDead: () => this.#partyDied() })
+    const silent = new Suspects({ ...deps, onViews: (views) => replica.install(views) })
+    const lives = new MemberLiveness({ ...deps, incarnation: replica.incarnation, onDead: () => this.#onMemberDied() })
     this.#lives = lives
     this.#silent = silent
     peers.onLife((id, life) => {
       lives.spoke(life)
       silent.spoke(id)
     })
-    const sync = new Sync({ ...deps, party: replica.party, epochAt: (id) => replica.acceptorAt(id)?.view.epoch })
+    const sync = new AntiEntropy({
+      ...deps,
+      incarnation: replica.incarnation,
+      epochAt: (id) => replica.acceptorAt(id)?.view.epoch
+    })
     this.#tombstones = new Tombstones(deps)
     const shared = {
-      ...{ ...deps, self, replica, sync, lives, tombstones: this.#tombstones },
-      handover: new Handover({ ...deps, replica }),
+      ...{ ...deps, self, replica, sync, liveness: lives, tombstones: this.#tombstones },
+      handover: new ForeignExport({ ...deps, replica }),
       leaves: () => this.#retirement.leaves,
       coordinatorOf: (view: View) => this.#coordinatorOf(view)
     }
-    this.#changer = new Changer({ ...shared, silent, audience: () => this.#audience })
+    this.#changer = new ViewChange({ ...shared, silent, audience: () => this.#audience })
     this.#learners = new Learners({ ...shared, self: self.id })
-    this.#strays = new Strays({ ...deps.lookup, storage, replica, sync, coming: () => this.gifts.coming })
-    this.#upkeep = new ViewUpkeep({
+    this.#strays = new Orphans({ ...deps.lookup, storage, replica, sync, incoming: () => this.foreignImport.incoming })
+    this.#upkeep = new ViewReconciler({
       ...shared,
       changer: this.#changer,
       learners: this.#learners,
       replicas: () => deps.ring.copies,
       leavesWith: (id) => this.#retirement.isWithIt(id),
-      lookAgain: () => this.recheck()
+      recheck: () => this.recheck()
     })
-    this.#claims = new Claims({ ...shared, silent, mayClaim: () => this.#mayClaim })
-    this.serving = new Serving(shared)
-    this.gifts = new Gifts({
+    this.#claims = new Takeover({ ...shared, silent, mayClaim: () => this.#mayClaim })
+    this.serving = new RequestRouter(shared)
+    this.foreignImport = new ForeignImport({
       ...shared,
       serving: this.serving,
       audience: () => this.#audience,
       gaveAll: (party) => this.#upkeep.gave(party)
     })
-    this.#retirement = new Retirement({
+    this.#retirement = new Decommission({
       ...shared,
       upkeep: this.#upkeep,
       claims: this.#claims,
-      strays: this.#strays,
+      orphans: this.#strays,
       serving: this.serving
     })
     replica.onChange((before) => this.#changed(before))
-    storage.onKept((record, past) => {
+    storage.onStored((record, past) => {
       this.serving.coordinatorAt(record.keyId)?.took(record, past)
-      this.#upkeep.kept(record)
+      this.#upkeep.onStored(record)
     })
   }
 
@@ -158,7 +162,7 @@ export class Ranges {
   /** First node of a ring, or placed in one with a range of its own. */
   start(from: Id, hasDisks = false): void {
     const { self, storage, clock } = this.#deps
-    const member: Member = { ...this.replica.party, address: self.address }
+    const member: ViewMember = { ...this.replica.incarnation, address: self.address }
     // A ring that starts again from its disks: the other records come with the other nodes.
     const past = hasDisks || storage.store.size > 0 ? unknownPast(clock.wall()) : NO_PAST
     this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...past }])
@@ -185,13 +189,13 @@ export class Ranges {
     for (const member of members) this.#lives.declareDead(member)
     // It may also be waited for as one who might know of views that nobody else has heard of.
     this.#silent.declareGone(id)
-    this.#partyDied()
+    this.#onMemberDied()
   }
 
   /** A member was found dead. */
-  #partyDied(): void {
+  #onMemberDied(): void {
     if (this.#closed) return
-    this.#changer.partyDied()
+    this.#changer.onMemberDied()
     this.recheck()
   }
 
@@ -200,7 +204,7 @@ export class Ranges {
     const { ring, peers, self } = this.#deps
     const own = this.replica.state.acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
     if (own.length > 0 && ring.head !== self.id)
-      peers.tell(ring.head, 'install', { views: own.map(({ view }) => view) })
+      peers.send(ring.head, 'install', { views: own.map(({ view }) => view) })
   }
 
   /** Checks views and claims at once: the pointers changed, or a peer is down. */
@@ -214,7 +218,7 @@ export class Ranges {
     return this.#retirement.leave(timeoutMs, options)
   }
 
-  retire(party: Party): void {
+  retire(party: Incarnation): void {
     this.#upkeep.retire(party)
   }
 
@@ -323,7 +327,7 @@ export class Ranges {
     storage.raiseClock(view.floorMs)
     const coordinator = new Coordinator(view, {
       ...this.#deps,
-      party: this.replica.party,
+      incarnation: this.replica.incarnation,
       neighbours: (of) => this.#audience.filter((id) => of.members.every((one) => one.id !== id)),
       isFenced: (of) => (acceptorOf(this.replica.state, of)?.promised ?? null) !== null,
       onRefused: (of, member, answer) => this.#upkeep.refused(of, member, answer)

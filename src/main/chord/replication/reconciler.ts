@@ -4,25 +4,25 @@
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import { machineOf, type Party } from '../incarnation'
+import { machineOf, type Incarnation } from '../incarnation'
 import type { Storage } from '../records/storage'
 import type { StoredRecord, ViewAnswer } from '../messages'
 import type { Peers } from '../peers'
 import type { Clock, Random } from '../ports'
 import type { Ring } from '../ring/ring'
-import type { Changer } from './view-change'
+import type { ViewChange } from './view-change'
 import type { Coordinator } from './coordinator'
 import { GONE_MS } from './foreign-import'
-import type { Handover } from './foreign-export'
+import type { ForeignExport } from './foreign-export'
 import type { Learners } from './learners'
-import type { Lives } from './member-liveness'
+import type { MemberLiveness } from './member-liveness'
 import { type Acceptor, acceptorOf, TIE_ROUND, tiedTo, unknownAfter } from './acceptor-steps'
 import { Merges } from './merges'
-import { enough, type Facts, planOf } from './plan-steps'
+import { enough, type PlanInput, planOf } from './plan-steps'
 import type { Replica } from './replica'
-import type { Sync } from './anti-entropy'
+import type { AntiEntropy } from './anti-entropy'
 import type { Tombstones } from './tombstones'
-import { type Member, textOf, type View, type ViewName } from './view'
+import { type ViewMember, textOf, type View, type ViewName } from './view'
 
 /** After a change that failed the next one waits for up to so long, ms: two proposers must not outbid each other for ever. */
 const BACKOFF_MS = 60
@@ -41,16 +41,16 @@ const SUSPECT_MS = 100
 /** Notes of so many views may be kept before those of views that are over go. */
 const FORGET_ABOVE = 256
 
-export interface ViewUpkeepDeps {
+export interface ViewReconcilerDeps {
   readonly self: NodeRef
   readonly replica: Replica
   readonly ring: Ring
   readonly peers: Peers
-  readonly sync: Sync
-  readonly changer: Changer
+  readonly sync: AntiEntropy
+  readonly changer: ViewChange
   readonly learners: Learners
-  readonly handover: Handover
-  readonly lives: Lives
+  readonly handover: ForeignExport
+  readonly liveness: MemberLiveness
   readonly storage: Storage
   readonly tombstones: Tombstones
   readonly clock: Clock
@@ -65,11 +65,11 @@ export interface ViewUpkeepDeps {
    * Looks after the ranges once more. It wakes no round of maintenance: a view may wait for a silent member for long, and a node
    * that is never calm sends no strays home.
    */
-  lookAgain(): void
+  recheck(): void
 }
 
-export class ViewUpkeep {
-  readonly #deps: ViewUpkeepDeps
+export class ViewReconciler {
+  readonly #deps: ViewReconcilerDeps
   /** Lives of leavers, and until when their word holds, ms: a leave may be called off. */
   readonly #retiring = new Map<string, number>()
   /** When this node asked last whether the coordinator of a view is there, ms. */
@@ -81,7 +81,7 @@ export class ViewUpkeep {
   readonly #comparing = new Map<string, number>()
   readonly #merges: Merges
 
-  constructor(deps: ViewUpkeepDeps) {
+  constructor(deps: ViewReconcilerDeps) {
     this.#deps = deps
     this.#merges = new Merges({ ...deps, isSettled: (view) => this.#isSettled(view) })
   }
@@ -90,14 +90,14 @@ export class ViewUpkeep {
 
   /** There are signs that a process of this node has ended: looks at it in each life that is a member of a view. */
   mayHaveDied(id: Id): void {
-    const { replica, lives } = this.#deps
+    const { replica, liveness: lives } = this.#deps
     const members = replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
     lives.probe(members, true)
     this.check(false)
   }
 
-  retire(party: Party): void {
-    this.#deps.lives.heard(party, party.life)
+  retire(party: Incarnation): void {
+    this.#deps.liveness.onReply(party, party.life)
     this.#retiring.set(party.life, this.#deps.clock.now() + RETIRING_MS)
     this.check(false)
   }
@@ -105,11 +105,11 @@ export class ViewUpkeep {
   /** Whether another node is known to leave. */
   retires(id: Id): boolean {
     const { peers, clock } = this.#deps
-    return this.#deps.leavesWith(id) || (this.#retiring.get(peers.partyOf(id).life) ?? 0) > clock.now()
+    return this.#deps.leavesWith(id) || (this.#retiring.get(peers.incarnationOf(id).life) ?? 0) > clock.now()
   }
 
   /** A plain node gave all of its range away: it leaves, and must not get it back. It does not say so again. */
-  gave(party: Party): void {
+  gave(party: Incarnation): void {
     this.#retiring.set(party.life, this.#deps.clock.now() + GONE_MS)
   }
 
@@ -118,16 +118,16 @@ export class ViewUpkeep {
     this.#doubted.set(textOf(view), this.#deps.clock.now())
   }
 
-  refused(view: View, member: Member, answer: ViewAnswer): void {
-    const { replica, lives } = this.#deps
-    lives.heard(member, answer.life)
+  refused(view: View, member: ViewMember, answer: ViewAnswer): void {
+    const { replica, liveness: lives } = this.#deps
+    lives.onReply(member, answer.life)
     if (answer.newer.length > 0) replica.install(answer.newer)
     if (answer.verdict === 'fenced' || answer.verdict === 'outbid') this.#renew(view)
     else this.check(false)
   }
 
   /** A record that arrives during a comparison may not be with all members when that ends. */
-  kept({ version }: StoredRecord): void {
+  onStored({ version }: StoredRecord): void {
     if (this.#comparing.size === 0) return
     for (const [name, upToMs] of this.#comparing) this.#comparing.set(name, Math.min(upToMs, version.wallMs - 1))
   }
@@ -149,7 +149,7 @@ export class ViewUpkeep {
   #mergesForPlainHeir(): boolean {
     const { replica, tombstones, peers, ring } = this.#deps
     const heir = this.#deps.leaves() ? (this.#successors()[0] ?? ring.head) : ring.state.pred
-    if (replica.state.acceptors.length < 2 || !peers.isPlain(heir)) return false
+    if (replica.state.acceptors.length < 2 || !peers.isForeign(heir)) return false
     const isAlone = ({ members }: View): boolean => members.length === 1
     return replica.state.acceptors.some(({ view }) =>
       this.#merges.begin(view, tombstones.forgettableMs(view, Number.POSITIVE_INFINITY), isAlone)
@@ -166,9 +166,9 @@ export class ViewUpkeep {
 
   /** Part of what followed on a view is unknown here. The first member that lives finds it out: the others accepted it. */
   #recoverNextViews(view: View): void {
-    const { replica, changer, lives } = this.#deps
+    const { replica, changer, liveness: lives } = this.#deps
     lives.probe(view.members.filter((one) => this.#isDown(one)))
-    const at = view.members.findIndex((one) => one.id === replica.party.id)
+    const at = view.members.findIndex((one) => one.id === replica.incarnation.id)
     if (changer.isChanging(view) || this.#backsOff(view)) return
     if (!view.members.slice(0, at).every((one) => this.#isDown(one))) return
     const living = view.members.filter((one) => !this.#isDown(one))
@@ -183,7 +183,7 @@ export class ViewUpkeep {
 
   #look(acceptor: Acceptor, calm: boolean): void {
     const { view } = acceptor
-    const { replica, changer, lives } = this.#deps
+    const { replica, changer, liveness: lives } = this.#deps
     // A silent member may be dead: then nobody has to wait for it.
     lives.probe(view.members.filter((one) => this.#isDown(one)))
     if (changer.isChanging(view) || this.#backsOff(view)) return
@@ -196,7 +196,7 @@ export class ViewUpkeep {
   }
 
   /** `down`: members that were found down one after the other, so that the first verdicts may have run out. */
-  #follow(view: View, down: readonly Member[] = []): void {
+  #follow(view: View, down: readonly ViewMember[] = []): void {
     const { learners, self } = this.#deps
     const plan = planOf(view, { ...this.#facts(view), isDown: (one) => down.includes(one) || this.#isDown(one) })
     if (plan.do === 'nothing') return
@@ -230,7 +230,7 @@ export class ViewUpkeep {
   }
 
   async #change(view: View, wanted: readonly View[]): Promise<void> {
-    const { changer, random, clock, lookAgain } = this.#deps
+    const { changer, random, clock, recheck: lookAgain } = this.#deps
     const name = textOf(view)
     if (await changer.change(view, wanted)) {
       this.#failures.delete(name)
@@ -243,7 +243,7 @@ export class ViewUpkeep {
   }
 
   #isSettled(view: View): boolean {
-    const isThere = (one: Member): boolean => !this.#isDown(one)
+    const isThere = (one: ViewMember): boolean => !this.#isDown(one)
     return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#facts(view)).do === 'nothing'
   }
 
@@ -252,10 +252,10 @@ export class ViewUpkeep {
   }
 
   /** Whether a member is down: dead, silent, or last heard of in another life. */
-  #isDown(member: Member): boolean {
-    const { peers, replica, lives } = this.#deps
-    if (member.life === replica.party.life) return false
-    const { life } = peers.partyOf(member.id)
+  #isDown(member: ViewMember): boolean {
+    const { peers, replica, liveness: lives } = this.#deps
+    if (member.life === replica.incarnation.life) return false
+    const { life } = peers.incarnationOf(member.id)
     return lives.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
   }
 
@@ -269,18 +269,18 @@ export class ViewUpkeep {
     return [...new Set(this.#deps.ring.state.succ)].filter((id) => this.#isThere(id))
   }
 
-  #facts({ end }: View): Facts {
-    const { self, ring, peers, learners, lives, replica, handover } = this.#deps
+  #facts({ end }: View): PlanInput {
+    const { self, ring, peers, learners, liveness: lives, replica, handover } = this.#deps
     const { pred } = ring.state
     const successors = this.#successors()
     // Either side may be the one whose range lies beside the view, so a leaver offers it to both in turns.
     const mayGoBack = this.#isThere(pred) && (!this.#deps.leaves() || handover.refuserOf(end) === successors[0])
     return {
-      self: { ...replica.party, address: self.address },
+      self: { ...replica.incarnation, address: self.address },
       predecessor: mayGoBack ? handover.heirOf(end, pred, (id) => this.#isThere(id)) : null,
       successors,
       replicas: this.#deps.replicas(),
-      isPlain: (id) => peers.isPlain(id),
+      isForeign: (id) => peers.isForeign(id),
       leaves: this.#deps.leaves(),
       machineOf: (id) => this.#machineOf(id),
       isDown: (member) => this.#isDown(member),
@@ -295,8 +295,8 @@ export class ViewUpkeep {
   /** By the life that the node told, or that a view names it in. */
   #machineOf(id: Id): string | null {
     const { peers, replica } = this.#deps
-    if (id === replica.party.id) return machineOf(replica.party.life)
-    const told = machineOf(peers.partyOf(id).life)
+    if (id === replica.incarnation.id) return machineOf(replica.incarnation.life)
+    const told = machineOf(peers.incarnationOf(id).life)
     if (told !== null) return told
     for (const { view } of replica.state.known)
       for (const member of view.members) if (member.id === id) return machineOf(member.life)
@@ -306,7 +306,7 @@ export class ViewUpkeep {
   /** The others look after the coordinator: who it is was decided, and only its silence or death changes that. */
   #lookAtCoordinator(view: View): void {
     const { replica, ring, clock } = this.#deps
-    const at = view.members.findIndex((one) => one.id === replica.party.id)
+    const at = view.members.findIndex((one) => one.id === replica.incarnation.id)
     const before = view.members.slice(0, at)
     if (before.every((one) => this.#isDown(one))) return this.#follow(view)
     // A leaver may have missed that the view went on without it, and would wait to be let go.
@@ -319,14 +319,14 @@ export class ViewUpkeep {
     void this.#doubt(view, before)
   }
 
-  async #doubt(view: View, before: readonly Member[]): Promise<void> {
-    const { peers, replica, lives } = this.#deps
+  async #doubt(view: View, before: readonly ViewMember[]): Promise<void> {
+    const { peers, replica, liveness: lives } = this.#deps
     for (const one of before) {
       if (lives.isDead(one)) continue
-      const answer = await peers.ask(one.id, 'install', { views: [view] }).catch(() => undefined)
+      const answer = await peers.callUntilDead(one.id, 'install', { views: [view] }).catch(() => undefined)
       if (answer === undefined) return
       if (answer !== null) {
-        lives.heard(one, answer.life)
+        lives.onReply(one, answer.life)
         if (answer.life === one.life) return this.#unlessMoved(view, one)
       } else lives.probe([one])
     }
@@ -334,7 +334,7 @@ export class ViewUpkeep {
   }
 
   /** A member before this one lives: if it is in another view by now, that one holds. */
-  async #unlessMoved(view: View, member: Member): Promise<void> {
+  async #unlessMoved(view: View, member: ViewMember): Promise<void> {
     const { peers, replica } = this.#deps
     const answer = await peers.call(member.id, 'viewsOf', { start: view.start, end: view.end }).catch(() => null)
     if (answer !== null) replica.install(answer.views)

@@ -5,7 +5,7 @@
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { type Arc, overlaps } from '../arcs'
-import { type Party, sameParty } from '../incarnation'
+import { type Incarnation, sameIncarnation } from '../incarnation'
 import { PAGE } from '../records/dedup-log'
 import type { Storage } from '../records/storage'
 import { plausibleCeiling } from '../records/validation'
@@ -30,7 +30,7 @@ export interface ReplicaDeps {
   /** Whether somebody fell silent who may still come back. */
   hasSilent(): boolean
   /** The party spoke. */
-  heard(party: Party): void
+  onContact(party: Incarnation): void
   /** Finds out whether the coordinator of a view is dead. */
   probeCoordinator(view: View): void
   /** This member has confirmed a view to its coordinator. */
@@ -38,7 +38,7 @@ export interface ReplicaDeps {
 }
 
 export class Replica {
-  readonly party: Party
+  readonly incarnation: Incarnation
   readonly #deps: ReplicaDeps
   #state: ReplicaState
   /** Arcs that somebody compared, or brought records of, since `clearTouched`. */
@@ -48,8 +48,8 @@ export class Replica {
 
   constructor(deps: ReplicaDeps) {
     this.#deps = deps
-    this.party = { id: deps.self.id, life: deps.life }
-    this.#state = noViews(this.party)
+    this.incarnation = { id: deps.self.id, life: deps.life }
+    this.#state = noViews(this.incarnation)
   }
 
   get state(): ReplicaState {
@@ -62,7 +62,7 @@ export class Replica {
   }
 
   /** Another node says that versions were given up to this wall time. */
-  heardOfVersions(untilMs: number): void {
+  raiseVersionFloor(untilMs: number): void {
     this.#highestHeardMs = Math.max(this.#highestHeardMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
   }
 
@@ -97,7 +97,7 @@ export class Replica {
 
   /** Whether this node, in its present life, coordinates the view. */
   coordinates({ view }: Acceptor): boolean {
-    return sameParty(coordinatorOf(view), this.party)
+    return sameIncarnation(coordinatorOf(view), this.incarnation)
   }
 
   install(views: readonly View[]): void {
@@ -121,10 +121,10 @@ export class Replica {
     return this.#toViewAnswer(answer)
   }
 
-  #support(from: Party, view: ViewName, ceilingMs: number): Answer {
-    const { heard, clock } = this.#deps
+  #support(from: Incarnation, view: ViewName, ceilingMs: number): Answer {
+    const { onContact: heard, clock } = this.#deps
     heard(from)
-    this.heardOfVersions(ceilingMs)
+    this.raiseVersionFloor(ceilingMs)
     return this.#apply(member.support(this.#state, from, view, plausibleCeiling(ceilingMs, clock.wall())))
   }
 
@@ -145,7 +145,7 @@ export class Replica {
     // Whoever sends a view that is known here may be waiting for its coordinator.
     for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.probeCoordinator(view)
     this.install(views)
-    return { life: this.party.life }
+    return { life: this.incarnation.life }
   }
 
   async push({ from, start, end, records, replaced }: RequestOf<'push'>): Promise<ResponseOf<'push'>> {
@@ -154,7 +154,7 @@ export class Replica {
     const wanted = records.filter((record) => !this.#passesForDeleted(record, from))
     this.#keep(from, { start, end }, wanted, replaced)
     await this.#deps.storage.store.flushed()
-    return { life: this.party.life }
+    return { life: this.incarnation.life }
   }
 
   #check(records: readonly StoredRecord[], { start, end }: Arc): void {
@@ -166,7 +166,12 @@ export class Replica {
   }
 
   /** Keeps what is new here. The sender gets a tombstone for each record that was deleted long ago. */
-  #keep(from: Party, { start, end }: Arc, records: readonly StoredRecord[], replaced: readonly ReplacedWrite[]): void {
+  #keep(
+    from: Incarnation,
+    { start, end }: Arc,
+    records: readonly StoredRecord[],
+    replaced: readonly ReplacedWrite[]
+  ): void {
     const { storage, peers, clock } = this.#deps
     const tombstones: StoredRecord[] = []
     for (const record of records) {
@@ -175,12 +180,12 @@ export class Replica {
     }
     const nowMs = clock.now()
     for (const write of replaced) storage.recent.replaced.add(write, nowMs)
-    const request = { from: this.party, start, end, records: tombstones, replaced: [] }
-    if (tombstones.length > 0) peers.tell(from.id, 'push', request)
+    const request = { from: this.incarnation, start, end, records: tombstones, replaced: [] }
+    if (tombstones.length > 0) peers.send(from.id, 'push', request)
   }
 
   /** An old record that a non-member brings and this node lacks is ignored, because its tombstone may have been dropped. */
-  #passesForDeleted(record: StoredRecord, from: Party): boolean {
+  #passesForDeleted(record: StoredRecord, from: Incarnation): boolean {
     const view = this.acceptorAt(record.keyId)?.view
     if (view === undefined || isMember(view, from) || !isForgotten(record, view)) return false
     return this.#deps.storage.store.get(record.keyId, record.key) === undefined
@@ -224,7 +229,7 @@ export class Replica {
   }
 
   #toViewAnswer({ verdict, promised, newer }: Answer): ViewAnswer {
-    return { verdict, promised, newer, life: this.party.life }
+    return { verdict, promised, newer, life: this.incarnation.life }
   }
 }
 

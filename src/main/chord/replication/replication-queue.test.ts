@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
 import { PAGE, replaced } from '../records/dedup-log'
 import { recordWith } from '../test/testing'
-import { Outbox } from './replication-queue'
+import { ReplicationQueue } from './replication-queue'
 
 test('a record does not go before all that it replaced, however much that is', async () => {
   const sent: [number, number][] = []
   const kept: string[] = []
-  const outbox = new Outbox({
+  const outbox = new ReplicationQueue({
     send: (records, past) => {
       sent.push([records.length, past.length])
       return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
     },
-    onKept: ({ key }) => kept.push(key),
+    onReplicated: ({ key }) => kept.push(key),
     isRecent: () => true,
     pause: () => Promise.resolve(),
     soon: (task) => task()
@@ -36,13 +36,13 @@ test('a member that takes nothing for long is kept no writes that nobody asks fo
   const recent = 100
   const record = recordWith()
   let pauses = 0
-  const outbox = new Outbox({
+  const outbox = new ReplicationQueue({
     send: (_, past) => {
       if (!isTaken) return Promise.resolve(null)
       arrived += past.length
       return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
     },
-    onKept: () => {},
+    onReplicated: () => {},
     isRecent: ({ version }) => version.wallMs >= written - recent,
     pause: () => {
       // The same key is written again between two tries.

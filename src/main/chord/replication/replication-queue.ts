@@ -11,11 +11,11 @@ import type { ReplacedWrite, StoredRecord, ViewAnswer } from '../messages'
 const FIRST_PAUSE_MS = 20
 const LAST_PAUSE_MS = 500
 
-export interface OutboxDeps {
+export interface ReplicationQueueDeps {
   /** Sends records and what they replaced. Resolves to the answer, or null when there was none. */
   send(records: readonly StoredRecord[], replaced: readonly ReplacedWrite[]): Promise<ViewAnswer | null>
   /** The member has this, or something newer, and knows what it replaced. */
-  onKept(record: StoredRecord): void
+  onReplicated(record: StoredRecord): void
   /** Whether somebody may still ask for this write again. */
   isRecent(write: ReplacedWrite): boolean
   pause(ms: number): Promise<void>
@@ -37,13 +37,13 @@ interface Part {
   readonly isWhole: boolean
 }
 
-export class Outbox {
-  readonly #deps: OutboxDeps
+export class ReplicationQueue {
+  readonly #deps: ReplicationQueueDeps
   readonly #waiting = new Map<string, Waiting>()
   #isSending = false
   #closed = false
 
-  constructor(deps: OutboxDeps) {
+  constructor(deps: ReplicationQueueDeps) {
     this.#deps = deps
   }
 
@@ -108,6 +108,6 @@ export class Outbox {
     this.#waiting.delete(newest.key)
     // A key that was written again goes to the end of the queue, or it could fill every message.
     if (waiting.newest !== newest) this.#waiting.set(newest.key, waiting)
-    this.#deps.onKept(newest)
+    this.#deps.onReplicated(newest)
   }
 }

@@ -5,7 +5,7 @@
 import { countOf } from '../../../shared/consistency'
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import { sameParty } from '../incarnation'
+import { sameIncarnation } from '../incarnation'
 import { aged } from '../records/recent-writes'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
@@ -16,17 +16,17 @@ import type { Clock } from '../ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
 import { inTime } from '../timers'
-import { AnyMember } from './tunable-consistency'
+import { TunableConsistency } from './tunable-consistency'
 import type { Coordinator } from './coordinator'
-import type { Lives } from './member-liveness'
+import type { MemberLiveness } from './member-liveness'
 import type { Replica } from './replica'
 import { isForgotten } from './tombstones'
-import { coordinatorOf, isMember, type Member, type View } from './view'
+import { coordinatorOf, isMember, type ViewMember, type View } from './view'
 
-export interface ServingDeps {
+export interface RequestRouterDeps {
   readonly self: NodeRef
   readonly replica: Replica
-  readonly lives: Lives
+  readonly liveness: MemberLiveness
   readonly ring: Ring
   readonly peers: Peers
   readonly storage: Storage
@@ -36,17 +36,17 @@ export interface ServingDeps {
   coordinatorOf(view: View): Coordinator | undefined
 }
 
-export class Serving {
-  readonly #deps: ServingDeps
-  readonly #anyMember: AnyMember
+export class RequestRouter {
+  readonly #deps: RequestRouterDeps
+  readonly #anyMember: TunableConsistency
   /** Who waits for the next change of a view. */
   readonly #waiters = new Set<() => void>()
   #coordinators: readonly Coordinator[] = []
   #closed = false
 
-  constructor(deps: ServingDeps) {
+  constructor(deps: RequestRouterDeps) {
     this.#deps = deps
-    this.#anyMember = new AnyMember({ ...deps, party: deps.replica.party })
+    this.#anyMember = new TunableConsistency({ ...deps, incarnation: deps.replica.incarnation })
   }
 
   /** Sets the coordinators that answer here. Those of views whose next one is being decided are left out. */
@@ -96,7 +96,7 @@ export class Serving {
       const coordinator = await this.#steady(record.keyId, deadlineMs)
       if (coordinator === null || isMember(coordinator.view, from)) return void refused.push(i)
       const held = storage.store.get(record.keyId, record.key)
-      if (held !== undefined || !isForgotten(record, coordinator.view)) storage.keepStray(record)
+      if (held !== undefined || !isForgotten(record, coordinator.view)) storage.storeOrphan(record)
       const newest = storage.store.get(record.keyId, record.key)
       // A member may have kept the record, and then promised the next view to somebody else. So the members are asked once
       // more whether this view still holds, before the record counts as kept.
@@ -139,7 +139,7 @@ export class Serving {
     timeoutMs: number,
     ask: (coordinator: Coordinator, leftMs: number, wasStored: boolean) => Promise<DataReply | 'stored' | null>
   ): Promise<DataReply> {
-    const { clock, self, membership, peers, lives } = this.#deps
+    const { clock, self, membership, peers, liveness: lives } = this.#deps
     const deadlineMs = clock.now() + timeoutMs
     let wasStored = false
     for (;;) {
@@ -173,17 +173,19 @@ export class Serving {
   }
 
   /** Members that are believed to live, in their order: the first one coordinates, or will. */
-  #living({ members }: View): Member[] {
-    const { lives, peers, replica } = this.#deps
-    return members.filter((one) => sameParty(one, replica.party) || (!lives.isDead(one) && !peers.isDown(one.id)))
+  #living({ members }: View): ViewMember[] {
+    const { liveness: lives, peers, replica } = this.#deps
+    return members.filter(
+      (one) => sameIncarnation(one, replica.incarnation) || (!lives.isDead(one) && !peers.isDown(one.id))
+    )
   }
 
   /** What is said of a key that this node does not coordinate: who may (`moved`), or that its only holder is silent (`absent`). */
   #elsewhere(keyId: Id, wasStored = false): DataReply {
-    const { replica, ring, peers, lives } = this.#deps
+    const { replica, ring, peers, liveness: lives } = this.#deps
     const [only, ...others] = replica.knownAt(keyId)?.members ?? []
     const isOnlyCopyElsewhere =
-      only !== undefined && others.length === 0 && ring.owns(keyId) && !sameParty(only, replica.party)
+      only !== undefined && others.length === 0 && ring.owns(keyId) && !sameIncarnation(only, replica.incarnation)
     if (isOnlyCopyElsewhere && peers.isDown(only.id) && !lives.isDead(only)) {
       lives.probe([only])
       return { kind: 'absent', holder: only.id }
@@ -197,7 +199,7 @@ export class Serving {
     const known = this.#deps.replica.knownAt(keyId)
     if (known !== undefined) {
       // Whoever asks here instead of the coordinator may have found that one down.
-      this.#deps.lives.probe([coordinatorOf(known)])
+      this.#deps.liveness.probe([coordinatorOf(known)])
       const [next] = this.#living(known)
       if (next !== undefined && next.id !== self.id) return { id: next.id, address: next.address }
     }

@@ -10,7 +10,7 @@ import { Peers } from '../peers'
 import type { Handler } from '../ports'
 import type { Membership } from '../ring/membership'
 import { Ring } from '../ring/ring'
-import { SilentPeers } from './suspects'
+import { Suspects } from './suspects'
 
 const BEFORE: NodeRef = { id: '08', address: 'before' }
 const SELF: NodeRef = { id: '10', address: 'self' }
@@ -21,7 +21,7 @@ const OLD: NodeRef = { id: '50', address: 'old' }
 const says = (answer: unknown): Handler => ({ handle: () => answer as never })
 
 /** A node that has heard only of the old address of a silent peer, and a ring that has the peer at `there`. */
-async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: MemoryNetwork; silent: SilentPeers }> {
+async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: MemoryNetwork; silent: Suspects }> {
   const clock = new SimClock()
   const network = new MemoryNetwork(clock, 1)
   network.serve(NEXT.address, says({ owner: there }))
@@ -33,7 +33,7 @@ async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: Memo
   ring.place(BEFORE, [NEXT])
   const lookup = { self: SELF, ring, peers, clock, routes: () => [], met: () => {} }
   const membership = { silent: [OLD.id] } as unknown as Membership
-  const silent = new SilentPeers({ self: SELF, membership, transport, peers, lookup, clock, heard: () => {} })
+  const silent = new Suspects({ self: SELF, membership, transport, peers, lookup, clock, onViews: () => {} })
   // While a peer counts as down, whatever anybody says of its address is believed.
   peers.check(OLD.id)
   await clock.run(5000, () => peers.isDown(OLD.id))
@@ -42,8 +42,8 @@ async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: Memo
 
 /** Whether somebody is still waited for when it was asked again and again for a while. */
 async function waits({ clock, silent }: Awaited<ReturnType<typeof waiting>>): Promise<boolean> {
-  for (let times = 0; times < 5 && silent.askAgain(); times++) await clock.run(2000)
-  return silent.askAgain()
+  for (let times = 0; times < 5 && silent.probe(); times++) await clock.run(2000)
+  return silent.probe()
 }
 
 test('a silent peer that came back at an address of which this node did not hear is asked there', async () => {

@@ -3,7 +3,7 @@
  * has to answer, or to be dead.
  */
 import type { Id } from '../../../shared/ids'
-import { signOfLife } from '../failure-evidence'
+import { probeLiveness } from '../failure-evidence'
 import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import type { Membership } from '../ring/membership'
@@ -13,7 +13,7 @@ import type { View } from './view'
 /** A peer that answered, or is dead, is not asked again before this, ms. */
 const SETTLED_MS = 10_000
 
-export interface SilentPeersDeps {
+export interface SuspectsDeps {
   readonly self: { readonly id: Id }
   readonly membership: Membership
   readonly transport: Transport
@@ -21,18 +21,18 @@ export interface SilentPeersDeps {
   readonly lookup: LookupDeps
   readonly clock: Clock
   /** Views that one of them knows. */
-  heard(views: readonly View[]): void
+  onViews(views: readonly View[]): void
 }
 
-export class SilentPeers {
-  readonly #deps: SilentPeersDeps
+export class Suspects {
+  readonly #deps: SuspectsDeps
   /** Until when each of them need not be asked again, ms. */
   readonly #settled = new Map<Id, number>()
   readonly #asking = new Set<Id>()
   /** Those that a person declared gone, until they speak. */
   readonly #gone = new Set<Id>()
 
-  constructor(deps: SilentPeersDeps) {
+  constructor(deps: SuspectsDeps) {
     this.#deps = deps
   }
 
@@ -47,7 +47,7 @@ export class SilentPeers {
   }
 
   /** Asks the silent peers for the views that they know. Returns whether there are any, for the caller to come again. */
-  askAgain(): boolean {
+  probe(): boolean {
     const { membership, clock } = this.#deps
     const open = membership.silent.filter((id) => !this.#gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
     for (const id of open) void this.#ask(id)
@@ -55,11 +55,11 @@ export class SilentPeers {
   }
 
   async #ask(id: Id): Promise<void> {
-    const { peers, transport, clock, self, heard } = this.#deps
+    const { peers, transport, clock, self, onViews: heard } = this.#deps
     if (this.#asking.has(id)) return
     this.#asking.add(id)
     try {
-      const found = await signOfLife(transport, peers.ref(id), peers.timeoutMs)
+      const found = await probeLiveness(transport, peers.ref(id), peers.timeoutMs)
       if (found === null) return await this.findElsewhere(id)
       if (found === 'alive') heard((await peers.call(id, 'viewsOf', { start: self.id, end: self.id })).views)
       for (const [one, untilMs] of this.#settled) if (untilMs <= clock.now()) this.#settled.delete(one)
@@ -83,7 +83,7 @@ export class SilentPeers {
     if (owner.id !== id || owner.address === before.address) return
     const answer = await peers.callAt(owner, 'ping', {}, peers.timeoutMs).catch(() => null)
     // The old address is dropped, or a verdict that is under way there would turn back to it.
-    if (answer?.node.id === id) peers.heardFrom(owner)
+    if (answer?.node.id === id) peers.markAlive(owner)
     else peers.learnFromRing(before)
   }
 }

@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import type { ChordNode } from '../node'
-import { type Member, NO_PAST, type View } from './view'
+import { type ViewMember, NO_PAST, type View } from './view'
 
 test('a joiner does not claim the range of a leaver whose heir its pointers skip', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [before, joiner, leaver, heir, behind] = ['1', '3', '5', '7', '9'].map((digit) =>
     ring.make(`node-${digit}`, digit.repeat(40))
   ) as [ChordNode, ChordNode, ChordNode, ChordNode, ChordNode]
-  const memberOf = ({ self, life }: ChordNode): Member => ({ ...self, life })
+  const memberOf = ({ self, life }: ChordNode): ViewMember => ({ ...self, life })
   const viewOf = (from: ChordNode, to: ChordNode, holder = to, epoch = 1): View => {
     return { start: from.self.id, end: to.self.id, epoch, members: [memberOf(holder)], ...NO_PAST }
   }

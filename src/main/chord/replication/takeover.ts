@@ -5,17 +5,17 @@
 import { between, type Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { type Arc, common, overlaps, without } from '../arcs'
-import { sameParty } from '../incarnation'
+import { sameIncarnation } from '../incarnation'
 import type { ResponseOf } from '../messages'
 import { isProof } from '../failure-evidence'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
-import type { Lives } from './member-liveness'
+import type { MemberLiveness } from './member-liveness'
 import { acceptorOf, type Known } from './acceptor-steps'
-import type { SilentPeers } from './suspects'
+import type { Suspects } from './suspects'
 import type { Replica } from './replica'
-import { coordinatorOf, epochAfterPlain, type Member, unknownPast, type View } from './view'
+import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
 
 /** Asked no more often than this, ms. */
 const PAUSE_MS = 100
@@ -28,20 +28,20 @@ const UNKNOWN_MS = 3000
 /** So many nodes behind this one are asked before that. */
 const FURTHEST = 64
 
-export interface ClaimsDeps {
+export interface TakeoverDeps {
   readonly self: NodeRef
   readonly replica: Replica
   readonly ring: Ring
   readonly peers: Peers
-  readonly lives: Lives
-  readonly silent: SilentPeers
+  readonly liveness: MemberLiveness
+  readonly silent: Suspects
   readonly clock: Clock
   /** Whether this node begins ranges anew. */
   mayClaim(): boolean
 }
 
-export class Claims {
-  readonly #deps: ClaimsDeps
+export class Takeover {
+  readonly #deps: TakeoverDeps
   #isAsking = false
   #askedAtMs = Number.NEGATIVE_INFINITY
   #unknownSinceMs = Number.POSITIVE_INFINITY
@@ -49,7 +49,7 @@ export class Claims {
   #unknownFrom: Id | null = null
   #foreignSinceMs = Number.POSITIVE_INFINITY
 
-  constructor(deps: ClaimsDeps) {
+  constructor(deps: TakeoverDeps) {
     this.#deps = deps
   }
 
@@ -81,7 +81,7 @@ export class Claims {
 
   /** Another coordinator of a part of this range should give it to this node. If it does not, it may be dead: looks at its members. */
   #lookAtForeign(): void {
-    const { clock, lives, peers, ring } = this.#deps
+    const { clock, liveness: lives, peers, ring } = this.#deps
     const foreign = this.#foreign()
     this.#foreignSinceMs = foreign.length > 0 ? Math.min(this.#foreignSinceMs, clock.now()) : Number.POSITIVE_INFINITY
     if (clock.now() < this.#foreignSinceMs + FOREIGN_MS) return
@@ -91,9 +91,9 @@ export class Claims {
       lives.probe(view.members)
       for (const { id } of view.members) {
         // They may still wait for an earlier life of this node, at its old address.
-        peers.tell(id, 'notify', ring.introduction)
+        peers.send(id, 'notify', ring.introduction)
         // They may not have heard that they are members.
-        peers.tell(id, 'install', { views: [view] })
+        peers.send(id, 'install', { views: [view] })
       }
     }
     // This node may have missed a newer view, of which it is a member itself: the members of the foreign one know it.
@@ -125,33 +125,39 @@ export class Claims {
    * took a part of its arc. That happens when the newer one was begun by nodes that did not know of it.
    */
   #abandoned(): Known[] {
-    const { lives, replica } = this.#deps
+    const { liveness: lives, replica } = this.#deps
     const areDead = ({ members }: View): boolean => members.every((member) => lives.isDead(member))
-    return this.#foreign().filter(({ view }) => areDead(view) || sameParty(coordinatorOf(view), replica.party))
+    return this.#foreign().filter(
+      ({ view }) => areDead(view) || sameIncarnation(coordinatorOf(view), replica.incarnation)
+    )
   }
 
   async #askBeside(more: readonly Id[] = []): Promise<void> {
     const { ring, peers, self } = this.#deps
     const ids = new Set([ring.head, ring.state.pred, ...more])
     ids.delete(self.id)
-    const answers = await Promise.all([...ids].map((id) => peers.ask(id, 'viewsOf', this.#own).catch(() => null)))
+    const answers = await Promise.all(
+      [...ids].map((id) => peers.callUntilDead(id, 'viewsOf', this.#own).catch(() => null))
+    )
     for (const answer of answers) if (answer !== null) this.#learn(answer)
   }
 
   #learn({ views, ceilingMs }: ResponseOf<'viewsOf'>): void {
     const { replica } = this.#deps
     replica.install(views)
-    replica.heardOfVersions(ceilingMs)
+    replica.raiseVersionFloor(ceilingMs)
   }
 
   async #ask(): Promise<void> {
-    const { ring, peers, replica, mayClaim, silent, self, lives } = this.#deps
+    const { ring, peers, replica, mayClaim, silent, self, liveness: lives } = this.#deps
     const { start, end } = this.#own
     const around = new Set([...ring.state.succ, ring.state.pred].filter((id) => peers.isKnown(id)))
     around.delete(self.id)
     // A node that knows no view at all asks for all of them: so it learns who is beside the gap.
     const asked = replica.state.known.length === 0 ? { start: self.id, end: self.id } : { start, end }
-    const answers = await Promise.all([...around].map((id) => peers.ask(id, 'viewsOf', asked).catch(() => undefined)))
+    const answers = await Promise.all(
+      [...around].map((id) => peers.callUntilDead(id, 'viewsOf', asked).catch(() => undefined))
+    )
     for (const answer of answers) if (answer) this.#learn(answer)
     // A silent neighbour may know a newer view.
     const isSure = answers.every(
@@ -168,11 +174,11 @@ export class Claims {
       for (const arc of common(one, this.#own)) this.#begin(arc, one.view)
     }
     // A silent peer may be the one that serves the range.
-    if (silent.askAgain() || answers.some((answer) => answer?.hasSilent === true)) return
+    if (silent.probe() || answers.some((answer) => answer?.hasSilent === true)) return
     if (this.#deps.clock.now() < this.#unknownSinceMs + UNKNOWN_MS || !(await this.#isAgreed())) return
     await this.#askFurther()
     // Stop if the predecessor changed while they were asked.
-    if (!mayClaim() || silent.askAgain() || ring.state.pred !== start) return
+    if (!mayClaim() || silent.probe() || ring.state.pred !== start) return
     for (const arc of this.#unknown()) this.#begin(arc, null)
   }
 
@@ -185,14 +191,14 @@ export class Claims {
     const asked = new Set([self.id])
     for (let id = this.#holderBehind(end); !asked.has(id); id = this.#holderBehind(end)) {
       asked.add(id)
-      const answer = await peers.ask(id, 'viewsOf', { start: self.id, end: self.id }).catch(() => null)
+      const answer = await peers.callUntilDead(id, 'viewsOf', { start: self.id, end: self.id }).catch(() => null)
       if (answer !== null) this.#learn(answer)
     }
   }
 
   /** A living member of the view right behind an id, as far as this node knows. The next node may know where it does not. */
   #holderBehind(id: Id): Id {
-    const { replica, ring, peers, lives, self } = this.#deps
+    const { replica, ring, peers, liveness: lives, self } = this.#deps
     const known = replica.state.known.find(({ start, end }) => start === id || between(start, id, end))
     if (known === undefined) return ring.head
     const member = known.view.members.find((one) => !lives.isDead(one) && !peers.isDown(one.id))
@@ -208,7 +214,7 @@ export class Claims {
     const { peers, ring, self } = this.#deps
     const { pred } = ring.state
     if (pred === self.id) return true
-    const before = await peers.ask(pred, 'neighbours', {}).catch(() => null)
+    const before = await peers.callUntilDead(pred, 'neighbours', {}).catch(() => null)
     const next = before?.successors.find((one) => one.address !== '' && !peers.isDown(one.id))
     return next?.id === self.id && ring.state.pred === pred
   }
@@ -230,7 +236,10 @@ export class Claims {
 
   async #agrees(id: Id, own: Arc): Promise<boolean> {
     const { peers } = this.#deps
-    const [known, around] = await Promise.all([peers.ask(id, 'viewsOf', own), peers.ask(id, 'neighbours', {})])
+    const [known, around] = await Promise.all([
+      peers.callUntilDead(id, 'viewsOf', own),
+      peers.callUntilDead(id, 'neighbours', {})
+    ])
     // A peer that is found down by this question counts as silent from now on.
     if (known === null || around === null) return true
     this.#learn(known)
@@ -253,7 +262,7 @@ export class Claims {
   }
 
   /** Members of the views right before and right behind what nobody here knows a view of. */
-  #beside(): Member[] {
+  #beside(): ViewMember[] {
     const { known } = this.#deps.replica.state
     const [first] = known
     if (first === undefined) return []
@@ -268,12 +277,12 @@ export class Claims {
     const { replica, self, ring, peers, clock } = this.#deps
     const known = replica.state.known.map(({ view }) => view)
     const lastEpoch = before?.epoch ?? Math.max(0, ...known.map((one) => one.epoch))
-    const epoch = before?.epoch === 0 ? epochAfterPlain(clock.wall(), known) : lastEpoch + 1
-    const member: Member = { ...replica.party, address: self.address }
+    const epoch = before?.epoch === 0 ? epochAfterForeign(clock.wall(), known) : lastEpoch + 1
+    const member: ViewMember = { ...replica.incarnation, address: self.address }
     const past = unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))
     const view: View = { start, end, epoch, members: [member], ...past, lossy: true }
     replica.install([view])
     // Other new nodes may be about to claim the same range.
-    for (const id of new Set([ring.state.pred, ...ring.state.succ])) peers.tell(id, 'install', { views: [view] })
+    for (const id of new Set([ring.state.pred, ...ring.state.succ])) peers.send(id, 'install', { views: [view] })
   }
 }

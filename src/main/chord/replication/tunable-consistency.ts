@@ -3,29 +3,29 @@
  * the coordinator is out of reach, or the view is over without this member having heard. Versions decide when the copies
  * meet: a read may be stale, and of two writes the older one is lost, acknowledged or not.
  */
-import type { Party } from '../incarnation'
+import type { Incarnation } from '../incarnation'
 import { compareVersions, isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
 import type { DataReply, ReplacedWrite, RequestOf, StoredRecord, WriteRequest } from '../messages'
 import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import type { Member, View } from './view'
+import type { ViewMember, View } from './view'
 
 /** This many replaced writes go with a record, the newest ones. A key that is written all the time has thousands. */
 const MAX_PAST = 64
 
-export interface AnyMemberDeps {
-  readonly party: Party
+export interface TunableConsistencyDeps {
+  readonly incarnation: Incarnation
   readonly storage: Storage
   readonly peers: Peers
   readonly clock: Clock
 }
 
-export class AnyMember {
-  readonly #deps: AnyMemberDeps
+export class TunableConsistency {
+  readonly #deps: TunableConsistencyDeps
 
-  constructor(deps: AnyMemberDeps) {
+  constructor(deps: TunableConsistencyDeps) {
     this.#deps = deps
   }
 
@@ -37,7 +37,7 @@ export class AnyMember {
       const isNewer = newest === undefined || (record && compareVersions(record.version, newest.version) > 0)
       if (record !== undefined && isNewer) newest = record
     }
-    const ask = async ({ id }: Member, leftMs: number): Promise<void> => {
+    const ask = async ({ id }: ViewMember, leftMs: number): Promise<void> => {
       const { records } = await peers.call(id, 'fetch', { ids: [keyId], after: null }, leftMs)
       take(records.find((one) => one.key === key))
     }
@@ -48,7 +48,7 @@ export class AnyMember {
 
   /** Writes here, and acknowledges when `count` copies hold it; the others get it all the same. */
   async write(view: View, request: WriteRequest, count: number, timeoutMs: number): Promise<DataReply> {
-    const { storage, peers, party } = this.#deps
+    const { storage, peers, incarnation: party } = this.#deps
     const reply = await storage.write(request, view.partedMs)
     const record = storage.store.get(request.keyId, request.key)
     if (reply.kind !== 'written' || record === undefined) return reply
@@ -71,9 +71,9 @@ export class AnyMember {
     view: View,
     count: number,
     timeoutMs: number,
-    ask: (member: Member, leftMs: number) => Promise<void>
+    ask: (member: ViewMember, leftMs: number) => Promise<void>
   ): Promise<number> {
-    const { party, peers } = this.#deps
+    const { incarnation: party, peers } = this.#deps
     const others = view.members.filter((one) => one.id !== party.id)
     let reached = 1
     let left = others.length

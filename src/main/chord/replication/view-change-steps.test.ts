@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { begin, type Change, type ChangeEffect, type ChangeInput, isQuorum, step } from './view-change-steps'
+import { begin, type ViewChangeState, type ChangeEffect, type ChangeInput, isQuorum, step } from './view-change-steps'
 import {
   accept,
   type Accepted,
@@ -10,9 +10,9 @@ import {
   type ReplicaState,
   support
 } from './acceptor-steps'
-import { type Member, NO_PAST, type View } from './view'
+import { type ViewMember, NO_PAST, type View } from './view'
 
-const member = (id: string, life = 'a'): Member => ({ id, life, address: `${id}:1` })
+const member = (id: string, life = 'a'): ViewMember => ({ id, life, address: `${id}:1` })
 const view = (epoch: number, ids: string, start = '1', end = '5'): View => ({
   start,
   end,
@@ -91,7 +91,7 @@ describe('a member', () => {
 })
 
 /** Runs a change on inputs. Returns where it ends, and all that it wanted done. */
-function run(change: Change, ...inputs: ChangeInput[]): { state: Change; effects: ChangeEffect[] } {
+function run(change: ViewChangeState, ...inputs: ChangeInput[]): { state: ViewChangeState; effects: ChangeEffect[] } {
   let state = change
   const effects: ChangeEffect[] = []
   for (const input of inputs) {
@@ -111,7 +111,7 @@ const promise = (id: string, accepted: Accepted | null = null, ceilingMs = 0): C
 const collected = (id: string): ChangeInput => ({ type: 'collected', from: member(id) })
 const pushed = (id: string): ChangeInput => ({ type: 'pushed', to: member(id) })
 const accepted = (id: string): ChangeInput => ({ type: 'accepted', from: member(id) })
-const dead = (id: string): ChangeInput => ({ type: 'dead', party: member(id) })
+const dead = (id: string): ChangeInput => ({ type: 'dead', incarnation: member(id) })
 
 describe('a proposer', () => {
   const takeover = begin(view(1, '579'), member('7'), ballot(1, '7'), [view(2, '79')])

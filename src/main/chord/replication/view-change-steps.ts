@@ -6,62 +6,68 @@
  * same. view-change.ts does what these steps say.
  */
 import { majorityOf } from '../../../shared/consistency'
-import { type Party, sameParty } from '../incarnation'
+import { type Incarnation, sameIncarnation } from '../incarnation'
 import { type Accepted, TIE_ROUND, type Ballot, compareBallots } from './acceptor-steps'
-import { coordinatorOf, isMember, type Member, type View } from './view'
+import { coordinatorOf, isMember, type ViewMember, type View } from './view'
 
 /** What a proposer knows of its change. Never changed in place. */
-export interface Change {
+export interface ViewChangeState {
   readonly view: View
-  readonly self: Party
+  readonly self: Incarnation
   readonly ballot: Ballot
   /** What this proposer wants; what was accepted under a lower ballot goes before. */
   readonly wanted: readonly View[]
   readonly phase: 'preparing' | 'pushing' | 'accepting' | 'decided' | 'failed'
-  readonly promised: readonly Party[]
+  readonly promised: readonly Incarnation[]
   /** Members whose newer records are here. */
-  readonly collected: readonly Party[]
+  readonly collected: readonly Incarnation[]
   /** Of all that was accepted before, that of the highest ballot. */
   readonly best: Accepted | null
   readonly ceilingMs: number
   /** When it began by the proposer's clock, ms. */
   readonly wallMs: number
   /** Members of the old view that are proven dead. */
-  readonly dead: readonly Party[]
+  readonly dead: readonly Incarnation[]
   readonly next: readonly View[]
   /** Members to come that hold everything, and those that could not be reached. */
-  readonly pushed: readonly Party[]
-  readonly unreached: readonly Party[]
-  readonly acceptedBy: readonly Party[]
+  readonly pushed: readonly Incarnation[]
+  readonly unreached: readonly Incarnation[]
+  readonly acceptedBy: readonly Incarnation[]
 }
 
 /** What happens to a change: answers of members, and proof that one of them is dead. */
 export type ChangeInput =
-  | { type: 'promised'; from: Party; accepted: Accepted | null; ceilingMs: number }
-  | { type: 'collected'; from: Party }
-  | { type: 'pushed'; to: Party }
+  | { type: 'promised'; from: Incarnation; accepted: Accepted | null; ceilingMs: number }
+  | { type: 'collected'; from: Incarnation }
+  | { type: 'pushed'; to: Incarnation }
   /** A member to come cannot be reached now. */
-  | { type: 'unreached'; to: Party }
-  | { type: 'accepted'; from: Party }
-  | { type: 'dead'; party: Party }
+  | { type: 'unreached'; to: Incarnation }
+  | { type: 'accepted'; from: Incarnation }
+  | { type: 'dead'; incarnation: Incarnation }
   /** Outbid, superseded, or out of time. */
   | { type: 'failed' }
 
 /** What the driver has to do: take records from a member, bring them to one, ask all to accept, or tell all. */
 export type ChangeEffect =
-  | { do: 'collect'; from: Party }
-  | { do: 'push'; to: Member }
+  | { do: 'collect'; from: Incarnation }
+  | { do: 'push'; to: ViewMember }
   | { do: 'accept'; next: readonly View[] }
   | { do: 'install'; next: readonly View[] }
 
 /** What a proposer knows after a step, and what the driver has to do then. */
 export interface ChangeStep {
-  readonly state: Change
+  readonly state: ViewChangeState
   readonly effects: readonly ChangeEffect[]
 }
 
 /** A change before anybody was asked. */
-export function begin(view: View, self: Party, ballot: Ballot, wanted: readonly View[], wallMs = 0): Change {
+export function begin(
+  view: View,
+  self: Incarnation,
+  ballot: Ballot,
+  wanted: readonly View[],
+  wallMs = 0
+): ViewChangeState {
   return {
     view,
     self,
@@ -82,7 +88,7 @@ export function begin(view: View, self: Party, ballot: Ballot, wanted: readonly 
 }
 
 /** One step of a change: `input` happened to it. */
-export function step(state: Change, input: ChangeInput): ChangeStep {
+export function step(state: ViewChangeState, input: ChangeInput): ChangeStep {
   switch (input.type) {
     case 'promised':
       return promised(state, input)
@@ -90,8 +96,8 @@ export function step(state: Change, input: ChangeInput): ChangeStep {
       if (state.phase !== 'preparing') return same(state)
       return settled({ ...state, collected: plus(state.collected, input.from) })
     case 'dead':
-      if (!isMember(state.view, input.party)) return same(state)
-      return settled({ ...state, dead: plus(state.dead, input.party) })
+      if (!isMember(state.view, input.incarnation)) return same(state)
+      return settled({ ...state, dead: plus(state.dead, input.incarnation) })
     case 'pushed':
       return settled({ ...state, pushed: plus(state.pushed, input.to) })
     case 'unreached':
@@ -103,31 +109,34 @@ export function step(state: Change, input: ChangeInput): ChangeStep {
   }
 }
 
-function promised(state: Change, { from, accepted, ceilingMs }: ChangeInput & { type: 'promised' }): ChangeStep {
+function promised(
+  state: ViewChangeState,
+  { from, accepted, ceilingMs }: ChangeInput & { type: 'promised' }
+): ChangeStep {
   if (state.phase !== 'preparing' || has(state.promised, from)) return same(state)
   // To tie a view is no proposal of what follows on it.
   const isProposal = accepted !== null && accepted.ballot.round !== TIE_ROUND
   const isBetter = isProposal && (state.best === null || compareBallots(accepted.ballot, state.best.ballot) > 0)
-  const next: Change = {
+  const next: ViewChangeState = {
     ...state,
     promised: plus(state.promised, from),
     best: isBetter ? accepted : state.best,
     ceilingMs: Math.max(state.ceilingMs, ceilingMs)
   }
   // A coordinator holds every committed write, so it collects nothing.
-  if (isCoordinator(state) || sameParty(from, state.self))
+  if (isCoordinator(state) || sameIncarnation(from, state.self))
     return settled({ ...next, collected: plus(next.collected, from) })
   return { state: next, effects: [{ do: 'collect', from }] }
 }
 
 /** Goes on as far as what is known by now allows. */
-function settled(state: Change): ChangeStep {
+function settled(state: ViewChangeState): ChangeStep {
   switch (state.phase) {
     case 'preparing': {
       if (!isQuorum(state.view, state.collected, state.dead)) return same(state)
       const next = state.best?.next ?? state.wanted.map((view) => begun(state, view))
-      const to = everybody(next).filter((one) => !sameParty(one, state.self))
-      const pushing: Change = { ...state, phase: 'pushing', next, pushed: [state.self] }
+      const to = everybody(next).filter((one) => !sameIncarnation(one, state.self))
+      const pushing: ViewChangeState = { ...state, phase: 'pushing', next, pushed: [state.self] }
       const { state: after, effects } = settled(pushing)
       return { state: after, effects: [...to.map((one): ChangeEffect => ({ do: 'push', to: one })), ...effects] }
     }
@@ -146,7 +155,7 @@ function settled(state: Change): ChangeStep {
  * More than half of the members. Where those that are proven dead make that impossible, all the others: whoever was in
  * a quorum and lives is among them.
  */
-export function isQuorum(view: View, answered: readonly Party[], dead: readonly Party[]): boolean {
+export function isQuorum(view: View, answered: readonly Incarnation[], dead: readonly Incarnation[]): boolean {
   const theirs = view.members.filter((one) => has(answered, one))
   if (theirs.length >= majorityOf(view.members.length)) return true
   const alive = view.members.filter((one) => !has(dead, one))
@@ -157,7 +166,7 @@ export function isQuorum(view: View, answered: readonly Party[], dead: readonly 
  * Whether each view to come has a quorum of members that hold everything, its coordinator among them. What an earlier
  * proposer had accepted was with them before: then it is enough to have tried.
  */
-function isPushed({ next, pushed, unreached, best }: Change): boolean {
+function isPushed({ next, pushed, unreached, best }: ViewChangeState): boolean {
   if (best !== null) return everybody(next).every((one) => has(pushed, one) || has(unreached, one))
   return next.every((view) => {
     const theirs = view.members.filter((one) => has(pushed, one))
@@ -169,17 +178,17 @@ function isPushed({ next, pushed, unreached, best }: Change): boolean {
  * Whether all members to come have been tried, and too few of them hold everything: one of them died meanwhile. To wait would
  * leave the records where they are, with fewer and fewer who hold them; the next change is planned without it.
  */
-function isHopeless({ next, pushed, unreached }: Change): boolean {
+function isHopeless({ next, pushed, unreached }: ViewChangeState): boolean {
   return everybody(next).every((one) => has(pushed, one) || has(unreached, one))
 }
 
 /** Whether acknowledged writes may be missing: the coordinator is dead, and so many with it as acknowledge a write. */
-function isLossy({ view, dead, self }: Change): boolean {
+function isLossy({ view, dead, self }: ViewChangeState): boolean {
   return coordinatorOf(view).id !== self.id && dead.length >= majorityOf(view.members.length)
 }
 
 /** `forgottenMs` never falls, except to 0 in a lossy view: then records from the disks of the dead are taken. */
-function begun(state: Change, view: View): View {
+function begun(state: ViewChangeState, view: View): View {
   // A merged view brings the past of its other half.
   const lostMs = Math.max(view.lostMs, state.view.lostMs)
   const partedMs = Math.max(view.partedMs, state.view.partedMs)
@@ -190,32 +199,32 @@ function begun(state: Change, view: View): View {
 }
 
 /** The views as they begin. Only now is it known whether a majority decided on them. */
-function decided({ view, dead, next, wallMs }: Change): readonly View[] {
+function decided({ view, dead, next, wallMs }: ViewChangeState): readonly View[] {
   return lacksMajority(view, dead) ? next.map((one) => ({ ...one, partedMs: Math.max(one.floorMs, wallMs) })) : next
 }
 
 /** Whether so many members are dead that the others are no majority. */
-export function lacksMajority({ members }: View, dead: readonly Party[]): boolean {
+export function lacksMajority({ members }: View, dead: readonly Incarnation[]): boolean {
   return members.filter((one) => !has(dead, one)).length < majorityOf(members.length)
 }
 
-function isCoordinator({ view, self }: Change): boolean {
-  return sameParty(coordinatorOf(view), self)
+function isCoordinator({ view, self }: ViewChangeState): boolean {
+  return sameIncarnation(coordinatorOf(view), self)
 }
 
-function everybody(views: readonly View[]): Member[] {
+function everybody(views: readonly View[]): ViewMember[] {
   const all = views.flatMap((view) => view.members)
-  return all.filter((one, i) => all.findIndex((other) => sameParty(other, one)) === i)
+  return all.filter((one, i) => all.findIndex((other) => sameIncarnation(other, one)) === i)
 }
 
-function has(parties: readonly Party[], one: Party): boolean {
-  return parties.some((party) => sameParty(party, one))
+function has(parties: readonly Incarnation[], one: Incarnation): boolean {
+  return parties.some((party) => sameIncarnation(party, one))
 }
 
-function plus(parties: readonly Party[], one: Party): readonly Party[] {
+function plus(parties: readonly Incarnation[], one: Incarnation): readonly Incarnation[] {
   return has(parties, one) ? parties : [...parties, { id: one.id, life: one.life }]
 }
 
-function same(state: Change, ...effects: ChangeEffect[]): ChangeStep {
+function same(state: ViewChangeState, ...effects: ChangeEffect[]): ChangeStep {
   return { state, effects }
 }

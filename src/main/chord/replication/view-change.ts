@@ -5,14 +5,21 @@ import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
 import { inTime, pause } from '../timers'
-import { begin, type Change, type ChangeEffect, type ChangeInput, lacksMajority, step } from './view-change-steps'
-import type { Handover } from './foreign-export'
-import type { Lives } from './member-liveness'
+import {
+  begin,
+  type ViewChangeState,
+  type ChangeEffect,
+  type ChangeInput,
+  lacksMajority,
+  step
+} from './view-change-steps'
+import type { ForeignExport } from './foreign-export'
+import type { MemberLiveness } from './member-liveness'
 import { anyAcceptorOf, tiedTo, type Ballot } from './acceptor-steps'
-import { learnNewest, type NewestDeps } from './view-discovery'
-import type { SilentPeers } from './suspects'
-import type { Sync } from './anti-entropy'
-import { coordinatorOf, isMember, type Member, nameOf, textOf, type View } from './view'
+import { discoverViews, type ViewDiscoveryDeps } from './view-discovery'
+import type { Suspects } from './suspects'
+import type { AntiEntropy } from './anti-entropy'
+import { coordinatorOf, isMember, type ViewMember, nameOf, textOf, type View } from './view'
 
 /** A member that did not answer is asked again after this, ms. */
 const RETRY_MS = 40
@@ -24,23 +31,23 @@ const AROUND_MS = 300
 /** Rounds remembered, of views whose ballots were outbid. */
 const MAX_ROUNDS = 64
 
-export interface ChangerDeps extends NewestDeps {
-  readonly sync: Sync
-  readonly lives: Lives
-  readonly silent: SilentPeers
-  readonly handover: Handover
+export interface ViewChangeDeps extends ViewDiscoveryDeps {
+  readonly sync: AntiEntropy
+  readonly liveness: MemberLiveness
+  readonly silent: Suspects
+  readonly handover: ForeignExport
   readonly clock: Clock
 }
 
-export class Changer {
-  readonly #deps: ChangerDeps
+export class ViewChange {
+  readonly #deps: ViewChangeDeps
   readonly #running = new Map<string, Run>()
   readonly #rounds = new Map<string, number>()
   /** Views whose last change came to nothing, for too few members answered. */
   readonly #stuck = new Set<string>()
   #closed = false
 
-  constructor(deps: ChangerDeps) {
+  constructor(deps: ViewChangeDeps) {
     this.#deps = deps
   }
 
@@ -60,7 +67,7 @@ export class Changer {
     const { replica } = this.#deps
     const promised = anyAcceptorOf(replica.state, view)?.promised?.round ?? 0
     const round = Math.max(promised, this.#rounds.get(name) ?? 0) + 1
-    const run = new Run(this.#deps, view, { round, proposer: replica.party.id }, wanted)
+    const run = new Run(this.#deps, view, { round, proposer: replica.incarnation.id }, wanted)
     this.#running.set(name, run)
     try {
       const isDecided = await run.go()
@@ -80,8 +87,8 @@ export class Changer {
   }
 
   /** A member turned out to be dead. */
-  partyDied(): void {
-    for (const run of this.#running.values()) run.lookAtDead()
+  onMemberDied(): void {
+    for (const run of this.#running.values()) run.checkDeadMembers()
   }
 
   close(): void {
@@ -91,12 +98,12 @@ export class Changer {
 }
 
 class Run {
-  readonly #deps: ChangerDeps
+  readonly #deps: ViewChangeDeps
   readonly #view: View
   readonly #ballot: Ballot
   /** Each of its answers counts as progress. */
-  readonly #sync: Sync
-  #state: Change
+  readonly #sync: AntiEntropy
+  #state: ViewChangeState
   #over: (decided: boolean) => void = () => {}
   readonly #end: Promise<boolean>
   #cancelPatience: () => void = () => {}
@@ -109,12 +116,12 @@ class Run {
   /** It was given up while members still had to answer. */
   isUnanswered = false
 
-  constructor(deps: ChangerDeps, view: View, ballot: Ballot, wanted: readonly View[]) {
+  constructor(deps: ViewChangeDeps, view: View, ballot: Ballot, wanted: readonly View[]) {
     this.#deps = deps
     this.#view = view
     this.#ballot = ballot
     this.#sync = deps.sync.watched(() => this.#keepPatience())
-    this.#state = begin(view, deps.replica.party, ballot, wanted, Math.floor(deps.clock.wall()))
+    this.#state = begin(view, deps.replica.incarnation, ballot, wanted, Math.floor(deps.clock.wall()))
     this.#end = new Promise((resolve) => {
       this.#over = resolve
     })
@@ -125,46 +132,46 @@ class Run {
     const acceptor = anyAcceptorOf(replica.state, this.#view)
     if (acceptor !== undefined && tiedTo(acceptor) !== undefined) {
       // The merge may have happened without this node's knowing.
-      await this.#learnNewest()
+      await this.#discoverViews()
       return false
     }
     this.#keepPatience()
     const own = replica.prepare({ view: this.#view, ballot: this.#ballot })
     if (!this.#take(own.answer)) return false
-    this.#apply({ type: 'promised', from: replica.party, accepted: own.accepted, ceilingMs: own.ceilingMs })
-    this.lookAtDead()
+    this.#apply({ type: 'promised', from: replica.incarnation, accepted: own.accepted, ceilingMs: own.ceilingMs })
+    this.checkDeadMembers()
     for (const one of this.#others) void this.#prepare(one)
     return this.#end
   }
 
-  get #others(): Member[] {
-    return this.#view.members.filter((one) => one.id !== this.#deps.replica.party.id)
+  get #others(): ViewMember[] {
+    return this.#view.members.filter((one) => one.id !== this.#deps.replica.incarnation.id)
   }
 
   stop(): void {
     this.#finish(false)
   }
 
-  lookAtDead(): void {
-    const dead = this.#others.filter((one) => this.#deps.lives.isDead(one))
+  checkDeadMembers(): void {
+    const dead = this.#others.filter((one) => this.#deps.liveness.isDead(one))
     // Those who are left decide without a majority then, and may have missed what the dead decided before.
     if (lacksMajority(this.#view, dead) && this.#around !== 'answered') return void this.#askAround()
-    for (const one of dead) this.#apply({ type: 'dead', party: one })
+    for (const one of dead) this.#apply({ type: 'dead', incarnation: one })
   }
 
   async #askAround(): Promise<void> {
     if (this.#around !== 'unasked') return
     this.#around = 'asked'
     this.#keepPatience()
-    await this.#learnNewest()
+    await this.#discoverViews()
     this.#around = 'answered'
     if (anyAcceptorOf(this.#deps.replica.state, this.#view) === undefined) this.#finish(false)
-    else this.lookAtDead()
+    else this.checkDeadMembers()
   }
 
-  #learnNewest(): Promise<unknown> {
+  #discoverViews(): Promise<unknown> {
     const { clock, peers } = this.#deps
-    return inTime(clock, learnNewest(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
+    return inTime(clock, discoverViews(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
   }
 
   #keepPatience(): void {
@@ -177,7 +184,7 @@ class Run {
   #giveUp(): void {
     this.isUnanswered = true
     // Too few answered. A member may wrongly count as dead, so the dead are probed again.
-    const { lives, silent } = this.#deps
+    const { liveness: lives, silent } = this.#deps
     void lives.areDead(this.#others)
     // Or a member has started again at another address, too far from here for its neighbours to tell.
     for (const one of this.#others) if (!lives.isDead(one)) silent.findElsewhere(one.id).catch(() => {})
@@ -224,9 +231,9 @@ class Run {
     return false
   }
 
-  async #prepare(member: Member): Promise<void> {
+  async #prepare(member: ViewMember): Promise<void> {
     const { replica } = this.#deps
-    const request = { view: this.#view, from: replica.party, ballot: this.#ballot }
+    const request = { view: this.#view, from: replica.incarnation, ballot: this.#ballot }
     const reply = await this.#ask(member, 'prepare', request, () => this.#state.phase === 'preparing')
     if (reply === null || this.#isOver || !this.#take(reply.answer)) return
     const { accepted, ceilingMs } = reply
@@ -235,16 +242,16 @@ class Run {
 
   /** Asks until there is an answer, the member is proven dead, or nobody waits for it any more. */
   async #ask<M extends 'prepare' | 'accept'>(
-    member: Member,
+    member: ViewMember,
     method: M,
     request: RequestOf<M>,
     isWanted: () => boolean
   ): Promise<ResponseOf<M> | null> {
-    const { peers, lives } = this.#deps
+    const { peers, liveness: lives } = this.#deps
     while (isWanted() && !this.#isOver && !lives.isDead(member)) {
       try {
         const reply: ResponseOf<M> = await peers.call(member.id, method, request)
-        lives.heard(member, 'answer' in reply ? reply.answer.life : (reply as ViewAnswer).life)
+        lives.onReply(member, 'answer' in reply ? reply.answer.life : (reply as ViewAnswer).life)
         return reply
       } catch (cause) {
         const error = ChordError.from(cause)
@@ -258,15 +265,15 @@ class Run {
   }
 
   async #collect(from: Id): Promise<void> {
-    const { peers, lives } = this.#deps
+    const { peers, liveness: lives } = this.#deps
     const member = this.#memberOf(from)
     // A pull that fails again and again makes no progress, whatever answers it gets.
     for (let sync = this.#sync; !this.#isOver && this.#state.phase === 'preparing'; sync = this.#deps.sync) {
       try {
         await sync.pull(from, this.#view)
         // If it restarted during the pull, the pull does not count.
-        lives.heard(member, (await peers.call(from, 'ping', {})).life)
-        if (lives.isDead(member)) return this.lookAtDead()
+        lives.onReply(member, (await peers.call(from, 'ping', {})).life)
+        if (lives.isDead(member)) return this.checkDeadMembers()
         return this.#apply({ type: 'collected', from: member })
       } catch (cause) {
         await peers.suspect(from, ChordError.from(cause))
@@ -277,8 +284,8 @@ class Run {
     }
   }
 
-  #memberOf(id: Id): Member {
-    return this.#view.members.find((one) => one.id === id) as Member
+  #memberOf(id: Id): ViewMember {
+    return this.#view.members.find((one) => one.id === id) as ViewMember
   }
 
   /** Who finishes another's merge has collected the second arc only. So it must bury nothing that it lacks. */
@@ -286,14 +293,14 @@ class Run {
     return this.#state.best === null || covered(view, [this.#view]) ? view : { ...view, forgottenMs: 0 }
   }
 
-  async #push(to: Member): Promise<void> {
-    const { peers, lives } = this.#deps
+  async #push(to: ViewMember): Promise<void> {
+    const { peers, liveness: lives } = this.#deps
     try {
       for (const view of this.#state.next) if (isMember(view, to)) await this.#sync.push(to.id, this.#asHeld(view))
       const { life } = await peers.call(to.id, 'ping', {})
-      lives.heard(to, life)
+      lives.onReply(to, life)
       // If it restarted during the push, the push does not count.
-      const hasAll = life === to.life && (!peers.isPlain(to.id) || (await this.#handOver(to)))
+      const hasAll = life === to.life && (!peers.isForeign(to.id) || (await this.#handOver(to)))
       return this.#apply({ type: hasAll ? 'pushed' : 'unreached', to })
     } catch (cause) {
       await peers.suspect(to.id, ChordError.from(cause))
@@ -302,7 +309,7 @@ class Run {
   }
 
   /** The answer of a plain node is the decision, so nobody else may have a say, and the change waits for it without end. */
-  async #handOver(to: Member): Promise<boolean> {
+  async #handOver(to: ViewMember): Promise<boolean> {
     const view = this.#state.next.find((one) => isMember(one, to))
     if (view === undefined || this.#others.length > 0) return false
     this.#cancelPatience()
@@ -312,9 +319,9 @@ class Run {
 
   #accept(next: readonly View[]): void {
     const { replica } = this.#deps
-    const request = { view: nameOf(this.#view), from: replica.party, ballot: this.#ballot, next }
+    const request = { view: nameOf(this.#view), from: replica.incarnation, ballot: this.#ballot, next }
     if (!this.#take(replica.accept(request))) return
-    this.#apply({ type: 'accepted', from: replica.party })
+    this.#apply({ type: 'accepted', from: replica.incarnation })
     for (const one of this.#others) {
       const isWanted = (): boolean => this.#state.phase === 'accepting'
       void this.#ask(one, 'accept', request, isWanted).then((answer) => {
@@ -331,10 +338,10 @@ class Run {
     const coordinators = new Set(next.map((view) => coordinatorOf(view).id))
     const members = [...this.#view.members, ...next.flatMap((view) => view.members)]
     const told = new Set([...members.map((one) => one.id), ...audience()])
-    told.delete(replica.party.id)
+    told.delete(replica.incarnation.id)
     for (const id of told) {
-      if (!coordinators.has(id)) peers.tell(id, 'install', { views: next })
-      else void peers.ask(id, 'install', { views: next }).catch(() => null)
+      if (!coordinators.has(id)) peers.send(id, 'install', { views: next })
+      else void peers.callUntilDead(id, 'install', { views: next }).catch(() => null)
     }
     this.#finish(true)
   }

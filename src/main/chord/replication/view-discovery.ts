@@ -5,7 +5,7 @@ import type { Peers } from '../peers'
 import { type LookupDeps, resolve } from '../routing/lookup'
 import type { Replica } from './replica'
 
-export interface NewestDeps {
+export interface ViewDiscoveryDeps {
   readonly replica: Replica
   readonly peers: Peers
   readonly lookup: LookupDeps
@@ -14,10 +14,10 @@ export interface NewestDeps {
 }
 
 /** Asks the neighbours, and whoever owns the arc by now. Who does not answer in time is not waited for; never rejects. */
-export async function learnNewest(deps: NewestDeps, { start, end }: Arc): Promise<void> {
+export async function discoverViews(deps: ViewDiscoveryDeps, { start, end }: Arc): Promise<void> {
   const { replica, peers, lookup, audience } = deps
   const ask = async (id: Id): Promise<void> => {
-    if (id === replica.party.id || peers.isDown(id)) return
+    if (id === replica.incarnation.id || peers.isDown(id)) return
     const { views } = await peers.call(id, 'viewsOf', { start, end })
     replica.install(views)
   }

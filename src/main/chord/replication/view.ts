@@ -4,10 +4,10 @@
  * members were taken for dead; `outranks` in acceptor-steps.ts then picks one.
  */
 import type { Arc } from '../arcs'
-import { type Party, sameParty } from '../incarnation'
+import { type Incarnation, sameIncarnation } from '../incarnation'
 
 /** A node in one of its lives, and where it is. A node that starts again is another member. */
-export interface Member extends Party {
+export interface ViewMember extends Incarnation {
   readonly address: string
 }
 
@@ -19,7 +19,7 @@ export interface ViewName extends Arc {
 /** Who holds the records of an arc from one decision to the next. Never changed in place. */
 export interface View extends ViewName {
   /** Nobody twice; the first one coordinates: it alone orders writes. */
-  readonly members: readonly Member[]
+  readonly members: readonly ViewMember[]
   /** Every version given in this view has a later wall time: whatever was written before is older. */
   readonly floorMs: number
   /** It began when so many members of the one before were dead that acknowledged writes may be missing. */
@@ -54,18 +54,18 @@ export function unknownPast(wallMs: number, knownCeilingMs = 0): Omit<View, keyo
 }
 
 /** The epoch of a view after a plain node's, which counts none. The clock lies above those that nobody here has heard of. */
-export function epochAfterPlain(wallMs: number, known: readonly ViewName[]): number {
+export function epochAfterForeign(wallMs: number, known: readonly ViewName[]): number {
   return Math.max(Math.floor(wallMs), ...known.map(({ epoch }) => epoch + 1))
 }
 
 /** The member that orders writes and answers. */
-export function coordinatorOf(view: View): Member {
-  return view.members[0] as Member
+export function coordinatorOf(view: View): ViewMember {
+  return view.members[0] as ViewMember
 }
 
 /** Whether the node, in this life, is one of the members. */
-export function isMember(view: View, party: Party): boolean {
-  return view.members.some((one) => sameParty(one, party))
+export function isMember(view: View, party: Incarnation): boolean {
+  return view.members.some((one) => sameIncarnation(one, party))
 }
 
 /** Whether two names mean one view. */

@@ -13,7 +13,7 @@ import type { Clock, Transport } from '../ports'
 import { type MemberInput, type MemberState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
 import { type Deferred, deferred, inTime, pause } from '../timers'
-import { Reunion } from './ring-merge'
+import { RingMerge } from './ring-merge'
 import type { Ring } from './ring'
 
 /** A join gives up after this, ms of real time. */
@@ -37,14 +37,14 @@ export class Membership {
   readonly #deps: MembershipDeps
   #state: MemberState = 'starting'
   #whenServing: Deferred<void> | null = null
-  readonly #reunion: Reunion
+  readonly #reunion: RingMerge
   #saysGoodbye = false
   /** The join, the leave or the round under way; they follow on each other. */
   #by: Activity | null = null
 
   constructor(deps: MembershipDeps) {
     this.#deps = deps
-    this.#reunion = new Reunion({ ...deps.lookup, transport: deps.transport })
+    this.#reunion = new RingMerge({ ...deps.lookup, transport: deps.transport })
   }
 
   get state(): MemberState {
@@ -110,9 +110,9 @@ export class Membership {
     if (answer === null) return false
     peers.learn(answer.node)
     return this.#within(() => {
-      const hasPlace = ring.takePlaceBehind(answer.node.id, answer)
+      const hasPlace = ring.joinAfter(answer.node.id, answer)
       // The member has a new neighbour, or still believes in an earlier life of this node: have it look.
-      peers.tell(answer.node.id, 'nudge', {})
+      peers.send(answer.node.id, 'nudge', {})
       return hasPlace
     })
   }
@@ -134,7 +134,7 @@ export class Membership {
   }
 
   #ask(id: Id): Promise<Neighbours | null> {
-    return this.#within(() => this.#deps.peers.ask(id, 'neighbours', {}))
+    return this.#within(() => this.#deps.peers.callUntilDead(id, 'neighbours', {}))
   }
 
   #begin(): void {
@@ -215,13 +215,13 @@ export class Membership {
   }
 
   /** A node leaves: for the ring it is dead from now on. */
-  heardFarewell({ node, predecessor, successors }: RequestOf<'leaving'>): void {
+  onFarewell({ node, predecessor, successors }: RequestOf<'leaving'>): void {
     const { peers, ring, self, wake } = this.#deps
     const others = [predecessor, ...successors].filter(({ id, address }) => id !== self.id && address !== '')
     peers.learn(...others)
     // The leaver may be the only one of its ring who knows this node.
     if (ring.isAlone) this.#reunion.leftOut(others.filter(({ id }) => id !== node.id))
-    peers.heardGoodbye(node.id)
+    peers.onGoodbye(node.id)
     ring.dropLeaver(node.id)
     wake()
   }

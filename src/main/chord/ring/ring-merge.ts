@@ -19,7 +19,7 @@ const BATCH = 4
 /** Those who refused are asked in every so many visits: nearly all of them are dead. */
 const SELDOM = 16
 
-export class Reunion {
+export class RingMerge {
   readonly #deps: LookupDeps & { readonly transport: Transport }
   /** Those this node pointed to when all was well. */
   #known: NodeRef[] = []
@@ -139,7 +139,7 @@ export class Reunion {
     // Not before: the port of a node that stands still takes connections, and it may know views that nobody else knows.
     this.#forget(ref.id)
     if (!isThere) return false
-    peers.heardFrom(ref)
+    peers.markAlive(ref)
     const within = <T>(work: () => T): T => peers.tracing.within(by, work)
     // A round waits for this: no longer than for a lookup.
     const owner = await resolve(this.#deps, ref.id, undefined, peers.timeoutMs).catch(() => null)
@@ -168,7 +168,7 @@ export class Reunion {
     const within = <T>(work: () => T): T => peers.tracing.within(by, work)
     const { owner, from } = await find(this.#deps, self.id, [], ref, peers.timeoutMs)
     if (owner.id !== self.id) return within(() => ring.joinRingOf(owner))
-    const before = await within(() => peers.ask(from, 'neighbours', {}))
+    const before = await within(() => peers.callUntilDead(from, 'neighbours', {}))
     const successors = before?.successors ?? []
     const next = successors[successors.findIndex((one) => one.id === self.id) + 1]
     return next === undefined || next.address === '' || next.id === self.id

@@ -111,7 +111,7 @@ export class Ring {
   }
 
   /** Takes the place right behind `member`, by that one's answer; false when it is the wrong place by now. */
-  takePlaceBehind(member: Id, answer: Neighbours): boolean {
+  joinAfter(member: Id, answer: Neighbours): boolean {
     const joined = steps.join(this.#options.self.id, member, this.#believed(answer), this.#options.successors)
     if (joined === null) return false
     this.#heardCopies(answer, true)
@@ -150,7 +150,7 @@ export class Ring {
    * goodbye meanwhile: `id` would take it back, and give it a range that goes with it.
    */
   async #offerTo(id: Id): Promise<void> {
-    if (this.#member) await this.#within(() => this.#peers.ask(id, 'notify', this.introduction))
+    if (this.#member) await this.#within(() => this.#peers.callUntilDead(id, 'notify', this.introduction))
   }
 
   /** Whether `id` just said that this node, in its present life, is its predecessor: then a notify would change nothing. */
@@ -195,7 +195,7 @@ export class Ring {
     if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'down'
     const answer = this.#takeAnnounced(id) ?? (await this.#ask(id))
     if (answer === null) return 'down'
-    this.#peers.heardLife(answer.node.id, answer.life)
+    this.#peers.onIncarnation(answer.node.id, answer.life)
     this.#heardCopies(answer)
     this.#used = answer
     this.#knownPredecessorOf = { id, predecessor: answer.predecessor }
@@ -238,7 +238,7 @@ export class Ring {
 
   #believed(answer: Neighbours): { pred: Id; succ: Id[] } {
     this.#peers.learnFromRing(answer.predecessor, ...answer.successors)
-    this.#peers.heardFrom(answer.node)
+    this.#peers.markAlive(answer.node)
     return { pred: answer.predecessor.id, succ: answer.successors.map((ref) => ref.id) }
   }
 
@@ -266,7 +266,7 @@ export class Ring {
   async joinRingOf(owner: NodeRef): Promise<boolean> {
     const before = this.#state.succ
     this.#by = this.#peers.tracing.current ?? this.#by
-    this.#peers.heardFrom(owner)
+    this.#peers.markAlive(owner)
     await this.#stabilizeOnPredecessor(owner.id)
     await this.#offerTo(owner.id)
     return !steps.sameList(before, this.#state.succ)
@@ -279,20 +279,20 @@ export class Ring {
 
   /** rectify, on notify from `candidate`. */
   async rectify(candidate: NodeRef): Promise<void> {
-    this.#peers.heardFrom(candidate)
+    this.#peers.markAlive(candidate)
     const asked = this.#state.pred
     const { tracing } = this.#peers
     const by = tracing.current
     // Not a ping: a predecessor that has come back, but not yet to its place, is dead to the ring.
     const alive =
       !steps.rectifyNeedsPing(this.#state, candidate.id) ||
-      (asked !== this.#options.self.id && (await this.#peers.ask(asked, 'neighbours', {})) !== null)
+      (asked !== this.#options.self.id && (await this.#peers.callUntilDead(asked, 'neighbours', {})) !== null)
     if (this.#state.pred !== asked) return
     tracing.within(by, () => this.#set(steps.rectify(this.#state, candidate.id, alive), 'notify'))
   }
 
   #ask(id: Id): Promise<Neighbours | null> {
-    return this.#within(() => this.#peers.ask(id, 'neighbours', {}))
+    return this.#within(() => this.#peers.callUntilDead(id, 'neighbours', {}))
   }
 
   #within<T>(work: () => T): T {

@@ -4,7 +4,7 @@ import { clockwiseFrom, type Id, idSpace, inArc, toId } from '../../../shared/id
 import { MemoryRing } from '../test/memory-ring'
 import type { ChordNode } from '../node'
 import { foldFingers, sameFingers } from '../routing/fingers'
-import { Founding } from './static-bootstrap'
+import { StaticBootstrap } from './static-bootstrap'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -12,16 +12,16 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 function founders(ring: MemoryRing, count: number): ChordNode[] {
   const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
   const { space, successors, replicas } = ring
-  const founding = new Founding(
+  const founding = new StaticBootstrap(
     nodes.map(({ self, life }) => ({ ...self, life })),
     { space, successors, replicas }
   )
-  for (const node of nodes) node.placeAsFounder(founding.placeOf(node.self.id))
+  for (const node of nodes) node.placeAsFounder(founding.pointersOf(node.self.id))
   return nodes
 }
 
 const verifyAll = (ring: MemoryRing, nodes: readonly ChordNode[]): Promise<unknown> =>
-  ring.finish(Promise.all(nodes.map((node) => node.finishFounding())))
+  ring.finish(Promise.all(nodes.map((node) => node.finishBootstrap())))
 
 describe('the place of a founder', () => {
   const space = idSpace(6)
@@ -32,10 +32,10 @@ describe('the place of a founder', () => {
       fc.property(ids, fc.integer({ min: 1, max: 4 }), (places, replicas) => {
         const all = places.map((place) => toId(space, BigInt(place)))
         const members = all.map((id) => ({ id, life: `life of ${id}`, address: `host:${id}` }))
-        const founding = new Founding(members, { space, successors: 3, replicas })
+        const founding = new StaticBootstrap(members, { space, successors: 3, replicas })
         for (const id of all) {
           const others = [...all].sort(clockwiseFrom(id)).slice(1)
-          const { predecessor, successors, others: fingers, servedFrom, views = [] } = founding.placeOf(id)
+          const { predecessor, successors, others: fingers, servedFrom, views = [] } = founding.pointersOf(id)
           expect([predecessor.id, servedFrom]).toEqual([others.at(-1), others.at(-1)])
           expect(successors.map((one) => one.id)).toEqual(others.slice(0, 3))
           const known = [...fingers, ...successors].map((one) => one.id)

@@ -7,7 +7,7 @@ import { addToId, type Id, type IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { machineOf } from '../incarnation'
 import { apart } from '../replication/plan-steps'
-import { type Member, NO_PAST, type View } from '../replication/view'
+import { type ViewMember, NO_PAST, type View } from '../replication/view'
 import { topExponent } from '../routing/fingers'
 
 /** So many nodes behind the members of a view know of it, as in a ring that grew by joins. */
@@ -26,7 +26,7 @@ export interface Placed {
 }
 
 /** What the founders of one ring have in common. */
-export interface FoundingRules {
+export interface BootstrapRules {
   readonly space: IdSpace
   /** r, the length of successor lists. */
   readonly successors: number
@@ -34,22 +34,22 @@ export interface FoundingRules {
   readonly replicas: number
 }
 
-export class Founding {
-  readonly #rules: FoundingRules
+export class StaticBootstrap {
+  readonly #rules: BootstrapRules
   /** In the order of their ids. */
-  readonly #founders: readonly Member[]
+  readonly #founders: readonly ViewMember[]
   readonly #places: ReadonlyMap<Id, number>
   readonly #views: (View | undefined)[] = []
 
   /** `founders` are at least two nodes in their present lives, each with an id of its own. */
-  constructor(founders: readonly Member[], rules: FoundingRules) {
+  constructor(founders: readonly ViewMember[], rules: BootstrapRules) {
     this.#rules = rules
     this.#founders = [...founders].sort((a, b) => (a.id < b.id ? -1 : 1))
     this.#places = new Map(this.#founders.map(({ id }, place) => [id, place]))
   }
 
   /** What the founder of this id begins with. */
-  placeOf(id: Id): Placed {
+  pointersOf(id: Id): Placed {
     const place = this.#places.get(id) as number
     const predecessor = this.#at(place - 1)
     const { successors } = this.#rules
@@ -63,14 +63,14 @@ export class Founding {
     }
   }
 
-  #at(place: number): Member {
+  #at(place: number): ViewMember {
     const { length } = this.#founders
-    return this.#founders[(place + length) % length] as Member
+    return this.#founders[(place + length) % length] as ViewMember
   }
 
-  #fingersOf(self: Id): Member[] {
+  #fingersOf(self: Id): ViewMember[] {
     const { space } = this.#rules
-    const fingers: Member[] = []
+    const fingers: ViewMember[] = []
     for (let exponent = 0; exponent < space.bits;) {
       const finger = this.#ownerOf(addToId(space, self, 1n << BigInt(exponent)))
       if (finger.id === self) break
@@ -81,11 +81,11 @@ export class Founding {
   }
 
   /** The first founder at or after an id. */
-  #ownerOf(id: Id): Member {
+  #ownerOf(id: Id): ViewMember {
     let [low, high] = [0, this.#founders.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.#founders[middle] as Member).id < id) low = middle + 1
+      if ((this.#founders[middle] as ViewMember).id < id) low = middle + 1
       else high = middle
     }
     return this.#at(low)

@@ -14,7 +14,7 @@ const MOST_HOLDERS = 8
 /** Others' lists reach less far than this node's: so many exponents below the first one beyond it are told too. */
 const MARGIN = 2
 
-export interface FingerNewsDeps {
+export interface FingerInvalidationDeps {
   readonly space: IdSpace
   readonly self: Id
   readonly tracing?: Tracing
@@ -25,12 +25,12 @@ export interface FingerNewsDeps {
   nudge(peer: Id): void
 }
 
-export class FingerNews {
-  readonly #deps: FingerNewsDeps
+export class FingerInvalidation {
+  readonly #deps: FingerInvalidationDeps
   /** The furthest of the dead since `spread` was called last; null when nobody died. */
   #gone: Id | null = null
 
-  constructor(deps: FingerNewsDeps) {
+  constructor(deps: FingerInvalidationDeps) {
     this.#deps = deps
   }
 

@@ -136,7 +136,7 @@ export class FingerTable {
   /** Starts from a neighbour's table (§4.4): its fingers begin a node's width from ours. */
   async copy(neighbour: Id): Promise<void> {
     this.#by = this.#peers.tracing.current
-    const answer = await this.#peers.ask(neighbour, 'fingers', {})
+    const answer = await this.#peers.callUntilDead(neighbour, 'fingers', {})
     if (answer === null) return
     const nodes = answer.nodes.filter(({ address }) => address !== '')
     this.#peers.learn(...nodes)
@@ -150,7 +150,7 @@ export class FingerTable {
     const start = fingerStart(this.#space, this.#self, exponent)
     const { node } = this.#spanAt(exponent)
     if (node !== this.#self && this.#isNear(node, start)) {
-      const answer = await this.#within(() => this.#peers.ask(node, 'neighbours', {}))
+      const answer = await this.#within(() => this.#peers.callUntilDead(node, 'neighbours', {}))
       if (answer === null) this.#within(() => this.drop(node))
       else if (inArc(answer.predecessor.id, start, node)) return true
     }

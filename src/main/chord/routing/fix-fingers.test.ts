@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { FingerUpkeep } from './fix-fingers'
+import { FixFingers } from './fix-fingers'
 
 /** A table of four far fingers that notes what it is asked for, and is right or wrong as `right` says. */
 function upkeep(right: () => boolean = () => true) {
@@ -17,14 +17,14 @@ function upkeep(right: () => boolean = () => true) {
     fixAll: answer('all'),
     fixNext: answer('next')
   }
-  const care = new FingerUpkeep(
+  const care = new FixFingers(
     table,
     () => 'n8',
     (cause) => failures.push(cause)
   )
   const look = async (pace: 'thorough' | 'calm', busy = false): Promise<string[]> => {
     asked.length = 0
-    care.look(pace, busy)
+    care.check(pace, busy)
     await care.whenDone()
     return [...asked]
   }
@@ -61,7 +61,7 @@ describe('when fingers are looked after', () => {
     care.unsettle()
     expect(await look('thorough')).toEqual(['all'])
     const open = hold()
-    care.look('thorough', false)
+    care.check('thorough', false)
     care.unsettle()
     open()
     await care.whenDone()
@@ -101,8 +101,8 @@ describe('when fingers are looked after', () => {
       return true
     })
     const open = hold()
-    care.look('thorough', false)
-    care.look('thorough', false)
+    care.check('thorough', false)
+    care.check('thorough', false)
     await Promise.resolve()
     open()
     await care.whenDone()

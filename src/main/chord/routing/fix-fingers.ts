@@ -13,7 +13,7 @@ const MAX_POSTPONED = 4
 
 type Fingers = Pick<FingerTable, 'farCount' | 'copy' | 'fixAll' | 'fixNext'>
 
-export class FingerUpkeep {
+export class FixFingers {
   readonly #fingers: Fingers
   /** Whose table to begin with; null while there is nobody else. */
   readonly #neighbour: () => Id | null
@@ -46,7 +46,7 @@ export class FingerUpkeep {
   }
 
   /** A round found nothing new. `busy`: it took long, for the ring is at work on what matters more. */
-  look(pace: Pace, busy: boolean): void {
+  check(pace: Pace, busy: boolean): void {
     if (this.#running !== null || !this.#isDue(pace, busy)) return
     this.#postponed = 0
     const work = this.#checks > 0 ? this.#fixAll() : this.#fixNext()

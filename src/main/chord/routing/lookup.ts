@@ -142,7 +142,7 @@ export async function find(
     for (;;) {
       const candidate = search.nextCandidate()
       if (candidate === null) throw new ChordError('unavailable', `no node left to ask for: ${shortId(target)}`)
-      const found = await search.ask(candidate, leftMs())
+      const found = await search.query(candidate, leftMs())
       if (found !== null && (!confirm || (await search.reaches(found, leftMs())))) return found
     }
   } catch (cause) {
@@ -192,7 +192,7 @@ class Search {
     }
   }
 
-  async ask(candidate: Candidate, leftMs: number): Promise<Found | null> {
+  async query(candidate: Candidate, leftMs: number): Promise<Found | null> {
     const { peers, self } = this.#deps
     if (candidate.id === self.id) return this.#take(candidate, this.#ownReply())
     const request = { id: this.#target, avoid: this.#avoid, near: this.#near }

@@ -58,7 +58,7 @@ export interface OwnerRequest {
  * Asks one node to do the work; `self` is asked without a message. `ageMs` is how long ago the first one was asked that may
  * have done it without our knowing, 0 while there is none.
  */
-export type AskOwner = (owner: Id, timeoutMs: number, ageMs: number) => Promise<DataReply> | DataReply
+export type CallOwner = (owner: Id, timeoutMs: number, ageMs: number) => Promise<DataReply> | DataReply
 
 /** The owner of `target`; with `confirm` it is contacted too. */
 export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean): Promise<RequestOutcome> {
@@ -73,14 +73,14 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
  * Runs `ask` at the owner of the key. Throws ChordError: `unavailable` when the only copy may be out of reach, or no owner
  * could say that it serves; `timeout` when no owner answered in time, or a write is in doubt.
  */
-export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: AskOwner): Promise<RequestOutcome> {
+export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: CallOwner): Promise<RequestOutcome> {
   const { clock } = deps
   const { target, mayAnswerHere = false } = request
   const attempts = new Attempts(deps, request, ask)
   try {
     for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)) {
       const known = mayAnswerHere ? here(deps) : guess(deps, target, attempts.avoid())
-      const outcome = await attempts.orLateAnswer(known === null ? attempts.findAndAsk() : attempts.ask(known))
+      const outcome = await attempts.orLateAnswer(known === null ? attempts.findAndCall() : attempts.callOwner(known))
       if (outcome !== null) return outcome
       if (clock.now() + retryMs >= attempts.deadlineMs) throw attempts.gaveUp()
       await pause(clock, retryMs)
@@ -128,7 +128,7 @@ function excerpt(key: string): string {
 class Attempts {
   readonly #deps: LookupDeps
   readonly #request: OwnerRequest
-  readonly #ask: AskOwner
+  readonly #ask: CallOwner
   readonly #startedMs: number
   /** What the calls of this request belong to. */
   readonly #by: Activity | null
@@ -144,7 +144,7 @@ class Attempts {
   #hops = 0
   #timeouts = 0
 
-  constructor(deps: LookupDeps, request: OwnerRequest, ask: AskOwner) {
+  constructor(deps: LookupDeps, request: OwnerRequest, ask: CallOwner) {
     this.#deps = deps
     this.#request = request
     this.#ask = ask
@@ -171,7 +171,7 @@ class Attempts {
   }
 
   /** Looks the owner up, and asks it. Null when the ring gave no answer. */
-  async findAndAsk(): Promise<RequestOutcome | null> {
+  async findAndCall(): Promise<RequestOutcome | null> {
     const { clock, peers } = this.#deps
     const leftMs = this.deadlineMs - clock.now()
     let found: Found
@@ -187,7 +187,7 @@ class Attempts {
     this.path.push(...found.path)
     this.#hops += found.hops
     this.#timeouts += found.timeouts
-    return this.ask(found)
+    return this.callOwner(found)
   }
 
   /** Why it ends: what the last owner that answered said, or that none did. */
@@ -208,7 +208,7 @@ class Attempts {
   }
 
   /** Asks the owner, and whoever it sends us to. Null when none of them did it. */
-  async ask(found: Found): Promise<RequestOutcome | null> {
+  async callOwner(found: Found): Promise<RequestOutcome | null> {
     const { self, clock, peers } = this.#deps
     let from = found.from
     let owner = found.owner.id

@@ -1,13 +1,13 @@
 /** Small texts by name that outlive a node's process. */
-import type { Cells } from '../ports'
+import type { DurableState } from '../ports'
 
 /** In memory, and wherever `keep` puts them as well. */
-export class CellTable implements Cells {
+export class MemoryDurableState implements DurableState {
   readonly disk: string
   readonly #texts: Map<string, string>
-  readonly #keep: Cells['write']
+  readonly #keep: DurableState['write']
 
-  constructor(disk: string, texts: ReadonlyMap<string, string> = new Map(), keep: Cells['write'] = () => null) {
+  constructor(disk: string, texts: ReadonlyMap<string, string> = new Map(), keep: DurableState['write'] = () => null) {
     this.disk = disk
     this.#texts = new Map(texts)
     this.#keep = keep

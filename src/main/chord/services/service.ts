@@ -5,14 +5,14 @@
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Facts } from '../../../shared/services'
-import type { SteeredClock } from '../disciplined-clock'
+import type { DisciplinedClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 
 /** Request and response of each method. */
 export type MethodTable<M> = { [K in keyof M]: { request: object; response: object } }
 
 /** What outlives a crash, as JSON. `disk` names where it lies: with an empty one a node is somebody else to its service. */
-export interface Cell<S> {
+export interface DurableSlot<S> {
   readonly disk: string
   read(): S | null
   /** To be awaited before any answer that rests on it; null when it is kept already. */
@@ -20,15 +20,15 @@ export interface Cell<S> {
 }
 
 /** What the node gives to a service. Its calls pass faults, messages in hand, record and traces, as all others do. */
-export interface Seat<M extends MethodTable<M>, S> {
+export interface ServiceContext<M extends MethodTable<M>, S> {
   readonly self: NodeRef
-  readonly clock: SteeredClock
+  readonly clock: DisciplinedClock
   readonly random: Random
   /** Where ids are. */
   readonly space: IdSpace
   /** The id of a key. */
   hash(text: string): Id
-  readonly cell: Cell<S>
+  readonly durable: DurableSlot<S>
   /** Whom the node knows and believes to live: neighbours and fingers. */
   peers(): readonly NodeRef[]
   /** Rejects with ChordError. */
@@ -41,7 +41,7 @@ export interface Seat<M extends MethodTable<M>, S> {
   /** Lets what comes after an answer belong to what the node is about now: `const goOn = keep()`, later `goOn(() => …)`. */
   keep(): <T>(work: () => T) => T
   /** Something happened that belongs into the log; the view is another one too. */
-  tell(what: string, facts: Facts): void
+  emit(what: string, facts: Facts): void
   /** The view is another one. */
   changed(): void
 }
@@ -60,15 +60,15 @@ export interface Service<M extends MethodTable<M>, V, O, A> {
 }
 
 /** What an observer of all nodes sees: names of predicates that are broken, with the nodes that break them. */
-export interface Watch<V> {
+export interface InvariantChecker<V> {
   /** A node told this. */
-  heard(node: Id, what: string, facts: Facts): readonly BrokenPredicate[]
+  onEvent(node: Id, what: string, facts: Facts): readonly BrokenPredicate[]
   /** All nodes that run the service look like this. */
-  look(views: ReadonlyMap<Id, V>, truth: Truth): readonly BrokenPredicate[]
+  check(views: ReadonlyMap<Id, V>, truth: GroundTruth): readonly BrokenPredicate[]
 }
 
 /** What an observer knows and no node does. */
-export interface Truth {
+export interface GroundTruth {
   live(): readonly Id[]
   /** How far the clock of a node would be ahead without corrections, ms. */
   clockErrorMs(node: Id): number

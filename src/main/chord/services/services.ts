@@ -12,18 +12,18 @@ import type { NodeEvent } from '../../../shared/events'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
 import type { Peers } from '../peers'
-import type { Cells, Random } from '../ports'
-import type { SteeredClock } from '../disciplined-clock'
-import { type AnySeat, type AnyService, MAKE } from './registry'
+import type { DurableState, Random } from '../ports'
+import type { DisciplinedClock } from '../disciplined-clock'
+import { type AnyServiceContext, type AnyService, MAKE } from './registry'
 import { SERVICE_OF, type ServiceMethod } from './methods'
 
 export interface ServicesDeps {
   readonly self: NodeRef
-  readonly clock: SteeredClock
+  readonly clock: DisciplinedClock
   readonly random: Random
   readonly space: IdSpace
   hash(text: string): Id
-  readonly cells: Cells
+  readonly durableState: DurableState
   readonly peers: Peers
   emit(event: NodeEvent): void
   /** What the services show is not what it was. */
@@ -41,7 +41,7 @@ export class Services {
 
   /** Goes on with what a crash cut short. */
   resume(): void {
-    for (const name of SERVICES) if (this.#deps.cells.read(name) !== null) this.#of(name)
+    for (const name of SERVICES) if (this.#deps.durableState.read(name) !== null) this.#of(name)
   }
 
   /** What a peer is told. */
@@ -84,8 +84,8 @@ export class Services {
     return service
   }
 
-  #seat(service: ServiceName): AnySeat {
-    const { self, clock, random, space, hash, cells, peers, emit, changed } = this.#deps
+  #seat(service: ServiceName): AnyServiceContext {
+    const { self, clock, random, space, hash, durableState: cells, peers, emit, changed } = this.#deps
     /** What a service remembers of a node outlives its address; the ring knows where its nodes are. */
     const placed = (to: NodeRef): NodeRef => (peers.isKnown(to.id) ? peers.ref(to.id) : to)
     return {
@@ -94,7 +94,7 @@ export class Services {
       random,
       space,
       hash,
-      cell: {
+      durable: {
         disk: cells.disk,
         read: () => JSON.parse(cells.read(service) ?? 'null') as never,
         write: (state) => cells.write(service, JSON.stringify(state))
@@ -113,7 +113,7 @@ export class Services {
         const by = peers.tracing.current
         return (work) => peers.tracing.within(by, work)
       },
-      tell: (what, facts) => emit({ type: 'service', node: self.id, service, what, facts }),
+      emit: (what, facts) => emit({ type: 'service', node: self.id, service, what, facts }),
       changed
     }
   }

@@ -9,8 +9,8 @@ import { ChordNode } from '../node'
 import type { Store } from '../ports'
 import { sameList } from '../ring/steps'
 import { MemoryStore } from '../../store/memory-store'
-import type { Cells } from '../ports'
-import { CellTable } from '../services/durable-state'
+import type { DurableState } from '../ports'
+import { MemoryDurableState } from '../services/durable-state'
 import { NodeClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryNetwork } from '../../sim/memory-network'
@@ -40,7 +40,7 @@ export class MemoryRing {
   /** Faults of clocks; the network has its own. */
   readonly faults = new FaultTable(this.clock)
   /** What services keep at each id, through all of its lives. */
-  readonly cells = new Map<Id, Cells>()
+  readonly durableState = new Map<Id, DurableState>()
   /** How often a node was made at each id. */
   readonly #lives = new Map<Id, number>()
   readonly space: IdSpace
@@ -85,7 +85,7 @@ export class MemoryRing {
       {
         transport: this.network.transport(self),
         clock: new NodeClock(this.clock, this.faults, id),
-        cells: this.#cellsOf(id),
+        durableState: this.#cellsOf(id),
         random: seeded(life === 0 ? id : `${id} ${life}`),
         store,
         hash: (text) => this.hash(text),
@@ -98,9 +98,9 @@ export class MemoryRing {
     return node
   }
 
-  #cellsOf(id: Id): Cells {
-    const cells = this.cells.get(id) ?? new CellTable(id)
-    this.cells.set(id, cells)
+  #cellsOf(id: Id): DurableState {
+    const cells = this.durableState.get(id) ?? new MemoryDurableState(id)
+    this.durableState.set(id, cells)
     return cells
   }
 

@@ -202,11 +202,11 @@ export class NodeProcess {
   }
 
   async #leave({ abandonKeys }: HostRequest<'leave'>): Promise<HostResponse<'leave'>> {
-    const { handedOver, stays, reason, keysAtStake } = await this.#running.node.leave(LEAVE_BOUND_MS, { abandonKeys })
+    const { handedOver, stays, reason, keysAtRisk } = await this.#running.node.leave(LEAVE_BOUND_MS, { abandonKeys })
     const [node] = this.#host.whole().nodes
     if (node === undefined) throw new ChordError('internal', 'node is not on its own list')
     if (stays) {
-      const unfinished = { reason: reason ?? 'nobody took its range', keys: keysAtStake }
+      const unfinished = { reason: reason ?? 'nobody took its range', keys: keysAtRisk }
       return { node, keysHandedOver: handedOver, unfinished }
     }
     this.#handedOver = handedOver

@@ -1,6 +1,6 @@
 /** How nodes come to a pool of hosts: each thread has its share of them, and one ring is made of all. */
 import type { Id } from '../../../shared/ids'
-import type { Member as Founder } from '../../chord/replication/view'
+import type { ViewMember as Founder } from '../../chord/replication/view'
 import { LabFailure } from '../failure'
 import type { FolderTrouble, FoundingStep, Handlers, HostRequest } from '../protocol'
 import { isFoundedTogether } from '../startup'

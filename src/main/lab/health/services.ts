@@ -5,7 +5,7 @@ import type { FaultView } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeState } from '../../../shared/model'
 import { type ServiceFlaw, type ServiceName, SERVICES, type ServicesView } from '../../../shared/services'
-import type { BrokenPredicate, Truth, Watch } from '../../chord/services/service'
+import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../../chord/services/service'
 import { WATCHES } from '../../chord/services/registry'
 
 /** What may heal has so long for it, ms. */
@@ -19,7 +19,7 @@ interface Seen {
 }
 
 export class ServiceHealth {
-  readonly #watches = new Map<ServiceName, Watch<object>>()
+  readonly #watches = new Map<ServiceName, InvariantChecker<object>>()
   #flaws: readonly ServiceFlaw[] = []
   /** What nodes told that no look would find again: it stays broken. */
   readonly #told: ServiceFlaw[] = []
@@ -28,7 +28,7 @@ export class ServiceHealth {
     for (const event of events) {
       if (event.type !== 'service') continue
       const { service, node, what, facts, atMs } = event
-      for (const { predicate, nodes } of this.#watch(service).heard(node, what, facts))
+      for (const { predicate, nodes } of this.#watch(service).onEvent(node, what, facts))
         this.#told.push({ service, predicate, level: 'broken', nodes: [...nodes], sinceMs: atMs })
     }
   }
@@ -36,7 +36,7 @@ export class ServiceHealth {
   look(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceFlaw[] {
     if (!all.some(({ services }) => services !== undefined)) return this.#told
     const live = all.filter(({ state }) => LIVE_STATES.includes(state))
-    const truth: Truth = {
+    const truth: GroundTruth = {
       live: () => live.map(({ id }) => id),
       clockErrorMs: (node) => faultyMs(node, faults, atMs)
     }
@@ -48,7 +48,7 @@ export class ServiceHealth {
       }
       if (views.size === 0) return []
       return this.#watch(service)
-        .look(views, truth)
+        .check(views, truth)
         .map((broken) => this.#flawOf(service, broken, atMs))
     })
     this.#flaws = found
@@ -61,10 +61,10 @@ export class ServiceHealth {
     return { service, predicate, level, nodes: [...nodes], sinceMs }
   }
 
-  #watch(service: ServiceName): Watch<object> {
+  #watch(service: ServiceName): InvariantChecker<object> {
     let watch = this.#watches.get(service)
     if (watch === undefined) {
-      watch = WATCHES[service]() as unknown as Watch<object>
+      watch = WATCHES[service]() as unknown as InvariantChecker<object>
       this.#watches.set(service, watch)
     }
     return watch

@@ -4,7 +4,7 @@
  * stands for election, and everybody listens: what pre-votes and leases keep from happening may happen here.
  */
 import { answerVote, countVote, stand, voteRequest } from '../../chord/services/raft/election-steps'
-import { type Member, membersOf } from '../../chord/services/raft/log'
+import { type RaftMember, membersOf } from '../../chord/services/raft/log'
 import {
   answerAppend,
   answerSnapshot,
@@ -16,7 +16,7 @@ import {
   propose
 } from '../../chord/services/raft/log-steps'
 import { EMPTY_LOG } from '../../chord/services/raft/log'
-import { type Kept, type Raft, restart } from '../../chord/services/raft/state'
+import { type PersistentState, type Raft, restart } from '../../chord/services/raft/state'
 import { brokenBy, remember } from '../../chord/services/raft/invariants'
 import type { Move as MoveOf } from '../explore'
 import { Names } from '../names'
@@ -31,7 +31,7 @@ export interface GroupRules {
   readonly countAppend: typeof countAppend
   readonly change: typeof change
   /** What is on the disk when an answer leaves. */
-  keep(before: Kept, raft: Raft): Kept
+  keep(before: PersistentState, raft: Raft): PersistentState
 }
 
 export const RULES: GroupRules = {
@@ -210,7 +210,7 @@ export class Moves {
 /** Without what only guards against needless elections. */
 function plain(raft: Raft): Raft {
   const granted = raft.role === 'leader' ? [] : [...raft.granted].sort()
-  const others = raft.others.map((one) => ({ ...one, round: 0, isHeard: true }))
+  const others = raft.others.map((one) => ({ ...one, round: 0, isActive: true }))
   return { ...raft, leader: '', isLed: false, isOut: false, tried: '', round: 0, granted, others }
 }
 
@@ -223,4 +223,4 @@ function viewsOf(nodes: readonly Node[]) {
   )
 }
 
-const namesOf = (members: readonly Member[]): string => members.map((one) => one.id).join(' ')
+const namesOf = (members: readonly RaftMember[]): string => members.map((one) => one.id).join(' ')

@@ -2,9 +2,9 @@
 import type { Id } from '../../../shared/ids'
 import type { RaftView } from '../../../shared/services/raft'
 import type { AppendAnswer, VoteAnswer, VoteRequest } from '../../chord/services/raft/messages'
-import { EMPTY_LOG, type Member } from '../../chord/services/raft/log'
+import { EMPTY_LOG, type RaftMember } from '../../chord/services/raft/log'
 import type { Message } from '../../chord/services/raft/log-steps'
-import { type Kept, type Raft, restart } from '../../chord/services/raft/state'
+import { type PersistentState, type Raft, restart } from '../../chord/services/raft/state'
 import { viewOf } from '../../chord/services/raft/status'
 import { type History, NO_HISTORY } from '../../chord/services/raft/invariants'
 
@@ -12,7 +12,7 @@ export interface Node {
   readonly id: Id
   readonly raft: Raft
   /** What a crash leaves. */
-  readonly kept: Kept
+  readonly kept: PersistentState
 }
 
 /** A message that comes when its sender has given up, or an answer that comes late. */
@@ -68,11 +68,11 @@ export interface World {
 /** `members` of these nodes are in the group, with nothing in their logs; the others may come into it. */
 export function start(left: Budget, nodes: number, members: number): World {
   const ids = 'abcde'.slice(0, nodes).split('')
-  const all = ids.map((id): Member => ({ id, address: id, cell: `${id}1`, isLearner: false }))
+  const all = ids.map((id): RaftMember => ({ id, address: id, cell: `${id}1`, isLearner: false }))
   const log = { ...EMPTY_LOG, base: { ...EMPTY_LOG.base, members: all.slice(0, members) } }
   return {
     nodes: all.map(({ id, cell }, at) => {
-      const kept: Kept = { group: 'g', cell, term: 0, vote: '', log: at < members ? log : EMPTY_LOG }
+      const kept: PersistentState = { group: 'g', cell, term: 0, vote: '', log: at < members ? log : EMPTY_LOG }
       return { id, kept, raft: restart(kept) }
     }),
     late: [],

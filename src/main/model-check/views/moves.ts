@@ -4,11 +4,11 @@
  */
 import { majorityOf } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
-import type { Party } from '../../chord/incarnation'
-import { begin, type Change, type ChangeInput, step } from '../../chord/replication/view-change-steps'
+import type { Incarnation } from '../../chord/incarnation'
+import { begin, type ViewChangeState, type ChangeInput, step } from '../../chord/replication/view-change-steps'
 import { accept, type Answer, install, prepare, support } from '../../chord/replication/acceptor-steps'
-import { enough, type Facts, planOf } from '../../chord/replication/plan-steps'
-import { type Member, sameView, type View } from '../../chord/replication/view'
+import { enough, type PlanInput, planOf } from '../../chord/replication/plan-steps'
+import { type ViewMember, sameView, type View } from '../../chord/replication/view'
 import { type Move as MoveOf, Violation } from '../explore'
 import {
   type Budget,
@@ -52,7 +52,8 @@ type Move = MoveOf<World>
 class TwoDecisions extends Violation {}
 
 const AT = IDS.map((_, at) => at)
-const has = (parties: readonly Party[], one: Party): boolean => parties.some((party) => party.life === one.life)
+const has = (parties: readonly Incarnation[], one: Incarnation): boolean =>
+  parties.some((party) => party.life === one.life)
 
 /** The world with one node changed. */
 function put(world: World, at: number, change: Partial<Node>): World {
@@ -91,7 +92,7 @@ export class Moves {
   }
 
   /** The live process of a member, or undefined. */
-  #at(world: World, { life }: Party): number | undefined {
+  #at(world: World, { life }: Incarnation): number | undefined {
     return AT.find((at) => this.#node(world, at).isUp && this.#node(world, at).replica.self.life === life)
   }
 
@@ -150,7 +151,7 @@ export class Moves {
     })
   }
 
-  #facts(world: World, at: number, down: readonly Member[]): Facts {
+  #facts(world: World, at: number, down: readonly ViewMember[]): PlanInput {
     const others = AT.map((_, i) => (at + 1 + i) % IDS.length).filter(
       (one) => one !== at && this.#node(world, one).isUp && !down.some(({ id }) => id === IDS[one])
     )
@@ -159,7 +160,7 @@ export class Moves {
       predecessor: IDS[others[others.length - 1] ?? at] as Id,
       successors: others.map((one) => IDS[one] as Id),
       replicas: world.copies,
-      isPlain: () => false,
+      isForeign: () => false,
       leaves: false,
       machineOf: () => null,
       isDown: (member) => has(down, member),
@@ -179,7 +180,7 @@ export class Moves {
       if (isDead && !has(dead, member))
         moves.push({
           name: `${IDS[at]} proves ${member.id} dead`,
-          world: this.#apply(world, at, { type: 'dead', party: member })
+          world: this.#apply(world, at, { type: 'dead', incarnation: member })
         })
       // Who listens there is asked, whichever life it is in.
       const to = AT.find((one) => this.#node(world, one).isUp && IDS[one] === member.id)
@@ -190,7 +191,7 @@ export class Moves {
   }
 
   /** The next question to one of the old members. */
-  #asks(world: World, at: number, change: Change, member: Member, to: number): Move[] {
+  #asks(world: World, at: number, change: ViewChangeState, member: ViewMember, to: number): Move[] {
     const { view, ballot, phase, promised, collected, acceptedBy } = change
     const { replica, held } = this.#node(world, to)
     const own = this.#node(world, at).held
@@ -231,7 +232,7 @@ export class Moves {
     return [{ name: `${name}: ${answer.verdict}`, world: this.#install(ended, at, answer.newer, false) }, ...lost]
   }
 
-  #pushes(world: World, at: number, { next, pushed, unreached }: Change): Move[] {
+  #pushes(world: World, at: number, { next, pushed, unreached }: ViewChangeState): Move[] {
     const members = next.flatMap((view) => view.members)
     const to = members.filter((one, i) => members.findIndex(({ life }) => life === one.life) === i)
     return to.flatMap((member) => {
@@ -258,13 +259,13 @@ export class Moves {
     return after
   }
 
-  #acceptsItself(world: World, at: number, { view, ballot, next, self }: Change): World {
+  #acceptsItself(world: World, at: number, { view, ballot, next, self }: ViewChangeState): World {
     const own = this.#rules.accept(this.#node(world, at).replica, view, ballot, next)
     if (own.answer.verdict !== 'granted') return put(world, at, { change: null })
     return this.#apply(put(world, at, { replica: own.state }), at, { type: 'accepted', from: self })
   }
 
-  #decides(world: World, at: number, { view, next }: Change): World {
+  #decides(world: World, at: number, { view, next }: ViewChangeState): World {
     const { start, end, epoch } = view
     const before = world.decisions.find(({ of }) => sameView(of, view))
     if (before !== undefined && JSON.stringify(before.next) !== JSON.stringify(next))
@@ -392,6 +393,6 @@ export function canAnswer(world: World, at: number, rules: ViewRules): boolean {
   return granted.length >= majorityOf(acceptor.view.members.length)
 }
 
-function subsets(members: readonly Member[]): Member[][] {
-  return members.reduce<Member[][]>((all, one) => [...all, ...all.map((some) => [...some, one])], [[]])
+function subsets(members: readonly ViewMember[]): ViewMember[][] {
+  return members.reduce<ViewMember[][]>((all, one) => [...all, ...all.map((some) => [...some, one])], [[]])
 }

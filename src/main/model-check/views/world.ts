@@ -3,9 +3,9 @@
  * the exhaustive check of views goes through. All of it is plain data.
  */
 import type { Id } from '../../../shared/ids'
-import type { Change } from '../../chord/replication/view-change-steps'
+import type { ViewChangeState } from '../../chord/replication/view-change-steps'
 import { type Acceptor, install, noViews, type ReplicaState } from '../../chord/replication/acceptor-steps'
-import { coordinatorOf, type Member, NO_PAST, type View, type ViewName } from '../../chord/replication/view'
+import { coordinatorOf, type ViewMember, NO_PAST, type View, type ViewName } from '../../chord/replication/view'
 
 /** The nodes' ids, clockwise, on a circle of 16. The second one is new on the ring, and the key will be its own. */
 export const IDS: readonly Id[] = ['2', '4', '6', 'a']
@@ -34,7 +34,7 @@ export interface Node {
   readonly held: Copy
   /** No version that it gives is lower. */
   readonly clock: number
-  readonly change: Change | null
+  readonly change: ViewChangeState | null
   readonly pending: Pending | null
 }
 
@@ -70,7 +70,7 @@ export interface World {
 
 const NOTHING: Copy = { write: 0, version: 0 }
 
-export function memberOf(nodes: readonly Node[], at: number): Member {
+export function memberOf(nodes: readonly Node[], at: number): ViewMember {
   const { self } = (nodes[at] as Node).replica
   return { ...self, address: IDS[at] as Id }
 }

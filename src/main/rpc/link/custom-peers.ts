@@ -5,7 +5,7 @@
 import { status } from '@grpc/grpc-js'
 import { type Id, type IdSpace, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import type { Answers } from '../../chord/handlers'
+import type { RpcHandlers } from '../../chord/handlers'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
 import type { CallTrace } from '../../chord/tracing'
@@ -112,7 +112,7 @@ export class PlainPeers {
   }
 
   /** What plain nodes make of the answers of this one. */
-  around(answers: Answers): Pick<Answers, 'bringHome'> {
+  around(answers: RpcHandlers): Pick<RpcHandlers, 'bringHome'> {
     return {
       bringHome: async (request, timeoutMs) => {
         const { from, range } = request

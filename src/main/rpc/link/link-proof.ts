@@ -88,8 +88,8 @@ function greet(
     const cancel = clock.deadline(PROOF_TIMEOUT_MS, () => fail(new ChordError('timeout', 'no hello in time')))
     stream.on('error', ({ code, details }: ServiceError) => {
       // A node of another kind, which is called by unary methods alone.
-      const isPlain = code === status.UNIMPLEMENTED
-      fail(isPlain ? new ChordError('unavailable', `peer knows no links: ${peer.address}`) : errorOf(code, details))
+      const isForeign = code === status.UNIMPLEMENTED
+      fail(isForeign ? new ChordError('unavailable', `peer knows no links: ${peer.address}`) : errorOf(code, details))
     })
     stream.on('end', () => fail(new ChordError('unavailable', 'link ended without a hello')))
     stream.on('data', (message: Buffer) => {

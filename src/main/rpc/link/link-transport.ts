@@ -153,7 +153,7 @@ export class LinkTransport implements Transport, LinkOwner {
     this.#lateListeners.push(listener)
   }
 
-  isPlain({ address }: NodeRef): boolean {
+  isForeign({ address }: NodeRef): boolean {
     return this.others.at(address) !== undefined
   }
 

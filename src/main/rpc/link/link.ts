@@ -92,7 +92,7 @@ export class Link {
   /** Requests of the peer that are being worked on; a cancelled one is taken out, and gets no answer. */
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
-  #heardGoodbye = false
+  #onGoodbye = false
   #blocked = false
   #queuedBytes = 0
   #accountedBytes = 0
@@ -118,7 +118,7 @@ export class Link {
 
   /** Whether both ends agreed to close: its end is then no sign of a crash. */
   get agreed(): boolean {
-    return this.goodbyeAtMs !== null && this.#heardGoodbye
+    return this.goodbyeAtMs !== null && this.#onGoodbye
   }
 
   /** Asks the peer. Rejects as the port says. */
@@ -263,9 +263,9 @@ export class Link {
     else if (head.kind === KIND.error) this.#calls.take(head)?.reject(errorOf(head.code, head.message))
     else if (head.kind === KIND.cancel) this.#serving.delete(head.id)
     else if (head.kind === KIND.hello) this.#onHello(head)
-    else if (head.kind === KIND.goodbye) this.#heardGoodbye = true
+    else if (head.kind === KIND.goodbye) this.#onGoodbye = true
     // A frame of an unknown kind comes from a later version: nothing hangs on it.
-    if (this.#heardGoodbye) {
+    if (this.#onGoodbye) {
       this.sayGoodbye()
       this.#finish()
     }

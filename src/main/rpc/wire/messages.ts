@@ -3,7 +3,7 @@ import type { Id } from '../../../shared/ids'
 import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '../../../shared/limits'
 import { CONSISTENCIES, type Consistency } from '../../../shared/consistency'
 import type { NodeRef } from '../../../shared/model'
-import type { Party } from '../../chord/incarnation'
+import type { Incarnation } from '../../chord/incarnation'
 import { PAGE } from '../../chord/records/dedup-log'
 import {
   REPLICA_METHODS,
@@ -12,7 +12,7 @@ import {
   type Method,
   type Methods,
   type Neighbours,
-  type Place,
+  type RecordPosition,
   type PushRequest,
   type ReplacedWrite,
   type ReplicaMethod,
@@ -25,7 +25,7 @@ import {
 } from '../../chord/messages'
 import type { Accepted, Ballot } from '../../chord/replication/acceptor-steps'
 import { SERVICE_METHODS, type ServiceMethod } from '../../chord/services/methods'
-import type { Member, View, ViewName } from '../../chord/replication/view'
+import type { ViewMember, View, ViewName } from '../../chord/replication/view'
 import {
   address,
   bool,
@@ -85,11 +85,11 @@ export const record = message<StoredRecord>(recordFields)
 /** What was read is shown to somebody and kept nowhere. */
 const readRecord = message<StoredRecord>({ ...recordFields, value: valueInPlace(3, MAX_VALUE_BYTES) })
 
-const party = message<Party>({ id: nodeId(1), life: text(2) })
+const party = message<Incarnation>({ id: nodeId(1), life: text(2) })
 
 const givenRange = message<GivenRange>({ start: id(1), end: id(2), whole: bool(3) })
 
-const place = message<Place>({ keyId: id(1), key: key(2, MAX_KEY_BYTES) })
+const place = message<RecordPosition>({ keyId: id(1), key: key(2, MAX_KEY_BYTES) })
 
 const replacedWrite = message<ReplacedWrite>({
   operation: text(1),
@@ -195,7 +195,7 @@ const view = message<View>({
   start: id(1),
   end: id(2),
   epoch: uint(3),
-  members: many(4, message<Member>({ id: id(1), life: text(2), address: address(3) }), MAX_REPLICAS),
+  members: many(4, message<ViewMember>({ id: id(1), life: text(2), address: address(3) }), MAX_REPLICAS),
   floorMs: uint(5),
   lossy: bool(6),
   forgottenMs: uint(7),

@@ -1,12 +1,12 @@
 /** The messages of Raft as tables of fields (proto/services.proto). */
 import type { NodeRef } from '../../../shared/model'
-import type { Base, Content, Entry, Member } from '../../chord/services/raft/log'
-import type { AppendAnswer, RaftMethods, Wish } from '../../chord/services/raft/messages'
+import type { Base, Content, Entry, RaftMember } from '../../chord/services/raft/log'
+import type { AppendAnswer, RaftMethods, ClientRequest } from '../../chord/services/raft/messages'
 import type { Item } from '../../chord/services/raft/state-machine'
 import { address, bool, id, many, message, one, oneOf, text, texts, uint } from './fields'
 import type { Row } from './messages'
 
-const member = message<Member>({ id: id(1), address: address(2), cell: text(3), isLearner: bool(4) })
+const member = message<RaftMember>({ id: id(1), address: address(2), cell: text(3), isLearner: bool(4) })
 const item = message<Item>({ name: text(1), value: text(2), ttlMs: uint(3), setAt: uint(4) })
 
 const content = oneOf<Content>({
@@ -25,7 +25,7 @@ const base = message<Base>({
 })
 
 const nodes = many(1, message<NodeRef>({ id: id(1), address: address(2) }))
-const wish = oneOf<Wish>({
+const wish = oneOf<ClientRequest>({
   get: [1, message({ name: text(1) }, 'get')],
   set: [2, message({ name: text(1), value: text(2), ttlMs: uint(3) }, 'set')],
   delete: [3, message({ name: text(1) }, 'delete')],

@@ -4,9 +4,9 @@ import type { NodeRef } from '../../../shared/model'
 import type { KademliaView, SearchView } from '../../../shared/services/kademlia'
 import { Kademlia, KADEMLIA_STEPS } from '../../chord/services/kademlia/kademlia'
 import type { KademliaMethods } from '../../chord/services/kademlia/messages'
-import { KademliaWatch } from '../../chord/services/kademlia/invariants'
-import type { Seat } from '../../chord/services/service'
-import { SteeredClock } from '../../chord/disciplined-clock'
+import { KademliaInvariants } from '../../chord/services/kademlia/invariants'
+import type { ServiceContext } from '../../chord/services/service'
+import { DisciplinedClock } from '../../chord/disciplined-clock'
 import type { Handler } from '../../chord/ports'
 import { MemoryNetwork } from '../../sim/memory-network'
 import { fingerTargets, firstAtOrAfter, placeAfter } from './placed-ring'
@@ -20,7 +20,7 @@ const FIND_MS = 10_000
 const SETTLE_MS = 600_000
 const LOOK_EVERY_MS = 1000
 
-type KademliaSeat = Seat<KademliaMethods, never>
+type KademliaSeat = ServiceContext<KademliaMethods, never>
 
 export class KademliaRing {
   readonly clock = new SimClock()
@@ -28,7 +28,7 @@ export class KademliaRing {
   /** Names of predicates that were broken. */
   readonly broken = new Set<string>()
   readonly #nodes = new Map<Id, Kademlia>()
-  readonly #watch = new KademliaWatch()
+  readonly #watch = new KademliaInvariants()
   readonly #steps: typeof KADEMLIA_STEPS
   /** Who is on the ring, ascending. */
   ids: readonly Id[] = []
@@ -62,7 +62,7 @@ export class KademliaRing {
   look(): void {
     const views = [...this.#nodes].map(([id, node]): [Id, KademliaView] => [id, node.view()])
     const truth = { live: () => this.ids, clockErrorMs: () => 0 }
-    for (const { predicate } of this.#watch.look(new Map(views), truth)) this.broken.add(predicate)
+    for (const { predicate } of this.#watch.check(new Map(views), truth)) this.broken.add(predicate)
   }
 
   /** Runs until all buckets are full. */
@@ -90,17 +90,17 @@ export class KademliaRing {
     const transport = this.network.transport(refOf(id))
     return {
       self: refOf(id),
-      clock: new SteeredClock(this.clock),
+      clock: new DisciplinedClock(this.clock),
       random: new SimRandom(id),
       space: SPACE_160,
       hash: (text) => text,
-      cell: { disk: id, read: () => null, write: () => null },
+      durable: { disk: id, read: () => null, write: () => null },
       peers: () => this.#neighboursOf(id),
       call: (to, method, request, timeoutMs) =>
         transport.call(to, method as never, request as never, timeoutMs) as Promise<never>,
       keep: () => (work) => work(),
-      tell: (what, facts) => {
-        for (const { predicate } of this.#watch.heard(id, what, facts)) this.broken.add(predicate)
+      emit: (what, facts) => {
+        for (const { predicate } of this.#watch.onEvent(id, what, facts)) this.broken.add(predicate)
       },
       changed: () => {}
     }

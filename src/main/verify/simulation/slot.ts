@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { ChordNode } from '../../chord/node'
-import type { Cells, Store } from '../../chord/ports'
+import type { DurableState, Store } from '../../chord/ports'
 import type { SimDisk } from '../../sim/disk'
 import type { Endpoint } from '../../sim/network'
 
@@ -16,7 +16,7 @@ export interface Slot {
   /** What its process holds, or would find. */
   store: Store
   /** What services keep there. */
-  readonly cells: Cells
+  readonly cells: DurableState
   /** Null where none can fail. */
   disk: SimDisk | null
   node: ChordNode | null

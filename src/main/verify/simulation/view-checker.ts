@@ -11,7 +11,7 @@ import type { NodeEvent } from '../../../shared/events'
 import { type Arc, covered, overlaps, without } from '../../chord/arcs'
 import { digestOf } from '../../chord/records/records'
 import { sameView, type View, type ViewName } from '../../chord/replication/view'
-import type { Party } from '../../chord/incarnation'
+import type { Incarnation } from '../../chord/incarnation'
 import { sharesMachine } from '../../invariants/machine-predicate'
 import type { Profile } from './profile'
 import { name, type Slot } from './slot'
@@ -25,7 +25,7 @@ type ViewChanged = NodeEvent & { type: 'view-changed' }
 
 /** A view that nothing was taken over of. */
 interface OpenView extends ViewName {
-  readonly members: readonly Party[]
+  readonly members: readonly Incarnation[]
 }
 
 export class ViewWatch {
@@ -171,7 +171,7 @@ export class ViewWatch {
     )
   }
 
-  #lives({ id, life }: Party): boolean {
+  #lives({ id, life }: Incarnation): boolean {
     return this.#slot(id)?.node?.life === life
   }
 

@@ -1,7 +1,7 @@
 /** A store that shows what is dropped from it before it goes. */
 import type { Id } from '../../../shared/ids'
 import type { RangeTree } from '../../chord/records/merkle-tree'
-import type { Forgotten, Place, StoredRecord } from '../../chord/messages'
+import type { Forgotten, RecordPosition, StoredRecord } from '../../chord/messages'
 import type { Store } from '../../chord/ports'
 
 export class WatchedStore implements Store {
@@ -51,7 +51,7 @@ export class WatchedStore implements Store {
     return this.#inner.delete(keyId, key)
   }
 
-  range(start: Id, end: Id, after?: Place): Iterable<StoredRecord> {
+  range(start: Id, end: Id, after?: RecordPosition): Iterable<StoredRecord> {
     return this.#inner.range(start, end, after)
   }
 

@@ -6,7 +6,7 @@ import { machineNumber } from '../../../shared/machines'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import type { Store } from '../../chord/ports'
-import { CellTable } from '../../chord/services/durable-state'
+import { MemoryDurableState } from '../../chord/services/durable-state'
 import { afflicted, NodeClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryStore } from '../../store/memory-store'
@@ -116,7 +116,7 @@ export class World {
       machine: this.profile.machines?.get(id),
       ref: { id, address: addressOf(index, 0) },
       store: new MemoryStore(),
-      cells: new CellTable(id),
+      cells: new MemoryDurableState(id),
       disk: null,
       node: null,
       endpoint: null,
@@ -168,7 +168,7 @@ export class World {
         random,
         store: new WatchedStore(slot.store, (record) => this.data.dropping(slot, record)),
         hash: (text) => this.hash(text),
-        cells: slot.cells,
+        durableState: slot.cells,
         emit: (event) => {
           if (process.alive) this.#heard(slot, event)
         }

@@ -21,7 +21,7 @@ export interface Bucket {
 const EMPTY: Bucket = { contacts: [], newcomer: null }
 
 /** A node asked or answered. It waits outside of a full bucket: the oldest contact is to be asked first. */
-export function heard({ contacts, newcomer }: Bucket, node: NodeRef, size: number): Bucket {
+export function withContact({ contacts, newcomer }: Bucket, node: NodeRef, size: number): Bucket {
   const others = contacts.filter(({ id }) => id !== node.id)
   const hasRoom = others.length < size
   return hasRoom ? { contacts: [...others, node], newcomer } : { contacts, newcomer: node }
@@ -43,7 +43,7 @@ export function missed({ contacts, newcomer }: Bucket, node: Id): Bucket {
 }
 
 /** The steps that can be wrong: mutants have others. */
-export const TABLE_STEPS = { heard, named, missed, nearestTo }
+export const TABLE_STEPS = { withContact, named, missed, nearestTo }
 export type TableSteps = typeof TABLE_STEPS
 
 export class Table {
@@ -61,8 +61,8 @@ export class Table {
     this.#onChange = onChange
   }
 
-  heard(node: NodeRef): void {
-    this.#change(node.id, (bucket) => this.#steps.heard(bucket, node, this.#size))
+  onContact(node: NodeRef): void {
+    this.#change(node.id, (bucket) => this.#steps.withContact(bucket, node, this.#size))
   }
 
   named(node: NodeRef): void {

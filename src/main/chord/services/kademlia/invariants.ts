@@ -5,7 +5,7 @@
 import type { Id } from '../../../../shared/ids'
 import type { KademliaView } from '../../../../shared/services/kademlia'
 import type { Facts } from '../../../../shared/services'
-import type { BrokenPredicate, Truth, Watch } from '../service'
+import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { BUCKET_SIZE } from './buckets'
 import { nearestTo, sharedBits } from './xor'
 
@@ -19,7 +19,7 @@ interface Search {
 
 type Views = ReadonlyMap<Id, KademliaView>
 
-export class KademliaWatch implements Watch<KademliaView> {
+export class KademliaInvariants implements InvariantChecker<KademliaView> {
   /** As somebody looked last. */
   #views: Views = new Map()
   #live: readonly Id[] = []
@@ -28,7 +28,7 @@ export class KademliaWatch implements Watch<KademliaView> {
   #ended: Search[] = []
   readonly #wrong = new Set<Id>()
 
-  heard(node: Id, what: string, facts: Facts): readonly BrokenPredicate[] {
+  onEvent(node: Id, what: string, facts: Facts): readonly BrokenPredicate[] {
     const list = (name: string): readonly string[] => {
       const fact = facts[name]
       return typeof fact === 'object' ? fact : []
@@ -48,7 +48,7 @@ export class KademliaWatch implements Watch<KademliaView> {
     return list('out').every((one) => list('down').includes(one)) ? [] : [{ predicate: 'B2', nodes: [node] }]
   }
 
-  look(views: Views, truth: Truth): readonly BrokenPredicate[] {
+  check(views: Views, truth: GroundTruth): readonly BrokenPredicate[] {
     const live = [...truth.live()].sort()
     this.#views = views
     if (live.join() !== this.#live.join()) this.#live = live

@@ -7,10 +7,10 @@ import type { NodeRef } from '../../../../shared/model'
 import type { OrderOf } from '../../../../shared/services'
 import type { KademliaView, SearchView } from '../../../../shared/services/kademlia'
 import { ChordError, endOf } from '../../errors'
-import { Patience } from '../../adaptive-timeout'
+import { AdaptiveTimeout } from '../../adaptive-timeout'
 import type { Cancel } from '../../ports'
 import { Maintenance } from '../../ring/maintenance'
-import type { Seat, Service } from '../service'
+import type { ServiceContext, Service } from '../service'
 import type { KademliaMethods } from './messages'
 import { found, type Query, QUERY_STEPS, type Question } from './query'
 import { type Ended, search } from './search'
@@ -40,11 +40,11 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
       return { nodes }
     }
   }
-  readonly #seat: Seat<KademliaMethods, never>
+  readonly #seat: ServiceContext<KademliaMethods, never>
   readonly #steps: typeof KADEMLIA_STEPS
   readonly #table: Table
   readonly #rounds: Maintenance
-  readonly #patience = new Patience(SLOW_MS)
+  readonly #patience = new AdaptiveTimeout(SLOW_MS)
   /** Who did not answer, and when. */
   readonly #down = new Map<Id, number>()
   /** Of the buckets since that was told last. */
@@ -57,7 +57,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   #isHalted = false
   #last: SearchView | null = null
 
-  constructor(seat: Seat<KademliaMethods, never>, steps = KADEMLIA_STEPS) {
+  constructor(seat: ServiceContext<KademliaMethods, never>, steps = KADEMLIA_STEPS) {
     this.#seat = seat
     this.#steps = steps
     this.#table = new Table(seat.self.id, BUCKET_SIZE, steps, (came, went) => this.#changed(came, went))
@@ -74,7 +74,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
 
   /** Finds the nodes nearest to a key or an id. */
   async order({ key, id: given }: OrderOf<'kademlia'>, timeoutMs: number): Promise<SearchView> {
-    const { clock, hash, keep, space, tell } = this.#seat
+    const { clock, hash, keep, space, emit: tell } = this.#seat
     const id = given ?? hash(key ?? '')
     if (!isId(space, id)) throw new ChordError('invalid', `not an id of ${space.bits} bits: ${id}`)
     const goOn = keep()
@@ -119,7 +119,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   async #find(id: Id, timeoutMs: number, ask: (node: NodeRef) => Promise<Ended>): Promise<Query> {
     const { clock, self } = this.#seat
     const begun = this.#steps.begin(self, this.#table.nearest(id), BUCKET_SIZE, this.#steps.nearestTo(id))
-    const query = await search(begun, timeoutMs, { clock, steps: this.#steps, ask, slowMs: () => this.#slowMs })
+    const query = await search(begun, timeoutMs, { clock, steps: this.#steps, query: ask, slowMs: () => this.#slowMs })
     if (this.#isHalted) throw new ChordError('cancelled', `node stopped: ${self.id}`)
     return query
   }
@@ -171,7 +171,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
 
   #heard(node: NodeRef): void {
     this.#down.delete(node.id)
-    if (node.address !== '') this.#table.heard(node)
+    if (node.address !== '') this.#table.onContact(node)
   }
 
   #missed(node: Id): void {
@@ -205,7 +205,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     this.#news = { in: new Set(), out: new Set(), down: new Set() }
     this.#cancelTelling?.()
     this.#cancelTelling = null
-    if (came.size + out.size > 0) this.#seat.tell('contacts', { in: [...came], out: [...out], down: [...down] })
+    if (came.size + out.size > 0) this.#seat.emit('contacts', { in: [...came], out: [...out], down: [...down] })
   }
 }
 

@@ -52,7 +52,7 @@ export function next(query: Query): Question | null {
   return { ...one, round, answer: 'open', tookMs: null, named: [] }
 }
 
-export function asked(query: Query, question: Question): Query {
+export function withPending(query: Query, question: Question): Query {
   return { ...query, questions: [...query.questions, question] }
 }
 

@@ -2,7 +2,7 @@
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { Clock } from '../../ports'
-import { asked, expired, type Query, type QuerySteps, type Question } from './query'
+import { withPending, expired, type Query, type QuerySteps, type Question } from './query'
 
 /** What came of a question. */
 export type Ended = Pick<Question, 'answer' | 'tookMs'> & { readonly nodes: readonly NodeRef[] }
@@ -11,13 +11,17 @@ export interface SearchDeps {
   readonly clock: Clock
   readonly steps: QuerySteps
   /** Never rejects. */
-  ask(node: NodeRef): Promise<Ended>
+  query(node: NodeRef): Promise<Ended>
   /** How long an answer may take before others are asked in its place, ms. */
   slowMs(): number
 }
 
 /** Resolves to the query when it is over, or as far as it came in time. */
-export function search(begun: Query, timeoutMs: number, { clock, steps, ask, slowMs }: SearchDeps): Promise<Query> {
+export function search(
+  begun: Query,
+  timeoutMs: number,
+  { clock, steps, query: ask, slowMs }: SearchDeps
+): Promise<Query> {
   let query = begun
   return new Promise((resolve) => {
     let isEnded = false
@@ -39,7 +43,7 @@ export function search(begun: Query, timeoutMs: number, { clock, steps, ask, slo
     }
     const goOn = (): void => {
       for (let one = steps.next(query); one !== null; one = steps.next(query)) {
-        query = asked(query, one)
+        query = withPending(query, one)
         begin(one)
       }
       if (!steps.isOver(query)) return

@@ -6,9 +6,9 @@ import { WAIT_SHARE } from '../../adaptive-timeout'
 import type { Random } from '../../ports'
 import { insist } from '../../timers'
 import type { Driver } from './driver'
-import { baseAt, fulfilledAt, lastIndex, type Member, membersOf, termAt } from './log'
+import { baseAt, fulfilledAt, lastIndex, type RaftMember, membersOf, termAt } from './log'
 import { change, mayChange, propose, question } from './log-steps'
-import type { AskRequest, RaftMethods, Wish, WishAnswer } from './messages'
+import type { ForwardedRequest, RaftMethods, ClientRequest, ClientReply } from './messages'
 import { found, type RegistryEntry } from './state-machine'
 import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 
@@ -16,7 +16,7 @@ import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 const LOOK_MS = 100
 
 /** The name by which the log knows an order that comes again. */
-type Named = Pick<AskRequest, 'operation' | 'since'>
+type Named = Pick<ForwardedRequest, 'operation' | 'since'>
 
 /** An order that no message carries, and that cannot come twice. */
 const UNNAMED: Named = { operation: '', since: 0 }
@@ -26,7 +26,7 @@ function stepOf({ operation, since }: Named, step: string): Named {
   return { operation: operation === '' ? '' : `${operation} ${step}`, since }
 }
 
-export class Wishes {
+export class ClientRequests {
   readonly #driver: Driver
 
   constructor(driver: Driver) {
@@ -34,8 +34,8 @@ export class Wishes {
   }
 
   /** Does it here or at the leader, as soon as there is one. */
-  async fulfil(wish: Wish, timeoutMs: number): Promise<WishAnswer> {
-    const { clock, random } = this.#driver.seat
+  async fulfil(wish: ClientRequest, timeoutMs: number): Promise<ClientReply> {
+    const { clock, random } = this.#driver.context
     const endMs = clock.now() + timeoutMs
     const operation = newName(random)
     let since: number | null = null
@@ -48,7 +48,7 @@ export class Wishes {
       try {
         if (raft.role === 'leader') return await this.answer(request, leftMs)
         const leader = membersOf(raft.log).find((one) => one.cell === raft.leader)
-        if (leader !== undefined) return await this.#driver.seat.call(leader, 'raftAsk', request, leftMs)
+        if (leader !== undefined) return await this.#driver.context.call(leader, 'raftAsk', request, leftMs)
       } catch (cause) {
         const isUndone = cause instanceof Unsent || ChordError.from(cause).code === 'refused' || wish.kind === 'get'
         if (!isUndone) throw doubtful(cause)
@@ -62,7 +62,7 @@ export class Wishes {
   }
 
   /** As the leader. Throws ChordError `refused` where nothing was done, for another one may lead. */
-  async answer(request: AskRequest, timeoutMs: number): Promise<WishAnswer> {
+  async answer(request: ForwardedRequest, timeoutMs: number): Promise<ClientReply> {
     const { wish } = request
     const ms = timeoutMs * WAIT_SHARE
     switch (wish.kind) {
@@ -92,7 +92,7 @@ export class Wishes {
   }
 
   /** Writes an entry, unless the log has one for the same order: then that is the answer. No log has two, for each is a leader's. */
-  #write(entry: RegistryEntry, order: Named, ms: number): Promise<WishAnswer> {
+  #write(entry: RegistryEntry, order: Named, ms: number): Promise<ClientReply> {
     const raft = this.#leader()
     const at = this.#writtenAt(order)
     if (at > 0) return this.#commits(raft, at, ms)
@@ -117,7 +117,7 @@ export class Wishes {
   }
 
   /** Takes a state with this entry, and waits until that is committed. */
-  async #commits(raft: Raft, index: number, ms: number): Promise<WishAnswer> {
+  async #commits(raft: Raft, index: number, ms: number): Promise<ClientReply> {
     // An earlier leader may have written it.
     const written = { cell: raft.cell, term: termAt(raft.log, index) ?? raft.log.base.term }
     const isOver = this.#driver.until((now) => fateOf(now, written, index), ms)
@@ -127,7 +127,7 @@ export class Wishes {
     // To do it again would do it twice, and undo what came in between.
     if (fate === 'unknown') throw new ChordError('timeout', 'the log in which it was is gone')
     if (fate === null) throw new ChordError('timeout', this.#whyNot(ms))
-    await this.#driver.kept()
+    await this.#driver.whenSaved()
     return { index, found: [] }
   }
 
@@ -140,7 +140,7 @@ export class Wishes {
    * What the registry has at a moment after the question came: a majority has confirmed since that nobody else leads, and this
    * leader has committed an entry of its own, without which it may not know of all that are committed.
    */
-  async #read(name: string, ms: number): Promise<WishAnswer> {
+  async #read(name: string, ms: number): Promise<ClientReply> {
     const asked = question(this.#leader())
     const isAnswered = this.#driver.until((now) => {
       if (now.role !== 'leader' || now.term !== asked.term) return false
@@ -150,20 +150,20 @@ export class Wishes {
     const isLeader = await isAnswered
     if (isLeader !== true) throw new ChordError('refused', 'no majority says that this member still leads')
     const result = { index: this.#member().commit, found: found(this.#driver.registry(), name) }
-    await this.#driver.kept()
+    await this.#driver.whenSaved()
     return result
   }
 
   /** As learners first, who get the log; then one after the other gets a vote. */
-  async #add(nodes: readonly NodeRef[], order: Named, ms: number): Promise<WishAnswer> {
+  async #add(nodes: readonly NodeRef[], order: Named, ms: number): Promise<ClientReply> {
     const at = this.#writtenAt(order)
     if (at > 0) return this.#promote(nodes, at, order, ms)
-    const endMs = this.#driver.seat.clock.now() + ms
+    const endMs = this.#driver.context.clock.now() + ms
     const { group, log } = this.#leader()
     const members = membersOf(log)
     checkSize(eachOnce([...members, ...nodes]))
     const invited = await this.invite(nodes, group, ms)
-    const leftMs = (): number => endMs - this.#driver.seat.clock.now()
+    const leftMs = (): number => endMs - this.#driver.context.clock.now()
     // With an emptied disk a node is another member: what it was goes first.
     const gone = members.filter((one) => invited.some(({ id, cell }) => id === one.id && cell !== one.cell))
     if (gone.length > 0) await this.#remove(gone, order, leftMs())
@@ -171,17 +171,17 @@ export class Wishes {
   }
 
   /** The nodes as learners, with the cells that they will keep. A node forgets its old log for that, so all are asked first. */
-  async invite(nodes: readonly NodeRef[], group: string, ms: number): Promise<Member[]> {
-    const { clock } = this.#driver.seat
+  async invite(nodes: readonly NodeRef[], group: string, ms: number): Promise<RaftMember[]> {
+    const { clock } = this.#driver.context
     const endMs = clock.now() + ms
-    const askAll = (isTrial: boolean): Promise<Member[]> =>
+    const askAll = (isTrial: boolean): Promise<RaftMember[]> =>
       Promise.all(nodes.map((node) => this.#invite(node, { group, isTrial }, endMs - clock.now())))
     await askAll(true)
     return askAll(false)
   }
 
-  async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<Member> {
-    const { seat } = this.#driver
+  async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<RaftMember> {
+    const { context: seat } = this.#driver
     const refusal = (why: string): ChordError =>
       new ChordError('invalid', `${node.id.slice(0, 4)} cannot become a member: ${why}`)
     // One lost message must not end an order for which others have forgotten their logs.
@@ -197,11 +197,11 @@ export class Wishes {
   }
 
   /** Takes invited nodes in; one that is a member already stays what it is, at the address that it has now. */
-  async admit(learners: readonly Member[], ms: number, order = UNNAMED): Promise<WishAnswer> {
-    const { clock } = this.#driver.seat
+  async admit(learners: readonly RaftMember[], ms: number, order = UNNAMED): Promise<ClientReply> {
+    const { clock } = this.#driver.context
     const endMs = clock.now() + ms
     const { index } = await this.#change(order, ms, (members) => {
-      const moved = (one: Member): Member => ({
+      const moved = (one: RaftMember): RaftMember => ({
         ...one,
         address: learners.find(({ cell }) => cell === one.cell)?.address ?? one.address
       })
@@ -211,10 +211,10 @@ export class Wishes {
   }
 
   /** Gives a vote to each node that the entry at `index` took in, once it has the log. */
-  async #promote(nodes: readonly NodeRef[], index: number, order: Named, ms: number): Promise<WishAnswer> {
-    const endMs = this.#driver.seat.clock.now() + ms
-    const leftMs = (): number => endMs - this.#driver.seat.clock.now()
-    let last: WishAnswer = { index, found: [] }
+  async #promote(nodes: readonly NodeRef[], index: number, order: Named, ms: number): Promise<ClientReply> {
+    const endMs = this.#driver.context.clock.now() + ms
+    const leftMs = (): number => endMs - this.#driver.context.clock.now()
+    let last: ClientReply = { index, found: [] }
     for (const { id } of nodes) {
       const isReady = ({ role, others }: Raft): true | null =>
         role !== 'leader' || others.every((one) => one.member.id !== id || one.match >= last.index) || null
@@ -225,18 +225,18 @@ export class Wishes {
           'invalid',
           `${id.slice(0, 4)} has no vote yet: it did not get the log in time. Add it again.`
         )
-      const promoted = (one: Member): Member => (one.id === id ? { ...one, isLearner: false } : one)
+      const promoted = (one: RaftMember): RaftMember => (one.id === id ? { ...one, isLearner: false } : one)
       last = await this.#change(step, leftMs(), (members) => members.map(promoted))
     }
     return last
   }
 
   /** The leader goes last. */
-  async #remove(nodes: readonly NodeRef[], order: Named, ms: number): Promise<WishAnswer> {
-    const { self, clock } = this.#driver.seat
+  async #remove(nodes: readonly NodeRef[], order: Named, ms: number): Promise<ClientReply> {
+    const { self, clock } = this.#driver.context
     const endMs = clock.now() + ms
     const ids = nodes.map((one) => one.id).sort((a, b) => Number(a === self.id) - Number(b === self.id))
-    let last: WishAnswer = { index: this.#leader().commit, found: [] }
+    let last: ClientReply = { index: this.#leader().commit, found: [] }
     for (const id of ids) {
       last = await this.#change(stepOf(order, `remove ${id}`), endMs - clock.now(), (members) => {
         const rest = members.filter((one) => one.id !== id)
@@ -252,7 +252,11 @@ export class Wishes {
   }
 
   /** Changes the members by one entry, unless the log has the entry of this name. */
-  async #change(step: Named, ms: number, to: (members: readonly Member[]) => readonly Member[]): Promise<WishAnswer> {
+  async #change(
+    step: Named,
+    ms: number,
+    to: (members: readonly RaftMember[]) => readonly RaftMember[]
+  ): Promise<ClientReply> {
     await this.#driver.until((now) => now.role !== 'leader' || mayChange(now) || null, ms)
     const raft = this.#leader()
     const at = this.#writtenAt(step)

@@ -4,17 +4,17 @@
  */
 import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
-import { Patience } from '../../adaptive-timeout'
-import type { Seat } from '../service'
-import { ask, countVote, doubt, stand, voteRequest } from './election-steps'
-import { lastIndex, logKept, type Member, membersOf } from './log'
+import { AdaptiveTimeout } from '../../adaptive-timeout'
+import type { ServiceContext } from '../service'
+import { startPreVote, countVote, doubt, stand, voteRequest } from './election-steps'
+import { lastIndex, restoreLog, type RaftMember, membersOf } from './log'
 import { compact, countAppend, dismissed, isBehind, type Message, messageTo } from './log-steps'
 import type { AppendAnswer, RaftMethods } from './messages'
 import { applied, type Registry } from './state-machine'
-import { type Kept, type Raft, restart, votersOf } from './state'
-import { isSeen, newsOf } from './status'
+import { type PersistentState, type Raft, restart, votersOf } from './state'
+import { isSeen, eventsBetween } from './status'
 
-export type RaftSeat = Seat<RaftMethods, Kept>
+export type RaftContext = ServiceContext<RaftMethods, PersistentState>
 
 /** A leader says so at least this often, ms. */
 const BEAT_MS = 250
@@ -45,7 +45,7 @@ export const RAFT_STEPS = { countAppend }
 export type RaftSteps = typeof RAFT_STEPS
 
 export class Driver {
-  readonly seat: RaftSeat
+  readonly context: RaftContext
   readonly #steps: RaftSteps
   readonly #onSeen: () => void
   #raft: Raft | null
@@ -68,16 +68,16 @@ export class Driver {
   /** Members that have yet to answer, with the term. */
   readonly #asked = new Set<string>()
   readonly #waiting = new Set<(raft: Raft) => void>()
-  readonly #patience = new Patience(BEAT_MS)
+  readonly #patience = new AdaptiveTimeout(BEAT_MS)
   #morePatience = 1
 
   /** `onSeen` hears of every change that observers see. */
-  constructor(seat: RaftSeat, steps: RaftSteps, onSeen: () => void) {
-    this.seat = seat
+  constructor(seat: RaftContext, steps: RaftSteps, onSeen: () => void) {
+    this.context = seat
     this.#steps = steps
     this.#onSeen = onSeen
-    const kept = seat.cell.read()
-    this.#raft = kept === null ? null : restart({ ...kept, log: logKept(kept.log) })
+    const kept = seat.durable.read()
+    this.#raft = kept === null ? null : restart({ ...kept, log: restoreLog(kept.log) })
     this.#keptIndex = kept === null ? 0 : lastIndex(kept.log)
     this.#shown = this.#raft
     if (kept === null) return
@@ -101,7 +101,7 @@ export class Driver {
   }
 
   /** A leader says that the entries up to this one are committed. */
-  tell(index: number): void {
+  advanceCommit(index: number): void {
     this.#told = Math.max(this.#told, index)
   }
 
@@ -114,7 +114,8 @@ export class Driver {
   #awaitLeader(): void {
     this.#cancelOver()
     this.#isOver = false
-    if (this.#raft?.isLed === false) this.#cancelOver = this.seat.clock.schedule(OVER_MS, () => (this.#isOver = true))
+    if (this.#raft?.isLed === false)
+      this.#cancelOver = this.context.clock.schedule(OVER_MS, () => (this.#isOver = true))
   }
 
   /** What the committed entries come to. */
@@ -165,8 +166,8 @@ export class Driver {
     if (this.#isHalted || raft === null) return
     const shown = raft.role === 'leader' && raft.commit > this.#keptIndex ? { ...raft, commit: this.#keptIndex } : raft
     this.#shown = shown
-    for (const [what, facts] of newsOf(before, shown)) this.seat.tell(what, facts)
-    if (isSeen(before, shown)) this.seat.changed()
+    for (const [what, facts] of eventsBetween(before, shown)) this.context.emit(what, facts)
+    if (isSeen(before, shown)) this.context.changed()
   }
 
   /** What `look` finds as soon as it is not null; null after so many ms. */
@@ -183,13 +184,13 @@ export class Driver {
         const result = look(raft)
         if (result !== null) end(result)
       }
-      const cancel = this.seat.clock.deadline(Math.max(0, ms), () => end(null))
+      const cancel = this.context.clock.deadline(Math.max(0, ms), () => end(null))
       this.#waiting.add(again)
     })
   }
 
   /** To be awaited before anybody hears of what was taken; null when it is kept. Rejects with ChordError. */
-  kept(): Promise<void> | null {
+  whenSaved(): Promise<void> | null {
     if (this.#isUnkept && this.#raft !== null) this.#keep(this.#raft)
     return this.#writing
   }
@@ -205,14 +206,14 @@ export class Driver {
 
   #waitFor(beats: number, beatMs: number): void {
     this.#cancelWait()
-    this.#cancelWait = this.seat.clock.schedule(beatMs, () => {
+    this.#cancelWait = this.context.clock.schedule(beatMs, () => {
       if (beats > 1) this.#waitFor(beats - 1, beatMs)
       else this.#doubt()
     })
   }
 
   #doubt(): void {
-    const { clock, random } = this.seat
+    const { clock, random } = this.context
     const isLeader = this.#raft?.role === 'leader'
     this.#step(doubt)
     if (isLeader) {
@@ -225,7 +226,7 @@ export class Driver {
 
   /** Asks who would vote for it, once more where not enough have answered. */
   #ask(): void {
-    this.#step(ask)
+    this.#step(startPreVote)
     if (this.#raft?.role !== 'asking') return
     this.#askForVotes(this.#raft)
     this.wait()
@@ -254,7 +255,7 @@ export class Driver {
   }
 
   #keep({ group, cell, term, vote, log }: Raft): void {
-    const written = this.seat.cell.write({ group, cell, term, vote, log })
+    const written = this.context.durable.write({ group, cell, term, vote, log })
     this.#isUnkept = false
     if (written === null) this.#keptIndex = lastIndex(log)
     const end = (isUnkept: boolean): void => {
@@ -281,7 +282,7 @@ export class Driver {
       if (member.cell === raft.cell) continue
       const isForced = raft.role === 'candidate' && raft.term === this.#forcedTerm
       const request = voteRequest(raft, member.cell, isForced)
-      void this.#call((timeoutMs) => this.seat.call(member, 'raftVote', request, timeoutMs)).then((answer) => {
+      void this.#call((timeoutMs) => this.context.call(member, 'raftVote', request, timeoutMs)).then((answer) => {
         if (answer !== null) this.#step((now) => countVote(now, request, answer))
       })
     }
@@ -289,7 +290,7 @@ export class Driver {
 
   #beat(term: number): void {
     this.#cancelBeat()
-    this.#cancelBeat = this.seat.clock.schedule(BEAT_MS, () => {
+    this.#cancelBeat = this.context.clock.schedule(BEAT_MS, () => {
       if (this.#raft?.role !== 'leader' || this.#raft.term !== term) return
       this.#bringAll()
       this.#beat(term)
@@ -301,7 +302,7 @@ export class Driver {
   }
 
   /** One message at a time, until the member has heard all. Where no answer comes the next beat tries again. */
-  async #bring(member: Member): Promise<void> {
+  async #bring(member: RaftMember): Promise<void> {
     const name = `${this.#raft?.term} ${member.cell}`
     if (this.#asked.has(name)) return
     this.#asked.add(name)
@@ -323,21 +324,21 @@ export class Driver {
     this.#asked.delete(name)
   }
 
-  #send(to: Member, message: Message, timeoutMs: number): Promise<AppendAnswer> {
+  #send(to: RaftMember, message: Message, timeoutMs: number): Promise<AppendAnswer> {
     return message.method === 'raftAppend'
-      ? this.seat.call(to, message.method, message.request, timeoutMs)
-      : this.seat.call(to, message.method, message.request, 4 * timeoutMs)
+      ? this.context.call(to, message.method, message.request, timeoutMs)
+      : this.context.call(to, message.method, message.request, 4 * timeoutMs)
   }
 
   /** The answer of a call that leaves when all is kept; null where none came. */
   async #call<T>(call: (timeoutMs: number) => Promise<T>): Promise<T | null> {
     try {
-      const kept = this.kept()
+      const kept = this.whenSaved()
       if (kept !== null) await kept
       if (this.#isHalted) return null
-      const startedMs = this.seat.clock.now()
+      const startedMs = this.context.clock.now()
       const answer = await call(this.#answerMs)
-      this.#patience.answered(this.seat.clock.now() - startedMs)
+      this.#patience.answered(this.context.clock.now() - startedMs)
       this.#morePatience = Math.max(1, CALMER * this.#morePatience)
       return answer
     } catch (cause) {

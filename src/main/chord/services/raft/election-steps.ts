@@ -15,13 +15,13 @@ export interface Answered<A> {
  */
 export function doubt(raft: Raft): Raft {
   if (raft.role !== 'leader') return { ...raft, isLed: false, tried: '' }
-  const heard = raft.others.filter((one) => one.isHeard).map((one) => one.member.cell)
+  const heard = raft.others.filter((one) => one.isActive).map((one) => one.member.cell)
   if (!isMajority(raft, [raft.cell, ...heard])) return follow(raft, raft.term)
-  return { ...raft, others: raft.others.map((one) => ({ ...one, isHeard: false })) }
+  return { ...raft, others: raft.others.map((one) => ({ ...one, isActive: false })) }
 }
 
 /** Asks whether it would be elected. */
-export function ask(raft: Raft): Raft {
+export function startPreVote(raft: Raft): Raft {
   if (!mayStand(raft) || raft.isOut || raft.role === 'leader') return raft
   const asking: Raft = { ...raft, role: 'asking', leader: '', isLed: false, granted: [raft.cell] }
   return isMajority(asking, asking.granted) ? stand(asking) : asking
@@ -93,7 +93,7 @@ function lead(raft: Raft): Raft {
   const next = lastIndex(raft.log) + 1
   const others = membersOf(raft.log)
     .filter((one) => one.cell !== raft.cell)
-    .map((member) => ({ member, match: 0, next, round: 0, isHeard: true }))
+    .map((member) => ({ member, match: 0, next, round: 0, isActive: true }))
   const log = append(raft.log, { term: raft.term, content: { kind: 'begin' }, operation: '' })
   return committed({ ...raft, role: 'leader', leader: raft.cell, isLed: true, others, round: 0, log })
 }

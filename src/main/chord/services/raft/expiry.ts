@@ -26,7 +26,7 @@ export class Expiry {
       if (this.#ends.has(item.setAt)) continue
       this.#ends.set(
         item.setAt,
-        this.#driver.seat.clock.schedule(item.ttlMs, () => this.#end(item))
+        this.#driver.context.clock.schedule(item.ttlMs, () => this.#end(item))
       )
     }
   }

@@ -4,7 +4,7 @@ import type { RaftAnswer } from '../../../../shared/services/raft'
 import { GroupWorld, type SimNode } from '../../../verify/simulation/raft/world'
 import { ChordError } from '../../errors'
 import type { GroupOrder } from './group'
-import type { Wish } from './messages'
+import type { ClientRequest } from './messages'
 
 const QUIET = { latencyMs: 1, loss: 0, duplicates: 0, writeMs: 0 }
 
@@ -159,7 +159,7 @@ test('a set whose entry went with the log is not done again, for that would undo
 })
 
 /** One request, which comes to a node whenever the result is called. */
-function repeatable(world: GroupWorld, wish: Wish): (at: number) => Promise<unknown> {
+function repeatable(world: GroupWorld, wish: ClientRequest): (at: number) => Promise<unknown> {
   const request = { group: view(world, 0)?.group ?? '', wish, operation: 'one', since: view(world, 0)?.commit ?? 0 }
   return async (at) => {
     let answer: unknown = null

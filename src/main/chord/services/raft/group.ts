@@ -4,29 +4,29 @@ import type { NodeRef } from '../../../../shared/model'
 import type { PlacedOrder } from '../../../../shared/services'
 import { promiseOf, type RaftAnswer, type RaftOrder, type RaftView } from '../../../../shared/services/raft'
 import { ChordError } from '../../errors'
-import { Driver, RAFT_STEPS, type RaftSeat } from './driver'
+import { Driver, RAFT_STEPS, type RaftContext } from './driver'
 import { answerVote, type Answered } from './election-steps'
 import { Expiry } from './expiry'
 import { EMPTY_LOG, membersOf } from './log'
 import { answerAppend, answerSnapshot, compact } from './log-steps'
-import type { RaftMethods, Wish, WishAnswer } from './messages'
+import type { RaftMethods, ClientRequest, ClientReply } from './messages'
 import type { Service } from '../service'
 import { mayStand, type Raft, restart } from './state'
 import { viewOf } from './status'
-import { eachOnce, newName, Wishes } from './client-requests'
+import { eachOnce, newName, ClientRequests } from './client-requests'
 
 export type GroupOrder = PlacedOrder<RaftOrder>
 
 export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, RaftAnswer> {
-  readonly #seat: RaftSeat
+  readonly #seat: RaftContext
   readonly #driver: Driver
-  readonly #wishes: Wishes
+  readonly #wishes: ClientRequests
   readonly #expiry: Expiry
 
-  constructor(seat: RaftSeat, steps = RAFT_STEPS) {
+  constructor(seat: RaftContext, steps = RAFT_STEPS) {
     this.#seat = seat
     this.#driver = new Driver(seat, steps, () => this.#expiry.follow())
-    this.#wishes = new Wishes(this.#driver)
+    this.#wishes = new ClientRequests(this.#driver)
     this.#expiry = new Expiry(this.#driver)
   }
 
@@ -40,7 +40,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
         return { cell: '' }
       }
       const cell = this.#enter(group, []).cell
-      await this.#driver.kept()
+      await this.#driver.whenSaved()
       return { cell }
     },
     raftAsk: (request, timeoutMs) => {
@@ -66,7 +66,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     this.#expiry.halt()
   }
 
-  #fulfil(order: GroupOrder, timeoutMs: number): Promise<WishAnswer> | WishAnswer {
+  #fulfil(order: GroupOrder, timeoutMs: number): Promise<ClientReply> | ClientReply {
     switch (order.do) {
       case 'form':
         return this.#form(order.nodes, timeoutMs)
@@ -83,7 +83,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   }
 
   /** A group begins with one member, which leads it; the others join it. */
-  async #form(nodes: readonly NodeRef[], timeoutMs: number): Promise<WishAnswer> {
+  async #form(nodes: readonly NodeRef[], timeoutMs: number): Promise<ClientReply> {
     const others = eachOnce([this.#seat.self, ...nodes]).slice(1)
     const size = others.length + 1
     if (size < MIN_GROUP || size > MAX_GROUP)
@@ -102,7 +102,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     const { raft } = this.#driver
     if (raft?.group === group) return raft
     this.#checkFree(group)
-    const cell = `${this.#seat.cell.disk}.${newName(this.#seat.random)}`
+    const cell = `${this.#seat.durable.disk}.${newName(this.#seat.random)}`
     const base = { ...EMPTY_LOG.base, members: members.map((one) => ({ ...one, cell, isLearner: false })) }
     const next = restart({ group, cell, term: 0, vote: '', log: { ...EMPTY_LOG, base } })
     this.#driver.enter(next)
@@ -130,7 +130,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
 
   /** A leader said something, and that the entries up to `commit` are committed. */
   #hear(commit: number): void {
-    this.#driver.tell(commit)
+    this.#driver.advanceCommit(commit)
     if (this.#driver.raft?.isLed === true) this.#driver.wait()
   }
 
@@ -143,12 +143,12 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     if (answer === null) throw new ChordError('refused', 'this node keeps another cell: it is another member')
     this.#driver.take(raft)
     then()
-    const kept = this.#driver.kept()
+    const kept = this.#driver.whenSaved()
     return kept === null ? answer : kept.then(() => answer)
   }
 }
 
-function wishOf(order: Exclude<GroupOrder, { do: 'form' | 'compact' | 'time-out' }>): Wish {
+function wishOf(order: Exclude<GroupOrder, { do: 'form' | 'compact' | 'time-out' }>): ClientRequest {
   switch (order.do) {
     case 'set':
       return { kind: 'set', name: order.name, value: order.value, ttlMs: order.ttlMs ?? 0 }

@@ -6,7 +6,7 @@
 import type { Id } from '../../../../shared/ids'
 import type { Facts } from '../../../../shared/services'
 import type { RaftEntryView, RaftView } from '../../../../shared/services/raft'
-import type { BrokenPredicate, Watch } from '../service'
+import type { BrokenPredicate, InvariantChecker } from '../service'
 
 /** An entry that was committed, and the first term in which it was seen to be: not always its own. */
 export interface Committed extends RaftEntryView {
@@ -65,11 +65,11 @@ export function brokenBy({ leaders, committed }: History, views: Views, before: 
 }
 
 /** Judges what nodes tell and what they look like, as both come; each group by itself. */
-export class RaftWatch implements Watch<RaftView> {
+export class RaftInvariants implements InvariantChecker<RaftView> {
   readonly #histories = new Map<string, History>()
   #before: Views = new Map()
 
-  heard(node: Id, _what: string, { group, role, term }: Facts): readonly BrokenPredicate[] {
+  onEvent(node: Id, _what: string, { group, role, term }: Facts): readonly BrokenPredicate[] {
     if (typeof group !== 'string' || role !== 'leader' || typeof term !== 'number') return []
     const history = this.#histories.get(group) ?? NO_HISTORY
     const leader = history.leaders[term]
@@ -77,7 +77,7 @@ export class RaftWatch implements Watch<RaftView> {
     return leader === undefined || leader === node ? [] : [{ predicate: 'R1', nodes: [leader, node] }]
   }
 
-  look(views: Views): readonly BrokenPredicate[] {
+  check(views: Views): readonly BrokenPredicate[] {
     const groups = new Set([...views.values()].map((one) => one.group))
     const broken = [...groups].flatMap((group) => {
       const members = new Map([...views].filter(([, one]) => one.group === group))

@@ -1,6 +1,6 @@
 /** How a leader brings its log to the others, as pure steps. */
 import type { Answered } from './election-steps'
-import { append, baseAt, changedAt, type Content, entryAt, lastIndex, type Member, membersOf } from './log'
+import { append, baseAt, changedAt, type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { merge, rebased, termAt } from './log'
 import type { AppendAnswer, AppendRequest, SnapshotRequest } from './messages'
 import { committed, follow, isSettled, type Progress, type Raft, votersOf } from './state'
@@ -19,16 +19,16 @@ export function mayChange(raft: Raft): boolean {
 }
 
 /** Changes the members: at most one voter comes or goes, so that any two majorities meet. */
-export function change(raft: Raft, members: readonly Member[], operation = ''): Raft {
+export function change(raft: Raft, members: readonly RaftMember[], operation = ''): Raft {
   const voters = members.filter((one) => !one.isLearner)
-  const has = (some: readonly Member[], one: Member): boolean => some.some((other) => other.cell === one.cell)
+  const has = (some: readonly RaftMember[], one: RaftMember): boolean => some.some((other) => other.cell === one.cell)
   const old = votersOf(raft)
   const moved = [...old.filter((one) => !has(voters, one)), ...voters.filter((one) => !has(old, one))]
   if (!mayChange(raft) || moved.length > 1) return raft
   const next = lastIndex(raft.log) + 1
   const others = members
     .filter((one) => one.cell !== raft.cell && !raft.others.some(({ member }) => member.cell === one.cell))
-    .map((member) => ({ member, match: 0, next, round: 0, isHeard: true }))
+    .map((member) => ({ member, match: 0, next, round: 0, isActive: true }))
   // A member may have another address from now on.
   const known = raft.others.map((one) => ({
     ...one,
@@ -105,7 +105,7 @@ export function countAppend(raft: Raft, { request }: Message, answer: AppendAnsw
     const next = answer.isTaken
       ? match + 1
       : Math.max(match, commonBefore(raft, answer.hintIndex + 1, answer.hintTerm)) + 1
-    return { ...one, match, next, round, isHeard: true }
+    return { ...one, match, next, round, isActive: true }
   }
   return committed(withoutLeft({ ...raft, others: raft.others.map(heard) }, request))
 }

@@ -3,14 +3,14 @@ import type { NodeRef } from '../../../../shared/model'
 import { applied, type Registry, type RegistryEntry } from './state-machine'
 
 /** A node as a member. `cell` names what it keeps: with an emptied disk a node is somebody else. A learner has the log and no vote. */
-export interface Member extends NodeRef {
+export interface RaftMember extends NodeRef {
   readonly cell: string
   readonly isLearner: boolean
 }
 
 export type Content =
   /** The first entry of a leader: with it all that came before is committed. */
-  { readonly kind: 'begin' } | { readonly kind: 'members'; readonly members: readonly Member[] } | RegistryEntry
+  { readonly kind: 'begin' } | { readonly kind: 'members'; readonly members: readonly RaftMember[] } | RegistryEntry
 
 export interface Entry {
   readonly term: number
@@ -26,7 +26,7 @@ const REMEMBERED = 512
 export interface Base {
   readonly index: number
   readonly term: number
-  readonly members: readonly Member[]
+  readonly members: readonly RaftMember[]
   readonly registry: Registry
   /** The orders that the last entries up to here fulfil, one an entry: a message may come twice, and late. */
   readonly operations: readonly string[]
@@ -64,7 +64,7 @@ export function changedAt({ base, entries }: Log): number {
 }
 
 /** The members by the last entry that names them, committed or not. */
-export function membersOf(log: Log): readonly Member[] {
+export function membersOf(log: Log): readonly RaftMember[] {
   const content = entryAt(log, changedAt(log))?.content
   return content?.kind === 'members' ? content.members : log.base.members
 }
@@ -117,7 +117,7 @@ export function baseAt(log: Log, index: number): Base {
 }
 
 /** A log as it was kept, if need be by a program whose entries did not name their orders. */
-export function logKept({ base, entries }: Log): Log {
+export function restoreLog({ base, entries }: Log): Log {
   const unnamed = { operation: '' }
   return { base: { ...EMPTY_LOG.base, ...base }, entries: entries.map((one) => ({ ...unnamed, ...one })) }
 }

@@ -52,7 +52,7 @@ export interface AppendAnswer {
 }
 
 /** What a member asks of its leader for somebody. */
-export type Wish =
+export type ClientRequest =
   | { readonly kind: 'get'; readonly name: string }
   | { readonly kind: 'set'; readonly name: string; readonly value: string; readonly ttlMs: number }
   | { readonly kind: 'delete'; readonly name: string }
@@ -60,16 +60,16 @@ export type Wish =
   | { readonly kind: 'remove'; readonly nodes: readonly NodeRef[] }
 
 /** A wish as it travels. The message may come twice, and late: it is fulfilled once all the same. */
-export interface AskRequest {
+export interface ForwardedRequest {
   readonly group: string
-  readonly wish: Wish
+  readonly wish: ClientRequest
   /** Names the order, and no other one; made by the node that got it. */
   readonly operation: string
   /** The last entry that this node knew to be committed then: what fulfils the order comes behind it. */
   readonly since: number
 }
 
-export interface WishAnswer {
+export interface ClientReply {
   /** The entry that fulfils it, or with which the answer was read. */
   readonly index: number
   readonly found: readonly Item[]
@@ -81,5 +81,5 @@ export interface RaftMethods {
   raftSnapshot: { request: SnapshotRequest; response: AppendAnswer }
   /** Asks a node to become a member; it says which cell it keeps for the group. A trial only asks whether it would. */
   raftInvite: { request: { readonly group: string; readonly isTrial: boolean }; response: { readonly cell: string } }
-  raftAsk: { request: AskRequest; response: WishAnswer }
+  raftAsk: { request: ForwardedRequest; response: ClientReply }
 }

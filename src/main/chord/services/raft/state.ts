@@ -1,9 +1,9 @@
 /** What a member of a group knows, as plain data, and what follows from it (Ongaro, "Consensus: Bridging Theory and Practice", 2014). */
 import { majorityOf } from '../../../../shared/consistency'
-import { changedAt, lastIndex, lastTerm, type Log, type Member, membersOf, termAt } from './log'
+import { changedAt, lastIndex, lastTerm, type Log, type RaftMember, membersOf, termAt } from './log'
 
 /** What must outlive a crash. */
-export interface Kept {
+export interface PersistentState {
   readonly group: string
   /** Names what is kept here, and with it the member; drawn anew wherever nothing is kept. */
   readonly cell: string
@@ -15,7 +15,7 @@ export interface Kept {
 
 /** What a leader knows of another member. */
 export interface Progress {
-  readonly member: Member
+  readonly member: RaftMember
   /** The last entry that both are known to have. */
   readonly match: number
   /** The entry that it gets next. */
@@ -23,10 +23,10 @@ export interface Progress {
   /** The last question whether this one leads that it has answered. */
   readonly round: number
   /** Has answered since the quorum was last checked. */
-  readonly isHeard: boolean
+  readonly isActive: boolean
 }
 
-export interface Raft extends Kept {
+export interface Raft extends PersistentState {
   /** `asking`: whether it would be elected. */
   readonly role: 'follower' | 'asking' | 'candidate' | 'leader'
   /** The leader's cell; empty for none that is known. */
@@ -47,7 +47,7 @@ export interface Raft extends Kept {
 }
 
 /** A member that starts with what it has kept. */
-export function restart({ group, cell, term, vote, log }: Kept): Raft {
+export function restart({ group, cell, term, vote, log }: PersistentState): Raft {
   const quiet = {
     role: 'follower',
     leader: '',
@@ -78,7 +78,7 @@ export function follow(raft: Raft, term: number, leader = ''): Raft {
   }
 }
 
-export function votersOf(raft: Raft): readonly Member[] {
+export function votersOf(raft: Raft): readonly RaftMember[] {
   return membersOf(raft.log).filter((one) => !one.isLearner)
 }
 

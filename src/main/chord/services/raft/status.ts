@@ -2,7 +2,7 @@
 import type { Id } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
 import type { Facts } from '../../../../shared/services'
-import { type Content, entryAt, lastIndex, type Member, membersOf } from './log'
+import { type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 
 /** Entries in a view: the end of the log. */
@@ -41,7 +41,7 @@ export function isSeen(before: Raft | null, { role, term, vote, leader, commit, 
 }
 
 /** What happened between two states that belongs into the log of the run; what all members come to is told by the leader. */
-export function newsOf(before: Raft | null, after: Raft): [what: string, facts: Facts][] {
+export function eventsBetween(before: Raft | null, after: Raft): [what: string, facts: Facts][] {
   const { group, role, term, vote, log, commit } = after
   const members = membersOf(log)
   const news: [string, Facts][] = []
@@ -59,7 +59,7 @@ export function newsOf(before: Raft | null, after: Raft): [what: string, facts: 
   return news
 }
 
-function idOf(members: readonly Member[], cell: string): Id | null {
+function idOf(members: readonly RaftMember[], cell: string): Id | null {
   return members.find((one) => one.cell === cell)?.id ?? null
 }
 

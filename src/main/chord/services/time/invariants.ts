@@ -1,18 +1,18 @@
 /** T1: the clock of a node is off by no more than the node says. */
 import type { Id } from '../../../../shared/ids'
 import { aheadMs, type TimeView } from '../../../../shared/services/time'
-import type { BrokenPredicate, Truth, Watch } from '../service'
+import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { DRIFT, GRAIN_MS } from './samples'
 
 /** Views are so old at most when somebody looks, ms. */
 const STALE_MS = 2000
 
-export class TimeWatch implements Watch<TimeView> {
-  heard(): readonly BrokenPredicate[] {
+export class TimeInvariants implements InvariantChecker<TimeView> {
+  onEvent(): readonly BrokenPredicate[] {
     return []
   }
 
-  look(views: ReadonlyMap<Id, TimeView>, truth: Truth): readonly BrokenPredicate[] {
+  check(views: ReadonlyMap<Id, TimeView>, truth: GroundTruth): readonly BrokenPredicate[] {
     const slackMs = 2 * GRAIN_MS + STALE_MS * DRIFT
     const isOff = ([id, view]: [Id, TimeView]): boolean =>
       view.withinMs !== null && Math.abs(aheadMs(id, views, truth.clockErrorMs)) > view.withinMs + slackMs

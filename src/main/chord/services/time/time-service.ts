@@ -5,7 +5,7 @@ import type { OrderAnswer, OrderOf, PlacedOrder } from '../../../../shared/servi
 import type { TimeView } from '../../../../shared/services/time'
 import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
-import type { Seat, Service } from '../service'
+import type { ServiceContext, Service } from '../service'
 import type { Reading, TimeMethods } from './messages'
 import { type Goal, meanOf, quickest, type Sample, sampleOf, withinAt, withSample } from './samples'
 
@@ -29,18 +29,18 @@ const FIRST_QUESTIONS = 4
 const ANSWER_MS = 1000
 
 export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, OrderAnswer> {
-  readonly answers = { time: (): Reading => this.#reading(this.#seat.clock.plainWall()) }
-  readonly #seat: Seat<TimeMethods, Task | null>
+  readonly answers = { time: (): Reading => this.#reading(this.#seat.clock.uncorrectedWall()) }
+  readonly #seat: ServiceContext<TimeMethods, Task | null>
   readonly #steps: TimeSteps
   readonly #samples = new Map<Id, readonly Sample[]>()
   #task: Task | null
   #goal: (Goal & { readonly atMs: number }) | null = null
   #cancel: Cancel = () => {}
 
-  constructor(seat: Seat<TimeMethods, Task | null>, steps = TIME_STEPS) {
+  constructor(seat: ServiceContext<TimeMethods, Task | null>, steps = TIME_STEPS) {
     this.#seat = seat
     this.#steps = steps
-    this.#task = seat.cell.read()
+    this.#task = seat.durable.read()
     if (this.#task !== null) this.#wait()
   }
 
@@ -87,10 +87,10 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
   }
 
   async #set(task: Task | null): Promise<void> {
-    await this.#seat.cell.write(task)
+    await this.#seat.durable.write(task)
     this.#task = task
     this.#goal = null
-    this.#seat.tell(task?.does ?? 'stop', { nodes: task?.nodes.map(({ id }) => id) ?? [] })
+    this.#seat.emit(task?.does ?? 'stop', { nodes: task?.nodes.map(({ id }) => id) ?? [] })
     this.#wait()
   }
 
@@ -120,7 +120,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
       const goal = does === 'follow' ? first : { ...mean(samples, nowMs), atMs: nowMs }
       this.#goal = goal
       const beforeMs = clock.steeredMs
-      if (clock.steer(goal.aheadMs)) this.#seat.tell('step', { byMs: goal.aheadMs - beforeMs })
+      if (clock.steer(goal.aheadMs)) this.#seat.emit('step', { byMs: goal.aheadMs - beforeMs })
     }
     this.#seat.changed()
   }
@@ -128,10 +128,10 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
   /** Asks a node for its clock; null when it does not answer. */
   async #ask(node: NodeRef, does: Task['does']): Promise<Reading | null> {
     const { clock } = this.#seat
-    const [sentMs, atMs] = [clock.plainWall(), clock.now()]
+    const [sentMs, atMs] = [clock.uncorrectedWall(), clock.now()]
     try {
       const reading = await this.#seat.call(node, 'time', {}, ANSWER_MS)
-      const question = { sentMs, gotMs: clock.plainWall(), atMs, tookMs: clock.now() - atMs }
+      const question = { sentMs, gotMs: clock.uncorrectedWall(), atMs, tookMs: clock.now() - atMs }
       // Somebody turned the clock while it asked.
       if (Math.abs(question.gotMs - sentMs - question.tookMs) > 2) return reading
       const sample = this.#steps.sampleOf(question, reading, does === 'follow')
@@ -147,6 +147,11 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
     const task = this.#task
     const follows = task?.does === 'follow' ? (task.nodes[0]?.id ?? '') : ''
     const { floor } = Math
-    return { receivedMs: floor(receivedMs), sentMs: floor(clock.plainWall()), shownMs: floor(clock.wall()), follows }
+    return {
+      receivedMs: floor(receivedMs),
+      sentMs: floor(clock.uncorrectedWall()),
+      shownMs: floor(clock.wall()),
+      follows
+    }
   }
 }

@@ -17,7 +17,7 @@ describe('a leave', () => {
     await until(ring, () => ring.network.calls.get('push') !== before)
     ring.crash(taker)
     const outcome = await ring.finish(leave)
-    expect(outcome).toMatchObject({ complete: true, keysAtStake: 0, stays: false })
+    expect(outcome).toMatchObject({ complete: true, keysAtRisk: 0, stays: false })
     ring.crash(leaver)
     await ring.settle()
     expect(await missing(ring, keys)).toEqual(keys.filter((key) => held.has(key)))
@@ -62,7 +62,7 @@ describe('a leave', () => {
     const mine = keys.filter((key) => ownerOf(ring, key) === leaver)
     ring.network.hang(other.self.address)
     const outcome = await ring.finish(leaver.leave(3000))
-    expect(outcome).toMatchObject({ complete: false, keysAtStake: mine.length, stays: true })
+    expect(outcome).toMatchObject({ complete: false, keysAtRisk: mine.length, stays: true })
     expect(outcome.reason).toMatch(/before the deadline|no other node/)
     expect(leaver.state).toBe('running')
     ring.network.resume(other.self.address)
@@ -80,12 +80,12 @@ describe('a leave', () => {
     ring.network.hang(other.self.address)
     // Long enough to take itself for the whole ring.
     await ring.clock.run(30_000)
-    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: false, keysAtStake: 0, stays: true })
+    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: false, keysAtRisk: 0, stays: true })
     ring.network.resume(other.self.address)
     await ring.settle()
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
     // Its tombstones go with the last one of all.
-    expect(await ring.finish(other.leave(3000))).toMatchObject({ keysAtStake: 0, stays: false })
+    expect(await ring.finish(other.leave(3000))).toMatchObject({ keysAtRisk: 0, stays: false })
   })
 
   test('goes with what it holds when it was told to', async () => {
@@ -94,7 +94,7 @@ describe('a leave', () => {
     await fill(ring, 3)
     const [only] = inOrder(ring) as [ChordNode]
     const outcome = await ring.finish(only.leave(1000, { abandonKeys: true }))
-    expect(outcome).toMatchObject({ complete: false, keysAtStake: 3, stays: false })
+    expect(outcome).toMatchObject({ complete: false, keysAtRisk: 3, stays: false })
     expect(only.state).toBe('stopped')
   })
 

@@ -8,7 +8,7 @@ import type { ChordNode } from '../../node'
 import type { Store } from '../../ports'
 import { pause } from '../../timers'
 import { TIE_ROUND } from '../../replication/acceptor-steps'
-import { Ranges } from '../../replication/range-manager'
+import { RangeManager } from '../../replication/range-manager'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -45,7 +45,7 @@ function intercept(node: ChordNode, around: Around): void {
 }
 
 test('who finishes a merge does not bury records of the first arc that it lacks', async () => {
-  const checks = vi.spyOn(Ranges.prototype, 'check')
+  const checks = vi.spyOn(RangeManager.prototype, 'check')
   const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'], 5000)
   const keys = await fill(ring, 40)
   await ring.finish(c.delete(keyIn(ring, '38', '68')))
@@ -73,7 +73,7 @@ test('who finishes a merge does not bury records of the first arc that it lacks'
       if (method !== 'push') return reply
       hasLearned = true
       // A calm round: it is no member yet, and sends home what it has just learned.
-      const ranges = (checks.mock.contexts as Ranges[]).find(({ replica }) => replica.party.id === id('90'))
+      const ranges = (checks.mock.contexts as RangeManager[]).find(({ replica }) => replica.incarnation.id === id('90'))
       ranges?.check(true)
       await pause(ring.clock, 300)
       return reply

@@ -32,7 +32,7 @@ test('a founder that stops before its first round is still', async () => {
   const { self } = node
   node.placeAsFounder({ predecessor: self, successors: [self], others: [], servedFrom: self.id })
   ring.crash(node)
-  await ring.finish(node.finishFounding().catch(() => {}))
+  await ring.finish(node.finishBootstrap().catch(() => {}))
   const { ran } = ring.clock
   await ring.clock.run(60_000)
   expect(ring.clock.ran - ran).toBe(0)

@@ -10,7 +10,7 @@ import { SimRandom } from '../../../sim/random'
 import type { ChordNode } from '../../node'
 import type { Question } from '../../services/time/samples'
 import { GRAIN_MS, sampleOf } from '../../services/time/samples'
-import { TimeWatch } from '../../services/time/invariants'
+import { TimeInvariants } from '../../services/time/invariants'
 
 type ClockFault = Extract<Fault, { kind: 'clock' }>
 
@@ -32,7 +32,7 @@ async function ringOf(count: number, ...faults: ((nodes: readonly ChordNode[]) =
     return faultyMs(id, shown, ring.clock.now())
   }
   const offMs = ({ self }: ChordNode): number => aheadMs(self.id, views(), faultyOf)
-  const broken = () => new TimeWatch().look(views(), { live: () => [...views().keys()], clockErrorMs: faultyOf })
+  const broken = () => new TimeInvariants().check(views(), { live: () => [...views().keys()], clockErrorMs: faultyOf })
   return { ring, nodes: nodes as [ChordNode, ChordNode, ChordNode, ...ChordNode[]], order, views, offMs, broken }
 }
 

@@ -9,7 +9,7 @@ export interface KademliaMutant {
   readonly steps: typeof KADEMLIA_STEPS
 }
 
-const { begin, heard, ended, isOver } = KADEMLIA_STEPS
+const { begin, withContact, ended, isOver } = KADEMLIA_STEPS
 
 const mutant = (
   name: string,
@@ -53,13 +53,13 @@ export const KADEMLIA_MUTANTS: ReadonlyMap<string, KademliaMutant> = new Map([
     }
   }),
   mutant('old-dropped', 'B2', 'an old contact makes room unasked', {
-    heard: (bucket, node, size) => {
+    withContact: (bucket, node, size) => {
       const [, ...others] = bucket.contacts
       const isNew = bucket.contacts.length === size && !bucket.contacts.some(({ id }) => id === node.id)
-      return heard(isNew ? { ...bucket, contacts: others } : bucket, node, size)
+      return withContact(isNew ? { ...bucket, contacts: others } : bucket, node, size)
     }
   }),
   mutant('one-too-many', 'B1', 'a bucket takes one contact more than it may', {
-    heard: (bucket, node, size) => heard(bucket, node, size + 1)
+    withContact: (bucket, node, size) => withContact(bucket, node, size + 1)
   })
 ])

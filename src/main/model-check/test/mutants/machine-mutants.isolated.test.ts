@@ -4,7 +4,7 @@
  */
 import { afterEach, expect, test, vi } from 'vitest'
 import type * as PlanSteps from '../../../chord/replication/plan-steps'
-import type { Retirement } from '../../../chord/replication/decommission'
+import type { Decommission } from '../../../chord/replication/decommission'
 import type { PlannedFault } from '../../../verify/simulation/profile'
 
 type Exports = Record<string, unknown>
@@ -28,7 +28,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
   'a leaving machine hands ranges to its own places': {
     file: 'replication/decommission',
     change: (original) => {
-      const { prototype } = original.Retirement as typeof Retirement
+      const { prototype } = original.Decommission as typeof Decommission
       prototype.isWithIt = () => false
       return original
     },

@@ -134,7 +134,7 @@ const LOGS = [
         if (raft.role !== 'leader' || members.length === membersOf(raft.log).length) return raft
         const others = members
           .filter((one) => one.cell !== raft.cell && !raft.others.some(({ member }) => member.cell === one.cell))
-          .map((member) => ({ member, match: 0, next: lastIndex(raft.log) + 1, round: 0, isHeard: true }))
+          .map((member) => ({ member, match: 0, next: lastIndex(raft.log) + 1, round: 0, isActive: true }))
         const log = append(raft.log, { term: raft.term, content: { kind: 'members', members }, operation: '' })
         return { ...raft, log, others: [...raft.others, ...others] }
       }

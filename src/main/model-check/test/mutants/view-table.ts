@@ -2,7 +2,12 @@
  * Deliberate faults of views, each a small change of one step. The exhaustive check of the change of views catches every one
  * of them in the small world that it names.
  */
-import { type Change, type ChangeInput, type ChangeStep, step } from '../../../chord/replication/view-change-steps'
+import {
+  type ViewChangeState,
+  type ChangeInput,
+  type ChangeStep,
+  step
+} from '../../../chord/replication/view-change-steps'
 import { accept, type Acceptor, type MemberStep, prepare, support } from '../../../chord/replication/acceptor-steps'
 import type { View } from '../../../chord/replication/view'
 import { RULES, type ViewRules } from '../../views/moves'
@@ -40,7 +45,7 @@ type Of<T extends ChangeInput['type']> = ChangeInput & { type: T }
 
 /** Does something else for one kind of what a proposer hears. */
 const on =
-  <T extends ChangeInput['type']>(type: T, change: (state: Change, input: Of<T>) => ChangeStep): typeof step =>
+  <T extends ChangeInput['type']>(type: T, change: (state: ViewChangeState, input: Of<T>) => ChangeStep): typeof step =>
   (state, input) =>
     input.type === type ? change(state, input as Of<T>) : step(state, input)
 

@@ -5,17 +5,17 @@ import type { RaftView } from '../../../../shared/services/raft'
 import { ChordError, Unsent } from '../../../chord/errors'
 import { RaftGroup } from '../../../chord/services/raft/group'
 import type { RaftMethods } from '../../../chord/services/raft/messages'
-import type { RaftSeat } from '../../../chord/services/raft/driver'
-import type { Kept } from '../../../chord/services/raft/state'
-import { RaftWatch } from '../../../chord/services/raft/invariants'
+import type { RaftContext } from '../../../chord/services/raft/driver'
+import type { PersistentState } from '../../../chord/services/raft/state'
+import { RaftInvariants } from '../../../chord/services/raft/invariants'
 import type { BrokenPredicate } from '../../../chord/services/service'
-import { SteeredClock } from '../../../chord/disciplined-clock'
+import { DisciplinedClock } from '../../../chord/disciplined-clock'
 import { SimClock } from '../../../sim/clock'
 import { SimRandom } from '../../../sim/random'
 
 export interface SimNode {
   ref: NodeRef
-  disk: { readonly name: string; kept: Kept | null }
+  disk: { readonly name: string; kept: PersistentState | null }
   /** Null while it is down. */
   service: RaftGroup | null
   /** What waits for it to go on; null while it runs. */
@@ -40,7 +40,7 @@ export class GroupWorld {
   readonly random: SimRandom
   readonly nodes: readonly SimNode[]
   readonly #weather: Weather
-  readonly #watch = new RaftWatch()
+  readonly #watch = new RaftInvariants()
   readonly #views = new Map<string, RaftView>()
   readonly broken: BrokenPredicate[] = []
   /** Nodes that no message passes between: each of the one side with each of the other. */
@@ -106,14 +106,14 @@ export class GroupWorld {
     }
   }
 
-  #seat(node: SimNode): RaftSeat {
+  #seat(node: SimNode): RaftContext {
     const later = (delayMs: number, task: () => void) => {
       // The service may be about to be made: its life begins with this node's.
       let cancel = (): void => {}
       cancel = this.clock.schedule(delayMs, () => this.#in(node, node.service, task)())
       return () => cancel()
     }
-    const clock = new SteeredClock({
+    const clock = new DisciplinedClock({
       now: () => this.clock.now(),
       wall: () => this.clock.wall(),
       schedule: (delayMs, task) => (this.isPaused ? () => {} : later(delayMs, task)),
@@ -127,12 +127,12 @@ export class GroupWorld {
       space: SPACE_160,
       hash: (text) => text,
       keep: () => (work) => work(),
-      cell: { disk: disk.name, read: () => disk.kept, write: (state) => this.#write(node, disk, state) },
+      durable: { disk: disk.name, read: () => disk.kept, write: (state) => this.#write(node, disk, state) },
       peers: () => this.nodes.map((one) => one.ref),
       call: (to, method, request, timeoutMs) => this.#call(node, to, method, request, timeoutMs),
-      tell: (what, facts) => {
+      emit: (what, facts) => {
         if (what === 'role' && facts.role === 'leader') this.elections++
-        this.broken.push(...this.#watch.heard(node.ref.id, what, facts))
+        this.broken.push(...this.#watch.onEvent(node.ref.id, what, facts))
       },
       changed: () => this.#look(node)
     }
@@ -142,10 +142,10 @@ export class GroupWorld {
     const view = node.service?.view() ?? null
     if (view === null) this.#views.delete(node.ref.id)
     else this.#views.set(node.ref.id, view)
-    this.broken.push(...this.#watch.look(this.#views))
+    this.broken.push(...this.#watch.check(this.#views))
   }
 
-  #write(node: SimNode, disk: SimNode['disk'], state: Kept): Promise<void> | null {
+  #write(node: SimNode, disk: SimNode['disk'], state: PersistentState): Promise<void> | null {
     const { writeMs } = this.#weather
     if (writeMs === 0) {
       disk.kept = state

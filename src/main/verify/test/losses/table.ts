@@ -4,15 +4,15 @@
  */
 import type * as Steps from '../../../chord/replication/view-change-steps'
 import type { Coordinator, CoordinatorDeps } from '../../../chord/replication/coordinator'
-import type { Outcome } from '../../../chord/replication/commit-tracker'
-import type { Lives } from '../../../chord/replication/member-liveness'
-import type { Strays, StraysDeps } from '../../../chord/replication/orphans'
-import type { Retirement, RetirementDeps } from '../../../chord/replication/decommission'
+import type { CommitOutcome } from '../../../chord/replication/commit-tracker'
+import type { MemberLiveness } from '../../../chord/replication/member-liveness'
+import type { Orphans, OrphansDeps } from '../../../chord/replication/orphans'
+import type { Decommission, DecommissionDeps } from '../../../chord/replication/decommission'
 import type { DataReply, RequestOf } from '../../../chord/messages'
-import type { Sync } from '../../../chord/replication/anti-entropy'
+import type { AntiEntropy } from '../../../chord/replication/anti-entropy'
 import type { View } from '../../../chord/replication/view'
-import type { Party } from '../../../chord/incarnation'
-import type { ReplacedWrites } from '../../../chord/records/dedup-log'
+import type { Incarnation } from '../../../chord/incarnation'
+import type { DedupLog } from '../../../chord/records/dedup-log'
 import type { Storage } from '../../../chord/records/storage'
 import * as schedules from './schedules'
 
@@ -41,7 +41,7 @@ export const LOSSES: readonly Loss[] = [
       'replication/coordinator': (original) => {
         const { prototype } = original.Coordinator as typeof Coordinator
         const { awaitCopies } = prototype
-        prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<Outcome> {
+        prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<CommitOutcome> {
           void awaitCopies.apply(this, asked)
           return Promise.resolve('enough')
         }
@@ -77,21 +77,21 @@ export const LOSSES: readonly Loss[] = [
     rule: 'a node leaves when no view needs it any more',
     without: {
       'replication/decommission': (original) => {
-        class Hasty extends (original.Retirement as typeof Retirement) {
-          readonly #membership: RetirementDeps['membership']
+        class Hasty extends (original.Decommission as typeof Decommission) {
+          readonly #membership: DecommissionDeps['membership']
 
-          constructor(deps: RetirementDeps) {
+          constructor(deps: DecommissionDeps) {
             super(deps)
             this.#membership = deps.membership
           }
 
-          override async leave(): ReturnType<Retirement['leave']> {
+          override async leave(): ReturnType<Decommission['leave']> {
             this.#membership.enter('leaves')
             await this.#membership.farewell()
-            return { complete: true, handedOver: 0, keysAtStake: 0, stays: false }
+            return { complete: true, handedOver: 0, keysAtRisk: 0, stays: false }
           }
         }
-        return { ...original, Retirement: Hasty }
+        return { ...original, Decommission: Hasty }
       }
     },
     schedule: schedules.allHoldersLeave
@@ -167,7 +167,7 @@ export const LOSSES: readonly Loss[] = [
     rule: 'deletions are forgotten when all members hold the same',
     without: {
       'replication/anti-entropy': (original) => {
-        ;(original.Sync as typeof Sync).prototype.differing = () => Promise.resolve([])
+        ;(original.AntiEntropy as typeof AntiEntropy).prototype.differing = () => Promise.resolve([])
         return original
       }
     },
@@ -202,10 +202,10 @@ export const LOSSES: readonly Loss[] = [
     rule: 'records outside of the views of a node go home before they are dropped',
     without: {
       'replication/orphans': (original) => {
-        class Careless extends (original.Strays as typeof Strays) {
-          readonly #deps: StraysDeps
+        class Careless extends (original.Orphans as typeof Orphans) {
+          readonly #deps: OrphansDeps
 
-          constructor(deps: StraysDeps) {
+          constructor(deps: OrphansDeps) {
             super(deps)
             this.#deps = deps
           }
@@ -217,7 +217,7 @@ export const LOSSES: readonly Loss[] = [
             return Promise.resolve(true)
           }
         }
-        return { ...original, Strays: Careless }
+        return { ...original, Orphans: Careless }
       }
     },
     schedule: schedules.placesSlide
@@ -245,9 +245,9 @@ export const LOSSES: readonly Loss[] = [
     how: 'a node starts again empty and still counts in a quorum',
     rule: 'a member is a node in one of its lives',
     without: {
-      party: (original) => ({ ...original, sameParty: (a: Party, b: Party) => a.id === b.id }),
+      incarnation: (original) => ({ ...original, sameIncarnation: (a: Incarnation, b: Incarnation) => a.id === b.id }),
       'replication/member-liveness': (original) => {
-        ;(original.Lives as typeof Lives).prototype.isDead = () => false
+        ;(original.MemberLiveness as typeof MemberLiveness).prototype.isDead = () => false
         return original
       }
     },
@@ -259,7 +259,7 @@ export const LOSSES: readonly Loss[] = [
     rule: 'writes that were replaced in the last moments are remembered, and go with the records',
     without: {
       'records/dedup-log': (original) => {
-        ;(original.ReplacedWrites as typeof ReplacedWrites).prototype.find = () => undefined
+        ;(original.DedupLog as typeof DedupLog).prototype.find = () => undefined
         return original
       }
     },

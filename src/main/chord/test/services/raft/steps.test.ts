@@ -1,6 +1,6 @@
 /** Situations of the data-driven tests of etcd-io/raft (testdata/NAME.txt), retold with our steps. */
 import { expect, test } from 'vitest'
-import { answerVote, ask, countVote, doubt, voteRequest } from '../../../services/raft/election-steps'
+import { answerVote, startPreVote, countVote, doubt, voteRequest } from '../../../services/raft/election-steps'
 import { membersOf } from '../../../services/raft/log'
 import { compact } from '../../../services/raft/log-steps'
 import { logOf, memberOf, Members } from './testing'
@@ -38,7 +38,7 @@ test('a learner votes when it is asked, for it may be one no more (campaign_lear
 
   members.set('3', doubt(members.get('3')))
   members.set('2', doubt(members.get('2')))
-  expect(members.ask('2', '3').role).toBe('leader')
+  expect(members.campaign('2', '3').role).toBe('leader')
   members.stabilize('2', '3')
   expect(members.terms('3')).toBe('112')
   expect(members.get('2').commit).toBe(3)
@@ -48,13 +48,13 @@ test('a leader that no majority answers leads no more; until then nobody votes f
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
-  expect(members.ask('2', '13')).toMatchObject({ role: 'asking', term: 1 })
+  expect(members.campaign('2', '13')).toMatchObject({ role: 'asking', term: 1 })
 
   members.set('1', doubt(members.get('1')))
   expect(members.get('1').role).toBe('leader')
   members.set('1', doubt(members.get('1')))
   expect(members.get('1').role).toBe('follower')
-  expect(members.ask('2', '1')).toMatchObject({ role: 'leader', term: 2 })
+  expect(members.campaign('2', '1')).toMatchObject({ role: 'leader', term: 2 })
 })
 
 test('a member that is behind disturbs nobody; one that is not is elected (prevote)', () => {
@@ -65,14 +65,14 @@ test('a member that is behind disturbs nobody; one that is not is elected (prevo
   members.stabilize('1', '2')
   for (const id of '123') members.set(id, { ...doubt(members.get(id)), isLed: false })
 
-  expect(members.ask('3', '12')).toMatchObject({ role: 'asking', term: 1 })
+  expect(members.campaign('3', '12')).toMatchObject({ role: 'asking', term: 1 })
   expect(members.get('1').term).toBe(1)
-  expect(members.ask('2', '13')).toMatchObject({ role: 'leader', term: 2 })
+  expect(members.campaign('2', '13')).toMatchObject({ role: 'leader', term: 2 })
 })
 
 test('of two members that try at once one gives way, and no term is lost', () => {
   const members = new Members('12345')
-  for (const id of '23') members.set(id, ask(members.get(id)))
+  for (const id of '23') members.set(id, startPreVote(members.get(id)))
   const isGranted = (from: string, to: string): boolean | undefined => {
     const { raft, answer } = answerVote(members.get(to), voteRequest(members.get(from), to, false))
     members.set(to, raft)
@@ -192,7 +192,7 @@ test('a member that was taken in again pays no heed to a late word that it is ou
   members.stabilize('1', '23')
   members.change('1', (all) => all.slice(0, 2))
   members.stabilize('1', '2')
-  members.set('3', ask(doubt(members.get('3'))))
+  members.set('3', startPreVote(doubt(members.get('3'))))
   const request = voteRequest(members.get('3'), '2', false)
   const { answer } = answerVote(members.get('2'), request)
   expect(answer?.isOut).toBe(true)

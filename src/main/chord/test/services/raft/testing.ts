@@ -1,6 +1,6 @@
 /** Members that talk when a test lets them: the pure steps, and a message at a time. */
-import { answerVote, ask, countVote, stand, voteRequest } from '../../../services/raft/election-steps'
-import { type Content, EMPTY_LOG, type Log, type Member, membersOf } from '../../../services/raft/log'
+import { answerVote, startPreVote, countVote, stand, voteRequest } from '../../../services/raft/election-steps'
+import { type Content, EMPTY_LOG, type Log, type RaftMember, membersOf } from '../../../services/raft/log'
 import {
   answerAppend,
   answerSnapshot,
@@ -13,10 +13,10 @@ import {
 } from '../../../services/raft/log-steps'
 import { type Raft, restart } from '../../../services/raft/state'
 
-export const memberOf = (id: string, isLearner = false): Member => ({ id, address: id, cell: id, isLearner })
+export const memberOf = (id: string, isLearner = false): RaftMember => ({ id, address: id, cell: id, isLearner })
 
 /** A log of empty entries with these terms. */
-export function logOf(members: readonly Member[], terms: readonly number[]): Log {
+export function logOf(members: readonly RaftMember[], terms: readonly number[]): Log {
   const content: Content = { kind: 'begin' }
   return { base: { ...EMPTY_LOG.base, members }, entries: terms.map((term) => ({ term, content, operation: '' })) }
 }
@@ -48,8 +48,8 @@ export class Members {
   }
 
   /** `id` asks whether it would win, and if so stands. Only `voters` hear of it. */
-  ask(id: string, voters: string): Raft {
-    this.set(id, ask(this.get(id)))
+  campaign(id: string, voters: string): Raft {
+    this.set(id, startPreVote(this.get(id)))
     if (this.get(id).role === 'asking') this.#vote(id, voters, false)
     if (this.get(id).role === 'candidate') this.#vote(id, voters, false)
     return this.get(id)
@@ -66,7 +66,7 @@ export class Members {
     this.set(id, propose(this.get(id), content))
   }
 
-  change(id: string, to: (members: readonly Member[]) => readonly Member[]): void {
+  change(id: string, to: (members: readonly RaftMember[]) => readonly RaftMember[]): void {
     this.set(id, change(this.get(id), to(membersOf(this.get(id).log))))
   }
 
