@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import type { NodeRef } from '../src/shared/model'
 import type { Transport } from '../src/main/chord/ports'
-import { faulty } from '../src/main/faults/faulty-transport'
+import { faultyTransport } from '../src/main/faults/faulty-transport'
 import { FaultTable } from '../src/main/faults/table'
 import { LabClock } from '../src/main/host/system-clock'
 import { median, type Report } from './figures'
@@ -56,7 +56,7 @@ async function quietNs(): Promise<number> {
   const answer = Promise.resolve({} as never)
   const bare = { call: () => answer, onLateAnswer: () => undefined } as unknown as Transport
   const self: NodeRef = { id: idOf(2), address: '127.0.0.1:2' }
-  const wrapped = faulty(bare, { self, faults: new FaultTable(clock), clock, emit: () => undefined })
+  const wrapped = faultyTransport(bare, { self, faults: new FaultTable(clock), clock, emit: () => undefined })
   const timed = (transport: Transport): number => {
     const startMs = performance.now()
     for (let i = 0; i < CALLS; i++) void transport.call(to, 'ping', {}, 1000)

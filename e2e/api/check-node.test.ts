@@ -3,7 +3,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { type Change, type OwnNode, startChanged } from '../../src/main/interop/conformance/test/changed-node-testing'
+import {
+  type Change,
+  type CustomNode,
+  startChanged
+} from '../../src/main/interop/conformance/test/changed-node-testing'
 import { type CliRing, cliRing } from '../../src/main/cli/test/test-ring'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
@@ -12,7 +16,7 @@ import { ran } from '../../src/main/cli/test/testing'
 
 const WAIT = { timeout: 60_000, interval: 50 }
 
-const nodes: OwnNode[] = []
+const nodes: CustomNode[] = []
 afterAll(() => {
   for (const one of nodes) one.stop()
 })

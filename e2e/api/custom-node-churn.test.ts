@@ -2,7 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { deferred } from '../../src/main/chord/timers'
-import { type Change, type OwnNode, startChanged } from '../../src/main/interop/conformance/test/changed-node-testing'
+import {
+  type Change,
+  type CustomNode,
+  startChanged
+} from '../../src/main/interop/conformance/test/changed-node-testing'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingClient } from '../../src/main/rpc/client/client'
@@ -23,7 +27,7 @@ async function start() {
   return {
     lab,
     first,
-    async addOwn(...changes: Change[]): Promise<OwnNode> {
+    async addOwn(...changes: Change[]): Promise<CustomNode> {
       const own = await startChanged(changes, first.address)
       onTestFinished(() => own.stop())
       return own
@@ -77,7 +81,7 @@ test('a leaver hands its range over when a node joins between it and an own node
 
 test.each(Array.from({ length: CHURNS }, (_, run) => run))('waves of joins and leaves lose no write: %i', async () => {
   const { lab, addOwn, put, wrong } = await start()
-  const [ours, own]: [string[], OwnNode[]] = [[], []]
+  const [ours, own]: [string[], CustomNode[]] = [[], []]
   const draw = <T>(from: T[]): T => from.splice(Math.random() * from.length, 1)[0] as T
   const joins = [
     async () => ours.push((await ok(lab, 'node.add', {})).node.id),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { SimClock } from '../sim/clock'
-import { deferred, insist, inTime, pause } from './timers'
+import { deferred, insist, withTimeout, pause } from './timers'
 
 test('a pause is over when its time is, and one of a past time at once', async () => {
   const clock = new SimClock()
@@ -16,10 +16,10 @@ test('a pause is over when its time is, and one of a past time at once', async (
 test('what comes in time is what was awaited, with its error; what comes too late is null', async () => {
   const clock = new SimClock()
   const { promise, resolve } = deferred<number>()
-  const late = inTime(clock, promise, 50)
-  const soon = inTime(clock, promise, 150)
-  const ever = inTime(clock, promise, Number.POSITIVE_INFINITY)
-  const failed = inTime(clock, Promise.reject(new Error('no way')), 50)
+  const late = withTimeout(clock, promise, 50)
+  const soon = withTimeout(clock, promise, 150)
+  const ever = withTimeout(clock, promise, Number.POSITIVE_INFINITY)
+  const failed = withTimeout(clock, Promise.reject(new Error('no way')), 50)
   await expect(failed).rejects.toThrow('no way')
   await clock.run(100)
   resolve(7)

@@ -9,7 +9,7 @@ export function pause(clock: Timer, ms: number): Promise<void> {
 }
 
 /** What is awaited, or null when it takes longer than `ms`. */
-export function inTime<T>(clock: Timer, awaited: Promise<T>, ms: number): Promise<T | null> {
+export function withTimeout<T>(clock: Timer, awaited: Promise<T>, ms: number): Promise<T | null> {
   if (ms === Number.POSITIVE_INFINITY) return awaited
   return new Promise((resolve, reject) => {
     const cancel = clock.deadline(Math.max(0, ms), () => resolve(null))

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { type Facts, holds } from './conditions'
+import { type RingFacts, holds } from './conditions'
 
-const FACTS: Facts = {
+const FACTS: RingFacts = {
   level: 'ideal',
   live: 4,
   joining: 0,

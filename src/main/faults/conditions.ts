@@ -4,7 +4,7 @@ import type { ServicesView } from '../../shared/services'
 import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model'
 
 /** What an observer knows of a ring at a moment, of real nodes and of simulated ones alike. */
-export interface Facts {
+export interface RingFacts {
   readonly level: HealthView['level']
   /** Live nodes, and those of them that are still on their way in. */
   readonly live: number
@@ -21,7 +21,7 @@ export interface Facts {
 }
 
 /** Of a ring that nobody looked at. */
-export const NO_FACTS: Facts = {
+export const NO_FACTS: RingFacts = {
   level: 'none',
   live: 0,
   joining: 0,
@@ -39,7 +39,7 @@ export const isRing = (level: HealthView['level'], expected: HealthView['level']
   level === expected || (level === 'lost' && expected === 'ideal')
 
 /** Whether the condition holds now. One that waits for a message never does by facts alone. */
-export function holds(condition: Condition, facts: Facts): boolean {
+export function holds(condition: Condition, facts: RingFacts): boolean {
   if (isMessage(condition)) return false
   if ('not' in condition) return !holds(condition.not, facts)
   if ('all' in condition) return condition.all.every((one) => holds(one, facts))

@@ -3,8 +3,8 @@ import { find } from '../chord/routing/lookup'
 import type { Transport } from '../chord/ports'
 import { Tracing } from '../chord/tracing'
 import { SimClock } from '../sim/clock'
-import { faulty } from './faulty-transport'
-import { Standstill } from './deadline-suspension'
+import { faultyTransport } from './faulty-transport'
+import { DeadlineSuspension } from './deadline-suspension'
 import { FaultTable } from './table'
 
 const [A, B, C] = ['a', 'b', 'c'].map((id) => ({ id, address: id })) as [Named, Named, Named]
@@ -12,7 +12,7 @@ type Named = { id: string; address: string }
 
 test('time stands still for a trace while any of its messages is held, wherever that is', async () => {
   const clock = new SimClock()
-  const still = new Standstill(() => clock.now())
+  const still = new DeadlineSuspension(() => clock.now())
   still.begin(1)
   await clock.run(100)
   still.begin(1)
@@ -34,7 +34,7 @@ test('whoever asked a node waits on while what that node asks for its sake is he
     onLinkLost: () => undefined,
     onLateAnswer: () => undefined
   } as unknown as Transport
-  const transport = faulty(inner, { self: A, faults, clock, emit: () => undefined })
+  const transport = faultyTransport(inner, { self: A, faults, clock, emit: () => undefined })
   const tracing = new Tracing()
   const request = tracing.begin('request')
   const ask = async (): Promise<() => string> => {
@@ -48,10 +48,10 @@ test('whoever asked a node waits on while what that node asks for its sake is he
   }
   const first = await ask()
   const message = { from: 'b', to: 'c', method: 'confirm', isAnswer: false, fields: {}, call: tracing.call(request) }
-  void faults.tray.hold(message, true)
+  void faults.heldMessages.hold(message, true)
   await clock.run(8000)
   expect(first()).toBe('waits')
-  faults.tray.releaseAll()
+  faults.heldMessages.releaseAll()
   answer()
   await clock.run(1)
   expect(first()).toBe('ok')
@@ -66,7 +66,7 @@ test('a lookup goes on after a message of it was held for longer than a lookup m
   const clock = new SimClock()
   const tracing = new Tracing()
   const by = tracing.begin('request')
-  const still = new Standstill(() => clock.now())
+  const still = new DeadlineSuspension(() => clock.now())
   const peers = {
     tracing,
     timeoutMs: 300,

@@ -12,7 +12,7 @@ interface Held {
   beforeMs: number
 }
 
-export class Standstill {
+export class DeadlineSuspension {
   readonly #now: () => number
   readonly #traces = new Newest<number, Held>(REMEMBERED)
 

@@ -4,7 +4,7 @@ import type { Cancel, Clock, Handler } from '../chord/ports'
 import type { FaultTable } from './table'
 
 /** The clock of one node: `clock`, with the node's own error, and standing still while the node does. */
-export class NodeClock implements Clock {
+export class FaultyClock implements Clock {
   readonly #clock: Clock
   readonly #faults: FaultTable
   readonly #id: Id
@@ -50,7 +50,7 @@ export class NodeClock implements Clock {
 }
 
 /** A Handler whose node may stand still or be slow: what comes in then waits its turn. */
-export function afflicted(inner: Handler, id: Id, faults: FaultTable, clock: Clock): Handler {
+export function faultyHandler(inner: Handler, id: Id, faults: FaultTable, clock: Clock): Handler {
   let freeAtMs = 0
   const turn = async (): Promise<void> => {
     const workMs = faults.workMs(id)

@@ -7,7 +7,7 @@ import type { Clock, Transport } from '../chord/ports'
 import type { CallTrace } from '../chord/tracing'
 import type { Message } from './message'
 import type { FaultTable } from './table'
-import type { Outcome } from './held-messages'
+import type { HeldOutcome } from './held-messages'
 
 export interface FaultyOptions {
   self: NodeRef
@@ -26,7 +26,7 @@ const STILL_MS = 120_000
  * is held back is told first (`rpc-started`). What is lost ends with `timeout`, as it would on a network; when only the way
  * back is cut, the peer has done what it was asked. Streams lose nothing but time: their connection sends again what was lost.
  */
-export function faulty(transport: Transport, options: FaultyOptions): Transport {
+export function faultyTransport(transport: Transport, options: FaultyOptions): Transport {
   const { faults, self } = options
   const lateListeners: ((peer: NodeRef, tookMs: number) => void)[] = []
   const late = (peer: NodeRef, tookMs: number): void => {
@@ -55,7 +55,7 @@ export function faulty(transport: Transport, options: FaultyOptions): Transport 
       lateListeners.push(listener)
       transport.onLateAnswer(listener)
     },
-    heldMs: (trace) => faults.tray.standstill.heldMs(trace),
+    heldMs: (trace) => faults.heldMessages.standstill.heldMs(trace),
     isForeign: (peer) => transport.isForeign?.(peer) ?? false,
     isLinked: (id) => transport.isLinked(id),
     close: () => transport.close()
@@ -199,10 +199,10 @@ class FaultyCall<M extends Method> {
   }
 
   /** Waits for what somebody decides. With its deadline running, the call may end before: `late` then does what is left to do. */
-  async #held(message: Message, freeze: boolean, late: () => void, caughtBy?: string): Promise<Outcome> {
+  async #held(message: Message, freeze: boolean, late: () => void, caughtBy?: string): Promise<HeldOutcome> {
     const { faults, clock } = this.#options
     const sinceMs = clock.now()
-    const decided = faults.tray.hold(message, freeze, caughtBy)
+    const decided = faults.heldMessages.hold(message, freeze, caughtBy)
     if (freeze) {
       const outcome = await decided
       if (this.#trace === undefined) this.#deadlineMs += clock.now() - sinceMs
@@ -238,7 +238,7 @@ class FaultyCall<M extends Method> {
   }
 
   #heldMs(): number {
-    return this.#trace === undefined ? 0 : this.#options.faults.tray.standstill.heldMs(this.#trace.trace)
+    return this.#trace === undefined ? 0 : this.#options.faults.heldMessages.standstill.heldMs(this.#trace.trace)
   }
 
   /** An answer that is not lost, only late, still says how long answers take. */

@@ -6,17 +6,17 @@ import { traceKindOf } from '../../shared/recording/trace'
 import type { Clock } from '../chord/ports'
 import { fieldsOf } from './message-preview'
 import type { Message } from './message'
-import { Standstill } from './deadline-suspension'
+import { DeadlineSuspension } from './deadline-suspension'
 
 /** What becomes of a message that was held. */
-export type Outcome = 'deliver' | 'drop' | 'duplicate'
+export type HeldOutcome = 'deliver' | 'drop' | 'duplicate'
 
 interface Held {
   readonly view: HeldView
-  readonly release: (outcome: Outcome) => void
+  readonly release: (outcome: HeldOutcome) => void
 }
 
-export class Tray {
+export class HeldMessages {
   readonly #clock: Pick<Clock, 'now' | 'deadline'>
   readonly #all = new Map<string, Held>()
   #count = 0
@@ -28,12 +28,12 @@ export class Tray {
   zeroMs = 0
 
   /** What waits as long as messages are held, here or in another thread of the ring. */
-  readonly standstill: Standstill
+  readonly standstill: DeadlineSuspension
   #elsewhere: ReadonlySet<number> = new Set()
 
   constructor(clock: Pick<Clock, 'now' | 'deadline'>) {
     this.#clock = clock
-    this.standstill = new Standstill(() => clock.now())
+    this.standstill = new DeadlineSuspension(() => clock.now())
   }
 
   /** Messages of these traces are held somewhere, and whoever waits for them waits on. */
@@ -45,7 +45,7 @@ export class Tray {
   }
 
   /** Resolves to what somebody decided; at once to `deliver` when the tray is full. */
-  hold(message: Message, frozen: boolean, caughtBy: string | null = null): Promise<Outcome> {
+  hold(message: Message, frozen: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
     if (this.#all.size >= MAX_HELD) return Promise.resolve('deliver')
     const held = `h${++this.#count}`
     const { from, to, method, isAnswer, fields, call } = message
@@ -113,7 +113,7 @@ export class Tray {
     })
   }
 
-  #release(name: string, { view, release }: Held, outcome: Outcome): void {
+  #release(name: string, { view, release }: Held, outcome: HeldOutcome): void {
     if (view.frozen && view.trace !== null) this.standstill.end(view.trace.trace)
     this.#all.delete(name)
     this.#added.delete(name)

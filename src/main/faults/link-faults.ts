@@ -30,7 +30,7 @@ type Kind = LinkFault['kind']
 type OfKind<K extends Kind> = Extract<LinkFault, { kind: K }>
 type RuleOfKind<K extends Kind> = LinkRule & { what: OfKind<K> }
 
-export class Way {
+export class LinkFaults {
   readonly isClear: boolean
   /** Rules by kind, the one that holds first. */
   readonly #rules = new Map<Kind, LinkRule[]>()
@@ -86,7 +86,7 @@ export class Way {
     const wire = this.#one('bandwidth', nowMs)
     if (wire === null) return delayMs
     wire.met(true)
-    const kept = wire.keptOf(this.#from, this.#to)
+    const kept = wire.stateOf(this.#from, this.#to)
     kept.freeAtMs = Math.max(nowMs, kept.freeAtMs) + (bytesOf(message.fields) / wire.what.bytesPerSecond) * 1000
     return delayMs + kept.freeAtMs - nowMs
   }
@@ -114,7 +114,7 @@ export class Way {
   }
 
   #random(rule: LinkRule): SeededRandom {
-    return rule.keptOf(this.#from, this.#to).random
+    return rule.stateOf(this.#from, this.#to).random
   }
 }
 

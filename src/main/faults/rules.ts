@@ -62,7 +62,7 @@ abstract class Rule<F extends Fault> {
 }
 
 /** What a rule keeps of the way between two nodes. */
-export interface Kept {
+export interface LinkState {
   /** A stream of draws of its own, so that one fault changes nothing about the chance in another. */
   readonly random: SeededRandom
   /** When the wire is free again, ms. */
@@ -74,7 +74,7 @@ export class LinkRule extends Rule<LinkFault> {
   readonly #from: End
   readonly #to: End
   readonly #seed: number
-  readonly #kept = new Map<Id, Map<Id, Kept>>()
+  readonly #kept = new Map<Id, Map<Id, LinkState>>()
   /** Messages that a hold still takes. */
   left: number
   /** Messages that it did something to, and all that met it, since somebody asked last. */
@@ -106,7 +106,7 @@ export class LinkRule extends Rule<LinkFault> {
   }
 
   /** What the rule keeps of one way, for as long as the rule is there. */
-  keptOf(from: Id, to: Id): Kept {
+  stateOf(from: Id, to: Id): LinkState {
     let row = this.#kept.get(from)
     if (row === undefined) this.#kept.set(from, (row = new Map()))
     let kept = row.get(to)

@@ -5,7 +5,7 @@
 import { type Condition, isMessage } from '../../shared/formats/condition'
 import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, placeOf } from '../../shared/api/fault'
 import type { Cancel, Clock } from '../chord/ports'
-import { type Facts, holds } from './conditions'
+import { type RingFacts, holds } from './conditions'
 
 /** Faults to be set together, with nodes by their ids. */
 export interface FaultOrder {
@@ -27,7 +27,7 @@ export interface ScheduleDeps {
   /** What a fault does that no table can: nodes crash and hang. */
   begin: (fault: Fault) => Promise<void> | void
   end: (fault: Fault) => Promise<void> | void
-  told: (phase: 'set' | 'began' | 'ended' | 'cleared', fault: FaultView) => void
+  onPhase: (phase: 'set' | 'began' | 'ended' | 'cleared', fault: FaultView) => void
 }
 
 interface Entry {
@@ -82,7 +82,7 @@ export class FaultSchedule {
   }
 
   /** Looks whether conditions have come true. */
-  look(facts: Facts): void {
+  check(facts: RingFacts): void {
     for (const { view } of this.#entries.values())
       if (view.state === 'waiting' && view.when !== null && view.startsAtMs === null && !isMessage(view.when))
         if (holds(view.when, facts)) this.comeTrue(view.group)
@@ -151,7 +151,7 @@ export class FaultSchedule {
     }
     const entry: Entry = { view, place: placeOf(what), afterMs, forMs, cancel: () => undefined, isActing: false }
     this.#entries.set(fault, entry)
-    this.#deps.told('set', view)
+    this.#deps.onPhase('set', view)
     return entry
   }
 
@@ -166,7 +166,7 @@ export class FaultSchedule {
     const nowMs = this.#deps.atMs()
     entry.view = { ...view, state: 'on', sinceMs: nowMs, endsAtMs: forMs === undefined ? null : nowMs + forMs }
     if (forMs !== undefined) entry.cancel = this.#deps.clock.deadline(forMs, () => void this.#end(entry))
-    this.#deps.told('began', entry.view)
+    this.#deps.onPhase('began', entry.view)
     entry.isActing = true
     await this.#deps.begin(view.what)
     entry.isActing = false
@@ -181,7 +181,7 @@ export class FaultSchedule {
   #drop(entry: Entry, phase: 'ended' | 'cleared'): void {
     entry.cancel()
     this.#entries.delete(entry.view.fault)
-    this.#deps.told(phase, entry.view)
+    this.#deps.onPhase(phase, entry.view)
   }
 
   #changed(): void {

@@ -5,11 +5,11 @@ import type { Id } from '../../shared/ids'
 import type { Clock } from '../chord/ports'
 import type { Message } from './message'
 import { type ActiveFault, LinkRule, NodeRule, ruleOf } from './rules'
-import { Tray } from './held-messages'
-import { type Caught, type Fate, LOST, Way } from './link-faults'
+import { HeldMessages } from './held-messages'
+import { type Caught, type Fate, LOST, LinkFaults } from './link-faults'
 
 /** Somebody waits for a message that is about to be sent. */
-export interface Watch {
+export interface MessageWatch {
   readonly name: string
   readonly message: MessageCondition
   /** Called before the message's fate is decided; with true it goes into the tray. */
@@ -23,16 +23,16 @@ const MAX_WAYS = 65_536
 
 export class FaultTable {
   /** Messages in hand. */
-  readonly tray: Tray
+  readonly heldMessages: HeldMessages
   readonly #clock: Pick<Clock, 'now' | 'deadline'>
   #seed = 0
   #links: LinkRule[] = []
   #nodes: NodeRule[] = []
   readonly #rules = new Map<string, LinkRule | NodeRule>()
-  #ways = new Map<Id, Map<Id, Way>>()
+  #ways = new Map<Id, Map<Id, LinkFaults>>()
   #wayCount = 0
   readonly #hung = new Set<Id>()
-  readonly #watches = new Map<string, Watch>()
+  readonly #watches = new Map<string, MessageWatch>()
   readonly #waiting = new Map<Id, (() => void)[]>()
   /** Told of a hold that has taken the last message that it may. */
   onSpent: (fault: string, message: Message) => void = () => undefined
@@ -43,7 +43,7 @@ export class FaultTable {
   /** Real time: faults do not stretch with the lab's slow motion. */
   constructor(clock: Pick<Clock, 'now' | 'deadline'>) {
     this.#clock = clock
-    this.tray = new Tray(clock)
+    this.heldMessages = new HeldMessages(clock)
   }
 
   /** Makes these the faults that are on, oldest first. Another seed starts every draw anew. */
@@ -140,7 +140,7 @@ export class FaultTable {
   }
 
   /** Calls `watch.seen` once, at the first message that it waits for. */
-  watch(watch: Watch): void {
+  watch(watch: MessageWatch): void {
     this.#watches.set(watch.name, watch)
     this.#update()
   }
@@ -161,7 +161,7 @@ export class FaultTable {
     this.#hung.clear()
     this.#watches.clear()
     this.set([])
-    this.tray.releaseAll()
+    this.heldMessages.releaseAll()
   }
 
   /** The newest rule of a kind that is on for a node. */
@@ -189,11 +189,11 @@ export class FaultTable {
     return caughtBy
   }
 
-  #way(from: Id, to: Id): Way {
+  #way(from: Id, to: Id): LinkFaults {
     const known = this.#ways.get(from)?.get(to)
     if (known !== undefined) return known
     if (this.#wayCount >= MAX_WAYS) this.#forgetWays()
-    const way = new Way(from, to, this.#links, (fault, message) => this.onSpent(fault, message))
+    const way = new LinkFaults(from, to, this.#links, (fault, message) => this.onSpent(fault, message))
     const row = this.#ways.get(from)
     if (row === undefined) this.#ways.set(from, new Map([[to, way]]))
     else row.set(to, way)

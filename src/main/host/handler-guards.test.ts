@@ -7,7 +7,7 @@ import type { Transport } from '../chord/ports'
 import { Tracing } from '../chord/tracing'
 import type { Refused } from '../rpc/server/admission'
 import { Credentials } from '../rpc/security/credentials'
-import { PlainPeers } from '../rpc/link/custom-peers'
+import { CustomPeers } from '../rpc/link/custom-peers'
 import { gated } from './handler-guards'
 
 const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
@@ -20,7 +20,7 @@ function gateBefore(core: Partial<RpcHandlers>, lives: NodeRef): { answers: RpcH
   const answers = gated(core as RpcHandlers, new Tracing(), {
     self: SELF,
     transport: { call: call as unknown as Transport['call'], isLinked: () => false },
-    plain: new PlainPeers(SPACE_160, Credentials.none, SELF),
+    plain: new CustomPeers(SPACE_160, Credentials.none, SELF),
     refused: ({ path, peer, details }: Refused) => refused.push(`${path} ${peer} ${details}`)
   })
   return { answers, refused }

@@ -8,15 +8,15 @@ import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import type { Tracing } from '../chord/tracing'
 import type { Refused } from '../rpc/server/admission'
-import type { PlainPeers } from '../rpc/link/custom-peers'
+import type { CustomPeers } from '../rpc/link/custom-peers'
 import { statusOf } from '../rpc/wire/status'
-import { introductions } from '../rpc/security/peer-verification'
+import { verifyPeers } from '../rpc/security/peer-verification'
 
 export interface GateDeps {
   readonly self: NodeRef
   /** The way to those who introduce themselves. */
   readonly transport: Pick<Transport, 'call' | 'isLinked'>
-  readonly plain: PlainPeers
+  readonly plain: CustomPeers
   /** Told of nodes that the ring turns away: those that keep their copies by other rules. */
   refused(one: Refused): void
 }
@@ -27,7 +27,7 @@ export function gated(
   tracing: Tracing,
   { self, transport, plain, refused }: GateDeps
 ): RpcHandlers {
-  const isGenuine = introductions(self, transport)
+  const isGenuine = verifyPeers(self, transport)
   const notify: RpcHandlers['notify'] = (request, timeoutMs) => {
     try {
       return answers.notify(request, timeoutMs)

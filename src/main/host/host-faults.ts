@@ -17,8 +17,8 @@ export class HostFaults {
     this.#factory = factory
     this.#clockAtMs = clockAtMs
     this.#changed = changed
-    this.#table.tray.zeroMs = clockAtMs
-    this.#table.tray.onChange = changed
+    this.#table.heldMessages.zeroMs = clockAtMs
+    this.#table.heldMessages.onChange = changed
     this.#table.onSpent = (fault, message) => this.#hit(fault, message)
   }
 
@@ -28,7 +28,7 @@ export class HostFaults {
 
   set({ faults, seed, watches, still = [] }: FaultsRequest): void {
     this.#table.set(faults, seed)
-    this.#table.tray.standStill(still)
+    this.#table.heldMessages.standStill(still)
     const wanted = new Set(watches.map(({ name }) => name))
     for (const name of this.#watched) if (!wanted.has(name)) this.#table.unwatch(name)
     for (const watch of watches) if (!this.#watched.has(watch.name)) this.#watch(watch)
@@ -37,7 +37,7 @@ export class HostFaults {
 
   /** Decides over held messages; returns how many were there. */
   decide(held: string[] | null, decision: Decision, ms: number): number {
-    const { tray } = this.#table
+    const { heldMessages: tray } = this.#table
     return tray.decide(held ?? tray.views.map((view) => view.held), decision, ms)
   }
 
@@ -46,7 +46,7 @@ export class HostFaults {
     this.#hits = []
     const touched = this.#table.takeTouched()
     return {
-      held: this.#table.tray.takeChanges(),
+      held: this.#table.heldMessages.takeChanges(),
       hits: hits.length === 0 ? undefined : hits,
       touched: touched.length === 0 ? undefined : touched
     }
@@ -54,7 +54,7 @@ export class HostFaults {
 
   /** All messages in hand. */
   whole(): Pick<HostBatch, 'held'> {
-    return { held: { added: [...this.#table.tray.views], gone: [] } }
+    return { held: { added: [...this.#table.heldMessages.views], gone: [] } }
   }
 
   #watch({ name, message, pauses, holds }: WatchRequest): void {

@@ -9,7 +9,7 @@ import type { ChordNode } from '../chord/node'
 import type { LeaveOptions } from '../chord/replication/decommission'
 import type { RingServer } from '../rpc/server/server'
 import { failureOf, LabFailure } from './failure'
-import { inTime } from '../util/timeout'
+import { withTimeout } from '../util/timeout'
 import type { KeyIndex } from './keys/key-index'
 import type { NodeFactory, OwnParts } from './node-factory'
 import type { SessionNode } from './data/manifest'
@@ -126,7 +126,7 @@ export class Lifecycle {
       })
       const up = this.#bringUp(row)
       // A paused ring repairs nothing: the node may find its dead self in its place until the clock runs again.
-      await (factory.clock.paused ? inTime(up, PAUSED_BOUND_MS) : up)
+      await (factory.clock.paused ? withTimeout(up, PAUSED_BOUND_MS) : up)
       return reporter.view(row)
     })
   }
@@ -218,7 +218,7 @@ export class Lifecycle {
       factory.data?.release(one.id, closed)
       return closed
     })
-    await inTime(Promise.all(closing), STOP_ALL_BOUND_MS)
+    await withTimeout(Promise.all(closing), STOP_ALL_BOUND_MS)
     // Whatever is still open would be read from while its thread ends, which Node does not survive.
     for (const one of running) one.breakOff()
     for (const row of roster.rows) {
@@ -364,6 +364,6 @@ export class Lifecycle {
   async #serving(running: RunningNode): Promise<void> {
     const ready = running.node.ready()
     if (this.#deps.factory.clock.paused) return void ready.catch(() => undefined)
-    await inTime(ready, READY_TIMEOUT_MS)
+    await withTimeout(ready, READY_TIMEOUT_MS)
   }
 }

@@ -10,7 +10,7 @@ import { FaultTable } from '../faults/table'
 import type { LabClock } from './system-clock'
 import type { CallTrace } from '../chord/tracing'
 import { RingServer } from '../rpc/server/server'
-import type { HeldStore } from '../store/managed-store'
+import type { ManagedStore } from '../store/managed-store'
 import type { FolderOptions } from '../store/recovery'
 import { DataFolder } from './data/data-folder'
 import { Enrollment, type Shown } from './remote/enrollment'
@@ -148,12 +148,12 @@ export class NodeFactory {
     return this.#opening
   }
 
-  /** The records of a node from the run before; undefined where they are kept in memory. `onTrouble`: what was wrong with them. */
-  async storeOf(node: Id, onTrouble: FolderOptions['onTrouble']): Promise<HeldStore | undefined> {
+  /** The records of a node from the run before; undefined where they are kept in memory. `onError`: what was wrong with them. */
+  async storeOf(node: Id, onError: FolderOptions['onError']): Promise<ManagedStore | undefined> {
     const data = await this.dataFolder()
     return data?.storeOf(node, {
-      onTrouble: (text, folder) => {
-        onTrouble(text, folder)
+      onError: (text, folder) => {
+        onError(text, folder)
         this.#deps.emit({ type: 'node-error', node, text })
       },
       passphrase: this.#deps.passphrase

@@ -9,18 +9,18 @@ import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
 import type { DurableState, Clock, Handler, Random, Transport } from '../chord/ports'
 import type { CallTrace, Numbers } from '../chord/tracing'
-import { afflicted, NodeClock } from '../faults/faulty-node'
-import { faulty } from '../faults/faulty-transport'
+import { faultyHandler, FaultyClock } from '../faults/faulty-node'
+import { faultyTransport } from '../faults/faulty-transport'
 import type { FaultTable } from '../faults/table'
 import type { Credentials } from '../rpc/security/credentials'
 import { LinkTransport } from '../rpc/link/link-transport'
 import type { RingServer } from '../rpc/server/server'
 import { statusOf } from '../rpc/wire/status'
 import type { TorusMethods } from '../rpc/server/torus-service'
-import type { HeldStore } from '../store/managed-store'
+import type { ManagedStore } from '../store/managed-store'
 import { MemoryStore } from '../store/memory-store'
 import { TorusFacade } from '../interop/torus/facade'
-import { narrowMethods } from '../interop/torus/unsupported'
+import { unsupportedMethods } from '../interop/torus/unsupported'
 import { gated } from './handler-guards'
 import { hashId } from '../rpc/wire/hash'
 import type { KeyIndex } from './keys/key-index'
@@ -58,7 +58,7 @@ export interface NodeDeps {
   /** What its lives have in common with those of the other places of its machine; left out where there are none. */
   machine?: string | undefined
   /** Where the node keeps its records; in memory when it is left out. */
-  store?: HeldStore | undefined
+  store?: ManagedStore | undefined
   /** Where its services keep what outlives the process, unless its store keeps that. */
   cells?: DurableState | undefined
   /** What the services of a node show is not what it was. */
@@ -125,20 +125,20 @@ export class RunningNode {
       credentials: deps.credentials,
       hash,
       wall: () => clock.wall(),
-      onShelf: (facade) => (store.beside = facade)
+      onUnnamedValues: (facade) => (store.beside = facade)
     })
     if (speaksTorus) this.#links.others.add(this.#torus.translator(this.#links))
     const refused = refusals(self.id, clock, emit)
-    this.#way = faulty(this.#links, { self, faults, clock, emit })
-    const { plain } = this.#links
+    this.#way = faultyTransport(this.#links, { self, faults, clock, emit })
+    const { customPeers: plain } = this.#links
     this.node = new ChordNode(optionsOf(deps, self), {
       transport: this.#way,
       // The network keeps real time; the node keeps its own.
-      clock: new NodeClock(clock, faults, self.id),
+      clock: new FaultyClock(clock, faults, self.id),
       random,
       store,
       hash,
-      durableState: store.cells ?? deps.cells,
+      durableState: store.durableState ?? deps.cells,
       servicesChanged: () => deps.servicesChanged?.(self.id),
       emit,
       onCall: emit,
@@ -150,18 +150,18 @@ export class RunningNode {
     this.#links.onOtherRelease = ({ code, message, address }) =>
       refused({ code: statusOf(code), details: message, path: '', peer: address })
     this.#calm = { call: this.#links.call.bind(this.#links), handle: this.node.handle.bind(this.node) }
-    this.#faulty = { call: this.#way.call, handle: afflicted(this.node, self.id, faults, clock).handle }
+    this.#faulty = { call: this.#way.call, handle: faultyHandler(this.node, self.id, faults, clock).handle }
     this.#answers = { handle: this.#calm.handle }
     this.#choose()
     this.#endFaults = faults.onTurn(() => this.#choose())
     server.serve(this.#answers, this.#links)
-    server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : narrowMethods(space.bits))
+    server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : unsupportedMethods(space.bits))
   }
 
   /** Those of `ids` that are no nodes of ours. */
   strangersAmong(ids: readonly Id[]): StrangerRef[] {
-    const own = this.#links.plain.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
-    const torus = this.#torus.strangers.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
+    const own = this.#links.customPeers.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
+    const torus = this.#torus.detection.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
     return [...own, ...torus].filter(({ id }) => ids.includes(id))
   }
 
@@ -170,7 +170,7 @@ export class RunningNode {
     return this.node.replicaAddressOf(
       keyId,
       (address) =>
-        !this.#isObserved(address) || this.#links.plain.knows(address) || this.#torus.strangers.isTorus(address)
+        !this.#isObserved(address) || this.#links.customPeers.knows(address) || this.#torus.detection.isTorus(address)
     )
   }
 
@@ -238,7 +238,7 @@ export class RunningNode {
   #forget(): void {
     this.resume()
     this.#endFaults()
-    this.#faults.tray.forget(this.id)
+    this.#faults.heldMessages.forget(this.id)
     this.#torus.close()
   }
 

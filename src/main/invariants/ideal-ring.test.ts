@@ -4,13 +4,13 @@ import { type Id, idSpace, inArc, SPACE_160, toId } from '../../shared/ids'
 import type { FingerSpan, NodeView } from '../../shared/model'
 import { foldFingers } from '../chord/routing/fingers'
 import { behindOf, countWrongFingers } from '../lab/health/stale-pointers'
-import { Truth } from './ideal-ring'
+import { IdealRing } from './ideal-ring'
 
 const six = idSpace(6)
 const id6 = (n: number): Id => toId(six, BigInt(n))
 /** The paper's example (ToN, figures 3 to 5). */
 const PAPER = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56].map(id6)
-const paper = new Truth(six, 3, PAPER)
+const paper = new IdealRing(six, 3, PAPER)
 
 test('owners, successors, predecessors and fingers of the paper’s ring', () => {
   expect([10, 24, 30, 38, 54, 60, 0].map((key) => paper.ownerOf(id6(key)))).toEqual([14, 32, 32, 38, 56, 1, 1].map(id6))
@@ -19,20 +19,20 @@ test('owners, successors, predecessors and fingers of the paper’s ring', () =>
   // Of an id that no node has, or a node that hangs: what it would believe if it were there.
   expect(paper.successorsOf(id6(40))).toEqual([42, 48, 51].map(id6))
   expect(paper.successorsOf(id6(60))).toEqual([1, 8, 14].map(id6))
-  expect(new Truth(six, 3, []).successorsOf(id6(9))).toEqual([])
-  expect(new Truth(six, 3, [id6(20)]).successorsOf(id6(9))).toEqual([id6(20)])
+  expect(new IdealRing(six, 3, []).successorsOf(id6(9))).toEqual([])
+  expect(new IdealRing(six, 3, [id6(20)]).successorsOf(id6(9))).toEqual([id6(20)])
   expect(paper.predecessorOf(id6(40))).toBe(id6(38))
   const fingers = paper.fingersOf(id6(8)).flatMap(({ from, to, node }) => Array(to - from + 1).fill(node))
   expect(fingers).toEqual([14, 14, 14, 21, 32, 42].map(id6))
 })
 
 test('small rings: nobody, one, fewer than r', () => {
-  expect(new Truth(six, 3, []).ownerOf(id6(5))).toBeUndefined()
-  const alone = new Truth(six, 3, [id6(9)])
+  expect(new IdealRing(six, 3, []).ownerOf(id6(5))).toBeUndefined()
+  const alone = new IdealRing(six, 3, [id6(9)])
   expect(alone.successorsOf(id6(9))).toEqual([id6(9)])
   expect(alone.predecessorOf(id6(9))).toBe(id6(9))
   expect(alone.fingersOf(id6(9))).toEqual([{ from: 0, to: 5, node: id6(9) }])
-  expect(new Truth(six, 3, [id6(9), id6(20)]).successorsOf(id6(9))).toEqual([id6(20)])
+  expect(new IdealRing(six, 3, [id6(9), id6(20)]).successorsOf(id6(9))).toEqual([id6(20)])
 })
 
 const ids = fc.uniqueArray(
@@ -43,7 +43,7 @@ const ids = fc.uniqueArray(
 test('the truth agrees with the definition of ownership, and with fingers folded the other way', () => {
   fc.assert(
     fc.property(ids, fc.nat(), (live, pick) => {
-      const truth = new Truth(SPACE_160, 8, live)
+      const truth = new IdealRing(SPACE_160, 8, live)
       const id = live[pick % live.length]!
       expect(truth.fingersOf(id)).toEqual(foldFingers(SPACE_160, id, live))
       const owner = truth.ownerOf(id)!

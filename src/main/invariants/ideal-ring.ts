@@ -5,7 +5,7 @@
 import { type Id, type IdSpace, addToId, distance, ownerOf } from '../../shared/ids'
 import type { FingerSpan } from '../../shared/model'
 
-export class Truth {
+export class IdealRing {
   /** Ids of the live nodes, in order. */
   readonly live: readonly Id[]
   readonly #space: IdSpace

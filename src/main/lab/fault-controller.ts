@@ -4,7 +4,7 @@ import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf }
 import type { BreakView } from '../../shared/api/held-messages'
 import { shortId } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
-import { type Facts, holds } from '../faults/conditions'
+import { type RingFacts, holds } from '../faults/conditions'
 import { type FaultOrder, FaultSchedule } from '../faults/schedule'
 import { failureOf } from '../host/failure'
 import {
@@ -47,7 +47,7 @@ export class FaultList {
       },
       begin: (fault) => this.#act(fault, 'begin'),
       end: (fault) => this.#act(fault, 'end'),
-      told: (phase, fault) => {
+      onPhase: (phase, fault) => {
         model.tell(eventOf(phase, fault))
         const hasWaited = fault.when !== null || fault.startsAtMs !== null
         if (phase === 'began' && hasWaited) lab.recorder?.began(fault, model.atMs())
@@ -227,8 +227,8 @@ export class FaultList {
     }
   }
 
-  #look(facts: Facts): void {
-    this.#schedule.look(facts)
+  #look(facts: RingFacts): void {
+    this.#schedule.check(facts)
     for (const view of this.#breaks.values())
       if (view.state === 'armed' && holds(view.when, facts))
         this.#hitBreak(view, this.#lab.model.atMs(), wordsOf(view.when, shortId))

@@ -24,7 +24,7 @@ export interface CheckOptions {
   readonly maxStates?: number
 }
 
-export type Outcome = 'clean' | 'safety' | 'liveness' | 'crash' | 'undecided'
+export type CheckOutcome = 'clean' | 'safety' | 'liveness' | 'crash' | 'undecided'
 
 /** A predicate that does not hold, and the nodes that break it. */
 export interface BrokenPredicate {
@@ -36,7 +36,7 @@ export interface BrokenPredicate {
 export type Step = string
 
 export interface CheckReport {
-  readonly outcome: Outcome
+  readonly outcome: CheckOutcome
   readonly states: number
   readonly transitions: number
   /** States in which the ring is Ideal, and those of them with nothing under way. */
@@ -161,7 +161,7 @@ class Search {
     })
   }
 
-  #report(outcome: Outcome, at: number, more: Partial<CheckReport>): CheckReport {
+  #report(outcome: CheckOutcome, at: number, more: Partial<CheckReport>): CheckReport {
     const shown = outcome !== 'clean' && outcome !== 'undecided'
     const schedule = shown ? this.#scheduleTo(at) : []
     this.#load(at)

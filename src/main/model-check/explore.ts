@@ -35,7 +35,7 @@ interface Way {
 
 interface Seen<W> {
   readonly world: W
-  readonly way: Way | null
+  readonly path: Way | null
 }
 
 /** Ends at the first broken predicate, or undecided when more than `maxStates` are found. */
@@ -50,9 +50,9 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
     return { outcome, states: known.size, transitions, steps, broken, schedule }
   }
   // One step after the other: of those that are done only their names are kept, and the ways that lead further.
-  for (let layer: Seen<W>[] = [{ world: first, way: null }]; layer.length > 0; steps++) {
+  for (let layer: Seen<W>[] = [{ world: first, path: null }]; layer.length > 0; steps++) {
     const following: Seen<W>[] = []
-    for (const { world, way } of layer) {
+    for (const { world, path: way } of layer) {
       const broken = model.brokenIn(world)
       if (broken !== '') return report('safety', broken, way)
       if (known.size > maxStates) return report('undecided')
@@ -62,7 +62,7 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
           const name = names.of(move.world)
           if (known.has(name)) continue
           known.add(name)
-          following.push({ world: move.world, way: { name: move.name, before: way } })
+          following.push({ world: move.world, path: { name: move.name, before: way } })
         }
       } catch (error) {
         return report(error instanceof Violation ? 'safety' : 'crash', String(error), way)

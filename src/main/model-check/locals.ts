@@ -10,14 +10,14 @@ export const CODE_BITS = 10
 export const MAX_CODES = 1 << CODE_BITS
 
 /** Marks "no node" where a node's number is expected. */
-export const NOBODY = -1
+export const NO_NODE = -1
 
 /** The table of one node. */
 export class Locals {
   /** By code; the entry of code 0 is never read. */
   readonly states: RingState[] = []
   /** By code: whom the node asks next (step 2), or NOBODY. */
-  readonly asking: number[] = []
+  readonly nextPeer: number[] = []
   /** By code: the node at the head of the list. */
   readonly head: number[] = []
   /** By code: the predecessor, NOBODY when a mutant unset it. */
@@ -30,7 +30,7 @@ export class Locals {
 
   constructor(ids: readonly Id[], self: number) {
     this.#ids = ids
-    this.#push({ self: ids[self]!, succ: [], pred: ids[self]! }, NOBODY)
+    this.#push({ self: ids[self]!, succ: [], pred: ids[self]! }, NO_NODE)
   }
 
   /** The code of these beliefs and this question. Throws RangeError when there are too many. */
@@ -47,8 +47,8 @@ export class Locals {
     const list = this.states.length === 0 ? 'dead' : state.succ.join()
     let shape = this.#shapes.get(list)
     if (shape === undefined) this.#shapes.set(list, (shape = this.#shapes.size))
-    this.asking.push(asking)
-    this.head.push(state.succ[0] === undefined ? NOBODY : this.#ids.indexOf(state.succ[0]))
+    this.nextPeer.push(asking)
+    this.head.push(state.succ[0] === undefined ? NO_NODE : this.#ids.indexOf(state.succ[0]))
     this.pred.push(this.#ids.indexOf(state.pred))
     this.shape.push(shape)
     return this.states.push(state) - 1

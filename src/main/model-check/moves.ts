@@ -5,7 +5,7 @@
 import type { RingState, Stepped } from '../chord/ring/steps'
 import type { Id, IdSpace } from '../../shared/ids'
 import { brokenByJoin, brokenByStep, type PredecessorPredicate } from './predecessor'
-import { allIds, Locals, MAX_CODES, NOBODY } from './locals'
+import { allIds, Locals, MAX_CODES, NO_NODE } from './locals'
 import type { Rules } from './rules'
 
 /** A rule threw: the code under test crashed. */
@@ -84,12 +84,12 @@ export class Moves {
   }
 
   /** stabilize, step 2: `node` asks the one that it meant to ask, whose code is `peer` (0: dead). */
-  ask(node: number, code: number, peer: number): Move {
+  queryPeer(node: number, code: number, peer: number): Move {
     const table = this.#ask[node]!
     let known = table[code * MAX_CODES + peer]!
     if (known === UNKNOWN) {
       const locals = this.nodes[node]!
-      const asked = locals.asking[code]!
+      const asked = locals.nextPeer[code]!
       known = this.#record(node, 'stabilizeFromPredecessor', () =>
         this.rules.stabilizeFromPredecessor(locals.states[code]!, this.ids[asked]!, this.#answer(asked, peer), this.r)
       )
@@ -111,7 +111,7 @@ export class Moves {
       })
       const broken = brokenByStep(state, next, predecessorAlive)
       if (broken !== undefined) throw new StepFault(broken, node, `rectify ${state.self} from ${this.ids[candidate]}`)
-      table[at] = locals.code(next, locals.asking[code]!)
+      table[at] = locals.code(next, locals.nextPeer[code]!)
     }
     return table[at]!
   }
@@ -125,7 +125,7 @@ export class Moves {
       const state = guarded('join', () => this.rules.join(this.ids[joiner]!, this.ids[member]!, answer, this.r))
       const broken = state === null ? undefined : brokenByJoin(state)
       if (broken !== undefined) throw new StepFault(broken, joiner, `join ${this.ids[joiner]}@${this.ids[member]}`)
-      table[at] = state === null ? REFUSED : this.nodes[joiner]!.code(state, NOBODY)
+      table[at] = state === null ? REFUSED : this.nodes[joiner]!.code(state, NO_NODE)
     }
     return table[at]!
   }
@@ -139,26 +139,26 @@ export class Moves {
     const state = guarded('checkPredecessor', () => check(before, predecessorAlive))
     const broken = brokenByStep(before, state, predecessorAlive)
     if (broken !== undefined) throw new StepFault(broken, node, `check ${before.self}`)
-    return locals.code(state, locals.asking[code]!)
+    return locals.code(state, locals.nextPeer[code]!)
   }
 
   /** The same beliefs, no question open. */
   idle(node: number, code: number): number {
     const locals = this.nodes[node]!
-    return locals.asking[code] === NOBODY ? code : locals.code(locals.states[code]!, NOBODY)
+    return locals.nextPeer[code] === NO_NODE ? code : locals.code(locals.states[code]!, NO_NODE)
   }
 
   #answer(node: number, code: number): Pick<RingState, 'pred' | 'succ'> | 'down' {
-    if (code === 0 || node === NOBODY) return 'down'
+    if (code === 0 || node === NO_NODE) return 'down'
     const { pred, succ } = this.nodes[node]!.states[code]!
     return { pred, succ }
   }
 
   #record(node: number, rule: string, step: () => Stepped): number {
     const { state, next } = guarded(rule, step)
-    const peer = next.do === 'retry' ? NOBODY : this.ids.indexOf(next.peer)
-    const code = this.nodes[node]!.code(state, next.do === 'ask' ? peer : NOBODY)
-    const notify = next.do === 'notify' ? peer : NOBODY
+    const peer = next.do === 'retry' ? NO_NODE : this.ids.indexOf(next.peer)
+    const code = this.nodes[node]!.code(state, next.do === 'ask' ? peer : NO_NODE)
+    const notify = next.do === 'notify' ? peer : NO_NODE
     return this.#moves.push({ code, notify, retry: next.do === 'retry' }) - 1
   }
 }

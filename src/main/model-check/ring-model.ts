@@ -10,7 +10,7 @@
  */
 import { brokenSafety, type Broken, idealRing, principals, type RingView } from '../invariants/predicates'
 import type { Belief } from '../invariants/predicates'
-import { CODE_BITS, MAX_CODES, NOBODY } from './locals'
+import { CODE_BITS, MAX_CODES, NO_NODE } from './locals'
 import type { Moves } from './moves'
 
 /** When a node may fail (docs/protocol.md §2). */
@@ -145,14 +145,14 @@ export class RingModel {
   #stabilize(node: number, visit: Visit): void {
     const code = this.codes[node]!
     const locals = this.moves.nodes[node]!
-    const asked = locals.asking[code]!
-    if (asked !== NOBODY) {
-      const move = this.moves.ask(node, code, this.codes[asked]!)
+    const asked = locals.nextPeer[code]!
+    if (asked !== NO_NODE) {
+      const move = this.moves.queryPeer(node, code, this.codes[asked]!)
       this.#apply(node, code, move.code, move.notify)
       visit('ask', node, asked)
     } else if (this.network === 'queue' || this.inboxOf(node) === 0) {
       const head = locals.head[code]!
-      const move = this.moves.stabilize(node, code, head === NOBODY ? 0 : this.codes[head]!)
+      const move = this.moves.stabilize(node, code, head === NO_NODE ? 0 : this.codes[head]!)
       const notify = move.retry && this.network === 'slot' ? locals.head[move.code]! : move.notify
       this.#apply(node, code, move.code, notify)
       visit('stabilize', node, head)
@@ -163,7 +163,7 @@ export class RingModel {
   #apply(node: number, before: number, after: number, notify: number): void {
     const inbox = this.inbox
     this.codes[node] = after
-    const told = notify === NOBODY || notify === node ? 0 : this.codes[notify]!
+    const told = notify === NO_NODE || notify === node ? 0 : this.codes[notify]!
     if (told !== 0) {
       if (this.network === 'slot') {
         this.codes[notify] = this.moves.idle(notify, told)
@@ -198,12 +198,12 @@ export class RingModel {
     this.codes[node] = this.moves.checkPredecessor(node, code, this.#predecessorAlive(node, code))
     this.#packNow()
     this.codes[node] = code
-    visit('check', node, NOBODY)
+    visit('check', node, NO_NODE)
   }
 
   #predecessorAlive(node: number, code: number): boolean {
     const pred = this.moves.nodes[node]!.pred[code]!
-    return pred !== NOBODY && this.codes[pred] !== 0
+    return pred !== NO_NODE && this.codes[pred] !== 0
   }
 
   #joins(joiner: number, visit: Visit): void {
@@ -232,7 +232,7 @@ export class RingModel {
       this.failures -= Number(this.guard === 'window')
       this.codes[node] = code
       this.inbox = inbox
-      visit('fail', node, NOBODY)
+      visit('fail', node, NO_NODE)
     }
     this.codes[node] = code
     this.inbox = inbox
@@ -297,7 +297,7 @@ export class RingModel {
       )
       return ids.map((self, i) => {
         const belief = ring.get(self)
-        return belief === undefined ? 0 : nodes[i]!.code({ self, ...belief }, NOBODY)
+        return belief === undefined ? 0 : nodes[i]!.code({ self, ...belief }, NO_NODE)
       })
     })
   }

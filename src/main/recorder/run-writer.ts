@@ -38,12 +38,12 @@ const KEYS = /^\d{6,}\.keys$/
 const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
   `${String(number).padStart(6, '0')}.${ending}`
 
-/** Writes one run. Nothing here throws: `onTrouble` hears of what a disk refuses, once until it takes something again. */
+/** Writes one run. Nothing here throws: `onError` hears of what a disk refuses, once until it takes something again. */
 export class KeptRun implements RecordSink {
   readonly #parent: string
   readonly #folder: string
   readonly #bounds: KeptBounds
-  readonly #onTrouble: (reason: string) => void
+  readonly #onError: (reason: string) => void
   #file = 1
   #fileBytes = 0
   #isTroubled = false
@@ -56,11 +56,11 @@ export class KeptRun implements RecordSink {
   #keysBytes = 0
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(parent: string, run: string, bounds: KeptBounds, onTrouble: (reason: string) => void) {
+  constructor(parent: string, run: string, bounds: KeptBounds, onError: (reason: string) => void) {
     this.#parent = parent
     this.#folder = join(parent, run)
     this.#bounds = bounds
-    this.#onTrouble = onTrouble
+    this.#onError = onError
   }
 
   begin(state: string): number {
@@ -149,7 +149,7 @@ export class KeptRun implements RecordSink {
         // What was written in part must not spoil what follows.
         this.#file++
         this.#fileBytes = this.#keysBytes = 0
-        if (!this.#isTroubled) this.#onTrouble(cause instanceof Error ? cause.message : String(cause))
+        if (!this.#isTroubled) this.#onError(cause instanceof Error ? cause.message : String(cause))
         this.#isTroubled = true
       }
     )

@@ -1,6 +1,6 @@
 /** Where a scenario plays: real nodes of a lab, or the simulator's. */
 import type { FaultOrder } from '../faults/schedule'
-import type { Facts } from '../faults/conditions'
+import type { RingFacts } from '../faults/conditions'
 import type { Condition } from '../../shared/formats/condition'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/api/load'
@@ -29,7 +29,7 @@ export interface Stage {
   /** What every node believes now. */
   picture(): readonly NodePicture[]
   hash(key: string): Id
-  facts(): Facts
+  facts(): RingFacts
   /** Throws an Error when the facts do not say whether the condition holds. */
   refuseUnknown(condition: Condition): void
   /** Predicates that were found broken since the start. */

@@ -5,7 +5,7 @@ import { quantile } from '../../shared/util/quantile'
 import type { Expectation } from '../../shared/formats/scenario'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { quoted } from '../../shared/util/text'
-import { type Facts, holds, isRing } from '../faults/conditions'
+import { type RingFacts, holds, isRing } from '../faults/conditions'
 import { resolve, type Ring } from './names'
 import { DEFAULT_WITHIN_MS, sentence, type Stage, type Written } from './driver'
 
@@ -145,6 +145,6 @@ async function readFlaw(stage: Stage, key: string, expected: string | null): Pro
   }
 }
 
-function liveWords({ live, joining }: Facts): string {
+function liveWords({ live, joining }: RingFacts): string {
   return joining === 0 ? String(live) : `${live}, ${joining} of them joining`
 }

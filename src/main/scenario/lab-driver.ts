@@ -12,7 +12,7 @@ import type { LabState } from '../../shared/model'
 import type { Order, OrderAnswer, ServicesView } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
 import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type Snapshot } from '../../shared/formats/snapshot'
-import { type Facts, isRing } from '../faults/conditions'
+import { type RingFacts, isRing } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
@@ -97,7 +97,7 @@ export class LabStage implements Stage {
     return hashId(idSpace(this.#state.settings.bits), key)
   }
 
-  facts(): Facts {
+  facts(): RingFacts {
     const { health, keys, transfers, nodes, copies } = this.#state
     const { level, live, joining, lostKeys, predicates } = health
     const movingTransfers = transfers.filter(({ state }) => state === 'moving').length

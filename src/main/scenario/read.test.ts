@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { scenarioSchema } from '../../shared/formats/scenario'
-import { FlawedText, flawWords } from '../util/commented-json'
+import { ValidationError, describeIssue } from '../util/commented-json'
 import { nameFlaw, resolve, type Ring } from './names'
 import { readScenario } from './read'
 import { htmlOf, junitOf, type RunReport, textOf } from './report'
@@ -12,7 +12,7 @@ function flawsOf(text: string): string[] {
     readScenario(text)
     return []
   } catch (cause) {
-    if (cause instanceof FlawedText) return cause.flaws.map(flawWords)
+    if (cause instanceof ValidationError) return cause.issues.map(describeIssue)
     throw cause
   }
 }

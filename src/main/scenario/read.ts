@@ -11,7 +11,7 @@ import {
   type ScenarioStep
 } from '../../shared/formats/scenario'
 import { partsOf } from '../../shared/services'
-import { type Flaw, FlawedText, readBySchema, readCommented } from '../util/commented-json'
+import { type ValidationIssue, ValidationError, readBySchema, readCommented } from '../util/commented-json'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { unknownToMutants } from './mutants'
 import { listOf, nameFlaw, namesFlaw, placesFlaw } from './names'
@@ -20,12 +20,12 @@ import { DEFAULT_BITS } from './driver'
 type Place = readonly PropertyKey[]
 type Report = (path: Place, message: string) => void
 
-/** Reads a scenario. Throws FlawedText (or TextError) with all its flaws. */
+/** Reads a scenario. Throws ValidationError (or TextError) with all its flaws. */
 export function readScenario(text: string): Scenario {
-  const { value, placeOf } = readCommented(text)
+  const { value, positionOf: placeOf } = readCommented(text)
   const version = typeof value === 'object' && value !== null ? (value as { version?: unknown }).version : undefined
   if (typeof version === 'number' && version > SCENARIO_VERSION)
-    throw new FlawedText([
+    throw new ValidationError([
       {
         ...placeOf(['version']),
         path: 'version',
@@ -33,11 +33,11 @@ export function readScenario(text: string): Scenario {
       }
     ])
   const scenario = readBySchema(scenarioSchema, text) as Scenario
-  const flaws: Flaw[] = []
+  const flaws: ValidationIssue[] = []
   check(scenario, (path, message) => {
     flaws.push({ ...placeOf(path), path: path.map(String).join('.'), message })
   })
-  if (flaws.length > 0) throw new FlawedText(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
+  if (flaws.length > 0) throw new ValidationError(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
   return scenario
 }
 

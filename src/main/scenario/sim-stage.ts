@@ -10,7 +10,7 @@ import { drawPlaces, newMachines, type Place } from '../../shared/machines'
 import type { PredicateView } from '../../shared/model'
 import { type Order, type OrderAnswer, partsOf, placed, type ServiceOrder } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
-import { type Facts, NO_FACTS } from '../faults/conditions'
+import { type RingFacts, NO_FACTS } from '../faults/conditions'
 import { ServiceHealth } from '../lab/health/services'
 import type { FaultOrder } from '../faults/schedule'
 import { isVisible } from '../chord/records/records'
@@ -104,7 +104,7 @@ export class SimStage implements Stage {
     return this.#world.hash(key)
   }
 
-  facts(): Facts {
+  facts(): RingFacts {
     const world = this.#world
     const live = world.up().filter(({ id }) => !world.faults.isHung(id))
     const joining = live.filter(({ node }) => node?.state !== 'running').length
@@ -268,11 +268,11 @@ export class SimStage implements Stage {
     const places = which?.map(placeOf)
     const isMeant = ({ what }: FaultView): boolean => places === undefined || places.includes(placeOf(what))
     await this.#finished('taking faults back', this.#faults.clear(isMeant))
-    if (which === undefined) this.#world.faults.tray.releaseAll()
+    if (which === undefined) this.#world.faults.heldMessages.releaseAll()
   }
 
   decide({ decision, ms, ...which }: HeldOrder): Promise<void> {
-    const { tray } = this.#world.faults
+    const { heldMessages: tray } = this.#world.faults
     tray.decide(heldThatFit(tray.views, which), decision, ms)
     return Promise.resolve()
   }
@@ -327,7 +327,7 @@ export class SimStage implements Stage {
   }
 
   /** The facts, worked out only if a fault waits for them. */
-  #lazyFacts(): Facts {
+  #lazyFacts(): RingFacts {
     const isAwaited = this.#faults.views.some(({ state, when }) => state === 'waiting' && when !== null)
     return isAwaited ? this.facts() : NO_FACTS
   }

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest'
 import type { StoredRecord } from '../chord/messages'
 import type { DiskWrite } from '../store/disk'
 import { RECORDS } from '../store/disk-store'
-import { encodeRecord, placeOnDisk } from '../store/record-codec'
+import { encodeRecord, diskKeyOf } from '../store/record-codec'
 import { recordOf } from '../store/test/store-contract'
 import { SimDisk } from './disk'
 import { SimRandom } from './random'
 
 const put = (record: StoredRecord): DiskWrite => {
-  return { type: 'put', key: RECORDS + placeOnDisk(record), value: encodeRecord(record) }
+  return { type: 'put', key: RECORDS + diskKeyOf(record), value: encodeRecord(record) }
 }
 
 const first = recordOf('4', 1)

@@ -9,7 +9,7 @@ import type { Cancel } from '../chord/ports'
 import type { Disk, DiskWrite } from '../store/disk'
 import { FORGOTTEN, RECORDS } from '../store/disk-store'
 import { MemoryStore } from '../store/memory-store'
-import { decodeJson, decodeRecord, placeOnDisk } from '../store/record-codec'
+import { decodeJson, decodeRecord, diskKeyOf } from '../store/record-codec'
 import type { Process } from './process'
 import type { SimRandom } from './random'
 
@@ -27,7 +27,7 @@ const DAMAGES = ['changed', 'gone', 'older'] as const
 export class SimDisk implements Disk {
   sum: string | null = null
   /** Why it takes no writes, for each fault that is on. */
-  readonly troubles = new Set<{ readonly why: string }>()
+  readonly errors = new Set<{ readonly why: string }>()
   /** The next write fails, and the one after it does not. */
   failsOnce = false
   /** The share of its records that the next process finds damaged. */
@@ -58,7 +58,7 @@ export class SimDisk implements Disk {
       this.#keep(batch, sum)
       return Promise.resolve()
     }
-    if ([...this.troubles].some(({ why }) => why === STALLED))
+    if ([...this.errors].some(({ why }) => why === STALLED))
       return new Promise<void>((resolve) => this.later(MOST_MS, resolve)).then(() => this.write(batch, sum))
     const tookMs = this.#random.magnitude(LEAST_MS, MOST_MS)
     return new Promise((resolve, reject) => {
@@ -73,7 +73,7 @@ export class SimDisk implements Disk {
   }
 
   #refusal(): string | null {
-    const trouble = [...this.troubles].find(({ why }) => why !== STALLED)
+    const trouble = [...this.errors].find(({ why }) => why !== STALLED)
     if (trouble !== undefined) return trouble.why
     if (!this.failsOnce) return null
     this.failsOnce = false
@@ -114,7 +114,7 @@ export class SimDisk implements Disk {
 
   /** The record of a key as it lies there. */
   get(keyId: Id, key: string): StoredRecord | undefined {
-    return this.#recordAt(RECORDS + placeOnDisk({ keyId, key })) ?? undefined
+    return this.#recordAt(RECORDS + diskKeyOf({ keyId, key })) ?? undefined
   }
 
   #recordAt(key: string): StoredRecord | null {

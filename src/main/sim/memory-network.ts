@@ -26,7 +26,7 @@ export class MemoryNetwork {
   }
 
   /** How long one message takes, ms. */
-  wayMs: (from: string, to: string) => number = () => this.latencyMs
+  delayOf: (from: string, to: string) => number = () => this.latencyMs
 
   /** Says which calls get lost on their way; none at first. */
   lose: (method: Method, to: string) => boolean = () => false
@@ -100,7 +100,7 @@ export class MemoryTransport implements Transport {
 
   call<M extends Method>(to: NodeRef, method: M, request: RequestOf<M>, timeoutMs: number): Promise<ResponseOf<M>> {
     const { clock } = this.#network
-    const latencyMs = this.#network.wayMs(this.self.address, to.address)
+    const latencyMs = this.#network.delayOf(this.self.address, to.address)
     if (this.#closed) return Promise.reject(new ChordError('cancelled', 'transport closed'))
     this.#network.calls.set(method, (this.#network.calls.get(method) ?? 0) + 1)
     const startedMs = clock.now()
@@ -122,7 +122,7 @@ export class MemoryTransport implements Transport {
         this.#link(to)
         answer(server, method, request, timeoutMs - latencyMs, this.#network.checkWire).then(
           (response) =>
-            clock.deadline(this.#network.wayMs(to.address, this.self.address), () => {
+            clock.deadline(this.#network.delayOf(to.address, this.self.address), () => {
               if (this.#isCut(to)) return
               if (!this.#pending.has(pending) && !this.#closed) this.#onLate(to, clock.now() - startedMs)
               settle(() => resolve(response))

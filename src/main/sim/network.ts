@@ -12,7 +12,7 @@ import type { FaultTable } from '../faults/table'
 import type { Process } from './process'
 import type { SimClock } from './clock'
 import type { SimRandom } from './random'
-import type { Trace } from './trace-hash'
+import type { TraceHash } from './trace-hash'
 import type { WireCheck } from './wire-check'
 
 /** What the network is like when nothing is wrong with it. */
@@ -69,7 +69,7 @@ const TELLINGS_LOOK = 256
 export class SimNetwork {
   readonly clock: SimClock
   readonly random: SimRandom
-  readonly trace: Trace
+  readonly trace: TraceHash
   readonly faults: FaultTable
   readonly conditions: Conditions
   readonly endpoints = new Map<string, Endpoint>()
@@ -85,7 +85,7 @@ export class SimNetwork {
   #tellings = 0
   readonly #lastAtMs = new Map<string, number>()
 
-  constructor(clock: SimClock, random: SimRandom, trace: Trace, faults: FaultTable, conditions: Conditions) {
+  constructor(clock: SimClock, random: SimRandom, trace: TraceHash, faults: FaultTable, conditions: Conditions) {
     this.clock = clock
     this.random = random
     this.trace = trace
@@ -173,7 +173,7 @@ export class SimNetwork {
     then: (copies: number) => void
   ): void {
     if (freeze) waiter?.standStill()
-    void this.faults.tray.hold(message, freeze, caughtBy).then((outcome) => {
+    void this.faults.heldMessages.hold(message, freeze, caughtBy).then((outcome) => {
       if (freeze) waiter?.goOn()
       if (outcome === 'drop') lost?.()
       else then(outcome === 'duplicate' ? 2 : 1)

@@ -2,7 +2,7 @@
  * The trace of a run as one number: every event is mixed in, in order, so two runs with the same hash did the same. Two
  * 32-bit lanes; not cryptographic.
  */
-export class Trace {
+export class TraceHash {
   #a = 0x811c9dc5
   #b = 0x9747b28c
   readonly #float = new Float64Array(1)

@@ -33,7 +33,7 @@ export function crcOf(bytes: Uint8Array, from: number, to: number): number {
  * Puts one damaged byte of `bytes` between `from` and `to` right, or of the masked checksum behind `crcAt`. Returns whether the
  * two agree then. More damage than that passes for one byte in one of 500 cases at most: whoever reads goes by checksums of its own.
  */
-export function mendByte(bytes: Buffer, from: number, to: number, crcAt: number): boolean {
+export function repairByte(bytes: Buffer, from: number, to: number, crcAt: number): boolean {
   const actual = crcOf(bytes, from, to)
   const stored = bytes.readUInt32LE(crcAt)
   const wrong = [0, 8, 16, 24].filter((shift) => ((actual ^ stored) >>> shift) & 0xff)

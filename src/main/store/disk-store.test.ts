@@ -18,7 +18,7 @@ function newFolder(): string {
 }
 
 async function opened(folder: string, trouble: string[] = []): Promise<DiskStore> {
-  const { store } = await openDiskStore(folder, 'a1', { onTrouble: (text) => trouble.push(text) })
+  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => trouble.push(text) })
   stores.push(store)
   return store
 }
@@ -37,7 +37,7 @@ describe('on a disk', () => {
   let store: DiskStore
   const folder = newFolder()
   beforeAll(async () => {
-    store = (await openDiskStore(folder, 'a1', { onTrouble: () => {} })).store
+    store = (await openDiskStore(folder, 'a1', { onError: () => {} })).store
   })
   afterAll(() => store.end())
 
@@ -51,15 +51,15 @@ describe('a folder that is opened again', () => {
   test('has what services kept there, under the name of the same place', async () => {
     const folder = newFolder()
     const store = await opened(folder)
-    await store.cells.write('raft', '{"term":3}')
+    await store.durableState.write('raft', '{"term":3}')
     await store.end()
     const again = await opened(folder)
-    expect([again.cells.disk, again.cells.read('raft')]).toEqual([store.cells.disk, '{"term":3}'])
+    expect([again.durableState.disk, again.durableState.read('raft')]).toEqual([store.durableState.disk, '{"term":3}'])
     await again.end()
     await tamper(folder, (level) => level.put('cell/raft', new Uint8Array(20)))
     const spoilt = await opened(folder)
-    expect(spoilt.cells.read('raft')).toBe(null)
-    expect(spoilt.cells.disk).not.toBe(store.cells.disk)
+    expect(spoilt.durableState.read('raft')).toBe(null)
+    expect(spoilt.durableState.disk).not.toBe(store.durableState.disk)
   })
 
   const forgotten = [{ start: '1', end: '5', wallMs: 1_700_000_000_000 }]
@@ -187,7 +187,7 @@ describe('a disk that is full', () => {
     try {
       const disk = new FakeDisk()
       const trouble: string[] = []
-      const store = await loadStore(disk, { onTrouble: (text) => trouble.push(text) })
+      const store = await loadStore(disk, { onError: (text) => trouble.push(text) })
       stores.push(store)
       store.set(recordOf('1'))
       await store.flushed()
@@ -213,7 +213,7 @@ describe('a disk that is full', () => {
 
   test('is let go of for good, though somebody still waits for what it refused', async () => {
     const disk = new FakeDisk()
-    const store = await loadStore(disk, { onTrouble: () => {} })
+    const store = await loadStore(disk, { onError: () => {} })
     disk.isFull = true
     store.set(recordOf('1'))
     await store.end()
@@ -224,7 +224,7 @@ describe('a disk that is full', () => {
 
   test('gets the writes of one turn as one batch, the newest of each record', async () => {
     const disk = new FakeDisk()
-    const store = await loadStore(disk, { onTrouble: () => {} })
+    const store = await loadStore(disk, { onError: () => {} })
     stores.push(store)
     for (let i = 0; i < 100; i++) store.set(recordOf((i % 8).toString(16), i))
     await store.flushed()

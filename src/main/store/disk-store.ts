@@ -12,7 +12,7 @@ import { MemoryDurableState } from '../chord/services/durable-state'
 import { claimFor, type Disk, type DiskWrite, openDisk } from './disk'
 import { diskError, reasonOf } from './disk-error'
 import { MemoryStore } from './memory-store'
-import { decodeJson, decodeRecord, encodeJson, encodeRecord, placeOnDisk } from './record-codec'
+import { decodeJson, decodeRecord, encodeJson, encodeRecord, diskKeyOf } from './record-codec'
 import { unsealed } from './encrypted-disk'
 
 /** Records, and what was found damaged. */
@@ -31,7 +31,7 @@ const NAMED = 3
 
 export interface DiskStoreOptions {
   /** Told in a sentence when records were damaged, and when the disk refuses a write. */
-  onTrouble: (text: string) => void
+  onError: (text: string) => void
   /** Seals what the folder holds; it stays with the folder from its first start on. */
   passphrase?: string | undefined
   /** Runs a task later, in another turn where that is after 0 ms; in real time unless somebody simulates it. */
@@ -44,7 +44,7 @@ export async function openDiskStore(
   node: Id | undefined,
   options: DiskStoreOptions
 ): Promise<{ store: DiskStore; node: Id | null }> {
-  const { disk, identity } = await openDisk(folder, KIND, node, options.onTrouble)
+  const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
   try {
     const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, CELLS], folder)
     return { store: await loadStore(open, options), node: identity?.of ?? node ?? null }
@@ -56,7 +56,7 @@ export async function openDiskStore(
 
 /** The store of a disk, with all that lies there. What should lie there and does not is told. */
 export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<DiskStore> {
-  const { onTrouble } = options
+  const { onError } = options
   const store = new DiskStore(disk, options)
   const damaged: string[] = []
   const moves: DiskWrite[] = []
@@ -71,20 +71,20 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
   }
   if (damaged.length > 0) {
     const named = damaged.slice(0, NAMED).map((place) => JSON.stringify(place))
-    onTrouble(`records damaged on disk and set aside: ${damaged.length}: ${named.join(', ')}`)
+    onError(`records damaged on disk and set aside: ${damaged.length}: ${named.join(', ')}`)
   }
   const sum = sumOf(store)
   const isWhole = damaged.length === 0 && (disk.sum === null || disk.sum === sum)
   if (!isWhole) {
     const missing = missingOf(disk.sum ?? sum, store.size + damaged.length, damaged.length === 0)
-    if (missing !== null) onTrouble(missing)
+    if (missing !== null) onError(missing)
     // What is missing here was not deleted: nothing that is remembered of deletions holds any more.
     moves.push({ type: 'del', key: FORGOTTEN })
   }
   if (disk.sum !== sum && (!isWhole || store.size > 0)) await disk.write(moves, sum)
   for await (const [rest, bytes] of disk.entries(FORGOTTEN))
     if (rest === '') store.restoreForgotten(decodeJson(FORGOTTEN, bytes) ?? [])
-  await store.restoreCells()
+  await store.restoreDurableState()
   return store
 }
 
@@ -115,7 +115,7 @@ function inRealTime(delayMs: number, task: () => void): Cancel {
 
 export class DiskStore extends MemoryStore {
   readonly #disk: Disk
-  readonly #onTrouble: (text: string) => void
+  readonly #onError: (text: string) => void
   readonly #later: Clock['deadline']
   /** What memory holds and no batch has taken yet, the newest of each place. */
   #waiting = new Map<string, DiskWrite>()
@@ -129,10 +129,10 @@ export class DiskStore extends MemoryStore {
   #hasLetGo = false
   #cells = new MemoryDurableState(randomUUID(), undefined, (cell, text) => this.#keep(cell, text))
 
-  constructor(disk: Disk, { onTrouble, later = inRealTime }: DiskStoreOptions) {
+  constructor(disk: Disk, { onError, later = inRealTime }: DiskStoreOptions) {
     super()
     this.#disk = disk
-    this.#onTrouble = onTrouble
+    this.#onError = onError
     this.#later = later
   }
 
@@ -146,7 +146,7 @@ export class DiskStore extends MemoryStore {
   }
 
   /** Takes in what services keep there. Where a part is missing or damaged nothing of it holds, and the place gets another name. */
-  async restoreCells(): Promise<void> {
+  async restoreDurableState(): Promise<void> {
     const texts = new Map<string, string | null>()
     for await (const [name, bytes] of this.#disk.entries(CELLS)) texts.set(name, decodeJson(CELLS + name, bytes))
     const name = texts.get(NAME)
@@ -158,7 +158,7 @@ export class DiskStore extends MemoryStore {
     )
   }
 
-  override get cells(): DurableState {
+  override get durableState(): DurableState {
     return this.#cells
   }
 
@@ -195,13 +195,13 @@ export class DiskStore extends MemoryStore {
   override set(record: StoredRecord): void {
     if (this.isClosed) return
     super.set(record)
-    const key = RECORDS + placeOnDisk(record)
+    const key = RECORDS + diskKeyOf(record)
     this.#wait({ type: 'put', key, value: encodeRecord(record) })
   }
 
   override delete(keyId: Id, key: string): boolean {
     const had = super.delete(keyId, key)
-    if (had) this.#wait({ type: 'del', key: RECORDS + placeOnDisk({ keyId, key }) })
+    if (had) this.#wait({ type: 'del', key: RECORDS + diskKeyOf({ keyId, key }) })
     return had
   }
 
@@ -268,7 +268,7 @@ export class DiskStore extends MemoryStore {
   #refused(reason: string): void {
     const isNews = this.#refusal === null
     this.#refusal = `disk takes no writes: ${reason}`
-    if (isNews) this.#onTrouble(this.#refusal)
+    if (isNews) this.#onError(this.#refusal)
     this.#cancelRetry()
     this.#cancelRetry = this.#later(RETRY_MS, () => void this.#flush().catch(() => undefined))
   }

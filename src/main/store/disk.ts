@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
 import { DiskError, diskError, reasonOf } from './disk-error'
-import { contentOf, mendFiles } from './leveldb-repair'
+import { contentOf, repairFiles } from './leveldb-repair'
 
 /** A folder's own account of what it is, kept in it. */
 const IDENTITY = 'identity'
@@ -47,13 +47,13 @@ export async function openDisk(
   folder: string,
   kind: string,
   of: string | undefined,
-  onTrouble?: (text: string) => void
+  onError?: (text: string) => void
 ): Promise<{ disk: Disk; identity: DiskIdentity | null }> {
   const content = checkFolder(folder)
-  const mended = await mendFiles(folder, 'all').catch((cause: unknown) => {
+  const mended = await repairFiles(folder, 'all').catch((cause: unknown) => {
     throw diskError(folder, cause)
   })
-  if (mended > 0) onTrouble?.(`damaged places on disk and put right: ${mended}: ${folder}`)
+  if (mended > 0) onError?.(`damaged places on disk and put right: ${mended}: ${folder}`)
   // Loaded with the first folder: most rings keep nothing, and it takes 7 MB.
   const { ClassicLevel: LevelDB } = await import('classic-level')
   // It opens by itself from here on.
@@ -97,7 +97,7 @@ class LevelDisk implements Disk {
   async write(batch: readonly DiskWrite[], sum?: string): Promise<void> {
     if (this.#hasFailed) {
       await this.#level.close()
-      await mendFiles(this.#folder, 'logs')
+      await repairFiles(this.#folder, 'logs')
       await this.#level.open()
       this.#hasFailed = false
     }

@@ -21,7 +21,7 @@ async function within(
 ): Promise<string[]> {
   const trouble: string[] = []
   const { store } = await openDiskStore(join(folder, name), 'a1', {
-    onTrouble: (text) => trouble.push(text),
+    onError: (text) => trouble.push(text),
     passphrase
   })
   try {

@@ -36,7 +36,7 @@ export async function unsealed(
   } else if (open(key, SEAL, seal.subarray(SALT_BYTES)) === null) {
     throw new DiskError('sealed', `passphrase is wrong: ${folder}`)
   }
-  return new SealedDisk(disk, key, prefixes)
+  return new EncryptedDisk(disk, key, prefixes)
 }
 
 /** Whether the disk has neither a seal nor entries to seal: `unsealed` gives it the first passphrase that comes. */
@@ -45,7 +45,7 @@ export async function isBlank(disk: Disk, prefixes: readonly string[]): Promise<
   return true
 }
 
-class SealedDisk implements Disk {
+class EncryptedDisk implements Disk {
   readonly #disk: Disk
   readonly #key: Buffer
   readonly #prefixes: readonly string[]

@@ -5,7 +5,7 @@ import type { IdDigest } from '../chord/records/tree-branch'
 import type { RecordPosition, StoredRecord, Version } from '../chord/messages'
 
 /** Where a record lies; it outlives the versions of the record. */
-export interface Shelf extends RecordPosition {
+export interface RecordSlot extends RecordPosition {
   /** Null once the key was deleted: another shelf takes its place if the key comes back. */
   record: StoredRecord | null
   /** The version that the tree knows, if any. */
@@ -18,12 +18,12 @@ export interface Shelf extends RecordPosition {
 const MOST_WAITING = 4096
 
 /** A write costs the tree nothing but a note; keys that are written again and again are summed once. */
-export class ShelfTree implements RangeTree {
+export class LazyMerkleTree implements RangeTree {
   readonly #tree = new MerkleTree()
-  #waiting: Shelf[] = []
+  #waiting: RecordSlot[] = []
 
   /** The record on this shelf is another one, or gone. */
-  changed(shelf: Shelf): void {
+  changed(shelf: RecordSlot): void {
     if (shelf.isChanged) return
     shelf.isChanged = true
     if (this.#waiting.push(shelf) >= MOST_WAITING) this.#settled()

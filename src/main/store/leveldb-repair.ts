@@ -6,7 +6,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { CRC_START, crcOf, crcStep, maskedCrc, mendByte } from './crc32c'
+import { CRC_START, crcOf, crcStep, maskedCrc, repairByte } from './crc32c'
 
 /** What LevelDB calls the file that says where everything begins. */
 const FIRST_FILE = 'CURRENT'
@@ -42,7 +42,7 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
 type Mend = (bytes: Buffer) => [from: number, to: number][]
 
 /** Puts damaged bytes right, in the logs alone or in the tables as well. Returns how many. Throws what the disk says. */
-export async function mendFiles(folder: string, what: 'logs' | 'all'): Promise<number> {
+export async function repairFiles(folder: string, what: 'logs' | 'all'): Promise<number> {
   let count = 0
   for (const name of readdirSync(folder)) {
     const mend = LOG.test(name) ? mendLog : what === 'all' && TABLE.test(name) ? mendTable : null
@@ -92,7 +92,7 @@ const mendLog: Mend = (bytes) => {
 /** Returns where the record ends, or null when more than one byte is damaged. */
 function mendLogRecord(bytes: Buffer, at: number, end: number): number | null {
   const next = at + LOG_HEADER + bytes.readUInt16LE(at + 4)
-  if (next <= end && mendByte(bytes, at + 6, next, at)) return next
+  if (next <= end && repairByte(bytes, at + 6, next, at)) return next
   const stored = bytes.readUInt32LE(at)
   for (const place of [at + 4, at + 5]) {
     const before = bytes[place]!
@@ -141,7 +141,7 @@ function mendTableBlock(bytes: Buffer, at: number, end: number): number | null {
   for (const isKind of [(byte: number) => byte <= 1, (byte: number) => byte > 1])
     for (let next = at + TRAILER + 1; next <= Math.min(end, at + MOST_BLOCK); next++) {
       const checksum = next - TRAILER + 1
-      if (isKind(bytes[checksum - 1]!) && isEnd(next) && mendByte(bytes, at, checksum, checksum)) return next
+      if (isKind(bytes[checksum - 1]!) && isEnd(next) && repairByte(bytes, at, checksum, checksum)) return next
     }
   return null
 }

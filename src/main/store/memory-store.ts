@@ -2,28 +2,28 @@
 import { firstAbove, type Id } from '../../shared/ids'
 import type { Forgotten, RecordPosition, StoredRecord } from '../chord/messages'
 import type { DurableState } from '../chord/ports'
-import type { HeldStore } from './managed-store'
-import { type Shelf, ShelfTree } from './lazy-merkle-tree'
+import type { ManagedStore } from './managed-store'
+import { type RecordSlot, LazyMerkleTree } from './lazy-merkle-tree'
 
 /**
  * A map by key, and beside it the shelves in order of (keyId, key). A key has one id, its hash, so the key alone finds it;
  * on a small circle several keys share an id. The order is brought up to date only when somebody asks for a range: merging
  * k new keys into n known ones costs O(n + k log k), and writes cost nothing.
  */
-export class MemoryStore implements HeldStore {
-  onChange: HeldStore['onChange'] = () => {}
-  budget: HeldStore['budget'] = null
-  beside: HeldStore['beside'] = null
-  readonly tree = new ShelfTree()
+export class MemoryStore implements ManagedStore {
+  onChange: ManagedStore['onChange'] = () => {}
+  budget: ManagedStore['budget'] = null
+  beside: ManagedStore['beside'] = null
+  readonly tree = new LazyMerkleTree()
   protected isClosed = false
   #deletions: readonly Forgotten[] = []
-  readonly #shelves = new Map<string, Shelf>()
+  readonly #shelves = new Map<string, RecordSlot>()
   /** In order; may still hold shelves that were emptied since. */
-  #sorted: Shelf[] = []
-  #added: Shelf[] = []
+  #sorted: RecordSlot[] = []
+  #added: RecordSlot[] = []
   #deleted = 0
 
-  get cells(): DurableState | null {
+  get durableState(): DurableState | null {
     return null
   }
 
@@ -121,7 +121,7 @@ export class MemoryStore implements HeldStore {
   }
 
   /** A new array each time something changed, so that loops under way keep the one they began with. */
-  #ordered(): readonly Shelf[] {
+  #ordered(): readonly RecordSlot[] {
     if (this.#added.length === 0 && this.#deleted === 0) return this.#sorted
     this.#sorted = merged(this.#sorted, this.#added.sort(byPlace))
     this.#added = []
@@ -130,7 +130,7 @@ export class MemoryStore implements HeldStore {
   }
 }
 
-function* slice(shelves: readonly Shelf[], from: number, to: number): Iterable<StoredRecord> {
+function* slice(shelves: readonly RecordSlot[], from: number, to: number): Iterable<StoredRecord> {
   for (let i = from; i < to; i++) {
     const { record } = shelves[i]!
     if (record !== null) yield record
@@ -138,8 +138,8 @@ function* slice(shelves: readonly Shelf[], from: number, to: number): Iterable<S
 }
 
 /** Both in order, without the shelves that are empty. */
-function merged(known: readonly Shelf[], added: readonly Shelf[]): Shelf[] {
-  const shelves: Shelf[] = []
+function merged(known: readonly RecordSlot[], added: readonly RecordSlot[]): RecordSlot[] {
+  const shelves: RecordSlot[] = []
   let i = 0
   let j = 0
   while (i < known.length || j < added.length) {
@@ -151,7 +151,7 @@ function merged(known: readonly Shelf[], added: readonly Shelf[]): Shelf[] {
 }
 
 /** The index of the first shelf behind a place that need not be there any more. */
-function firstBehind(shelves: readonly Shelf[], place: RecordPosition): number {
+function firstBehind(shelves: readonly RecordSlot[], place: RecordPosition): number {
   let low = 0
   let high = shelves.length
   while (low < high) {
@@ -167,6 +167,6 @@ function byPlace(a: RecordPosition, b: RecordPosition): number {
   return a.key < b.key ? -1 : a.key > b.key ? 1 : 0
 }
 
-function idOf(shelf: Shelf): Id {
+function idOf(shelf: RecordSlot): Id {
   return shelf.keyId
 }

@@ -23,7 +23,7 @@ type Head = [
 ]
 
 /** Where a record lies on the disk: its id, then its key. */
-export function placeOnDisk({ keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>): string {
+export function diskKeyOf({ keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>): string {
   return `${keyId}${key}`
 }
 
@@ -45,7 +45,7 @@ export function encodeRecord(record: StoredRecord): Uint8Array {
   bytes.writeUInt16BE(head.length, CHECKSUM_BYTES)
   head.copy(bytes, CHECKSUM_BYTES + LENGTH_BYTES)
   bytes.set(value, CHECKSUM_BYTES + LENGTH_BYTES + head.length)
-  bytes.set(checksumOf(placeOnDisk(record), bytes.subarray(CHECKSUM_BYTES)))
+  bytes.set(checksumOf(diskKeyOf(record), bytes.subarray(CHECKSUM_BYTES)))
   return bytes
 }
 

@@ -13,14 +13,14 @@ import { isBlank, unsealed } from './encrypted-disk'
 
 export interface FolderOptions extends DiskStoreOptions {
   /** `folder`: where that lies which the node begins without. */
-  onTrouble: (text: string, folder?: string) => void
+  onError: (text: string, folder?: string) => void
 }
 
 /**
  * The store of a node's folder, as `openDiskStore` opens it. One that is damaged is set aside, and what can be read of it goes on
  * in its place; where that is nothing, the node begins empty. Throws DiskError for all else.
  */
-export async function openOrMend(
+export async function openOrRecover(
   folder: string,
   node: Id | undefined,
   options: FolderOptions
@@ -39,10 +39,10 @@ export async function openOrMend(
         cause: why
       })
     })
-    const place = aside(real, 'damaged')
+    const place = quarantine(real, 'damaged')
     if (isMended) renameSync(copy, real)
     const fate = isMended ? 'what can be read of it goes on' : 'nothing of it can be read'
-    options.onTrouble(`${cause.message}; set aside as ${place}; ${fate}`, isMended ? undefined : basename(place))
+    options.onError(`${cause.message}; set aside as ${place}; ${fate}`, isMended ? undefined : basename(place))
     return openDiskStore(real, node, options)
   }
 }
@@ -72,7 +72,7 @@ async function mend(folder: string, copy: string, node: Id | undefined): Promise
 }
 
 /** Moves a folder out of the way without losing it. */
-export function aside(folder: string, why: string): string {
+export function quarantine(folder: string, why: string): string {
   const place = free(`${folder}.${why}-1`)
   renameSync(folder, place)
   return place
@@ -87,11 +87,11 @@ export function free(place: string): string {
 
 /** Whether records lie there, damaged ones included. Throws DiskError when nobody can say. */
 export async function holdsRecords(folder: string, node: Id | undefined): Promise<boolean> {
-  return (await firstPlaceIn(folder, node)) !== null
+  return (await firstDiskKeyIn(folder, node)) !== null
 }
 
 /** The id and the name of a key that lies there, in one text; null when there is none. Throws DiskError when nobody can say. */
-export async function firstPlaceIn(folder: string, node: Id | undefined): Promise<string | null> {
+export async function firstDiskKeyIn(folder: string, node: Id | undefined): Promise<string | null> {
   const { disk } = await openDisk(folder, KIND, node)
   try {
     for (const prefix of [RECORDS, DAMAGED]) for await (const [place] of disk.entries(prefix)) return place
@@ -103,12 +103,12 @@ export async function firstPlaceIn(folder: string, node: Id | undefined): Promis
 
 /** Throws DiskError where folders refuse the passphrase, or the lack of one, and none takes it. Seals none of them. */
 export async function checkPassphrase(folders: readonly string[], options: DiskStoreOptions): Promise<void> {
-  const { passphrase, onTrouble } = options
+  const { passphrase, onError } = options
   let refusal: DiskError | undefined
   for (const folder of folders) {
     let disk: Disk | undefined
     try {
-      disk = (await openDisk(folder, KIND, undefined, onTrouble)).disk
+      disk = (await openDisk(folder, KIND, undefined, onError)).disk
       if (passphrase !== undefined && (await isBlank(disk, [RECORDS, DAMAGED]))) continue
       return void (await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder))
     } catch (cause) {

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
 import { afterEach, expect, test } from 'vitest'
-import { PiecePort } from './chunked-port'
+import { ChunkedPort } from './chunked-port'
 
 interface Message {
   name: string
@@ -22,8 +22,8 @@ async function travelled(
   channel = new MessageChannel()
   const { port1, port2 } = channel
   const came: Message[] = []
-  new PiecePort<Message, Message>(port2, (message) => void came.push(message), false)
-  const sender = new PiecePort<Message, Message>(port1, () => undefined, keepsOrder)
+  new ChunkedPort<Message, Message>(port2, (message) => void came.push(message), false)
+  const sender = new ChunkedPort<Message, Message>(port1, () => undefined, keepsOrder)
   for (const message of messages) void sender.send(message)
   let turns = 0
   for (; came.length < messages.length; turns++) await turn()

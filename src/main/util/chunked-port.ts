@@ -15,7 +15,7 @@ type Part<Message> = { rest: Message } | { piece: Piece } | { isWhole: true } | 
  * Sends messages with long lists in pieces. Each is taken in a turn of its own, and the next one is sent after it: copying all at
  * once would hold up both threads.
  */
-export class PiecePort<Out extends object, In extends object> {
+export class ChunkedPort<Out extends object, In extends object> {
   readonly #port: Port
   readonly #hear: (message: In) => void
   readonly #keepsOrder: boolean

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { FlawedText, MAX_COMMENTED_CHARS, readBySchema, readCommented } from './commented-json'
+import { ValidationError, MAX_COMMENTED_CHARS, readBySchema, readCommented } from './commented-json'
 
 const schema = z.strictObject({ name: z.string(), steps: z.array(z.strictObject({ at: z.number() })) })
 
@@ -9,8 +9,8 @@ const flawsOf = (text: string): string[] => {
     readBySchema(schema, text)
     return []
   } catch (cause) {
-    if (!(cause instanceof FlawedText)) throw cause
-    return cause.flaws.map(({ line, column, path, message }) => `${line}:${column} ${path}: ${message}`)
+    if (!(cause instanceof ValidationError)) throw cause
+    return cause.issues.map(({ line, column, path, message }) => `${line}:${column} ${path}: ${message}`)
   }
 }
 

@@ -6,34 +6,34 @@ import { createScanner, findNodeAtLocation, type Node, type ParseError, parseTre
 import type { z } from 'zod'
 import { MAX_JSON_DEPTH } from '../../shared/limits'
 import { lineAt, quoted, shortened, TextError, wholeText } from '../../shared/util/text'
-import { jsonFlaw } from './json'
+import { jsonError } from './json'
 
 /** Where something stands in a text, both from 1. */
-export interface Place {
+export interface TextPosition {
   line: number
   column: number
 }
 
 /** What is wrong at a place. `path` leads there: `frames.2.ask.kind`; empty for the whole text. */
-export interface Flaw extends Place {
+export interface ValidationIssue extends TextPosition {
   path: string
   message: string
 }
 
 /** A text that is not what its schema says; the message is the first flaw, with its place. */
-export class FlawedText extends TextError {
-  override name = 'FlawedText'
-  readonly flaws: readonly Flaw[]
+export class ValidationError extends TextError {
+  override name = 'ValidationError'
+  readonly issues: readonly ValidationIssue[]
 
-  constructor(flaws: readonly Flaw[]) {
+  constructor(flaws: readonly ValidationIssue[]) {
     const [first] = flaws
-    super(first === undefined ? 'malformed text' : flawWords(first))
-    this.flaws = flaws
+    super(first === undefined ? 'malformed text' : describeIssue(first))
+    this.issues = flaws
   }
 }
 
 /** "line 4, column 7: frames.0.title: expected text: 5". */
-export const flawWords = ({ line, column, path, message }: Flaw): string =>
+export const describeIssue = ({ line, column, path, message }: ValidationIssue): string =>
   `line ${line}, column ${column}: ${path === '' ? '' : `${path}: `}${message}`
 
 /** No text that somebody writes by hand is longer, in characters. */
@@ -42,52 +42,54 @@ export const MAX_COMMENTED_CHARS = 1024 * 1024
 /** A text as its values, and where they stand in it. */
 export interface CommentedJson {
   value: unknown
-  placeOf(path: readonly PropertyKey[]): Place
+  positionOf(path: readonly PropertyKey[]): TextPosition
 }
 
-/** Reads JSON with comments. Throws FlawedText. */
+/** Reads JSON with comments. Throws ValidationError. */
 export function readCommented(given: string): CommentedJson {
   if (given.length > MAX_COMMENTED_CHARS)
     throw new TextError(`text is too long: ${given.length} characters (limit ${MAX_COMMENTED_CHARS})`)
   const text = wholeText(given)
-  const at = (offset: number): Place => placeIn(text, offset)
+  const at = (offset: number): TextPosition => placeIn(text, offset)
   const deep = tooDeep(text)
   if (deep !== null)
-    throw new FlawedText([{ ...at(deep), path: '', message: `nested too deeply: more than ${MAX_JSON_DEPTH} levels` }])
+    throw new ValidationError([
+      { ...at(deep), path: '', message: `nested too deeply: more than ${MAX_JSON_DEPTH} levels` }
+    ])
   const errors: ParseError[] = []
   const tree = parseTree(text, errors, { allowTrailingComma: true })
   if (tree === undefined || errors.length > 0)
-    throw new FlawedText(
+    throw new ValidationError(
       errors.length === 0
         ? [{ ...at(text.length), path: '', message: 'not JSON: no value' }]
         : errors.map(({ error, offset }) => ({
             ...at(offset),
             path: '',
-            message: `not JSON: ${jsonFlaw(error)}`
+            message: `not JSON: ${jsonError(error)}`
           }))
     )
-  const twice = namesTwice(text).map(({ name, offset, first }): Flaw => ({
+  const twice = namesTwice(text).map(({ name, offset, first }): ValidationIssue => ({
     ...at(offset),
     path: '',
     message: `duplicate name, first on line ${lineAt(text, first)}: ${quoted(name)}`
   }))
-  if (twice.length > 0) throw new FlawedText(twice)
-  return { value: valueOf(tree), placeOf: (path) => at(nearest(tree, path).offset) }
+  if (twice.length > 0) throw new ValidationError(twice)
+  return { value: valueOf(tree), positionOf: (path) => at(nearest(tree, path).offset) }
 }
 
-/** Reads JSON with comments that a schema describes. Throws FlawedText with all its flaws, in the order of the text. */
+/** Reads JSON with comments that a schema describes. Throws ValidationError with all its flaws, in the order of the text. */
 export function readBySchema<T>(schema: z.ZodType<T>, text: string): T {
-  const { value, placeOf } = readCommented(text)
+  const { value, positionOf: placeOf } = readCommented(text)
   const parsed = schema.safeParse(value)
   if (parsed.success) return parsed.data
   const flaws = parsed.error.issues
     .flatMap((issue) => flawsOf(issue, value))
-    .map(({ path, message }): Flaw => ({
+    .map(({ path, message }): ValidationIssue => ({
       ...placeOf(path),
       path: path.map(String).join('.'),
       message: shortened(message)
     }))
-  throw new FlawedText(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
+  throw new ValidationError(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
 }
 
 interface Flawed {
@@ -173,7 +175,7 @@ function valueOf(node: Node): unknown {
   return Object.fromEntries(fields)
 }
 
-function placeIn(text: string, offset: number): Place {
+function placeIn(text: string, offset: number): TextPosition {
   const before = text.slice(0, offset)
   const lineStart = Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1
   return { line: lineAt(text, offset), column: offset - lineStart + 1 }

@@ -39,13 +39,13 @@ function parse(text: string): unknown {
   } catch {
     let first: { error: ParseErrorCode; offset: number } | undefined
     visit(text, { onError: (error, offset) => (first ??= { error, offset }) }, { disallowComments: true })
-    const what = first === undefined ? 'malformed' : jsonFlaw(first.error)
+    const what = first === undefined ? 'malformed' : jsonError(first.error)
     throw new TextError(`line ${lineAt(text, first?.offset ?? text.length)}: not JSON: ${what}`)
   }
 }
 
 /** What is wrong with a text, in words: `PropertyNameExpected` → `property name expected`. */
-export function jsonFlaw(error: ParseErrorCode): string {
+export function jsonError(error: ParseErrorCode): string {
   return printParseErrorCode(error)
     .replace(/(?!^)[A-Z]/g, ' $&')
     .toLowerCase()

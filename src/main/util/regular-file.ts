@@ -60,7 +60,7 @@ export async function readFileBytes(path: string, maxBytes: number): Promise<Buf
     check(path, await handle.stat(), maxBytes)
     const content = new Content(maxBytes)
     // Node 18.15 reads nothing when it is not told how much.
-    while (content.take((await handle.read(content.room, 0, CHUNK_BYTES, null)).bytesRead));
+    while (content.take((await handle.read(content.buffer, 0, CHUNK_BYTES, null)).bytesRead));
     return content.bytes()
   } finally {
     await handle.close()
@@ -74,7 +74,7 @@ export function readTextFileSync(path: string, maxBytes: number): string {
   try {
     check(path, fstatSync(handle), maxBytes)
     const content = new Content(maxBytes)
-    while (content.take(readSync(handle, content.room, 0, CHUNK_BYTES, null)));
+    while (content.take(readSync(handle, content.buffer, 0, CHUNK_BYTES, null)));
     return decodeText(content.bytes())
   } finally {
     closeSync(handle)
@@ -112,7 +112,7 @@ const tooLarge = (bytes: number, maxBytes: number): FileError =>
 
 /** What has been read: files of /proc say that they are empty, and others grow while they are read. */
 class Content {
-  readonly room = Buffer.alloc(CHUNK_BYTES)
+  readonly buffer = Buffer.alloc(CHUNK_BYTES)
   readonly #chunks: Buffer[] = []
   #size = 0
   readonly #maxBytes: number
@@ -125,7 +125,7 @@ class Content {
   take(count: number): boolean {
     this.#size += count
     if (this.#size > this.#maxBytes) throw tooLarge(this.#size, this.#maxBytes)
-    this.#chunks.push(Buffer.from(this.room.subarray(0, count)))
+    this.#chunks.push(Buffer.from(this.buffer.subarray(0, count)))
     return count > 0
   }
 

@@ -15,7 +15,7 @@ import type { DataReply, ReplacedWrite, RequestOf, StoredRecord, ViewAnswer, Wri
 import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import { deferred, inTime, pause } from '../timers'
+import { deferred, withTimeout, pause } from '../timers'
 import { CommitTracker, type CommitOutcome } from './commit-tracker'
 import { ReplicationQueue } from './replication-queue'
 import { CEILING_LEAD_MS, type ViewMember, nameOf, type View } from './view'
@@ -304,7 +304,7 @@ export class Coordinator {
   /** Resolves to null when the deadline comes first. */
   #within(awaited: Promise<CommitOutcome>, deadlineMs: number): Promise<CommitOutcome | null> {
     const { clock } = this.#deps
-    return inTime(clock, awaited, deadlineMs - clock.now())
+    return withTimeout(clock, awaited, deadlineMs - clock.now())
   }
 
   #unreachable(): DataReply {

@@ -12,7 +12,7 @@ import type { GivenRange, RequestOf, ResponseOf } from '../messages'
 import type { Incarnation } from '../incarnation'
 import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
-import { inTime } from '../timers'
+import { withTimeout } from '../timers'
 import { discoverViews, type ViewDiscoveryDeps } from './view-discovery'
 import type { RequestRouter } from './request-router'
 import { epochAfterForeign, type ViewMember, NO_PAST } from './view'
@@ -109,7 +109,7 @@ export class ForeignImport {
   async #begin(arc: Arc): Promise<void> {
     const { replica, self, storage, peers, audience } = this.#deps
     // Others may know of views from before the plain node had the range: this one has to come after them.
-    await inTime(this.#deps.clock, discoverViews(this.#deps, arc), AROUND_MS)
+    await withTimeout(this.#deps.clock, discoverViews(this.#deps, arc), AROUND_MS)
     this.#checkStays()
     // The giver has asked again meanwhile, and that call came first.
     if (replica.acceptorAt(arc.end) !== undefined) return

@@ -150,7 +150,7 @@ function partsOf(view: View, facts: PlanInput): Part[] {
  * last member of that view until the new coordinator, which knows of it by then, lets it go. A plain node shares no view.
  */
 function heirs(view: View, facts: PlanInput): readonly Id[] {
-  const { self, successors, isForeign: isForeign } = facts
+  const { self, successors, isForeign } = facts
   if (successors.slice(0, 1).some(isForeign)) return successors.slice(0, 1)
   const next = apart(successors, facts.replicas, facts.machineOf)
   return decidesAlone(view, facts) || next.length === 0 ? withLast(next, self.id) : next

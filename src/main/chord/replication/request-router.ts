@@ -15,7 +15,7 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
-import { inTime } from '../timers'
+import { withTimeout } from '../timers'
 import { TunableConsistency } from './tunable-consistency'
 import type { Coordinator } from './coordinator'
 import type { MemberLiveness } from './member-liveness'
@@ -110,7 +110,7 @@ export class RequestRouter {
       await storage.store.flushed()
       return true
     }
-    if ((await inTime(clock, keepAll(), timeoutMs * WAIT_SHARE)) === null) {
+    if ((await withTimeout(clock, keepAll(), timeoutMs * WAIT_SHARE)) === null) {
       throw new ChordError('refused', `records could not be kept in time: ${records.length}`)
     }
     return { refused: refused.sort((a, b) => a - b) }

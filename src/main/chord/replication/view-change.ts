@@ -4,7 +4,7 @@ import { covered } from '../arcs'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
-import { inTime, pause } from '../timers'
+import { withTimeout, pause } from '../timers'
 import {
   begin,
   type ViewChangeState,
@@ -171,7 +171,7 @@ class Run {
 
   #discoverViews(): Promise<unknown> {
     const { clock, peers } = this.#deps
-    return inTime(clock, discoverViews(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
+    return withTimeout(clock, discoverViews(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
   }
 
   #keepPatience(): void {

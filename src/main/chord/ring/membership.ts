@@ -12,7 +12,7 @@ import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import { type MemberInput, type MemberState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
-import { type Deferred, deferred, inTime, pause } from '../timers'
+import { type Deferred, deferred, withTimeout, pause } from '../timers'
 import { RingMerge } from './ring-merge'
 import type { Ring } from './ring'
 
@@ -211,7 +211,7 @@ export class Membership {
     const tell = (id: Id): Promise<unknown> => peers.call(id, 'leaving', request).catch(() => null)
     // Some of them may be silent, which is no reason to stay.
     const all = this.#within(() => Promise.all(told.map(tell)))
-    await this.unlessStopped(inTime(clock, all, peers.leastTimeoutMs))
+    await this.unlessStopped(withTimeout(clock, all, peers.leastTimeoutMs))
   }
 
   /** A node leaves: for the ring it is dead from now on. */

@@ -11,7 +11,7 @@ import { sameList } from '../ring/steps'
 import { MemoryStore } from '../../store/memory-store'
 import type { DurableState } from '../ports'
 import { MemoryDurableState } from '../services/durable-state'
-import { NodeClock } from '../../faults/faulty-node'
+import { FaultyClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryNetwork } from '../../sim/memory-network'
 import { SimClock } from '../../sim/clock'
@@ -84,7 +84,7 @@ export class MemoryRing {
       },
       {
         transport: this.network.transport(self),
-        clock: new NodeClock(this.clock, this.faults, id),
+        clock: new FaultyClock(this.clock, this.faults, id),
         durableState: this.#cellsOf(id),
         random: seeded(life === 0 ? id : `${id} ${life}`),
         store,

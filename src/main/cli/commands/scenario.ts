@@ -6,7 +6,7 @@ import { createLab } from '../../lab/create-lab'
 import { stageLabOf } from '../../lab/lab-client'
 import { flag, OptionError, readOptions, usageOf, valued, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
-import { FlawedText, flawWords } from '../../util/commented-json'
+import { ValidationError, describeIssue } from '../../util/commented-json'
 import { FileError, readTextFile, whyUnread } from '../../util/regular-file'
 import { writeNamed } from '../../util/write-whole'
 import { threadedHost } from '../../host/thread/worker-host'
@@ -121,7 +121,7 @@ async function readFile(file: string): Promise<Scenario | string[]> {
   try {
     return readScenario(await readTextFile(file, MAX_SCENARIO_CHARS))
   } catch (cause) {
-    if (cause instanceof FlawedText) return cause.flaws.map((flaw) => `${file}: ${flawWords(flaw)}`)
+    if (cause instanceof ValidationError) return cause.issues.map((flaw) => `${file}: ${describeIssue(flaw)}`)
     if (cause instanceof TextError || cause instanceof FileError) return [whyUnread(file, cause)]
     throw cause
   }

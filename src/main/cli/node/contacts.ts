@@ -11,7 +11,7 @@ import { isAboutReleases } from '../../rpc/link/version-check'
 import { type Route, routeTo } from '../../rpc/client/local-address'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
-import { Strangers } from '../../interop/torus/detection'
+import { TorusDetection } from '../../interop/torus/detection'
 import { noNode } from '../no-node'
 import { remark } from '../terminal'
 
@@ -127,7 +127,7 @@ async function contactAt(
 async function torusAt(address: string, space: IdSpace, token: string): Promise<Id> {
   const client = new TorusClient(token)
   try {
-    const { kind, id } = await new Strangers(client).meet(address)
+    const { kind, id } = await new TorusDetection(client).meet(address)
     if (kind === 'torus' && space.bits === 160) return id
   } catch {
     throw new OptionError(`join address is no node of a ring: ${address}`)

@@ -17,8 +17,8 @@ import type { Credentials } from '../../rpc/security/credentials'
 import { addressOf, allowNetwork } from '../../rpc/security/address'
 import { RingServer } from '../../rpc/server/server'
 import { DiskError } from '../../store/disk-error'
-import { openOrMend } from '../../store/recovery'
-import type { HeldStore } from '../../store/managed-store'
+import { openOrRecover } from '../../store/recovery'
+import type { ManagedStore } from '../../store/managed-store'
 import { version } from '../../../../package.json'
 import { type ApiFlags, readApi, withApi } from '../api-flags'
 import { parseAddress, parseDuration, parseListen } from '../address'
@@ -111,7 +111,7 @@ async function runNode(flags: Flags): Promise<number> {
   let self: NodeRef
   let contacts: NodeRef[]
   let replicas: number
-  let store: HeldStore | undefined
+  let store: ManagedStore | undefined
   try {
     const kept = await openData(flags, options, server.address)
     store = kept?.store
@@ -180,15 +180,15 @@ async function openData(
   { data: folder, passphraseFile }: NodeFlags,
   { id, space }: Options,
   address: string
-): Promise<{ store: HeldStore; id: Id } | null> {
+): Promise<{ store: ManagedStore; id: Id } | null> {
   if (folder === undefined) {
     if (passphraseFile === undefined) return null
     throw new OptionError(`--passphrase-file wants a data folder: --data (${passphraseFile})`)
   }
   const passphrase = passphraseFile === undefined ? undefined : secretIn(passphraseFile, 'passphrase')
   try {
-    const kept = await openOrMend(folder, id ?? undefined, {
-      onTrouble: (text) => remark(`torus-lab node: ${text}`),
+    const kept = await openOrRecover(folder, id ?? undefined, {
+      onError: (text) => remark(`torus-lab node: ${text}`),
       passphrase
     })
     const own = kept.node ?? hashId(space, address)

@@ -14,7 +14,7 @@ import { Journal } from '../../host/observer/journal'
 import { type Enroll, ObservedHost } from '../../host/observer/observed-host'
 import type { HostRequest, HostResponse } from '../../host/protocol'
 import type { RunningNode } from '../../host/running-node'
-import type { HeldStore } from '../../store/managed-store'
+import type { ManagedStore } from '../../store/managed-store'
 import type { Credentials } from '../../rpc/security/credentials'
 import type { RingServer } from '../../rpc/server/server'
 import { EXIT } from '../../startup/exit-codes'
@@ -34,7 +34,7 @@ export interface NodeProcessOptions {
   readonly rpcTimeoutMs?: number
   readonly replicas?: number
   /** Where its records are kept, when not in memory: what it cannot hand over then stays there. */
-  readonly store?: HeldStore | undefined
+  readonly store?: ManagedStore | undefined
   /** What the node shows to others. */
   readonly credentials?: Credentials | undefined
   /** Peers are those alone whose id is the hash of their address. */

@@ -195,7 +195,7 @@ export class NodeTarget implements Target {
     // A person asked for this ring, wherever its nodes are.
     allowNetworkOf(parseAddress(ref.address)?.host ?? ref.address)
     try {
-      const { predecessor, successors } = await new TorusPeer(client, Date.now).place(ref.address, STRANGER_MS)
+      const { predecessor, successors } = await new TorusPeer(client, Date.now).position(ref.address, STRANGER_MS)
       const beliefs = { predecessor: predecessor?.id ?? null, successor: successors[0]?.id ?? null }
       const refs = predecessor === null ? [...successors] : [predecessor, ...successors]
       return { status: { ...ref, state: 'torus', ...beliefs, servedFrom: null, keys: null }, refs }

@@ -7,7 +7,7 @@ import { SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'
-import { openOrMend } from '../../store/recovery'
+import { openOrRecover } from '../../store/recovery'
 import { clear, fill, SmallDisks } from '../../store/test/small-disks-testing'
 import { NodeProcess, type Told } from '../node/process'
 import { ran } from './testing'
@@ -22,7 +22,7 @@ afterAll(() => disks.end())
 /** What the command runs, but for its end. */
 async function nodeOf(data = folder, id = ID, replicas = 1, contacts: readonly NodeRef[] = []) {
   const complaints: string[] = []
-  const { store, node } = await openOrMend(data, id, { onTrouble: (text) => complaints.push(text) })
+  const { store, node } = await openOrRecover(data, id, { onError: (text) => complaints.push(text) })
   expect(node).toBe(id)
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const told: Told[] = []

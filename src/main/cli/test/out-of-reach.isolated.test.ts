@@ -5,7 +5,7 @@ import { SPACE_160 } from '../../../shared/ids'
 import { hashId } from '../../rpc/wire/hash'
 import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'
-import { nobody } from '../../rpc/test/test-nodes'
+import { deadNode } from '../../rpc/test/test-nodes'
 import { findContacts, whyOutOfReach } from '../node/contacts'
 import { NodeProcess } from '../node/process'
 import { cliRing } from './test-ring'
@@ -56,7 +56,7 @@ test('a node that nobody calls back says at which address it waits', async () =>
   const ring = await cliRing(1)
   closing.push(() => ring.close())
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
-  const self = await nobody(hashId(SPACE_160, server.address))
+  const self = await deadNode(hashId(SPACE_160, server.address))
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, waitsMs: 100 }
   const node = new NodeProcess(server, self, options, () => undefined)
   const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true)

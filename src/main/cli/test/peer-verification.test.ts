@@ -5,7 +5,7 @@ import type { NodeRef } from '../../../shared/model'
 import { hashId } from '../../rpc/wire/hash'
 import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'
-import { nobody } from '../../rpc/test/test-nodes'
+import { deadNode } from '../../rpc/test/test-nodes'
 import { NodeProcess } from '../node/process'
 import { cliRing } from './test-ring'
 
@@ -29,7 +29,7 @@ test('who cannot be reached, or speaks for another node, changes nothing', async
   const before = await client.neighbours()
   // Nearer than the predecessor, so that it would be taken for one.
   const near = `${before.node.id.slice(0, -1)}${((parseInt(before.node.id.at(-1)!, 16) + 15) % 16).toString(16)}`
-  await client.call('notify', introduction(await nobody(near)))
+  await client.call('notify', introduction(await deadNode(near)))
   // A node that lives, under an id that is not its own; and a member at the address of another.
   await client.call('notify', introduction({ id: near, address: ring.addresses[1]! }))
   await client.call('notify', introduction({ id: ring.ids[1]!, address: ring.addresses[2]! }))

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
 import { foldHeld, type Decision, type HeldView } from '../../../shared/api/held-messages'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
-import { afflicted } from '../../faults/faulty-node'
+import { faultyHandler } from '../../faults/faulty-node'
 import { type Counting, type FaultControl, type FaultyPair, LONG_MS } from '../../faults/test/fault-bench'
 import { faultContract } from '../../faults/test/fault-contract'
 import type { ActiveFault } from '../../faults/rules'
-import { FaultTable, type Watch } from '../../faults/table'
+import { FaultTable, type MessageWatch } from '../../faults/table'
 import type { HostBatch } from '../../host/protocol'
 import { NodeChild } from '../../host/remote/child-process'
 import { RemoteNode } from '../../host/remote/remote-node'
@@ -23,7 +23,7 @@ class FaultsOfBoth implements FaultControl {
   readonly #line: RemoteNode
   #faults: readonly ActiveFault[] = []
   #seed = 0
-  #watches: Watch[] = []
+  #watches: MessageWatch[] = []
   #held: HeldView[] = []
 
   constructor(line: RemoteNode, here: FaultTable) {
@@ -38,12 +38,12 @@ class FaultsOfBoth implements FaultControl {
     await this.#tell()
   }
 
-  async watch(watch: Watch): Promise<void> {
+  async watch(watch: MessageWatch): Promise<void> {
     this.#watches.push(watch)
     await this.#tell()
   }
 
-  get tray(): FaultControl['tray'] {
+  get heldMessages(): FaultControl['heldMessages'] {
     const decide = async (held: readonly string[], decision: Decision): Promise<number> =>
       (await this.#line.ask('decide', { held: [...held], decision, ms: 0 })).decided
     return { views: this.#held, decide }
@@ -103,7 +103,7 @@ faultContract('a node in another process', async (handlers): Promise<FaultyPair>
   hear = (batch) => faults.heard(batch)
   // The one over there stays; whom it asks is another one each time.
   const id = `9${++pairs}`.padEnd(40, '0')
-  const node = await testNode(id, afflicted(handlers.b, id, faults.here, clock), { clock })
+  const node = await testNode(id, faultyHandler(handlers.b, id, faults.here, clock), { clock })
   const ping = async (timeoutMs: number): Promise<void> => {
     const { error } = await line.ask('ping', { node: there.id, to: node.ref, timeoutMs })
     if (error !== null) throw new ChordError(error as ChordErrorCode, `ping: ${error}`)

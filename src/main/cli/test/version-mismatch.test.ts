@@ -8,7 +8,7 @@ import { encode } from '../../rpc/wire/codec'
 import { FrameReader, FrameWriter } from '../../rpc/wire/frames'
 import { METHODS } from '../../rpc/wire/messages'
 import { asIs, LINK_PATH, rawService } from '../../rpc/wire/protos'
-import { nobody, pingHandler, testNode } from '../../rpc/test/test-nodes'
+import { deadNode, pingHandler, testNode } from '../../rpc/test/test-nodes'
 import { idWidth } from '../../rpc/wire/protobuf'
 import { findContacts } from '../node/contacts'
 
@@ -53,7 +53,7 @@ async function releasedNode(): Promise<NodeRef> {
 
 test('joining by one ends with a sentence that names both', async () => {
   const old = await releasedNode()
-  const self = await nobody(NEW)
+  const self = await deadNode(NEW)
   await expect(findContacts([old.address], self, SPACE_160)).rejects.toThrow(sentence(old, self))
 })
 
@@ -79,7 +79,7 @@ test('one that joins is refused with the sentence that its own program prints, a
   closing.push(() => node.close())
   const said: string[] = []
   node.links.onOtherRelease = ({ message }) => said.push(message)
-  const old = await nobody(OLD)
+  const old = await deadNode(OLD)
   const client = new Client(node.ref.address, credentials.createInsecure())
   closing.push(() => client.close())
   const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)

@@ -8,7 +8,7 @@ import { parseAddress } from '../address'
 import { EXIT } from '../../startup/exit-codes'
 import { noNode } from '../no-node'
 import { coloured, oneLine, Progress, say, sayJson } from '../terminal'
-import { Session } from '../../interop/conformance/session'
+import { ConformanceSession } from '../../interop/conformance/session'
 import { runChecks } from '../../interop/conformance/run-checks'
 
 /** A node is no worse for a busy machine: it may take so long for anything, ms. */
@@ -29,7 +29,7 @@ async function checkNode(text: string, isJson: boolean): Promise<number> {
   const address = addressOf(place)
   allowNetworkOf(place.host)
   await meet(address)
-  const session = new Session(address, { answerMs: PATIENCE_MS, doesWithinMs: PATIENCE_MS })
+  const session = new ConformanceSession(address, { answerMs: PATIENCE_MS, doesWithinMs: PATIENCE_MS })
   const progress = new Progress()
   try {
     await runChecks(session, (name) => progress.show(`checking ${name}`))
@@ -37,7 +37,7 @@ async function checkNode(text: string, isJson: boolean): Promise<number> {
     progress.end()
     session.close()
   }
-  const { flaws, done, node } = session
+  const { violations: flaws, done, node } = session
   if (isJson) sayJson({ ok: flaws.length === 0, node, checked: done, flaws })
   else {
     for (const { says, method, field, expected, got } of flaws) {

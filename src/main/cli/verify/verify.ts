@@ -11,7 +11,7 @@ import {
   wholeNumber
 } from '../../startup/options'
 import { tell } from '../../startup/pipes'
-import { check, type CheckReport, defaultStart, type Outcome } from '../../model-check/check'
+import { check, type CheckReport, defaultStart, type CheckOutcome } from '../../model-check/check'
 import { verifyGroup } from './verify-raft'
 import { count, verifyRuns } from './verify-runs'
 import { verifyViews } from './verify-views'
@@ -45,7 +45,7 @@ Exit code: 0 clean, 1 safety broken, 2 bad option, 3 Ideal out of reach, 4 the c
 `
 
 const NAMES = { ...PREDICATE_NAMES, ...PREDECESSOR_NAMES }
-const EXIT_CODES: Record<Outcome, number> = { ...EXIT_OF, undecided: EXIT.undecided }
+const EXIT_CODES: Record<CheckOutcome, number> = { ...EXIT_OF, undecided: EXIT.undecided }
 
 interface Run {
   readonly ids: number

@@ -6,13 +6,13 @@ import { ChordError } from '../../chord/errors'
 import type { Method } from '../../chord/messages'
 import type { Clock, Handler, Transport } from '../../chord/ports'
 import type { ActiveFault } from '../rules'
-import type { FaultTable, Watch } from '../table'
+import type { FaultTable, MessageWatch } from '../table'
 
 /** A table of faults in this process, or told to another one. */
 export interface FaultControl {
   set(faults: readonly ActiveFault[], seed?: number): void | Promise<void>
-  watch(watch: Watch): void | Promise<void>
-  readonly tray: {
+  watch(watch: MessageWatch): void | Promise<void>
+  readonly heldMessages: {
     readonly views: readonly HeldView[]
     decide(held: readonly string[], decision: Decision): number | Promise<number>
   }
@@ -118,7 +118,7 @@ export class FaultBench<P extends FaultyPair> {
   /** The names of so many held messages, once they are there. */
   async held(count = 1): Promise<string[]> {
     const { faults } = this.pair
-    await this.until(() => faults.tray.views.length === count)
-    return faults.tray.views.map(({ held }) => held)
+    await this.until(() => faults.heldMessages.views.length === count)
+    return faults.heldMessages.views.map(({ held }) => held)
   }
 }

@@ -152,10 +152,12 @@ function messagesInHand(here: () => Bench): void {
     const isOver = Promise.race([answer, bench.later(3 * SHORT_MS).then(() => 'waits')])
     expect(await isOver).toBe('waits')
     const held = await bench.held()
-    expect(pair.faults.tray.views).toMatchObject([{ from: A, to: B, method: 'ping', isAnswer: false, frozen: true }])
+    expect(pair.faults.heldMessages.views).toMatchObject([
+      { from: A, to: B, method: 'ping', isAnswer: false, frozen: true }
+    ])
     // Only the next one.
     expect(await bench.ping(LONG_MS)).toBe('ok')
-    await pair.faults.tray.decide(held, 'duplicate')
+    await pair.faults.heldMessages.decide(held, 'duplicate')
     expect(await answer).toBe('ok')
     await bench.until(() => b.seen.length === 3)
     await bench.held(0)
@@ -166,7 +168,7 @@ function messagesInHand(here: () => Bench): void {
     await bench.set({ kind: 'hold', from: null, to: null, freeze: false, count: 1 })
     expect(await bench.ping(SHORT_MS)).toBe('timeout')
     expect(bench.b.seen).toEqual([])
-    await bench.pair.faults.tray.decide(await bench.held(), 'deliver')
+    await bench.pair.faults.heldMessages.decide(await bench.held(), 'deliver')
     await bench.until(() => bench.b.seen.length === 1)
     expect(await bench.ping(LONG_MS)).toBe('ok')
   })
@@ -177,7 +179,7 @@ function messagesInHand(here: () => Bench): void {
     const answer = bench.ping(SHORT_MS)
     const held = await bench.held()
     expect(bench.b.seen).toEqual(['ping'])
-    await bench.pair.faults.tray.decide(held, 'drop')
+    await bench.pair.faults.heldMessages.decide(held, 'drop')
     expect(await answer).toBe('timeout')
   })
 }
@@ -192,8 +194,8 @@ function watches(here: () => Bench): void {
     const held = await bench.held()
     expect(seen).toEqual([bench.B])
     expect(bench.b.seen).toEqual([])
-    expect(bench.pair.faults.tray.views).toMatchObject([{ caughtBy: 'b1' }])
-    await bench.pair.faults.tray.decide(held, 'deliver')
+    expect(bench.pair.faults.heldMessages.views).toMatchObject([{ caughtBy: 'b1' }])
+    await bench.pair.faults.heldMessages.decide(held, 'deliver')
     expect(await answer).toBe('ok')
     expect(await bench.ping(LONG_MS)).toBe('ok')
   })
@@ -207,7 +209,7 @@ function watches(here: () => Bench): void {
     const held = await bench.held()
     expect(seen).toEqual([bench.A])
     expect(bench.b.seen).toEqual(['ping'])
-    await bench.pair.faults.tray.decide(held, 'deliver')
+    await bench.pair.faults.heldMessages.decide(held, 'deliver')
     expect(await answer).toBe('ok')
   })
 }

@@ -63,8 +63,8 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
         expect(await ping(request)).toBe('ok')
         const held = ping(fingers)
         await bench.held()
-        expect(faults.tray.views).toMatchObject([{ trace: { trace: fingers.trace, kind: 'fingers' } }])
-        faults.tray.releaseAll()
+        expect(faults.heldMessages.views).toMatchObject([{ trace: { trace: fingers.trace, kind: 'fingers' } }])
+        faults.heldMessages.releaseAll()
         expect(await held).toBe('ok')
       }
     })

@@ -10,7 +10,7 @@ import { NodeList } from './manifest'
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-folder-'))
 const made = join(parent, 'made')
 const SETTINGS = { bits: 8, successors: 8, stabilizeIntervalMs: 2000 }
-const OPTIONS = { onTrouble: () => undefined }
+const OPTIONS = { onError: () => undefined }
 const [OLD, NEW] = [
   ['a1', 'b2'],
   ['b2', 'c3']

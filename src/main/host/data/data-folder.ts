@@ -9,15 +9,15 @@ import { type Id, shortId } from '../../../shared/ids'
 import type { LabSettings } from '../../../shared/model'
 import { DiskError, reasonOf } from '../../store/disk-error'
 import {
-  aside,
+  quarantine,
   checkPassphrase,
   type FolderOptions,
   free,
   holdsRecords,
   keysIn,
-  openOrMend
+  openOrRecover
 } from '../../store/recovery'
-import type { HeldStore } from '../../store/managed-store'
+import type { ManagedStore } from '../../store/managed-store'
 import { LabFailure } from '../failure'
 import { foundNodes, strangersIn } from './unlisted-nodes'
 import { NodeList, type Session, type SessionNode } from './manifest'
@@ -43,7 +43,7 @@ export class DataFolder {
   /** Stores that are letting go of their folders. */
   readonly #ending = new Map<Id, Promise<void>>()
   /** Stores that are being read: a lab may close meanwhile. */
-  readonly #opening = new Set<Promise<HeldStore>>()
+  readonly #opening = new Set<Promise<ManagedStore>>()
   /** Whether the passphrase is that of the ring, asked before the first store opens. */
   #fits: Promise<void> | null = null
   #isClosed = false
@@ -110,7 +110,7 @@ export class DataFolder {
   }
 
   /** The store of a node, when the one that it had before has let go. Throws FolderFailure. */
-  async storeOf(node: Id, options: FolderOptions): Promise<HeldStore> {
+  async storeOf(node: Id, options: FolderOptions): Promise<ManagedStore> {
     const opening = this.#open(node, options)
     this.#opening.add(opening)
     const store = await opening.finally(() => this.#opening.delete(opening))
@@ -119,11 +119,11 @@ export class DataFolder {
     throw new LabFailure('cancelled', `lab is closed: ${this.#folder}`)
   }
 
-  async #open(node: Id, options: FolderOptions): Promise<HeldStore> {
+  async #open(node: Id, options: FolderOptions): Promise<ManagedStore> {
     await (this.#fits ??= this.#checkPassphrase(node, options))
     await this.#ending.get(node)
     try {
-      return (await openOrMend(this.#folderOf(node), node, options)).store
+      return (await openOrRecover(this.#folderOf(node), node, options)).store
     } catch (cause) {
       throw new FolderFailure(node, asFailure(cause))
     }
@@ -274,7 +274,7 @@ export class DataFolder {
             throw cause
           })
           if (erase || !isFull) rmSync(folder, { recursive: true, force: true })
-          else left.push(`records of ${node} stay on disk: ${aside(folder, 'forgotten')}`)
+          else left.push(`records of ${node} stay on disk: ${quarantine(folder, 'forgotten')}`)
         } catch (cause) {
           left.push(`records of ${node} stay on disk: ${reasonOf(cause)}`)
         }
@@ -290,7 +290,7 @@ async function openList(folder: string, settings: LabSettings): Promise<NodeList
     return await NodeList.open(folder, settings)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
-    aside(join(folder, 'lab'), 'damaged')
+    quarantine(join(folder, 'lab'), 'damaged')
     return NodeList.open(folder, settings)
   }
 }

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Id, idSpace, isId } from '../../../shared/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/limits'
-import { firstPlaceIn, holdsRecords } from '../../store/recovery'
+import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
 import type { Session, SessionNode } from './manifest'
 
@@ -48,7 +48,7 @@ async function bitsOf(folder: string, ids: readonly Id[]): Promise<number> {
   const digits = ids[0]?.length ?? 0
   const widest = Math.min(MAX_BITS, 4 * digits)
   for (const id of ids) {
-    const place = await firstPlaceIn(join(folder, 'nodes', id), id).catch(() => null)
+    const place = await firstDiskKeyIn(join(folder, 'nodes', id), id).catch(() => null)
     if (place === null) continue
     const [keyId, key] = [place.slice(0, digits), place.slice(digits)]
     const widths = [0, 1, 2, 3].map((less) => widest - less)

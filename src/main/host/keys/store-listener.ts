@@ -1,13 +1,13 @@
 /** Tells the observer's key index what goes in and out of a node's store. The node sees an ordinary Store. */
 import type { Id } from '../../../shared/ids'
 import type { StoredRecord } from '../../chord/messages'
-import type { HeldStore } from '../../store/managed-store'
+import type { ManagedStore } from '../../store/managed-store'
 import type { LossCause, RangeView } from '../../../shared/model'
 import type { KeyIndex } from './key-index'
 import { STORED, type StoreBudget } from './store-budget'
 
 export class StoreWatch {
-  readonly store: HeldStore
+  readonly store: ManagedStore
   readonly #node: Id
   readonly #index: KeyIndex
   readonly #budget: StoreBudget
@@ -20,7 +20,7 @@ export class StoreWatch {
    * key, where it is none of ours and the observer cannot follow it.
    */
   constructor(
-    store: HeldStore,
+    store: ManagedStore,
     node: Id,
     index: KeyIndex,
     budget = STORED,

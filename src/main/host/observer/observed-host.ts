@@ -43,7 +43,7 @@ export class ObservedHost implements Watched {
     return this.#options.journal.watch(from, wake)
   }
 
-  async ask({ command, request }: AskRequest__Output, roles: readonly Role[]): Promise<Answer> {
+  async call({ command, request }: AskRequest__Output, roles: readonly Role[]): Promise<Answer> {
     const { journal } = this.#options
     const stamps = (): Answer => ({ number: journal.number, wallMs: performance.timeOrigin + performance.now() })
     try {

@@ -6,7 +6,7 @@
 import { isRoutine } from '../../../shared/events'
 import type { NodeView } from '../../../shared/model'
 import { joinColumns, sortedColumns } from '../../../shared/recording/rpc-columns'
-import { inTime } from '../../util/timeout'
+import { withTimeout } from '../../util/timeout'
 import type { HostBatch, Timed } from '../protocol'
 import { CausalOrder, type EventClock } from './causal-order'
 import type { CopyNews } from '../keys/change-feed'
@@ -145,7 +145,7 @@ export class OneStream {
       return Math.max(startMs, (answer?.atMs ?? 0) - member.errorMs)
     })
     const boundMs = asked.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
-    return Math.min(...((await inTime(Promise.all(times), boundMs)) ?? [startMs]))
+    return Math.min(...((await withTimeout(Promise.all(times), boundMs)) ?? [startMs]))
   }
 
   /** Tells what there is and happened until then. */

@@ -6,7 +6,7 @@ import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
 import type { Shown } from '../remote/enrollment'
 import { failureOf, LabFailure } from '../failure'
-import { inTime } from '../../util/timeout'
+import { withTimeout } from '../../util/timeout'
 import type { HostOp, HostRequest, HostResponse } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
 import { type NodeOrder, ProcessHost, TakenId } from '../remote/process-host'
@@ -160,7 +160,7 @@ export class Processes {
   async handOver(): Promise<void> {
     if (!this.#pool.threads.live().some(({ state }) => state === 'running')) return
     const own = this.answering.filter((host) => host instanceof ProcessHost)
-    await inTime(Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
+    await withTimeout(Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
   /** Ends the processes of this lab, and lets go of those of others. */

@@ -115,7 +115,7 @@ export class Enrollment {
     for (const address of this.nodes) {
       const client = new ObserverClient(address, this.#shown)
       try {
-        const { code, message, value } = await client.ask('enroll', JSON.stringify(request), ANSWER_MS)
+        const { code, message, value } = await client.call('enroll', JSON.stringify(request), ANSWER_MS)
         if (code === '') return JSON.parse(value) as Enrolled
         why = message
       } catch (cause) {

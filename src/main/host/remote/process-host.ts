@@ -9,7 +9,7 @@ import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../failure'
 import type { ProcessOps } from '../observer/commands'
 import type { FaultsRequest, HostBatch, HostResponse } from '../protocol'
-import { inTime } from '../../util/timeout'
+import { withTimeout } from '../../util/timeout'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { type Listening, NodeChild, type NodeProgram, type RingToEnter } from './child-process'
 import { RemoteNode } from './remote-node'
@@ -93,7 +93,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
       const request = known()[op]
       if (request !== undefined) await line.ask(op, request)
     }
-    await inTime(child.running, READY_TIMEOUT_MS)
+    await withTimeout(child.running, READY_TIMEOUT_MS)
     // This answer comes after all that the node did until then.
     await this.ask('sync', {})
   }
@@ -186,7 +186,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
 
 /** Where the process listens. Rejects when it ended before, says nothing, or has the id of another node. */
 async function soon(child: NodeChild, isTaken: (id: Id) => boolean): Promise<Listening> {
-  const found = await inTime(child.listening, SPAWN_TIMEOUT_MS)
+  const found = await withTimeout(child.listening, SPAWN_TIMEOUT_MS)
   if (found === undefined) throw new LabFailure('timeout', child.why(`it said nothing in ${SPAWN_TIMEOUT_MS / 1000} s`))
   if (isTaken(found.id)) throw new TakenId(found.id)
   return found

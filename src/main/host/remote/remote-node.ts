@@ -7,7 +7,7 @@ import type { Answer__Output } from '../../rpc/generated/toruslab/Answer'
 import type { Told__Output } from '../../rpc/generated/toruslab/Told'
 import { ObserverClient } from '../../rpc/client/observer-client'
 import { failureOf, LabFailure } from '../failure'
-import { inTime } from '../../util/timeout'
+import { withTimeout } from '../../util/timeout'
 import type { ProcessOps } from '../observer/commands'
 import type { CopyPiece } from '../observer/journal'
 import type { HostBatch } from '../protocol'
@@ -100,7 +100,7 @@ export class RemoteNode {
   ): Promise<ProcessOps[O]['response']> {
     const asked = this.#wholeAnswerOf(command, writeShifted(request, this.#shiftMs))
     do {
-      const text = await inTime(asked, SILENT_MS)
+      const text = await withTimeout(asked, SILENT_MS)
       if (text !== undefined) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
     } while (!this.#isSilent)
     throw new LabFailure('unavailable', `process is silent: ${this.#options.address}`)
@@ -119,7 +119,7 @@ export class RemoteNode {
   }
 
   async #answerOf(command: string, request: string): Promise<Answer__Output> {
-    const answer = await this.#client.ask(command, request, Infinity).catch((cause: unknown) => {
+    const answer = await this.#client.call(command, request, Infinity).catch((cause: unknown) => {
       const { code, message } = failureOf(cause)
       throw new LabFailure(code, message)
     })
@@ -142,7 +142,7 @@ export class RemoteNode {
     const samples: Sample[] = []
     for (let i = 0; i < CLOCK_QUESTIONS; i++) {
       const sentMs = wallNow()
-      const { wallMs } = await this.#client.ask('use', '{}', CLOCK_ANSWER_MS)
+      const { wallMs } = await this.#client.call('use', '{}', CLOCK_ANSWER_MS)
       const gotMs = wallNow()
       samples.push({ sentMs, theirMs: wallMs, gotMs })
       if (gotMs - sentMs <= QUICK_MS) break
@@ -157,7 +157,7 @@ export class RemoteNode {
   #listen(): void {
     if (this.#isClosed) return
     this.#stop = this.#client.observe(this.#run, this.#heard, {
-      told: (told) => this.#take(told),
+      onMessage: (told) => this.#take(told),
       over: (why) => this.#cut(why)
     })
   }
@@ -198,7 +198,7 @@ export class RemoteNode {
     const ask = (): void => {
       this.#silenceTimer = setTimeout(() => silence((this.#isSilent = true)), SILENT_MS).unref()
       // A line that breaks is told by `cut`. It may be taken up again without a batch, so the asking goes on.
-      this.#client.ask('use', '{}', Infinity).then(() => this.#spoke(), askLater)
+      this.#client.call('use', '{}', Infinity).then(() => this.#spoke(), askLater)
     }
     const askLater = (): void => {
       clearTimeout(this.#silenceTimer)

@@ -4,15 +4,15 @@ import type { NodeEvent } from '../../../shared/events'
 import type { NodeRef } from '../../../shared/model'
 import type { ChordError } from '../../chord/errors'
 import type { Handler, Transport } from '../../chord/ports'
-import { afflicted, NodeClock } from '../../faults/faulty-node'
+import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import { type Counting, LONG_MS, type OpenPair } from '../../faults/test/fault-bench'
 import { faultContract } from '../../faults/test/fault-contract'
-import { faulty } from '../../faults/faulty-transport'
+import { faultyTransport } from '../../faults/faulty-transport'
 import type { ActiveFault } from '../../faults/rules'
 import { FaultTable } from '../../faults/table'
 import { transportFaultContract } from '../../faults/test/transport-fault-contract'
 import { LabClock } from '../system-clock'
-import { nobody, testNode } from '../../rpc/test/test-nodes'
+import { deadNode, testNode } from '../../rpc/test/test-nodes'
 import type { TestNode } from '../../rpc/test/test-nodes'
 import { transportContract } from '../../rpc/test/transport-contract'
 
@@ -58,7 +58,7 @@ describe('faulty', () => {
     clock = new LabClock()
     faults = new FaultTable(clock)
     const emit = (event: NodeEvent): unknown => events.push(event)
-    transport = faulty(plain(asked, clock), { self: A, faults, clock, emit })
+    transport = faultyTransport(plain(asked, clock), { self: A, faults, clock, emit })
   })
   afterEach(() => {
     vi.useRealTimers()
@@ -146,13 +146,13 @@ transportContract('LinkTransport with decorators', async (handlers) => {
   const b = await testNode(B.id, handlers.b, { clock })
   const decorate = (node: TestNode): Transport => {
     const emit = (): void => undefined
-    return faulty(node.links, { self: node.ref, faults, clock, emit })
+    return faultyTransport(node.links, { self: node.ref, faults, clock, emit })
   }
   return {
     a: { ref: a.ref, transport: decorate(a), crash: () => a.crash() },
     b: { ref: b.ref, transport: decorate(b), crash: () => b.crash() },
     clock,
-    nobody: await nobody(C.id),
+    dead: await deadNode(C.id),
     run: (work) => work,
     close: async () => {
       await Promise.all([a.close(), b.close()])
@@ -165,11 +165,11 @@ async function pairOfSockets(handlers: { a: Handler; b: Handler }): Promise<Open
   const faults = new FaultTable(clock)
   const nodes: TestNode[] = []
   const make = async (id: string, handler: Handler) => {
-    const node = await testNode(id, afflicted(handler, id, faults, clock), { clock })
+    const node = await testNode(id, faultyHandler(handler, id, faults, clock), { clock })
     nodes.push(node)
     const self = node.ref
-    const transport = faulty(node.links, { self, faults, clock, emit: () => undefined })
-    return { ref: self, transport, clock: new NodeClock(clock, faults, id) }
+    const transport = faultyTransport(node.links, { self, faults, clock, emit: () => undefined })
+    return { ref: self, transport, clock: new FaultyClock(clock, faults, id) }
   }
   const a = await make(A.id, handlers.a)
   const b = await make(B.id, handlers.b)

@@ -9,8 +9,8 @@ import { RemoteNode } from '../remote/remote-node'
 
 test('a quiet process is asked again after a question that failed', async () => {
   vi.useFakeTimers()
-  const ask = vi.spyOn(ObserverClient.prototype, 'ask').mockResolvedValue({ wallMs: Date.now() } as Answer__Output)
-  vi.spyOn(ObserverClient.prototype, 'observe').mockImplementation((_run, _after, { told }) => {
+  const ask = vi.spyOn(ObserverClient.prototype, 'call').mockResolvedValue({ wallMs: Date.now() } as Answer__Output)
+  vi.spyOn(ObserverClient.prototype, 'observe').mockImplementation((_run, _after, { onMessage: told }) => {
     told({ number: 1, run: 'a', zeroMs: 0, missed: 0, changes: '{}', calls: Buffer.alloc(0) } as Told__Output)
     return () => undefined
   })

@@ -7,7 +7,7 @@ import { LabClock } from '../system-clock'
 import { RingServer } from '../../rpc/server/server'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
-import { Shelf } from '../../interop/torus/unnamed-values'
+import { UnnamedValueStore } from '../../interop/torus/unnamed-values'
 import { TestPeer, torusHash } from '../../interop/torus/test/test-peer'
 import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../keys/key-index'
@@ -370,7 +370,7 @@ describe('our nodes on a ring of Torus', () => {
     const [key] = keysIn(heir.ref.id, leaver.ref.id, 1) as [string]
     const items = { [hexOf(torusHash(key))]: Buffer.from('v') }
     await client.call(leaver.ref.address, 'BulkStore', { items }, TIMEOUT_MS)
-    const full = vi.spyOn(Shelf.prototype, 'put').mockImplementation(() => {
+    const full = vi.spyOn(UnnamedValueStore.prototype, 'put').mockImplementation(() => {
       throw new Error('no room')
     })
     cleanups.push(() => full.mockRestore())

@@ -1,7 +1,7 @@
 /** A host in a thread of its own, so that a storm of RPCs never freezes the main thread. */
 import { Worker } from 'node:worker_threads'
 import { LabFailure } from '../failure'
-import { PiecePort } from '../../util/chunked-port'
+import { ChunkedPort } from '../../util/chunked-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
 import type { FromHost, ToHost } from './messages'
 
@@ -22,7 +22,7 @@ interface Waiting {
 
 export class WorkerHost implements HostConnection {
   readonly #worker: Worker
-  readonly #thread: PiecePort<ToHost, FromHost>
+  readonly #thread: ChunkedPort<ToHost, FromHost>
   readonly #waiting = new Map<number, Waiting>()
   readonly #batchListeners: ((batch: HostBatch) => void)[] = []
   readonly #exitListeners: ((reason: string) => void)[] = []
@@ -38,7 +38,7 @@ export class WorkerHost implements HostConnection {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB }
     })
     // A reset must not come before the keys that somebody put until then.
-    this.#thread = new PiecePort(this.#worker, (message) => this.#receive(message), true)
+    this.#thread = new ChunkedPort(this.#worker, (message) => this.#receive(message), true)
     this.#worker.on('error', (cause) => {
       this.#failure = cause instanceof Error ? cause.message : String(cause)
     })

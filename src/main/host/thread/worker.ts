@@ -3,8 +3,8 @@ import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
 import { failureOf } from '../failure'
 import { Host } from '../host'
-import { inTime } from '../../util/timeout'
-import { PiecePort } from '../../util/chunked-port'
+import { withTimeout } from '../../util/timeout'
+import { ChunkedPort } from '../../util/chunked-port'
 import { rehearse } from '../warm-up'
 import type { HostRequest } from '../protocol'
 import { STORED } from '../keys/store-budget'
@@ -32,7 +32,7 @@ function main(): void {
     if (message.t === 'close') {
       void rehearsed
         .then(() => host.close())
-        .then(() => inTime(Promise.all(answering), ANSWERS_BOUND_MS))
+        .then(() => withTimeout(Promise.all(answering), ANSWERS_BOUND_MS))
         .then(socketsGone)
         .finally(() => {
           port.postMessage({ t: 'closed' } satisfies FromHost)
@@ -51,7 +51,7 @@ function main(): void {
       .finally(() => answering.delete(answer))
     answering.add(answer)
   }
-  const lab = new PiecePort<FromHost, ToHost>(port, hear, false)
+  const lab = new ChunkedPort<FromHost, ToHost>(port, hear, false)
 }
 
 /** Waits until the last socket is closed: a thread that ends while one is read from takes the process with it. */

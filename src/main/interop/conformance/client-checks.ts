@@ -2,14 +2,14 @@
 import { SPACE_160 } from '../../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../../shared/limits'
 import { hashId } from '../../rpc/wire/hash'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import { BINARY, HOUR_MS, holdValue, samples } from './samples'
 
 /** How far the clock of the node may be from ours: it may run on another machine, ms. */
 const CLOCK_MS = HOUR_MS / 4
 const consistency = 'quorum' as const
 
-export async function checkKeys(session: Session): Promise<void> {
+export async function checkKeys(session: ConformanceSession): Promise<void> {
   const stem = `check-node ${session.mark}`
   const stored = samples(stem)
   const largest: [string, Buffer] = [`${stem} largest`, Buffer.alloc(MAX_VALUE_BYTES, BINARY)]
@@ -20,11 +20,11 @@ export async function checkKeys(session: Session): Promise<void> {
   await checkDeleted(session, key, `${stem} never put`)
   await checkLifetime(session, `${stem} lifetime`)
   await checkStored(session, [largest])
-  for (const [one] of [...stored, largest]) await session.ask('delete', { key: one, consistency })
+  for (const [one] of [...stored, largest]) await session.call('delete', { key: one, consistency })
 }
 
 /** All are put before the first is read: keys that a node takes for one have lost a value by then. */
-async function checkStored(session: Session, stored: readonly [string, Buffer][]): Promise<boolean> {
+async function checkStored(session: ConformanceSession, stored: readonly [string, Buffer][]): Promise<boolean> {
   for (const [key, value] of stored) {
     const refuses = `does not put a value of ${value.length} bytes under a key of ${Buffer.byteLength(key)}`
     if ((await session.need('put', { key, value, ttlMs: 0, consistency }, refuses)) === null) return false
@@ -47,17 +47,17 @@ async function checkStored(session: Session, stored: readonly [string, Buffer][]
 }
 
 /** Whoever answers a client names the owner of the key, as Lookup does. */
-async function checkOwners(session: Session, key: string): Promise<void> {
+async function checkOwners(session: ConformanceSession, key: string): Promise<void> {
   const id = hashId(SPACE_160, key)
   if ((await session.need('lookup', { id })) === null) return
   const asks = {
-    put: () => session.ask('put', { key, value: BINARY, ttlMs: 0, consistency }),
-    get: () => session.ask('get', { key, consistency }),
-    delete: () => session.ask('delete', { key, consistency })
+    put: () => session.call('put', { key, value: BINARY, ttlMs: 0, consistency }),
+    get: () => session.call('get', { key, consistency }),
+    delete: () => session.call('delete', { key, consistency })
   }
   for (const method of ['delete', 'put', 'get'] as const) {
     const look = async () => {
-      const found = (await session.ask('lookup', { id })).reply?.owner
+      const found = (await session.call('lookup', { id })).reply?.owner
       return { found, named: (await asks[method]()).reply?.owner }
     }
     // The ring may change between the two answers.
@@ -65,12 +65,12 @@ async function checkOwners(session: Session, key: string): Promise<void> {
       method,
       field: 'owner',
       expected: 'the owner that Lookup names',
-      says: 'names another owner than Lookup'
+      message: 'names another owner than Lookup'
     })
   }
 }
 
-async function checkReplaced(session: Session, key: string): Promise<void> {
+async function checkReplaced(session: ConformanceSession, key: string): Promise<void> {
   for (const text of ['a second value', '2nd']) {
     await session.need('put', { key, value: Buffer.from(text), ttlMs: 0, consistency })
     const got = await session.need('get', { key, consistency })
@@ -79,7 +79,7 @@ async function checkReplaced(session: Session, key: string): Promise<void> {
   }
 }
 
-async function checkDeleted(session: Session, key: string, never: string): Promise<void> {
+async function checkDeleted(session: ConformanceSession, key: string, never: string): Promise<void> {
   const existed = async (which: string, expected: boolean, says: string): Promise<void> => {
     const reply = await session.need('delete', { key: which, consistency })
     if (reply !== null) session.hold(reply.existed === expected, 'delete', 'existed', expected, reply.existed, says)
@@ -96,7 +96,7 @@ async function checkDeleted(session: Session, key: string, never: string): Promi
   await found(true, 'does not take a deleted key again')
 }
 
-async function checkLifetime(session: Session, key: string): Promise<void> {
+async function checkLifetime(session: ConformanceSession, key: string): Promise<void> {
   const value = Buffer.from('for a time')
   await session.need('put', { key, value, ttlMs: HOUR_MS, consistency })
   const got = await session.need('get', { key, consistency })
@@ -107,13 +107,13 @@ async function checkLifetime(session: Session, key: string): Promise<void> {
   session.hold(isNear, 'get', 'expires_at_ms', `about ${end}`, got.expiresAtMs, says)
   await session.need('put', { key, value, ttlMs: 50, consistency })
   const isGone = await session.within(
-    async () => (await session.ask('get', { key, consistency })).reply?.found,
+    async () => (await session.call('get', { key, consistency })).reply?.found,
     (found) => found === false,
     {
       method: 'get',
       field: 'found',
       expected: 'false 50 ms after a put with ttl_ms 50',
-      says: 'ignores the time to live'
+      message: 'ignores the time to live'
     },
     2000
   )

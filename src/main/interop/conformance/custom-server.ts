@@ -10,17 +10,17 @@ import { asIs } from '../../rpc/wire/protos'
 import { statusObject } from '../../rpc/wire/status'
 
 /** What such a node answers; it throws ChordError. */
-export type PlainAnswers = { [M in Method]?: (request: RequestOf<M>) => ResponseOf<M> | Promise<ResponseOf<M>> }
+export type CustomHandlers = { [M in Method]?: (request: RequestOf<M>) => ResponseOf<M> | Promise<ResponseOf<M>> }
 
-export class PlainServer {
+export class CustomServer {
   readonly #server: Server
   readonly address: string
 
   /** Answers on a free port of 127.0.0.1. `refused` hears of the requests that get an error, or cannot be read. */
   static async start(
-    answers: PlainAnswers,
+    answers: CustomHandlers,
     refused: (method: Method, error: ChordError) => void = () => undefined
-  ): Promise<PlainServer> {
+  ): Promise<CustomServer> {
     const server = new Server()
     for (const name of Object.keys(answers) as Method[]) addMethod(server, name, answers[name] as never, refused)
     const port = await new Promise<number>((resolve, reject) =>
@@ -28,7 +28,7 @@ export class PlainServer {
         error === null ? resolve(bound) : reject(error)
       )
     )
-    return new PlainServer(server, `127.0.0.1:${port}`)
+    return new CustomServer(server, `127.0.0.1:${port}`)
   }
 
   private constructor(server: Server, address: string) {

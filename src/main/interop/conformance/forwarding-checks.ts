@@ -1,7 +1,7 @@
 /** What a node does for clients whose keys are its neighbour's, and what it must not let others do to it meanwhile. */
 import { randomBytes } from 'node:crypto'
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import type { Partner } from './scripted-peer'
 import { BINARY, HOUR_MS, holdValue, keyWithin } from './samples'
 
@@ -9,7 +9,7 @@ const EIGHTH = 1n << 157n
 const consistency = 'quorum' as const
 
 /** `held` is a key that the partner has from the node. */
-export async function checkThrough(session: Session, partner: Partner, held: string): Promise<void> {
+export async function checkThrough(session: ConformanceSession, partner: Partner, held: string): Promise<void> {
   const key = keyWithin(session.id, partner.self.id, `Through ${session.mark} é`) as string
   if (await checkPutThrough(session, partner, key)) await checkDeleteThrough(session, partner, key)
   // What comes back is newer than what the node may still have of it.
@@ -18,7 +18,7 @@ export async function checkThrough(session: Session, partner: Partner, held: str
   await checkMisplaced(session, partner)
 }
 
-async function checkPutThrough(session: Session, partner: Partner, key: string): Promise<boolean> {
+async function checkPutThrough(session: ConformanceSession, partner: Partner, key: string): Promise<boolean> {
   const request = { key, value: BINARY, ttlMs: HOUR_MS, consistency }
   const put = await session.need('put', request, 'does not bring a value to the owner of its key')
   if (put === null) return false
@@ -41,7 +41,7 @@ async function checkPutThrough(session: Session, partner: Partner, key: string):
   )
 }
 
-async function checkDeleteThrough(session: Session, partner: Partner, key: string): Promise<void> {
+async function checkDeleteThrough(session: ConformanceSession, partner: Partner, key: string): Promise<void> {
   for (const existed of [true, false]) {
     const reply = await session.need('delete', { key, consistency })
     if (reply === null) return
@@ -53,9 +53,9 @@ async function checkDeleteThrough(session: Session, partner: Partner, key: strin
 }
 
 /** Another node notifies, which stands behind the partner: that one lives, and stays the predecessor. */
-async function checkFarther(session: Session, partner: Partner): Promise<void> {
+async function checkFarther(session: ConformanceSession, partner: Partner): Promise<void> {
   const node = { id: addToId(SPACE_160, session.id, EIGHTH), address: partner.self.address }
-  await session.ask('notify', { ...partner.introduction, node, life: randomBytes(16).toString('hex') })
+  await session.call('notify', { ...partner.introduction, node, life: randomBytes(16).toString('hex') })
   const place = await session.need('neighbours', {})
   const { id } = partner.self
   const says = 'takes a predecessor that is farther away than the one that it has'
@@ -63,10 +63,10 @@ async function checkFarther(session: Session, partner: Partner): Promise<void> {
 }
 
 /** A range in the middle of the partner's, which no node can give to this one. */
-async function checkMisplaced(session: Session, partner: Partner): Promise<void> {
+async function checkMisplaced(session: ConformanceSession, partner: Partner): Promise<void> {
   const [start, end] = [1n, 2n].map((n) => addToId(SPACE_160, session.id, n * EIGHTH)) as [Id, Id]
   const from = { id: partner.self.id, life: partner.life }
-  await session.ask('bringHome', { from, records: [], range: { start, end, whole: true } })
+  await session.call('bringHome', { from, records: [], range: { start, end, whole: true } })
   // Whether it refuses or takes it for one that it serves already, it goes on with its own.
   const served = (await session.need('neighbours', {}))?.servedFrom
   const says = 'serves from a range on that does not lie beside its own'

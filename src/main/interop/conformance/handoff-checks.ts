@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import { type Arc, covered } from '../../chord/arcs'
 import type { StoredRecord } from '../../chord/messages'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import { recordOf, written } from './owner-checks'
 import { Partner } from './scripted-peer'
 import { checkPair } from './position-checks'
@@ -27,7 +27,7 @@ const VALUES = [
   LARGE
 ]
 
-export async function checkNeighbour(session: Session): Promise<void> {
+export async function checkNeighbour(session: ConformanceSession): Promise<void> {
   const partner = await Partner.start(session.node)
   try {
     const stored = await storeArc(session, partner.self.id)
@@ -43,7 +43,7 @@ export async function checkNeighbour(session: Session): Promise<void> {
 }
 
 /** Records of every kind in the arc up to `end`; null when the node does not write them. */
-async function storeArc(session: Session, end: Id): Promise<StoredRecord[] | null> {
+async function storeArc(session: ConformanceSession, end: Id): Promise<StoredRecord[] | null> {
   const stored: StoredRecord[] = []
   for (const [i, value] of VALUES.entries()) {
     const key = keyWithin(session.id, end, `Arc ${i} ${session.mark} é`) as string
@@ -57,13 +57,13 @@ async function storeArc(session: Session, end: Id): Promise<StoredRecord[] | nul
 }
 
 /** Whether the node takes the partner as its neighbour, on both sides. */
-async function checkNotify(session: Session, partner: Partner): Promise<boolean> {
+async function checkNotify(session: ConformanceSession, partner: Partner): Promise<boolean> {
   const { id } = partner.self
   if ((await session.need('notify', partner.introduction)) === null) return false
-  const place = async () => (await session.ask('neighbours', {})).reply
+  const place = async () => (await session.call('neighbours', {})).reply
   const isTaken = await session.within(
     async () => {
-      await session.ask('notify', partner.introduction)
+      await session.call('notify', partner.introduction)
       return (await place())?.predecessor.id
     },
     (got) => got === id,
@@ -71,7 +71,7 @@ async function checkNotify(session: Session, partner: Partner): Promise<boolean>
       method: 'notify',
       field: 'predecessor',
       expected: id,
-      says: 'answers notify but never takes a predecessor'
+      message: 'answers notify but never takes a predecessor'
     }
   )
   if (!isTaken) return false
@@ -82,7 +82,7 @@ async function checkNotify(session: Session, partner: Partner): Promise<boolean>
       method: 'neighbours',
       field: 'successors[0]',
       expected: id,
-      says: 'is alone and never takes its predecessor as successor'
+      message: 'is alone and never takes its predecessor as successor'
     }
   )
   if (!isNext) return false
@@ -90,24 +90,28 @@ async function checkNotify(session: Session, partner: Partner): Promise<boolean>
     method: 'notify',
     field: 'caller',
     expected: 'a call at its successor',
-    says: 'never notifies its successor'
+    message: 'never notifies its successor'
   })
   return isNotified !== null
 }
 
 /** The node has a predecessor within what it serves: everything up to that one's id is to go there. */
-async function checkGive(session: Session, partner: Partner, stored: readonly StoredRecord[]): Promise<boolean> {
+async function checkGive(
+  session: ConformanceSession,
+  partner: Partner,
+  stored: readonly StoredRecord[]
+): Promise<boolean> {
   const { id } = partner.self
   const other = (): Arc | undefined => partner.given.find((part) => !covered(part, [partner.range]))
   const given = async (): Promise<boolean> => {
-    await session.ask('notify', partner.introduction)
+    await session.call('notify', partner.introduction)
     return partner.hasAll || other() !== undefined || partner.refused !== null
   }
   const isGiven = await session.within(given, Boolean, {
     method: 'bringHome',
     field: 'caller',
     expected: 'a call at its predecessor with range.whole',
-    says: 'never gives its predecessor the range that is its own'
+    message: 'never gives its predecessor the range that is its own'
   })
   if (partner.refused !== null) {
     const { method, message } = partner.refused
@@ -122,13 +126,13 @@ async function checkGive(session: Session, partner: Partner, stored: readonly St
   await checkUnderWay(session, key)
   partner.accept()
   await session.within(
-    async () => (await session.ask('neighbours', {})).reply?.servedFrom,
+    async () => (await session.call('neighbours', {})).reply?.servedFrom,
     (from) => from === id,
     {
       method: 'neighbours',
       field: 'served_from',
       expected: id,
-      says: 'goes on serving a range that it gave away'
+      message: 'goes on serving a range that it gave away'
     }
   )
   const read = await session.need('read', readOf(key))
@@ -137,7 +141,7 @@ async function checkGive(session: Session, partner: Partner, stored: readonly St
 }
 
 /** What came is what was stored: all of it, byte for byte. */
-function holdGiven(session: Session, partner: Partner, stored: readonly StoredRecord[]): void {
+function holdGiven(session: ConformanceSession, partner: Partner, stored: readonly StoredRecord[]): void {
   const came = stored.filter(({ key }) => partner.records.has(key))
   const lacks = 'leaves records out of a range that it gives away'
   const all = `${stored.length} keys`
@@ -152,10 +156,10 @@ function holdGiven(session: Session, partner: Partner, stored: readonly StoredRe
 }
 
 /** Uses a key of the range while the last part of it is not answered: the other node may serve it already. */
-async function checkUnderWay(session: Session, key: string): Promise<void> {
+async function checkUnderWay(session: ConformanceSession, key: string): Promise<void> {
   const [write, read] = await Promise.all([
-    session.ask('write', writeOf(key, 'late', 'f9'), HELD_MS),
-    session.ask('read', readOf(key), HELD_MS)
+    session.call('write', writeOf(key, 'late', 'f9'), HELD_MS),
+    session.call('read', readOf(key), HELD_MS)
   ])
   const says = 'acknowledges a write of a range on its way that the other node does not get'
   session.hold(write.reply?.kind !== 'written', 'write', 'outcome', 'moved', write.reply?.kind, says)

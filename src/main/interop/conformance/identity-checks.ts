@@ -2,9 +2,9 @@
 import { between, type Id, SPACE_160 } from '../../../shared/ids'
 import type { Neighbours } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 
-export async function checkIdentity(session: Session): Promise<void> {
+export async function checkIdentity(session: ConformanceSession): Promise<void> {
   const first = await session.need('ping', {})
   const second = await session.need('ping', {})
   if (first === null || second === null) return
@@ -47,15 +47,15 @@ export async function checkIdentity(session: Session): Promise<void> {
 }
 
 /** Its place, once it serves a range. */
-export async function checkPlace(session: Session): Promise<Neighbours | null> {
+export async function checkPosition(session: ConformanceSession): Promise<Neighbours | null> {
   const first = await session.need('neighbours', {})
   if (first === null) return null
-  const look = async (): Promise<Neighbours | null> => (await session.ask('neighbours', {})).reply
+  const look = async (): Promise<Neighbours | null> => (await session.call('neighbours', {})).reply
   await session.within(look, (place) => place?.servedFrom != null, {
     method: 'neighbours',
     field: 'served_from',
     expected: 'the start of its range',
-    says: 'never serves a range'
+    message: 'never serves a range'
   })
   const place = (await look()) ?? first
   const { id } = session
@@ -84,7 +84,7 @@ export async function checkPlace(session: Session): Promise<Neighbours | null> {
   return place
 }
 
-export async function checkRoute(session: Session, place: Neighbours): Promise<void> {
+export async function checkRoute(session: ConformanceSession, place: Neighbours): Promise<void> {
   const own = await session.need('route', { id: session.id, avoid: [], near: false })
   if (own === null) return
   const said = own.kind === 'owner' ? own.owner.id : own.kind
@@ -117,7 +117,7 @@ export async function checkRoute(session: Session, place: Neighbours): Promise<v
 
 /** Whether a member among others knows who stands next to it, given who does. */
 export function checkAmongOthers(
-  session: Session,
+  session: ConformanceSession,
   place: Neighbours,
   { predecessor, next }: { predecessor: Id; next: Id | undefined }
 ): void {

@@ -2,7 +2,7 @@
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
 import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { DataReply, Neighbours, StoredRecord, Version } from '../../chord/messages'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import { BINARY, HOUR_MS, holdRecord, keyWithin, readOf, writeOf } from './samples'
 
 /** How far ahead the clock of a node runs whose records are brought, ms. */
@@ -12,7 +12,7 @@ type Written = Extract<DataReply, { kind: 'written' }>
 type Write = ReturnType<typeof writeOf>
 
 /** Writes at the node itself; null, and a flaw, unless it does. */
-export async function written(session: Session, request: Write): Promise<Written | null> {
+export async function written(session: ConformanceSession, request: Write): Promise<Written | null> {
   const reply = await session.need('write', request)
   if (reply === null || reply.kind === 'written') return reply
   const says = 'does not write a key of its own range'
@@ -27,7 +27,7 @@ export function recordOf(request: Write, version: Version): StoredRecord {
 }
 
 /** The record that the node has of a key: null for none, undefined, and a flaw, when it does not say. */
-export async function recordAt(session: Session, key: string): Promise<StoredRecord | null | undefined> {
+export async function recordAt(session: ConformanceSession, key: string): Promise<StoredRecord | null | undefined> {
   const reply = await session.need('read', readOf(key))
   if (reply?.kind === 'found') return reply.record
   if (reply !== null) {
@@ -37,7 +37,7 @@ export async function recordAt(session: Session, key: string): Promise<StoredRec
   return undefined
 }
 
-export async function checkOwner(session: Session, place: Neighbours): Promise<void> {
+export async function checkOwner(session: ConformanceSession, place: Neighbours): Promise<void> {
   const from = place.servedFrom
   const key = from === null ? null : keyWithin(from, session.id, `own ${session.mark}`)
   if (from === null || key === null) return
@@ -51,7 +51,7 @@ export async function checkOwner(session: Session, place: Neighbours): Promise<v
   session.hold(moved?.kind === 'moved', 'read', 'outcome', 'moved', moved?.kind, says)
 }
 
-async function checkVersions(session: Session, key: string): Promise<void> {
+async function checkVersions(session: ConformanceSession, key: string): Promise<void> {
   const none = await recordAt(session, key)
   if (none === undefined) return
   session.hold(none === null, 'read', 'found.record', null, none?.key, 'finds a key that was never written')
@@ -81,14 +81,14 @@ async function checkVersions(session: Session, key: string): Promise<void> {
     session.hold(gone === null, 'read', 'found.record', null, gone?.key, 'gives back the record of a deleted key')
 }
 
-function holdNewer(session: Session, before: Version, after: Version): void {
+function holdNewer(session: ConformanceSession, before: Version, after: Version): void {
   const says = 'gives a later write no newer version'
   const isNewer = compareVersions(after, before) > 0
   session.hold(isNewer, 'write', 'written.version', `newer than ${formatVersion(before)}`, formatVersion(after), says)
 }
 
 /** Records that another node brings, without a range: the newer one stays, whichever comes first. */
-async function checkBrought(session: Session): Promise<void> {
+async function checkBrought(session: ConformanceSession): Promise<void> {
   const key = `brought ${session.mark}`
   const writer = addToId(SPACE_160, session.id, 1n)
   const wallMs = Date.now() + AHEAD_MS

@@ -3,20 +3,20 @@ import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
 import { checkRoute } from './identity-checks'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 
 const QUARTER = 1n << 158n
 
 /** Alone, a node serves everything, and says so of every id. */
-export async function checkRoutes(session: Session, place: Neighbours): Promise<void> {
+export async function checkRoutes(session: ConformanceSession, place: Neighbours): Promise<void> {
   await checkRoute(session, place)
   const { node } = session
   if (place.successors[0]?.id !== node.id) return
   // Its predecessor may have left a moment ago.
   await session.within(
-    async () => (await session.ask('neighbours', {})).reply?.servedFrom,
+    async () => (await session.call('neighbours', {})).reply?.servedFrom,
     (from) => from === node.id,
-    { method: 'neighbours', field: 'served_from', expected: node.id, says: 'is alone and does not serve all ids' }
+    { method: 'neighbours', field: 'served_from', expected: node.id, message: 'is alone and does not serve all ids' }
   )
   for (const steps of [1n, QUARTER, 3n * QUARTER, SPACE_160.size - 1n])
     // One that has left stays its predecessor until somebody else notifies.
@@ -24,7 +24,7 @@ export async function checkRoutes(session: Session, place: Neighbours): Promise<
 }
 
 /** With one neighbour: its own arc and that one's, at both ends. */
-export async function checkPair(session: Session, partner: NodeRef): Promise<void> {
+export async function checkPair(session: ConformanceSession, partner: NodeRef): Promise<void> {
   const { node } = session
   const rows: [Id, NodeRef, Id][] = [
     [addToId(SPACE_160, node.id, 1n), partner, node.id],
@@ -41,7 +41,7 @@ export async function checkPair(session: Session, partner: NodeRef): Promise<voi
   }
 }
 
-async function holdOwner(session: Session, id: Id, owner: NodeRef, before: readonly Id[]): Promise<boolean> {
+async function holdOwner(session: ConformanceSession, id: Id, owner: NodeRef, before: readonly Id[]): Promise<boolean> {
   const reply = await session.need('route', { id, avoid: [], near: false })
   if (reply === null) return false
   const isRight = reply.kind === 'owner' && isSame(reply.owner, owner) && before.includes(reply.predecessor)

@@ -4,7 +4,7 @@ import type { Method } from '../../chord/messages'
 import { encode } from '../../rpc/wire/codec'
 import { METHODS } from '../../rpc/wire/messages'
 import { SPACE_160 } from '../../../shared/ids'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import { writeOf } from './samples'
 
 const consistency = 'quorum' as const
@@ -48,9 +48,9 @@ function refusals(): [what: string, method: Method, request: Buffer][] {
   ]
 }
 
-export async function checkBadInput(session: Session): Promise<void> {
+export async function checkBadInput(session: ConformanceSession): Promise<void> {
   for (const [what, method, request] of refusals()) {
-    const asked = await session.askBytes(method, request)
+    const asked = await session.callRaw(method, request)
     const got = asked.code === 'MALFORMED' ? 'OK' : asked.code
     const says = got === 'OK' ? `takes ${what}` : `refuses ${what} with another status`
     session.hold(got === 'INVALID_ARGUMENT', method, 'status', 'INVALID_ARGUMENT', got, says)

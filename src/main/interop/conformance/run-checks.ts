@@ -1,7 +1,7 @@
 /** All that is asked of a node, in order: who and where it is first, for the rest builds on it. */
 import type { Neighbours } from '../../chord/messages'
-import { checkIdentity, checkPlace } from './identity-checks'
-import type { Session } from './session'
+import { checkIdentity, checkPosition } from './identity-checks'
+import type { ConformanceSession } from './session'
 import { checkKeys } from './client-checks'
 import { checkNeighbour } from './handoff-checks'
 import { checkOwner } from './owner-checks'
@@ -9,7 +9,10 @@ import { checkRoutes } from './position-checks'
 import { checkBadInput } from './refusal-checks'
 
 /** Each stands by itself. */
-const CHECKS: readonly (readonly [name: string, run: (session: Session, place: Neighbours) => Promise<void>])[] = [
+const CHECKS: readonly (readonly [
+  name: string,
+  run: (session: ConformanceSession, place: Neighbours) => Promise<void>
+])[] = [
   ['routes', checkRoutes],
   ['keys', checkKeys],
   ['owner', checkOwner],
@@ -19,7 +22,7 @@ const CHECKS: readonly (readonly [name: string, run: (session: Session, place: N
 
 /** Leaves what it finds with the session; `tell` hears what is looked at, and `only` is one of the later checks. */
 export async function runChecks(
-  session: Session,
+  session: ConformanceSession,
   tell: (name: string) => void = () => undefined,
   only?: string
 ): Promise<void> {
@@ -31,7 +34,7 @@ export async function runChecks(
   await checkIdentity(session)
   if (session.id === '') return
   start('place')
-  const place = await checkPlace(session)
+  const place = await checkPosition(session)
   if (place === null) return
   const isAlone = place.successors[0]?.id === session.id
   for (const [name, run] of CHECKS) {

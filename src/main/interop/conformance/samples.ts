@@ -4,7 +4,7 @@ import { MAX_KEY_BYTES } from '../../../shared/limits'
 import { formatVersion } from '../../chord/records/records'
 import type { Method, StoredRecord } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 
 export const HOUR_MS = 3_600_000
 /** Names tried for a key of an arc, at most: a node with a smaller arc is not checked by its own keys. */
@@ -57,7 +57,7 @@ export const readOf = (key: string) => ({ keyId: hashId(SPACE_160, key), key, co
 
 /** Notes a flaw unless the value is the same, byte for byte. */
 export function holdValue(
-  session: Session,
+  session: ConformanceSession,
   [method, field]: [Method, string],
   expected: Uint8Array,
   got: Uint8Array | null | undefined,
@@ -70,7 +70,7 @@ export function holdValue(
 
 /** Notes a flaw for the first field in which a record is not what was stored. */
 export function holdRecord(
-  session: Session,
+  session: ConformanceSession,
   method: Method,
   expected: StoredRecord,
   got: StoredRecord | null | undefined,

@@ -7,7 +7,7 @@ import { isVisible, nextVersion, replaces } from '../../chord/records/records'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, Method, RequestOf, StoredRecord } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'
-import { type PlainAnswers, PlainServer } from './custom-server'
+import { type CustomHandlers, CustomServer } from './custom-server'
 
 const QUARTER = 1n << 158n
 /** Ports that are tried for one that suits. */
@@ -33,7 +33,7 @@ export class Partner {
   /** The first request that it could not take. */
   refused: { method: Method; message: string } | null = null
   readonly #of: NodeRef
-  #server: PlainServer | null = null
+  #server: CustomServer | null = null
   #servedFrom: Id | null = null
   #predecessor: NodeRef
   /** The last call of a range is answered when somebody says so. */
@@ -48,7 +48,7 @@ export class Partner {
     // Half of all ports do.
     for (let i = 0; i < MOST_PORTS; i++) {
       const partner = new Partner(of)
-      const server = await PlainServer.start(partner.#answers(), (method, { message }) => {
+      const server = await CustomServer.start(partner.#answers(), (method, { message }) => {
         partner.refused ??= { method, message }
       })
       const id = hashId(SPACE_160, server.address)
@@ -91,7 +91,7 @@ export class Partner {
     this.#server?.close()
   }
 
-  #answers(): PlainAnswers {
+  #answers(): CustomHandlers {
     const node = this.#of
     return {
       ping: () => ({ node: this.self, life: this.life }),

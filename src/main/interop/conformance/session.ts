@@ -10,7 +10,7 @@ import { clientTo } from '../../rpc/client/channel'
 import { decode, encode } from '../../rpc/wire/codec'
 import { METHODS } from '../../rpc/wire/messages'
 import { asIs } from '../../rpc/wire/protos'
-import { plainDetails } from '../../rpc/wire/status'
+import { readableDetails } from '../../rpc/wire/status'
 
 /** How long an answer may take, and how long the node may take to do what its rounds should do, ms. */
 const ANSWER_MS = 3000
@@ -18,7 +18,7 @@ const DOES_WITHIN_MS = 6000
 const LOOK_AGAIN_MS = 50
 
 /** An answer, or the gRPC status in its place; MALFORMED is an answer that cannot be read. */
-export interface Asked<M extends Method> {
+export interface CallResult<M extends Method> {
   readonly reply: ResponseOf<M> | null
   /** OK with an answer. */
   readonly code: string
@@ -30,12 +30,12 @@ export interface Awaited {
   method: Method
   field: string
   expected: unknown
-  says: string
+  message: string
 }
 
-export class Session {
+export class ConformanceSession {
   readonly address: string
-  readonly flaws: Flaw[] = []
+  readonly violations: Flaw[] = []
   /** Is in the names of what is stored: a node that is checked again may remember the writes of before. */
   readonly mark = randomBytes(4).toString('hex')
   /** What was looked at. */
@@ -61,17 +61,17 @@ export class Session {
   }
 
   /** Asks as any client outside of the ring can. */
-  ask<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.#answerMs): Promise<Asked<M>> {
-    return this.askBytes(method, encode(SPACE_160, METHODS[method].request, request), timeoutMs)
+  call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.#answerMs): Promise<CallResult<M>> {
+    return this.callRaw(method, encode(SPACE_160, METHODS[method].request, request), timeoutMs)
   }
 
   /** As `ask`, with the request as it goes over the wire: also one that no node of ours would send. */
-  askBytes<M extends Method>(method: M, bytes: Buffer, timeoutMs = this.#answerMs): Promise<Asked<M>> {
+  callRaw<M extends Method>(method: M, bytes: Buffer, timeoutMs = this.#answerMs): Promise<CallResult<M>> {
     const { path, response } = METHODS[method]
     return new Promise((resolve) => {
       this.#client.makeUnaryRequest(path, asIs, asIs, bytes, { deadline: Date.now() + timeoutMs }, (error, answer) => {
         if (error !== null)
-          return resolve({ reply: null, code: status[error.code], message: plainDetails(error.details) })
+          return resolve({ reply: null, code: status[error.code], message: readableDetails(error.details) })
         try {
           const reply = readAsClient(() => decode(SPACE_160, response, answer as Buffer)) as ResponseOf<M>
           resolve({ reply, code: 'OK', message: '' })
@@ -88,17 +88,17 @@ export class Session {
     request: RequestOf<M>,
     says = `does not answer ${wireName(method)}`
   ): Promise<ResponseOf<M> | null> {
-    const { reply, code, message } = await this.ask(method, request)
+    const { reply, code, message } = await this.call(method, request)
     if (reply !== null) return reply
     if (code === 'MALFORMED')
-      this.flaw(method, 'response', `a ${wireName(method)}Response`, message, 'gives an answer that cannot be read')
-    else this.flaw(method, 'status', 'OK', `${code}: ${message}`, says)
+      this.report(method, 'response', `a ${wireName(method)}Response`, message, 'gives an answer that cannot be read')
+    else this.report(method, 'status', 'OK', `${code}: ${message}`, says)
     return null
   }
 
   /** Notes a flaw unless `isRight`. Returns whether it was right. */
   hold(isRight: boolean, method: Method, field: string, expected: unknown, got: unknown, says: string): boolean {
-    if (!isRight) this.flaw(method, field, expected, got, says)
+    if (!isRight) this.report(method, field, expected, got, says)
     return isRight
   }
 
@@ -114,15 +114,15 @@ export class Session {
       const got = await look()
       if (isRight(got)) return { got }
       if (performance.now() > untilMs) {
-        this.flaw(told.method, told.field, told.expected, got, told.says)
+        this.report(told.method, told.field, told.expected, got, told.message)
         return null
       }
       await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS))
     }
   }
 
-  flaw(method: Method, field: string, expected: unknown, got: unknown, says: string): void {
-    this.flaws.push({ method: wireName(method), field, expected: shown(expected), got: shown(got), says })
+  report(method: Method, field: string, expected: unknown, got: unknown, says: string): void {
+    this.violations.push({ method: wireName(method), field, expected: shown(expected), got: shown(got), says })
   }
 
   close(): void {

@@ -2,45 +2,50 @@
 import type { Id } from '../../../shared/ids'
 import { isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
-import type { Session } from './session'
+import type { ConformanceSession } from './session'
 import type { Partner } from './scripted-peer'
 import { holdRecord, readOf } from './samples'
 
-export async function checkTakeBack(session: Session, partner: Partner): Promise<void> {
+export async function checkTakeBack(session: ConformanceSession, partner: Partner): Promise<void> {
   const records = [...partner.records.values()]
   if (!(await bringBack(session, partner, records))) return
   partner.close()
-  const servedFrom = async (): Promise<Id | null | undefined> => (await session.ask('neighbours', {})).reply?.servedFrom
+  const servedFrom = async (): Promise<Id | null | undefined> =>
+    (await session.call('neighbours', {})).reply?.servedFrom
   const isServed = await session.within(servedFrom, (start) => start === session.id, {
     method: 'neighbours',
     field: 'served_from',
     expected: session.id,
-    says: 'does not serve the range that it was given'
+    message: 'does not serve the range that it was given'
   })
   if (!isServed) return
   await checkKept(session, records)
   const list = async (): Promise<Id[] | undefined> =>
-    (await session.ask('neighbours', {})).reply?.successors.map((ref) => ref.id)
+    (await session.call('neighbours', {})).reply?.successors.map((ref) => ref.id)
   await session.within(list, (ids) => ids?.includes(partner.self.id) === false, {
     method: 'neighbours',
     field: 'successors',
     expected: `without ${partner.self.id}`,
-    says: 'keeps a node in its list that is gone'
+    message: 'keeps a node in its list that is gone'
   })
 }
 
 /** One record a call, the last of them with the word that this is all. */
-async function bringBack(session: Session, partner: Partner, records: readonly StoredRecord[]): Promise<boolean> {
+async function bringBack(
+  session: ConformanceSession,
+  partner: Partner,
+  records: readonly StoredRecord[]
+): Promise<boolean> {
   for (const [i, record] of records.entries()) {
     const whole = i === records.length - 1
     const isTaken = await session.within(
-      async () => (await session.ask('bringHome', partOf(session, partner, [record], whole))).code,
+      async () => (await session.call('bringHome', partOf(session, partner, [record], whole))).code,
       (code) => code === 'OK',
       {
         method: 'bringHome',
         field: 'status',
         expected: 'OK',
-        says: 'never takes the range of a predecessor that leaves'
+        message: 'never takes the range of a predecessor that leaves'
       }
     )
     if (!isTaken) return false
@@ -48,23 +53,23 @@ async function bringBack(session: Session, partner: Partner, records: readonly S
   return true
 }
 
-const partOf = (session: Session, partner: Partner, records: StoredRecord[], whole: boolean) => ({
+const partOf = (session: ConformanceSession, partner: Partner, records: StoredRecord[], whole: boolean) => ({
   from: { id: partner.self.id, life: partner.life },
   records,
   range: { start: session.id, end: partner.self.id, whole }
 })
 
-async function checkKept(session: Session, records: readonly StoredRecord[]): Promise<void> {
+async function checkKept(session: ConformanceSession, records: readonly StoredRecord[]): Promise<void> {
   for (const record of records) {
     // It may find out only now that its predecessor has left, to which it would have to give the range.
     const read = await session.within(
-      async () => (await session.ask('read', readOf(record.key))).reply,
+      async () => (await session.call('read', readOf(record.key))).reply,
       (got) => got?.kind === 'found',
       {
         method: 'read',
         field: 'outcome',
         expected: 'found',
-        says: 'does not answer for a range that it was given'
+        message: 'does not answer for a range that it was given'
       }
     )
     const reply = read?.got

@@ -8,23 +8,23 @@ import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
 import type { Transport } from '../../chord/ports'
 import type { TorusClient } from './client'
-import type { OtherPeers } from '../../rpc/link/foreign-peers'
+import type { ForeignPeers } from '../../rpc/link/foreign-peers'
 import { SERVICE_OF, type ServiceMethod } from '../../chord/services/methods'
-import { PlainCopies } from '../../rpc/link/foreign-replicas'
+import { ForeignReplicas } from '../../rpc/link/foreign-replicas'
 import { TORUS_TIMEOUT_MS } from './deps'
 import { lifeOf, nodeToWire } from './ids'
-import type { TorusPeer, TorusPlace } from './peer'
-import type { Strangers } from './detection'
-import type { Taking } from './range-import'
+import type { TorusPeer, TorusPosition } from './peer'
+import type { TorusDetection } from './detection'
+import type { RangeImport } from './range-import'
 
-export interface TranslatorDeps {
+export interface TorusAdapterDeps {
   readonly self: NodeRef
   /** The way to our own nodes. */
   readonly links: Pick<Transport, 'call'>
   readonly client: TorusClient
   readonly peer: TorusPeer
-  readonly strangers: Strangers
-  readonly taking: Taking
+  readonly detection: TorusDetection
+  readonly taking: RangeImport
   /** r, the length of the successor list. */
   readonly successors: number
 }
@@ -37,16 +37,16 @@ type Answers = {
   ) => Promise<ResponseOf<M>> | ResponseOf<M>
 }
 
-export class Translator implements OtherPeers {
-  readonly #deps: TranslatorDeps
+export class TorusAdapter implements ForeignPeers {
+  readonly #deps: TorusAdapterDeps
   readonly #answers: Answers
   #serial = 0
 
-  constructor(deps: TranslatorDeps) {
+  constructor(deps: TorusAdapterDeps) {
     this.#deps = deps
     const { peer, taking } = deps
-    const copies = new PlainCopies({
-      placeOf: (to, timeoutMs) => this.#neighbours(to, timeoutMs),
+    const copies = new ForeignReplicas({
+      positionOf: (to, timeoutMs) => this.#neighbours(to, timeoutMs),
       bring: async (to, records) => {
         await taking.stopTaking(to)
         await peer.storeAll(to.address, records, TORUS_TIMEOUT_MS)
@@ -57,11 +57,11 @@ export class Translator implements OtherPeers {
   }
 
   knows(address: string): boolean {
-    return this.#deps.strangers.isTorus(address)
+    return this.#deps.detection.isTorus(address)
   }
 
   async meet(to: NodeRef): Promise<void> {
-    const { kind, id } = await this.#deps.strangers.meet(to.address)
+    const { kind, id } = await this.#deps.detection.meet(to.address)
     if (kind !== 'torus' || id !== to.id) throw new ChordError('off-ring', `node is not ${to.id}: ${id}`)
   }
 
@@ -77,7 +77,7 @@ export class Translator implements OtherPeers {
   }
 
   forget(address: string): void {
-    this.#deps.strangers.forget(address)
+    this.#deps.detection.forget(address)
   }
 
   #ringAnswers(): Pick<
@@ -122,7 +122,7 @@ export class Translator implements OtherPeers {
     }
   }
 
-  #dataAnswers(copies: PlainCopies): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
+  #dataAnswers(copies: ForeignReplicas): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
     const { peer, taking, client } = this.#deps
     return {
       read: async (to, { keyId }, timeoutMs) => {
@@ -185,7 +185,7 @@ export class Translator implements OtherPeers {
 
   async #neighbours(to: NodeRef, timeoutMs: number): Promise<ResponseOf<'neighbours'>> {
     const { self, peer, taking } = this.#deps
-    const place = await peer.place(to.address, timeoutMs)
+    const place = await peer.position(to.address, timeoutMs)
     const successors = await this.#longEnough(to, place, timeoutMs)
     const predecessor = place.predecessor ?? to
     const isAlone = place.predecessor === null && successors.every(({ id }) => id === to.id)
@@ -197,13 +197,13 @@ export class Translator implements OtherPeers {
   }
 
   /** Its list grows by one entry in three seconds; the first in it knows the rest at once. */
-  async #longEnough(to: NodeRef, { successors }: TorusPlace, timeoutMs: number): Promise<NodeRef[]> {
-    const { self, successors: r, strangers, peer, links } = this.#deps
+  async #longEnough(to: NodeRef, { successors }: TorusPosition, timeoutMs: number): Promise<NodeRef[]> {
+    const { self, successors: r, detection: strangers, peer, links } = this.#deps
     const [first = to] = successors
     if (successors.length !== 1 || first.id === to.id || first.id === self.id) return [first, ...successors.slice(1, r)]
     try {
       const more = strangers.isTorus(first.address)
-        ? await peer.place(first.address, timeoutMs)
+        ? await peer.position(first.address, timeoutMs)
         : await links.call(first, 'neighbours', {}, timeoutMs)
       return [first, ...more.successors].slice(0, r)
     } catch {
@@ -213,7 +213,7 @@ export class Translator implements OtherPeers {
 
   async #route(to: NodeRef, { id, avoid }: RequestOf<'route'>, timeoutMs: number): Promise<ResponseOf<'route'>> {
     const { peer } = this.#deps
-    const { predecessor, successors } = await peer.place(to.address, timeoutMs)
+    const { predecessor, successors } = await peer.position(to.address, timeoutMs)
     if (predecessor !== null && inArc(predecessor.id, id, to.id)) {
       return { kind: 'owner', owner: to, predecessor: predecessor.id, via: 'owner' }
     }

@@ -2,20 +2,20 @@
 import type { Id } from '../../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../../shared/model'
 import type { Handler, Store } from '../../chord/ports'
-import type { HandedOut } from './range-export'
-import type { Shelf } from './unnamed-values'
-import type { Strangers } from './detection'
-import type { Taking } from './range-import'
+import type { RangeExport } from './range-export'
+import type { UnnamedValueStore } from './unnamed-values'
+import type { TorusDetection } from './detection'
+import type { RangeImport } from './range-import'
 
 export interface FacadeDeps {
   readonly self: NodeRef
   /** The node, as its own server asks it. */
   readonly handler: Handler
   readonly store: Pick<Store, 'range'>
-  readonly strangers: Strangers
-  readonly shelf: Shelf
-  readonly handedOut: HandedOut
-  readonly taking: Taking
+  readonly detection: TorusDetection
+  readonly unnamedValues: UnnamedValueStore
+  readonly handedOut: RangeExport
+  readonly taking: RangeImport
   hash(text: string): Id
   /** Milliseconds since 1970. */
   wall(): number

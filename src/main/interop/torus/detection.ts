@@ -13,7 +13,7 @@ const MAX_STRANGERS = 256
 
 type Kind = 'own' | 'torus'
 
-export class Strangers {
+export class TorusDetection {
   readonly #client: TorusClient
   /** `host:port` of Torus's nodes, and their ids. */
   readonly #known = new Map<string, Id>()

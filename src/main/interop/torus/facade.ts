@@ -9,14 +9,14 @@ import type { Credentials } from '../../rpc/security/credentials'
 import type { TorusMethods } from '../../rpc/server/torus-service'
 import { TorusClient } from './client'
 import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
-import { HandedOut } from './range-export'
+import { RangeExport } from './range-export'
 import { keyMethods } from './key-methods'
 import { TorusPeer } from './peer'
 import { ringMethods } from './ring-methods'
-import { Shelf, type Shelved } from './unnamed-values'
-import { speaksAnother, Strangers } from './detection'
-import { Taking } from './range-import'
-import { Translator } from './adapter'
+import { UnnamedValueStore, type Shelved } from './unnamed-values'
+import { speaksAnother, TorusDetection } from './detection'
+import { RangeImport } from './range-import'
+import { TorusAdapter } from './adapter'
 
 export interface FacadeOptions {
   readonly self: NodeRef
@@ -27,7 +27,7 @@ export interface FacadeOptions {
   hash(text: string): Id
   wall(): number
   /** Strangers left the first value: from now on some lie beside the records of the node. */
-  onShelf(facade: TorusFacade): void
+  onUnnamedValues(facade: TorusFacade): void
 }
 
 /** What the facade learns of its node once that is there. */
@@ -52,14 +52,14 @@ const AGAIN_MS = 500
 const LEAVING_MS = 5000
 
 export class TorusFacade {
-  readonly strangers: Strangers
+  readonly detection: TorusDetection
   readonly #options: FacadeOptions
   readonly #client: TorusClient
   readonly #peer: TorusPeer
-  readonly #shelf: Shelf
-  readonly #handedOut = new HandedOut()
+  readonly #shelf: UnnamedValueStore
+  readonly #handedOut = new RangeExport()
   readonly #givenTo = new WeakMap<Shelved, Id>()
-  readonly #taking: Taking
+  readonly #taking: RangeImport
   #node: FacadeNode | null = null
   #again: NodeJS.Timeout | null = null
   #closed = false
@@ -69,12 +69,12 @@ export class TorusFacade {
     this.#options = options
     this.#client = new TorusClient(token, options.credentials)
     this.#peer = new TorusPeer(this.#client, wall)
-    this.strangers = new Strangers(this.#client)
-    this.#shelf = new Shelf(wall, () => options.onShelf(this))
-    this.#taking = new Taking({
+    this.detection = new TorusDetection(this.#client)
+    this.#shelf = new UnnamedValueStore(wall, () => options.onUnnamedValues(this))
+    this.#taking = new RangeImport({
       self,
       peer: this.#peer,
-      shelf: this.#shelf,
+      unnamedValues: this.#shelf,
       handler: () => this.#there().handler,
       held: (keyId) => this.#recordOf(keyId),
       serves: (keyId) => this.#serves(keyId),
@@ -85,13 +85,13 @@ export class TorusFacade {
   }
 
   /** How the node asks nodes of Torus; `links` is its way to our own. */
-  translator(links: Pick<Transport, 'call'>): Translator {
-    return new Translator({
+  translator(links: Pick<Transport, 'call'>): TorusAdapter {
+    return new TorusAdapter({
       self: this.#options.self,
       links,
       client: this.#client,
       peer: this.#peer,
-      strangers: this.strangers,
+      detection: this.detection,
       taking: this.#taking,
       successors: this.#options.successors
     })
@@ -140,8 +140,8 @@ export class TorusFacade {
       wall,
       handler: node.handler,
       store: node.store,
-      strangers: this.strangers,
-      shelf: this.#shelf,
+      detection: this.detection,
+      unnamedValues: this.#shelf,
       handedOut: this.#handedOut,
       taking: this.#taking,
       fingers: () => node.fingers(),

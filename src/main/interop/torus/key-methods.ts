@@ -57,7 +57,7 @@ function requests(deps: FacadeDeps): Pick<TorusMethods, 'Get' | 'Set' | 'Delete'
 }
 
 function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetReplica' | 'DeleteReplica'> {
-  const { shelf, hash, wall } = deps
+  const { unnamedValues: shelf, hash, wall } = deps
   return {
     SetReplica({ key, value, ttlSeconds }) {
       if (ttlSeconds < 0) throw new ChordError('invalid', `time to live is negative: ${ttlSeconds}`)

@@ -18,7 +18,7 @@ test('an address that no node may dial fails the question alone', async () => {
   // A name that nobody allowed. Should the guard fail, the call reaches the peer of this test and nobody else.
   const address = there.self.address.replace('127.0.0.1', 'localhost')
   // Two calls begin at once: one that threw instead of rejecting would leave the other to end the process.
-  const place = new TorusPeer(client, Date.now).place(address, 1000)
+  const place = new TorusPeer(client, Date.now).position(address, 1000)
   await expect(place).rejects.toThrow(`address is of no network of this ring: ${address}`)
 })
 

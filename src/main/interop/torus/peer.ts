@@ -23,7 +23,7 @@ export interface StoredItem {
   readonly ttlSeconds: number
 }
 
-export interface TorusPlace {
+export interface TorusPosition {
   /** Null when it does not know. */
   readonly predecessor: NodeRef | null
   readonly successors: readonly NodeRef[]
@@ -38,7 +38,7 @@ export class TorusPeer {
     this.#wall = wall
   }
 
-  async place(address: string, timeoutMs: number): Promise<TorusPlace> {
+  async position(address: string, timeoutMs: number): Promise<TorusPosition> {
     const [predecessor, after] = await Promise.all([
       this.predecessor(address, timeoutMs),
       this.#client.call(address, 'GetSuccessorList', {}, timeoutMs)

@@ -6,7 +6,7 @@ import type { StoredRecord } from '../../chord/messages'
 const MAX_HANDED_OUT = 200_000
 
 /** What nodes of Torus fetched here: they ask to have it deleted, and may have missed what was written since. */
-export class HandedOut {
+export class RangeExport {
   readonly #versions = new Map<Id, string>()
 
   add({ keyId, version }: StoredRecord): void {

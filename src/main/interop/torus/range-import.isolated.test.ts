@@ -4,8 +4,8 @@ import type { Id } from '../../../shared/ids'
 import type { StoredRecord } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import type { TorusPeer } from './peer'
-import { Shelf } from './unnamed-values'
-import { Taking } from './range-import'
+import { UnnamedValueStore } from './unnamed-values'
+import { RangeImport } from './range-import'
 
 const KEY = '1'.repeat(40)
 const OTHER = '2'.repeat(40)
@@ -17,7 +17,7 @@ afterEach(() => void vi.useRealTimers())
 function scene() {
   const there = new Map<Id, string>([[KEY, 'old']])
   const here = new Map<Id, StoredRecord>()
-  const shelf = new Shelf(Date.now, () => undefined)
+  const shelf = new UnnamedValueStore(Date.now, () => undefined)
   const hooks = { onServed: (): void => undefined, onLook: (_count: number): void => undefined }
   const write = (keyId: Id, value: string): void => {
     const version = { wallMs: Date.now(), counter: 1, writer: KEY }
@@ -34,11 +34,11 @@ function scene() {
   } as unknown as TorusPeer
   const handle = (method: string, { key, value }: { key: Id; value: Buffer }): void =>
     method === 'put' ? write(key, value.toString()) : hooks.onServed()
-  const taking = new Taking({
+  const taking = new RangeImport({
     self: { id: '8'.repeat(40), address: '127.0.0.1:1' },
     handler: () => ({ handle }) as unknown as Handler,
     peer,
-    shelf,
+    unnamedValues: shelf,
     held: (keyId) => here.get(keyId),
     serves: () => true,
     wall: Date.now,

@@ -12,7 +12,7 @@ import type { Handler } from '../../chord/ports'
 import { lifeOf } from './ids'
 import { TORUS_TIMEOUT_MS } from './deps'
 import type { StoredItem, TorusPeer } from './peer'
-import type { Shelf } from './unnamed-values'
+import type { UnnamedValueStore } from './unnamed-values'
 
 /** Records lent to nodes of Torus whose name and expiry are remembered, at most. */
 const MAX_LENT = 100_000
@@ -35,12 +35,12 @@ interface Lent {
   readonly digest: string
 }
 
-export interface TakingDeps {
+export interface RangeImportDeps {
   readonly self: NodeRef
   /** This node, as its own server asks it. */
   readonly handler: () => Handler
   readonly peer: TorusPeer
-  readonly shelf: Shelf
+  readonly unnamedValues: UnnamedValueStore
   /** The record of an id here; undefined where there is none. */
   readonly held: (keyId: Id) => StoredRecord | undefined
   readonly serves: (keyId: Id) => boolean
@@ -51,8 +51,8 @@ export interface TakingDeps {
   readonly predecessor: () => Id
 }
 
-export class Taking {
-  readonly #deps: TakingDeps
+export class RangeImport {
+  readonly #deps: RangeImportDeps
   /** Old owners that are looked at, each with the end of that. */
   readonly #running = new Map<string, Promise<void>>()
   readonly #over = new Set<string>()
@@ -62,7 +62,7 @@ export class Taking {
   #sweep: NodeJS.Timeout | null = null
   #count = 0
 
-  constructor(deps: TakingDeps) {
+  constructor(deps: RangeImportDeps) {
     this.#deps = deps
   }
 
@@ -148,7 +148,7 @@ export class Taking {
 
   /** A key that was deleted at the old owner goes here too, unless it was written here since. */
   async #takeOut(keyId: Id, before: Uint8Array | undefined): Promise<void> {
-    const { handler, held, shelf, serves } = this.#deps
+    const { handler, held, unnamedValues: shelf, serves } = this.#deps
     if (!serves(keyId)) return
     const record = held(keyId)
     if (record === undefined) shelf.delete(keyId)
@@ -158,7 +158,7 @@ export class Taking {
 
   /** Puts a key that came without its name on the shelf, with what is known of its expiry. */
   shelve({ keyId, value, ttlSeconds }: StoredItem): void {
-    const { shelf, wall } = this.#deps
+    const { unnamedValues: shelf, wall } = this.#deps
     const known = this.#knownAs(keyId, value)
     const expiresAtMs = ttlSeconds > 0 ? wall() + ttlSeconds * 1000 : (known?.expiresAtMs ?? 0)
     if (expiresAtMs !== 0 && expiresAtMs <= wall()) return

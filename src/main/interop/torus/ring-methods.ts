@@ -23,7 +23,7 @@ type RingMethod =
   | 'NotifyNodeLeaving'
 
 export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
-  const { self, handler, shelf, wall } = deps
+  const { self, handler, unnamedValues: shelf, wall } = deps
   return {
     ...lookups(deps),
     ...leaving(deps),
@@ -130,7 +130,7 @@ function leaving(deps: FacadeDeps): Leaving {
 }
 
 /** Its keys are on the shelf by then, so that its range is whole here. */
-async function inherit({ handler, strangers }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
+async function inherit({ handler, detection: strangers }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
   if (!strangers.isTorus(leaver.address)) return
   const from = { id: leaver.id, life: lifeOf(leaver.address) }
   const range = { start, end: leaver.id, whole: true }
@@ -139,7 +139,7 @@ async function inherit({ handler, strangers }: FacadeDeps, leaver: NodeRef, star
   )
 }
 
-async function left({ self, handler, strangers }: FacadeDeps, leaver: NodeRef): Promise<void> {
+async function left({ self, handler, detection: strangers }: FacadeDeps, leaver: NodeRef): Promise<void> {
   if (!strangers.isTorus(leaver.address) || leaver.id === self.id) return
   strangers.forget(leaver.address)
   await handler.handle('leaving', { node: leaver, predecessor: self, successors: [] }, TORUS_TIMEOUT_MS)
@@ -147,7 +147,7 @@ async function left({ self, handler, strangers }: FacadeDeps, leaver: NodeRef): 
 
 /** Believes a node only after it answered at its address as itself. */
 async function notify(
-  { self, handler, strangers, handedOut }: FacadeDeps,
+  { self, handler, detection: strangers, handedOut }: FacadeDeps,
   node: NodeRef
 ): Promise<{ success: boolean }> {
   if (node.id === self.id || node.address === self.address)

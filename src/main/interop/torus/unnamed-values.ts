@@ -20,7 +20,7 @@ export interface Shelved {
   readonly atMs: number
 }
 
-export class Shelf {
+export class UnnamedValueStore {
   readonly #items = new Map<Id, Shelved>()
   readonly #wall: () => number
   readonly #onFirst: () => void

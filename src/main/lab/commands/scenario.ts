@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_SCENARIO_CHARS, type Scenario, type ScenarioView } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
-import { FlawedText } from '../../util/commented-json'
+import { ValidationError } from '../../util/commented-json'
 import { readTextFile } from '../../util/regular-file'
 import { failureOf, LabFailure } from '../../host/failure'
 import { Engine } from '../../scenario/engine'
@@ -26,7 +26,7 @@ export function scenarioCommandsOf(lab: LabContext, own: StageLab): Commands<'sc
       } catch (cause) {
         if (!(cause instanceof TextError)) throw cause
         const flaws =
-          cause instanceof FlawedText ? cause.flaws : [{ line: 1, column: 1, path: '', message: cause.message }]
+          cause instanceof ValidationError ? cause.issues : [{ line: 1, column: 1, path: '', message: cause.message }]
         const words = (path: string, message: string): string => (path === '' ? message : `${path}: ${message}`)
         return {
           name: null,

@@ -12,7 +12,7 @@ import type { LabSettings, LabState, NodeRef, NodeView } from '../../../shared/m
 import { ChordNode } from '../../chord/node'
 import type { StoredRecord } from '../../chord/messages'
 import { NO_PAST, type View } from '../../chord/replication/view'
-import { afflicted, NodeClock } from '../../faults/faulty-node'
+import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import type { ActiveFault } from '../../faults/rules'
 import { FaultTable } from '../../faults/table'
 import { hashId, machineDigits } from '../../rpc/wire/hash'
@@ -24,7 +24,7 @@ import { SimClock } from '../../sim/clock'
 import { SimNetwork } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
-import { Trace } from '../../sim/trace-hash'
+import { TraceHash } from '../../sim/trace-hash'
 import { MemoryStore } from '../../store/memory-store'
 import { ForkNode } from './fork-node'
 import { ForkTeller } from './fork-teller'
@@ -75,7 +75,7 @@ export class ForkWorld {
     this.#setup = setup
     this.#space = idSpace(setup.settings.bits)
     const conditions = { leastMs: LEAST_MS, mostMs: MOST_MS, inOrder: true }
-    this.#network = new SimNetwork(this.#clock, this.#random('network'), new Trace(), this.#faults, conditions)
+    this.#network = new SimNetwork(this.#clock, this.#random('network'), new TraceHash(), this.#faults, conditions)
     this.#index = new KeyIndex({ space: this.#space, wall: () => this.#wallMs(), atMs: () => this.#atMs() })
     for (const view of setup.state.nodes) this.#nodes.set(view.id, new ForkNode(view))
     this.#teller = new ForkTeller(setup.settings, setup.state)
@@ -193,7 +193,7 @@ export class ForkWorld {
       },
       {
         transport,
-        clock: new NodeClock(process, this.#faults, node.id),
+        clock: new FaultyClock(process, this.#faults, node.id),
         random: this.#random(`node ${node.id} ${life}`),
         store: records.store,
         hash: (text) => hashId(this.#space, text),
@@ -203,7 +203,7 @@ export class ForkWorld {
         onCall: () => this.#rpcs++
       }
     )
-    endpoint.handler = afflicted(chord, node.id, this.#faults, process)
+    endpoint.handler = faultyHandler(chord, node.id, this.#faults, process)
     node.life = { node: chord, endpoint, records }
     return node.life
   }

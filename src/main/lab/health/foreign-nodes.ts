@@ -9,8 +9,8 @@ import { TorusPeer } from '../../interop/torus/peer'
 import type { StrangerReport } from './monitor'
 import type { LabModel } from '../state/model'
 import { Repeated } from '../../interop/conformance/persistent-violations'
-import { checkAmongOthers, checkIdentity, checkPlace, checkRoute } from '../../interop/conformance/identity-checks'
-import { Session } from '../../interop/conformance/session'
+import { checkAmongOthers, checkIdentity, checkPosition, checkRoute } from '../../interop/conformance/identity-checks'
+import { ConformanceSession } from '../../interop/conformance/session'
 
 /** Time between two rounds, and how long a node of Torus may take to answer, ms. */
 const ROUND_MS = 1000
@@ -24,7 +24,7 @@ export class StrangerWatch {
   readonly #model: LabModel
   readonly #stop: () => void
   readonly #torus: TorusClient
-  readonly #own = new Map<Id, { session: Session; repeated: Repeated }>()
+  readonly #own = new Map<Id, { session: ConformanceSession; repeated: Repeated }>()
   #reports = new Map<Id, StrangerReport>()
   #known: readonly Told[] = []
   #timer: NodeJS.Timeout | null = null
@@ -75,7 +75,7 @@ export class StrangerWatch {
     const before = this.#reports.get(id) ?? { predecessor: null, successors: [], flaws: [] }
     try {
       if (kind === 'own') return await this.#askOwn(id, address, before)
-      const { predecessor, successors } = await new TorusPeer(this.#torus, Date.now).place(address, ANSWER_MS)
+      const { predecessor, successors } = await new TorusPeer(this.#torus, Date.now).position(address, ANSWER_MS)
       return { predecessor: predecessor?.id ?? null, successors: successors.map((one) => one.id), flaws: [] }
     } catch {
       // A node of Torus that does not answer, or one that was forgotten meanwhile.
@@ -84,13 +84,13 @@ export class StrangerWatch {
   }
 
   async #askOwn(id: Id, address: string, before: StrangerReport): Promise<StrangerReport> {
-    const own = this.#own.get(id) ?? { session: new Session(address), repeated: new Repeated() }
+    const own = this.#own.get(id) ?? { session: new ConformanceSession(address), repeated: new Repeated() }
     this.#own.set(id, own)
     const { session } = own
     const { truth, clock } = this.#model
     const around = { predecessor: truth.predecessorOf(id), next: truth.successorsOf(id)[0] }
     await checkIdentity(session)
-    const place = session.id === id ? await checkPlace(session) : null
+    const place = session.id === id ? await checkPosition(session) : null
     if (place !== null) {
       await checkRoute(session, place)
       // Nobody tells it of its neighbours while the clock stands.
@@ -99,7 +99,7 @@ export class StrangerWatch {
     return {
       predecessor: place === null ? before.predecessor : place.predecessor.id,
       successors: place === null ? before.successors : place.successors.map((one) => one.id),
-      flaws: own.repeated.take(session.flaws.splice(0), `${around.predecessor} ${around.next}`)
+      flaws: own.repeated.take(session.violations.splice(0), `${around.predecessor} ${around.next}`)
     }
   }
 

@@ -4,7 +4,7 @@ import { type Id, idSpace } from '../../../shared/ids'
 import type { HealthView, NodeState, NodeView, PredicateName, PredicateView } from '../../../shared/model'
 import { type HealthInput, HealthMonitor } from './monitor'
 import { type InvariantEvent, stuckAfterPeriods } from './invariants'
-import { Truth } from '../../invariants/ideal-ring'
+import { IdealRing } from '../../invariants/ideal-ring'
 
 const settings = { successors: 2, stabilizeIntervalMs: 1000, bits: 16 }
 const RING = ['1000', '3000', '5000', '7000', '9000', 'b000']
@@ -14,7 +14,7 @@ const SMALLER = RING.slice(0, -1)
 
 /** Nodes that believe what is true of the ring of `believed`. */
 function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = {}): NodeView[] {
-  const truth = new Truth(idSpace(settings.bits), settings.successors, believed)
+  const truth = new IdealRing(idSpace(settings.bits), settings.successors, believed)
   return ids.map((id) => ({
     id,
     address: '127.0.0.1:1',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Id, idSpace } from '../../../shared/ids'
 import type { LossCounts, NodeState, NodeView, TransferView } from '../../../shared/model'
 import { type HealthInput, HealthMonitor } from './monitor'
-import { Truth } from '../../invariants/ideal-ring'
+import { IdealRing } from '../../invariants/ideal-ring'
 
 const space = idSpace(16)
 const settings = { successors: 3, stabilizeIntervalMs: 2000, bits: 16 }
@@ -10,7 +10,7 @@ const RING = ['0dd7', '3237', '5457', '6682', '81e1', 'b07c', 'e7aa']
 
 /** Nodes that believe what is true of the ring of `believed`. */
 function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = {}): NodeView[] {
-  const truth = new Truth(space, settings.successors, believed)
+  const truth = new IdealRing(space, settings.successors, believed)
   return ids.map((id, i) => ({
     id,
     address: `127.0.0.1:${5000 + i}`,

@@ -34,7 +34,7 @@ import {
   withStrangers
 } from './summary'
 import { sidesOf } from './partitions'
-import { Truth } from '../../invariants/ideal-ring'
+import { IdealRing } from '../../invariants/ideal-ring'
 
 /** Lost keys: how many, by what happened, and whether that is news. */
 export interface LossInput {
@@ -82,17 +82,17 @@ const NO_RING: RingView = new Map()
 
 /** Keeps the condition from one look to the next: since when it heals, and what needs no second look. */
 export class HealthMonitor {
-  #truthNow: Truth | null = null
+  #truthNow: IdealRing | null = null
   #sinceMs: number | null = null
   readonly #invariants = new InvariantMonitor()
   readonly #machines = new MachineWatch()
   #safety: Broken[] = []
   #judgeAgainAtMs = 0
-  readonly #looked = new WeakMap<NodeView, { truth: Truth; behind: BehindView | null }>()
+  readonly #looked = new WeakMap<NodeView, { truth: IdealRing; behind: BehindView | null }>()
 
   /** What the nodes of the last look should believe. */
-  truth(settings: LabSettings): Truth {
-    return this.#truthNow ?? new Truth(idSpace(settings.bits), settings.successors, [])
+  truth(settings: LabSettings): IdealRing {
+    return this.#truthNow ?? new IdealRing(idSpace(settings.bits), settings.successors, [])
   }
 
   /** Keeps in mind what has happened since the last look. */
@@ -156,15 +156,15 @@ export class HealthMonitor {
     return true
   }
 
-  #truthFor(live: Id[], settings: LabSettings): Truth {
+  #truthFor(live: Id[], settings: LabSettings): IdealRing {
     const old = this.#truthNow
     if (old !== null && old.live.length === live.length && live.every((id) => old.isLive(id))) return old
-    this.#truthNow = new Truth(idSpace(settings.bits), settings.successors, live)
+    this.#truthNow = new IdealRing(idSpace(settings.bits), settings.successors, live)
     return this.#truthNow
   }
 
   /** A node is looked at again only when its view or the truth is another one. */
-  #behind(node: NodeView, truth: Truth): BehindView | null {
+  #behind(node: NodeView, truth: IdealRing): BehindView | null {
     const last = this.#looked.get(node)
     if (last !== undefined && last.truth === truth) return last.behind
     const behind = behindOf(node, truth)
@@ -198,7 +198,7 @@ function condition(
   view: Judged,
   input: HealthInput,
   live: NodeView[],
-  truth: Truth
+  truth: IdealRing
 ): Pick<HealthView, 'level'> & Sentence {
   if (input.starting !== null)
     return { level: 'starting', ...startingSentence(input.starting.total, input.starting.up) }

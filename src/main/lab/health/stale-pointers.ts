@@ -1,10 +1,10 @@
 /** How far one node's beliefs are from the truth. */
 import type { Id } from '../../../shared/ids'
 import type { BehindView, FingerSpan, NodeView } from '../../../shared/model'
-import type { Truth } from '../../invariants/ideal-ring'
+import type { IdealRing } from '../../invariants/ideal-ring'
 
 /** What is wrong with a live node's beliefs, or null when all of them are right. */
-export function behindOf(view: NodeView, truth: Truth): BehindView | null {
+export function behindOf(view: NodeView, truth: IdealRing): BehindView | null {
   const wanted = truth.successorsOf(view.id)
   const { stale, missing } = compareLists(view.successors, wanted)
   const predecessorWrong = view.predecessor !== truth.predecessorOf(view.id)

@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads'
 import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
 import { LabFailure } from '../../host/failure'
-import { PiecePort } from '../../util/chunked-port'
+import { ChunkedPort } from '../../util/chunked-port'
 import { type HearPart, read, type ReadKind, type Reads } from './read'
 import { readFailure } from './read-failure'
 import type { FromReader, Job } from './worker'
@@ -90,7 +90,7 @@ class ThreadedReader implements TextReader {
           else if (answer.ok) resolve(answer.value)
           else reject(new LabFailure(answer.error.code, answer.error.message))
         }
-        void new PiecePort<Job, FromReader<K>>(worker, hear, true).send({ kind, request })
+        void new ChunkedPort<Job, FromReader<K>>(worker, hear, true).send({ kind, request })
         worker.once('error', (cause) => reject(threadFailure(cause, memoryMb)))
         worker.once('exit', () => reject(new LabFailure('cancelled', 'reading was ended')))
       })

@@ -1,7 +1,7 @@
 /** Entry of the thread that reads one text, or runs one fork, and ends. */
 import { parentPort } from 'node:worker_threads'
 import type { Failure } from '../../../shared/api/contract'
-import { PiecePort } from '../../util/chunked-port'
+import { ChunkedPort } from '../../util/chunked-port'
 import type { WrittenPart } from '../../recorder/exports/formats'
 import { read, type ReadKind, type Reads } from './read'
 import { readFailure } from './read-failure'
@@ -19,7 +19,7 @@ export interface Job {
 
 function main(): void {
   if (parentPort === null) throw new Error('reader has no parent: it is started by the lab')
-  const lab = new PiecePort<FromReader<ReadKind>, Job>(parentPort, (job) => void answer(job), true)
+  const lab = new ChunkedPort<FromReader<ReadKind>, Job>(parentPort, (job) => void answer(job), true)
   const answer = async ({ kind, request }: Job): Promise<void> => {
     try {
       await lab.send({ ok: true, value: await read(kind, request, (part) => void lab.send({ part })) })

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Hop, LookupView, NodeView } from '../../../shared/model'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
 import { RequestStories } from './request-trace'
-import { Truth } from '../../invariants/ideal-ring'
+import { IdealRing } from '../../invariants/ideal-ring'
 import { idSpace } from '../../../shared/ids'
 
 const RING = ['10', '30', '50', '70']
@@ -17,7 +17,7 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
   let hear: (calls: unknown) => void = () => {}
   const model = {
     nodes: new Map(nodes as [string, NodeView][]),
-    truth: new Truth(idSpace(8), 3, RING),
+    truth: new IdealRing(idSpace(8), 3, RING),
     health: { sides: sides?.map((side) => ({ nodes: side })) },
     requests: new Map(),
     atMs: () => 0,

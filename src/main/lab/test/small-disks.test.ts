@@ -91,7 +91,7 @@ describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody m
 
   test('a folder that was begun on a full disk is no obstacle later', async () => {
     const disk = smallDisk('size=1m')
-    const openOne = (name: string) => openDiskStore(join(disk, name), 'a1', { onTrouble: () => undefined })
+    const openOne = (name: string) => openDiskStore(join(disk, name), 'a1', { onError: () => undefined })
     const begun = new Set<string>()
     for (let leftBytes = 0; leftBytes <= 12_288; leftBytes += 4096) {
       const name = `node-${leftBytes}`

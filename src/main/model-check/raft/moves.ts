@@ -65,7 +65,7 @@ export class Moves {
   }
 
   #of(world: World, node: Node): Move[] {
-    const { id, raft, kept } = node
+    const { id, raft, saved: kept } = node
     const { left } = world
     const moves: Move[] = []
     const may = (what: keyof Budget, name: string, next: Raft): void => {
@@ -89,7 +89,7 @@ export class Moves {
       const request = voteRequest(raft, cell, true)
       return this.#exchange(world, `${id} asks ${cell[0]} for its vote`, request.to, {
         late: { type: 'vote request', request },
-        ask: (to) => this.#rules.answerVote(to, request),
+        deliver: (to) => this.#rules.answerVote(to, request),
         answered: (answer) => ({ type: 'vote answer', request, answer })
       })
     })
@@ -112,7 +112,7 @@ export class Moves {
     const what = 'entries' in request ? request.entries.map((one) => one.term).join(' ') || 'nothing' : 'a base'
     return this.#exchange(world, `${name} ${what}`, request.to, {
       late: { type: 'log request', message },
-      ask: (to) => this.#take(to, message),
+      deliver: (to) => this.#take(to, message),
       answered: (answer) => ({ type: 'log answer', message, answer })
     })
   }
@@ -128,10 +128,10 @@ export class Moves {
     world: World,
     name: string,
     cell: string,
-    way: { late: Late; ask(to: Raft): { raft: Raft; answer: A | null }; answered(answer: A): Late }
+    way: { late: Late; deliver(to: Raft): { raft: Raft; answer: A | null }; answered(answer: A): Late }
   ): Move[] {
     const to = world.nodes.find((one) => one.id === cell[0]) as Node
-    const { raft, answer } = way.ask(to.raft)
+    const { raft, answer } = way.deliver(to.raft)
     if (answer === null) return []
     const asked = this.#put(world, to, raft)
     const answered = way.answered(answer)
@@ -191,9 +191,9 @@ export class Moves {
   #put(world: World, node: Node, next: Raft): World {
     if (next === node.raft) return world
     const raft = this.#names.first(plain(next))
-    const kept = this.#names.first(this.#rules.keep(node.kept, raft))
-    if (raft === node.raft && kept === node.kept) return world
-    const after = this.#names.first<Node>({ ...node, raft, kept })
+    const kept = this.#names.first(this.#rules.keep(node.saved, raft))
+    if (raft === node.raft && kept === node.saved) return world
+    const after = this.#names.first<Node>({ ...node, raft, saved: kept })
     const nodes = world.nodes.map((one) => (one.id === node.id ? after : one))
     const views = viewsOf(nodes)
     const history = remember(world.history, views)

@@ -12,7 +12,7 @@ export interface Node {
   readonly id: Id
   readonly raft: Raft
   /** What a crash leaves. */
-  readonly kept: PersistentState
+  readonly saved: PersistentState
 }
 
 /** A message that comes when its sender has given up, or an answer that comes late. */
@@ -72,8 +72,8 @@ export function start(left: Budget, nodes: number, members: number): World {
   const log = { ...EMPTY_LOG, base: { ...EMPTY_LOG.base, members: all.slice(0, members) } }
   return {
     nodes: all.map(({ id, cell }, at) => {
-      const kept: PersistentState = { group: 'g', cell, term: 0, vote: '', log: at < members ? log : EMPTY_LOG }
-      return { id, kept, raft: restart(kept) }
+      const saved: PersistentState = { group: 'g', cell, term: 0, vote: '', log: at < members ? log : EMPTY_LOG }
+      return { id, saved, raft: restart(saved) }
     }),
     late: [],
     left,

@@ -8,8 +8,8 @@ import type { Told__Output } from '../generated/toruslab/Told'
 import { observerDefinition } from '../server/observer-service'
 import { errorOf } from '../wire/status'
 
-export interface Hearing {
-  told(told: Told__Output): void
+export interface ObserverListener {
+  onMessage(told: Told__Output): void
   /** Told once: the stream is over. */
   over(why: ChordError): void
 }
@@ -24,7 +24,7 @@ export class ObserverClient {
   }
 
   /** Listens from the batch after `after` of `run` on, until the returned function is called or the stream is over. */
-  observe(run: string, after: number, { told, over }: Hearing): () => void {
+  observe(run: string, after: number, { onMessage: told, over }: ObserverListener): () => void {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Observe
     const stream: ClientReadableStream<Told__Output> = this.#client.makeServerStreamRequest(
       path,
@@ -49,7 +49,7 @@ export class ObserverClient {
   }
 
   /** One command. Rejects with ChordError when no answer came. */
-  ask(command: string, request: string, timeoutMs: number): Promise<Answer__Output> {
+  call(command: string, request: string, timeoutMs: number): Promise<Answer__Output> {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Ask
     return new Promise((resolve, reject) => {
       this.#client.makeUnaryRequest(

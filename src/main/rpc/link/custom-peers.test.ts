@@ -9,7 +9,7 @@ import type { Arc } from '../../chord/arcs'
 import type { StoredRecord } from '../../chord/messages'
 import { LabClock } from '../../host/system-clock'
 import { LinkTransport } from './link-transport'
-import { type PlainAnswers, PlainServer } from '../../interop/conformance/custom-server'
+import { type CustomHandlers, CustomServer } from '../../interop/conformance/custom-server'
 import { recordWith } from '../../chord/test/testing'
 
 const PROTO_DIR = join(import.meta.dirname, '../../../../proto')
@@ -30,9 +30,9 @@ interface Place {
 const serving = (servedFrom: string | null): Place => ({ servedFrom, life: 'a1', keys: [] })
 
 /** A node that has these methods alone, and says that it is `id`. It takes ranges as own-node.proto has it. */
-async function plainNode(id: string, methods: (keyof PlainAnswers)[], place = serving(id)): Promise<NodeRef> {
+async function plainNode(id: string, methods: (keyof CustomHandlers)[], place = serving(id)): Promise<NodeRef> {
   const at = (): NodeRef => ({ id, address: server.address })
-  const answers: PlainAnswers = {
+  const answers: CustomHandlers = {
     ping: () => ({ node: at(), life: place.life }),
     neighbours: () => {
       return { node: at(), predecessor: at(), successors: [at()], ...place, copies: 0, copiesChanges: 0, serial: 0 }
@@ -47,7 +47,7 @@ async function plainNode(id: string, methods: (keyof PlainAnswers)[], place = se
       return { refused: [] }
     }
   }
-  const server = await PlainServer.start(Object.fromEntries(methods.map((name) => [name, answers[name]])))
+  const server = await CustomServer.start(Object.fromEntries(methods.map((name) => [name, answers[name]])))
   cleanups.push(() => server.close())
   return at()
 }
@@ -66,12 +66,12 @@ test('a peer without links is asked by unary calls, and done without where it kn
   const peer = await plainNode(THEIRS, ['ping', 'neighbours', 'lookup'])
   const links = transport()
   let changes = 0
-  links.plain.onChange(() => changes++)
+  links.customPeers.onChange(() => changes++)
   // Calls that are made at once share what is found out.
   const both = [links.call(peer, 'ping', {}, 5000), links.call(peer, 'neighbours', {}, 5000)] as const
   expect(await both[0]).toEqual({ node: peer, life: 'a1' })
   expect(await both[1]).toMatchObject({ node: peer, servedFrom: THEIRS })
-  expect(links.plain.knows(peer.address)).toBe(true)
+  expect(links.customPeers.knows(peer.address)).toBe(true)
   expect(await links.call(peer, 'nudge', {}, 5000)).toEqual({})
   expect(await links.call(peer, 'fingers', {}, 5000)).toEqual({ nodes: [] })
   const resolve = { id: OWNER, hopsLeft: 3 }
@@ -85,7 +85,7 @@ test('a peer without links is asked by unary calls, and done without where it kn
     code: 'refused',
     message: expect.stringMatching(/^method unknown to .*: route/)
   })
-  expect(links.plain.all()).toEqual([peer])
+  expect(links.customPeers.all()).toEqual([peer])
   expect(changes).toBe(1)
 })
 
@@ -125,7 +125,7 @@ test('a range goes back to a peer without links only after that one has dropped 
   const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
   const links = transport()
   await links.call(peer, 'ping', {}, 5000)
-  const { bringHome } = links.plain.around({ bringHome: () => ({ refused: [] }) } as never)
+  const { bringHome } = links.customPeers.around({ bringHome: () => ({ refused: [] }) } as never)
   await bringHome({ from: { id: OWNER, life: 'a1' }, records: [], range: { ...NEAR, whole: true } }, 5000)
   // The answer is slower than what follows it.
   const heard = sleep(200).then(() => Object.assign(place, serving(null)))
@@ -151,7 +151,7 @@ test('another id at the address of a peer without links means that the peer is g
   const links = transport()
   const meant = { id: OWNER, address: peer.address }
   await expect(links.call(meant, 'neighbours', {}, 5000)).rejects.toMatchObject({ code: 'off-ring' })
-  expect(links.plain.all()).toEqual([])
+  expect(links.customPeers.all()).toEqual([])
   await links.call(peer, 'ping', {}, 5000)
   await expect(links.call(meant, 'ping', {}, 5000)).rejects.toMatchObject({ code: 'off-ring' })
 })
@@ -164,7 +164,7 @@ test('a server that knows neither links nor us is no peer', async () => {
     code: 'refused',
     message: expect.stringContaining('does not implement')
   })
-  expect(links.plain.knows(peer.address)).toBe(false)
+  expect(links.customPeers.knows(peer.address)).toBe(false)
 })
 
 interface Field {

@@ -13,7 +13,7 @@ import { sharedClientTo, type SharedClient } from '../client/channel'
 import { decode, encode } from '../wire/codec'
 import type { Credentials } from '../security/credentials'
 import { METHODS } from '../wire/messages'
-import { PlainCopies } from './foreign-replicas'
+import { ForeignReplicas } from './foreign-replicas'
 import { asIs } from '../wire/protos'
 import { errorOf } from '../wire/status'
 import { traceMetadata } from '../wire/trace-metadata'
@@ -60,10 +60,10 @@ type Instead = {
 }
 
 /** Those that one node has met, by address. */
-export class PlainPeers {
+export class CustomPeers {
   readonly #space: IdSpace
   readonly #credentials: Credentials
-  readonly #copies: PlainCopies
+  readonly #copies: ForeignReplicas
   readonly #known = new Map<string, Known>()
   readonly #meeting = new Map<string, Promise<void>>()
   readonly #instead: Instead
@@ -73,8 +73,8 @@ export class PlainPeers {
   constructor(space: IdSpace, credentials: Credentials, self: NodeRef) {
     this.#space = space
     this.#credentials = credentials
-    this.#copies = new PlainCopies({
-      placeOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
+    this.#copies = new ForeignReplicas({
+      positionOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
       bring: async (to, records, arc) => {
         const from = { id: self.id, life: '' }
         await this.call(to, 'bringHome', { from, records, range: { ...arc, whole: false } }, BRING_MS)

@@ -3,7 +3,7 @@ import type { NodeRef } from '../../../shared/model'
 import type { Transport } from '../../chord/ports'
 
 /** Those of one kind. */
-export interface OtherPeers extends Pick<Transport, 'call'> {
+export interface ForeignPeers extends Pick<Transport, 'call'> {
   knows(address: string): boolean
   /** Resolves when the node is known to be of this kind; rejects with ChordError where it is not. */
   meet(to: NodeRef): Promise<void>
@@ -11,19 +11,19 @@ export interface OtherPeers extends Pick<Transport, 'call'> {
   forget(address: string): void
 }
 
-export class OtherKinds {
-  readonly #kinds: OtherPeers[]
+export class ForeignPeerKinds {
+  readonly #kinds: ForeignPeers[]
 
-  constructor(...kinds: OtherPeers[]) {
+  constructor(...kinds: ForeignPeers[]) {
     this.#kinds = kinds
   }
 
-  add(kind: OtherPeers): void {
+  add(kind: ForeignPeers): void {
     this.#kinds.push(kind)
   }
 
   /** How the node at an address is asked; undefined for one that was not met. */
-  at(address: string): OtherPeers | undefined {
+  at(address: string): ForeignPeers | undefined {
     return this.#kinds.find((one) => one.knows(address))
   }
 

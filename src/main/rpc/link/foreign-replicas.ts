@@ -17,9 +17,9 @@ const MAX_BROUGHT = 64
 const IDLE_MS = 30_000
 
 /** How nodes of one kind are spoken to. */
-export interface PlainWords {
+export interface ForeignDialect {
   /** The life that the node is in, and the start of the range that it serves; null while it serves none. */
-  placeOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
+  positionOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
   bring(to: NodeRef, records: readonly StoredRecord[], arc: Arc): Promise<void>
 }
 
@@ -39,22 +39,22 @@ type Answers = {
   ) => Promise<ResponseOf<M>> | ResponseOf<M>
 }
 
-export class PlainCopies {
-  readonly #words: PlainWords
+export class ForeignReplicas {
+  readonly #words: ForeignDialect
   readonly #brought = new Map<string, Brought>()
   readonly answers: Answers
 
-  constructor(words: PlainWords) {
+  constructor(words: ForeignDialect) {
     this.#words = words
     const refuse = (to: NodeRef): never => {
       throw new ChordError('refused', `plain node shares no view: ${to.address}`)
     }
     this.answers = {
       ...{ replicate: refuse, confirm: refuse, prepare: refuse, accept: refuse },
-      install: async (to, _, timeoutMs) => ({ life: (await words.placeOf(to, timeoutMs)).life }),
+      install: async (to, _, timeoutMs) => ({ life: (await words.positionOf(to, timeoutMs)).life }),
       push: async (to, { start, end, records }, timeoutMs) => {
         await this.#bring(to, { start, end }, records)
-        return { life: (await words.placeOf(to, timeoutMs)).life }
+        return { life: (await words.positionOf(to, timeoutMs)).life }
       },
       branches: (to, { start, end, prefixes }) => {
         const { tree } = this.#broughtTo(to, { start, end })
@@ -105,7 +105,7 @@ export class PlainCopies {
 
   /** Nobody decided on its view with others, so it comes before all that were. */
   async #viewsOf(to: NodeRef, timeoutMs: number): Promise<View[]> {
-    const { life, servedFrom } = await this.#words.placeOf(to, timeoutMs)
+    const { life, servedFrom } = await this.#words.positionOf(to, timeoutMs)
     if (servedFrom === null) return []
     const members = [{ id: to.id, life, address: to.address }]
     return [{ start: servedFrom, end: to.id, epoch: 0, members, ...NO_PAST }]

@@ -31,7 +31,7 @@ interface Asker {
 }
 
 /** Asks the node at the address that `link` names. Resolves with false when it denies, or cannot be asked. */
-export function askWhetherDialled(
+export function confirmDialer(
   asker: Asker,
   { peer, nonce }: { peer: NodeRef | null; nonce: string },
   clock: Pick<Clock, 'deadline'>

@@ -1,5 +1,5 @@
 import { LabClock } from '../../host/system-clock'
-import { nobody, testNode } from '../test/test-nodes'
+import { deadNode, testNode } from '../test/test-nodes'
 import { transportContract } from '../test/transport-contract'
 import type { MakePair } from '../test/transport-contract'
 
@@ -11,7 +11,7 @@ const makePair: MakePair = async (handlers) => {
     a: { ref: a.ref, transport: a.links, crash: () => a.crash() },
     b: { ref: b.ref, transport: b.links, crash: () => b.crash() },
     clock,
-    nobody: await nobody('c'.repeat(40)),
+    dead: await deadNode('c'.repeat(40)),
     run: (work) => work,
     close: async () => {
       await Promise.all([a.close(), b.close()])

@@ -8,18 +8,18 @@ import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Cancel, Clock, Handler, Transport } from '../../chord/ports'
 import type { CallTrace } from '../../chord/tracing'
-import { inTime } from '../../chord/timers'
+import { withTimeout } from '../../chord/timers'
 import { CallDeadlines } from './call-deadlines'
 import { sharedClientTo } from '../client/channel'
 import { Credentials } from '../security/credentials'
 import { Link } from './link'
 import type { LinkOwner } from './link'
 import { errorOfEnd, lost, refuse, watched } from './link-ends'
-import { askWhetherDialled, newNonce } from './link-proof'
-import { OtherKinds } from './foreign-peers'
-import { NoLinks, PlainPeers } from './custom-peers'
+import { confirmDialer, newNonce } from './link-proof'
+import { ForeignPeerKinds } from './foreign-peers'
+import { NoLinks, CustomPeers } from './custom-peers'
 import { probeAddress } from './probe'
-import { OtherRelease } from './version-check'
+import { VersionMismatch } from './version-check'
 import type { Named } from '../security/ring-tls'
 import { asIs, LINK_PATH } from '../wire/protos'
 
@@ -64,8 +64,8 @@ export class LinkTransport implements Transport, LinkOwner {
   readonly sent: (bytes: number) => void
   readonly tick: () => number
   /** Peers that know no links: plain nodes are asked by unary calls, and there may be other kinds. */
-  readonly plain: PlainPeers
-  readonly others: OtherKinds
+  readonly customPeers: CustomPeers
+  readonly others: ForeignPeerKinds
 
   readonly credentials: Credentials
   readonly #clock: Clock
@@ -86,15 +86,15 @@ export class LinkTransport implements Transport, LinkOwner {
   #cancelIdleSweep: Cancel | null = null
   #closed = false
   /** Told of each node that speaks otherwise, whoever dialled. */
-  onOtherRelease: (met: OtherRelease) => void = () => undefined
+  onOtherRelease: (met: VersionMismatch) => void = () => undefined
   #onEmpty: () => void = () => undefined
 
   constructor(options: LinkTransportOptions) {
     this.self = options.self
     this.space = options.space
     this.credentials = options.credentials ?? Credentials.none
-    this.plain = new PlainPeers(options.space, this.credentials, options.self)
-    this.others = new OtherKinds(this.plain)
+    this.customPeers = new CustomPeers(options.space, this.credentials, options.self)
+    this.others = new ForeignPeerKinds(this.customPeers)
     this.#clock = options.clock
     this.#deadlines = new CallDeadlines(options.clock, () => this.#all.keys())
     this.#maxLinks = options.maxLinks ?? 64
@@ -245,7 +245,7 @@ export class LinkTransport implements Transport, LinkOwner {
     trace: CallTrace | undefined
   ): Promise<ResponseOf<M>> {
     const untilMs = this.#clock.now() + timeoutMs
-    if ((await inTime(this.#clock, this.prove(link), timeoutMs)) === null)
+    if ((await withTimeout(this.#clock, this.prove(link), timeoutMs)) === null)
       throw new ChordError('timeout', `no answer in time: ${method} at ${to.address}`)
     // A failed proof took the candidate away.
     return this.call(to, method, request, untilMs - this.#clock.now(), trace)
@@ -255,7 +255,7 @@ export class LinkTransport implements Transport, LinkOwner {
   prove(link: Link): Promise<boolean> {
     const under = this.#proofs.get(link)
     if (under !== undefined) return under
-    const proof = askWhetherDialled(this, link, this.#clock).then((own) => {
+    const proof = confirmDialer(this, link, this.#clock).then((own) => {
       this.#proofs.delete(link)
       if (this.#candidates.get(link.peer!.id) === link) this.#candidates.delete(link.peer!.id)
       if (own && !link.ended && link.goodbyeAtMs === null && !this.#closed) this.#settle(link)
@@ -290,7 +290,7 @@ export class LinkTransport implements Transport, LinkOwner {
     // Who is right about where a node lives is not for links to say: another address replaces nothing.
     if (mine !== undefined && (mine.peer!.address !== peer.address || peer.id > this.self.id)) return
     this.#links.set(peer.id, link)
-    mine?.sayGoodbye()
+    mine?.sendGoodbye()
   }
 
   late(peer: NodeRef, tookMs: number): void {
@@ -340,7 +340,7 @@ export class LinkTransport implements Transport, LinkOwner {
     try {
       link.receive(message)
     } catch (cause) {
-      if (cause instanceof OtherRelease) this.onOtherRelease(cause)
+      if (cause instanceof VersionMismatch) this.onOtherRelease(cause)
       this.#all.get(link)?.(ChordError.from(cause))
     }
   }
@@ -364,7 +364,7 @@ export class LinkTransport implements Transport, LinkOwner {
       let oldest: Link | null = null
       for (const link of [...this.#links.values(), ...this.#candidates.values()])
         if (link.open && link.idle && (oldest === null || link.lastUsedMs < oldest.lastUsedMs)) oldest = link
-      oldest?.sayGoodbye()
+      oldest?.sendGoodbye()
     }
     this.#cancelIdleSweep ??= this.#clock.deadline(this.#idleMs / 2, this.#sweepIdle)
   }
@@ -374,14 +374,14 @@ export class LinkTransport implements Transport, LinkOwner {
     const since = this.#clock.now() - this.#idleMs
     for (const [link, tear] of [...this.#all]) {
       if (link.goodbyeAtMs !== null && link.goodbyeAtMs <= since) tear(lost(link))
-      else if (link.idle && link.lastUsedMs <= since) link.sayGoodbye()
+      else if (link.idle && link.lastUsedMs <= since) link.sendGoodbye()
     }
     if (this.#all.size > 0) this.#cancelIdleSweep = this.#clock.deadline(this.#idleMs / 2, this.#sweepIdle)
   }
 
   #stop(): void {
     this.#closed = true
-    this.plain.close()
+    this.customPeers.close()
     this.#links.clear()
     this.#candidates.clear()
     this.#deadlines.stop()

@@ -11,7 +11,7 @@ import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import type { FrameHead } from '../wire/frames'
 import { MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
 import type { MethodSpec } from '../wire/messages'
-import { OpenCalls } from './pending-calls'
+import { PendingCalls } from './pending-calls'
 import { checkRelease } from './version-check'
 import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
@@ -88,7 +88,7 @@ export class Link {
   readonly #stream: LinkStream
   readonly #writer: FrameWriter
   readonly #reader: FrameReader
-  readonly #calls = new OpenCalls()
+  readonly #calls = new PendingCalls()
   /** Requests of the peer that are being worked on; a cancelled one is taken out, and gets no answer. */
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
@@ -192,7 +192,7 @@ export class Link {
   }
 
   /** Sends no more requests from here on; the stream closes when every answer has arrived. */
-  sayGoodbye(): void {
+  sendGoodbye(): void {
     if (this.goodbyeAtMs !== null || this.ended) return
     this.goodbyeAtMs = this.#owner.now()
     this.#owner.retired(this)
@@ -266,7 +266,7 @@ export class Link {
     else if (head.kind === KIND.goodbye) this.#onGoodbye = true
     // A frame of an unknown kind comes from a later version: nothing hangs on it.
     if (this.#onGoodbye) {
-      this.sayGoodbye()
+      this.sendGoodbye()
       this.#finish()
     }
   }

@@ -26,7 +26,7 @@ export interface OpenCall {
   reject(error: ChordError): void
 }
 
-export class OpenCalls {
+export class PendingCalls {
   /**
    * Each call lies at its number modulo the length. A Map would do, but the tables that it discards point to each other, so the
    * garbage collector takes every answered call for alive and copies it twice.

@@ -80,7 +80,7 @@ export class Credentials {
   }
 
   /** Whether callers have to show anything. */
-  get asks(): boolean {
+  get isRequired(): boolean {
     return this.#asked !== null || this.#certify !== null
   }
 

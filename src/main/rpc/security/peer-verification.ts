@@ -12,7 +12,7 @@ const PATIENCE_MS = 2000
 const REMEMBERED = 1024
 
 /** Whether a node is where it says; `transport` is the way to ask there. Of those that are linked it is known at once. */
-export function introductions(
+export function verifyPeers(
   self: NodeRef,
   transport: Pick<Transport, 'call' | 'isLinked'>
 ): (node: NodeRef, timeoutMs: number) => true | Promise<boolean> {

@@ -65,7 +65,7 @@ export class Admission {
     const isHeld = this.#silent && path === LINK_PATH
     const hearsMessages = requestStream && waitAgain !== null
     // To stand between a call and its handler costs an eighth of a unary call.
-    if (!isHeld && !hearsMessages && !this.#credentials.asks) return call as ServerInterceptingCall
+    if (!isHeld && !hearsMessages && !this.#credentials.isRequired) return call as ServerInterceptingCall
     const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
       waitAgain?.(IDLE_FACTOR * this.#halfMessageMs)
       pass(message)
@@ -87,7 +87,7 @@ export class Admission {
 
   /** Asks for credentials before anything else of the call is looked at. */
   #guard(path: string, call: Call): { onReceiveMetadata?: Listener } {
-    if (!this.#credentials.asks) return {}
+    if (!this.#credentials.isRequired) return {}
     return {
       onReceiveMetadata: (metadata, pass) => {
         if (path.startsWith(OBSERVER_PATHS) && this.#hasObservers()) return pass(metadata)

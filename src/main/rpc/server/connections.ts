@@ -16,7 +16,7 @@ import { type Named, namedBy, type RingTls } from '../security/ring-tls'
 const PREFACE_BYTES = 24 + 9
 
 /** How long strangers are waited for, ms. */
-export interface Patience {
+export interface ServerTimeouts {
   /** For a preface or a message to become whole; HALF_MESSAGE_TIMEOUT_MS. */
   halfMessageMs?: number
   /** For a peer to read an answer; READ_TIMEOUT_MS. */
@@ -51,7 +51,7 @@ class Connection {
   }
 
   /** Resolves when there is room for one more large answer, with what to call when the peer has it. */
-  async room(): Promise<() => void> {
+  async capacity(): Promise<() => void> {
     const endOwn = await this.#own.take()
     const end = await everybody.take()
     this.#unread.sent()
@@ -82,7 +82,7 @@ export class Connections {
   static async listen(
     host: string,
     port: number,
-    patience: Patience,
+    patience: ServerTimeouts,
     certify: (port: number) => Promise<Guard | null>
   ): Promise<Connections> {
     const server = createServer()
@@ -109,7 +109,7 @@ export class Connections {
     }
   }
 
-  private constructor(server: Server, port: number, patience: Patience, guard: Guard | null) {
+  private constructor(server: Server, port: number, patience: ServerTimeouts, guard: Guard | null) {
     const { halfMessageMs = HALF_MESSAGE_TIMEOUT_MS, readMs = READ_TIMEOUT_MS } = patience
     this.#server = server
     this.port = port

@@ -19,7 +19,7 @@ export interface Watched {
   /** `wake` is called when there is something to take again. */
   watch(from: ObserveRequest__Output, wake: () => void): Watching
   /** `roles` are those that the caller's token and certificate give it: all of them must allow what it asks. */
-  ask(request: AskRequest__Output, roles: readonly Role[]): Promise<Answer>
+  call(request: AskRequest__Output, roles: readonly Role[]): Promise<Answer>
 }
 
 /** One observer's place in what is told. */
@@ -77,7 +77,7 @@ export function observerImplementation(
       let answer: Answer
       try {
         const admitted = admit(call)
-        answer = await admitted.watched.ask(call.request, admitted.roles)
+        answer = await admitted.watched.call(call.request, admitted.roles)
       } catch (cause) {
         callback(refusal(cause))
         return

@@ -19,13 +19,13 @@ import { Admission, type Refused } from './admission'
 import { MAX_MESSAGE_BYTES } from '../client/channel'
 import { decode, encode } from '../wire/codec'
 import { Connections } from './connections'
-import type { Guard, Patience } from './connections'
+import type { Guard, ServerTimeouts } from './connections'
 import type { Credentials } from '../security/credentials'
 import type { LinkTransport } from '../link/link-transport'
 import { MEMBERS_ONLY, METHODS } from '../wire/messages'
 import type { MethodSpec } from '../wire/messages'
 import { observerDefinition, observerImplementation, type Watched } from './observer-service'
-import { type OwnService, rawService } from '../wire/protos'
+import { type NodeService, rawService } from '../wire/protos'
 import { reflectionServices } from './reflection'
 import { statusObject } from '../wire/status'
 import { traceOf } from '../wire/trace-metadata'
@@ -51,7 +51,7 @@ export interface RingServerOptions {
   host?: string
   /** 0 for any free port. */
   port: number
-  patience?: Patience
+  timeouts?: ServerTimeouts
   /** What callers of Torus's service must show; nothing when it is empty. */
   torusToken?: string
   /** What callers of any method have to show; nothing when left out. */
@@ -91,7 +91,7 @@ export class RingServer {
 
   /** Binds a server. Throws ChordError 'refused' when the port is in use or the address not one of this machine. */
   static async bind(options: RingServerOptions): Promise<RingServer> {
-    const { port, host = LOOPBACK, patience = {} } = options
+    const { port, host = LOOPBACK, timeouts: patience = {} } = options
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw new ChordError('invalid', `port not in 0..65535: ${port}`)
     const certify = async (bound: number): Promise<Guard | null> => {
@@ -111,7 +111,7 @@ export class RingServer {
   }
 
   private constructor(connections: Connections, options: RingServerOptions) {
-    const { space, host = LOOPBACK, patience, torusToken = '', credentials } = options
+    const { space, host = LOOPBACK, timeouts: patience, torusToken = '', credentials } = options
     this.#connections = connections
     this.credentials = credentials
     this.#admission = new Admission({
@@ -147,7 +147,7 @@ export class RingServer {
     const torus = torusImplementation({
       methods: () => this.#torus,
       gone: () => this.#crashed,
-      room: (call) => this.#room(call),
+      capacity: (call) => this.#room(call),
       token: torusToken
     })
     server.addService(rawTorusService(), torus)
@@ -213,7 +213,7 @@ export class RingServer {
     this.#connections.destroy()
   }
 
-  #implementation(service: OwnService): UntypedServiceImplementation {
+  #implementation(service: NodeService): UntypedServiceImplementation {
     const methods: UntypedServiceImplementation = {}
     for (const spec of Object.values(METHODS) as MethodSpec[]) {
       const [, owner, method] = spec.path.split(/[/.]/).slice(1) as [string, string, string]
@@ -246,7 +246,7 @@ export class RingServer {
 
   /** Waits until the caller has read enough of its earlier answers. */
   async #room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
-    const end = await this.#connections.of(call.getPeer())?.room()
+    const end = await this.#connections.of(call.getPeer())?.capacity()
     if (end === undefined) return
     // Told once the answer has left for good, or the call has ended some other way.
     call.once('cancelled', end)

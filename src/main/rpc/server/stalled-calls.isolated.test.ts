@@ -29,7 +29,7 @@ async function giver(): Promise<TestNode> {
   const handler: Handler = {
     handle: () => ({ found: true, value: value(), expiresAtMs: 0, owner, path: [] }) as never
   }
-  const made = await testNode(HIGH, handler, { patience: { readMs: READ_MS } })
+  const made = await testNode(HIGH, handler, { timeouts: { readMs: READ_MS } })
   cleanups.push(() => made.close())
   return made
 }

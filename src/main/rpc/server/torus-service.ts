@@ -51,7 +51,7 @@ export interface TorusServiceOptions {
   /** Whether the server has gone: nobody is answered any more. */
   gone(): boolean
   /** Resolves when the caller has read enough of its earlier answers. */
-  room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void>
+  capacity(call: ServerUnaryCall<Buffer, Buffer>): Promise<void>
   /** What callers must show; nothing when it is empty. */
   readonly token: string
 }
@@ -85,7 +85,7 @@ async function answer(
   call: ServerUnaryCall<Buffer, Buffer>,
   name: TorusMethod,
   definition: AnyDefinition,
-  { methods, room, token }: TorusServiceOptions
+  { methods, capacity: room, token }: TorusServiceOptions
 ): Promise<Buffer> {
   checkToken(token, call.metadata.get(TOKEN_KEY)[0])
   const request = read(definition, call.request)

@@ -25,7 +25,7 @@ afterEach(async () => {
 })
 
 async function started(handler?: Handler, patience = {}): Promise<TestNode> {
-  const node: TestNode = await testNode(ID, handler ?? pingHandler(() => node.ref), { patience })
+  const node: TestNode = await testNode(ID, handler ?? pingHandler(() => node.ref), { timeouts: patience })
   cleanups.push(() => node.close())
   return node
 }

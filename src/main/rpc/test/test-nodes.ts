@@ -7,7 +7,7 @@ import type { Refused } from '../server/admission'
 import { LabClock } from '../../host/system-clock'
 import { LinkTransport } from '../link/link-transport'
 import type { LinkTransportOptions } from '../link/link-transport'
-import type { Patience } from '../server/connections'
+import type { ServerTimeouts } from '../server/connections'
 import { RingServer } from '../server/server'
 
 /** A server, its links, and how to end both. */
@@ -25,7 +25,7 @@ export async function testNode(
   handler: Handler,
   options: Partial<LinkTransportOptions> & {
     space?: IdSpace
-    patience?: Patience
+    timeouts?: ServerTimeouts
     onRefused?: (refused: Refused) => void
   } = {}
 ): Promise<TestNode> {
@@ -33,7 +33,7 @@ export async function testNode(
   const server = await RingServer.bind({
     space,
     port: 0,
-    patience: options.patience ?? {},
+    timeouts: options.timeouts ?? {},
     credentials: options.credentials
   })
   server.onRefused = options.onRefused ?? server.onRefused
@@ -63,7 +63,7 @@ export function pingHandler(ref: () => NodeRef): Handler {
 }
 
 /** A reference to a port on which nobody listens: it was just given back. */
-export async function nobody(id: Id): Promise<NodeRef> {
+export async function deadNode(id: Id): Promise<NodeRef> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   server.crash()
   return { id, address: server.address }

@@ -21,7 +21,7 @@ export interface TransportPair {
   readonly b: PairEnd
   readonly clock: Clock
   /** A reference to a third node that does not run: nobody listens at its address. */
-  readonly nobody: NodeRef
+  readonly dead: NodeRef
   /** Lets the world go on until `work` has settled. Real time does so by itself; a simulation takes its steps. */
   run<T>(work: Promise<T>): Promise<T>
   close(): Promise<void>
@@ -168,16 +168,16 @@ export function transportContract(name: string, makePair: MakePair): void {
 
       test('fails with unavailable where nobody listens, and where there is no address', async () => {
         const { transport } = pair.a
-        const toNobody = pair.run(transport.call(pair.nobody, 'ping', {}, LONG_MS))
+        const toNobody = pair.run(transport.call(pair.dead, 'ping', {}, LONG_MS))
         // The request never left: whoever sent it knows that it was not done.
         const failure = await toNobody.catch((cause: unknown) => cause)
         expect(failure).toBeInstanceOf(Unsent)
         expect(failure).toMatchObject({ code: 'unavailable' })
-        const padding = { id: pair.nobody.id, address: '' }
+        const padding = { id: pair.dead.id, address: '' }
         await expect(pair.run(transport.call(padding, 'ping', {}, LONG_MS))).rejects.toMatchObject({
           code: 'unavailable'
         })
-        expect(transport.isLinked(pair.nobody.id)).toBe(false)
+        expect(transport.isLinked(pair.dead.id)).toBe(false)
       })
     })
 
@@ -214,7 +214,7 @@ export function transportContract(name: string, makePair: MakePair): void {
         await pair.b.crash()
         await expect(ask('nudge', {})).rejects.toMatchObject({ code: 'unavailable' })
         expect(await pair.run(pair.a.transport.probe(pair.b.ref, LONG_MS))).toBe('refused')
-        expect(await pair.run(pair.a.transport.probe(pair.nobody, LONG_MS))).toBe('refused')
+        expect(await pair.run(pair.a.transport.probe(pair.dead, LONG_MS))).toBe('refused')
       })
     })
 

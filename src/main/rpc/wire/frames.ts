@@ -8,7 +8,7 @@ import type { Incoming, Served } from '../../chord/tracing'
 import { readServed, readTrace, writeServed, writeTrace } from './frame-trace'
 import { helloMessage } from './messages'
 import type { Hello, MethodSpec } from './messages'
-import { SPEAKS_AS } from '../link/version-check'
+import { PROTOCOL_VERSION } from '../link/version-check'
 import { LENGTH, MAX_TEXT_BYTES, VARINT, WireReader, WireWriter } from './protobuf'
 import type { IdWidth } from './protobuf'
 
@@ -111,7 +111,15 @@ export class FrameWriter {
     const frame = this.#begin(KIND.hello, 0)
     this.#wire.uint32(HELLO_TAG)
     const start = this.#wire.begin()
-    helloMessage.write(this.#wire, { node, to, nonce: '', vouch: '', vouched: false, release: SPEAKS_AS, ...proof })
+    helloMessage.write(this.#wire, {
+      node,
+      to,
+      nonce: '',
+      vouch: '',
+      vouched: false,
+      release: PROTOCOL_VERSION,
+      ...proof
+    })
     this.#wire.end(start)
     this.#wire.end(frame)
   }

@@ -133,7 +133,7 @@ export interface Hello {
   vouch: string
   /** The answer to `vouch`. */
   vouched: boolean
-  /** `SPEAKS_AS` of the end that speaks; empty before there was one. */
+  /** `PROTOCOL_VERSION` of the end that speaks; empty before there was one. */
   release: string
 }
 

@@ -36,10 +36,10 @@ export function protos(): PackageDefinition {
 }
 
 /** The services of ours that nodes call. */
-export type OwnService = 'Ring' | 'Storage' | 'Replicas' | 'Services'
+export type NodeService = 'Ring' | 'Storage' | 'Replicas' | 'Services'
 
 /** A service of ours whose messages stay bytes: the messages are read where their errors can be answered. */
-export function rawService(name: OwnService): ServiceDefinition {
+export function rawService(name: NodeService): ServiceDefinition {
   const service = protos()[`toruslab.${name}`] as ServiceDefinition
   const raw: Record<string, MethodDefinition<Buffer, Buffer>> = {}
   for (const [method, definition] of Object.entries(service)) {

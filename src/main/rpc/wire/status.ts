@@ -46,7 +46,7 @@ const FOREIGN_AUTHORITY =
 const UNTIMELY = /(?:Error: )?certificate (has expired|is not yet valid)/
 
 /** The details of a gRPC status, in words for people. */
-export function plainDetails(details: string): string {
+export function readableDetails(details: string): string {
   return details
     .replace(UNCONNECTED, 'no connection: $1')
     .replace(FOREIGN_AUTHORITY, 'certificate is of another ring')
@@ -60,8 +60,8 @@ export const TOO_LARGE = /larger than/
 /** The error of ours that a gRPC status stands for. */
 export function errorOf(code: number, details: string): ChordError {
   if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details))
-    return new ChordError('invalid', plainDetails(details))
-  return new ChordError(CODE_OF.get(code) ?? 'internal', plainDetails(details))
+    return new ChordError('invalid', readableDetails(details))
+  return new ChordError(CODE_OF.get(code) ?? 'internal', readableDetails(details))
 }
 
 /** What a gRPC handler answers for whatever was thrown. */

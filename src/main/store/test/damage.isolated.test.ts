@@ -17,7 +17,7 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
 import { openDiskStore } from '../disk-store'
-import { openOrMend } from '../recovery'
+import { openOrRecover } from '../recovery'
 import { recordOf } from './store-contract'
 
 vi.mock('node:fs/promises', { spy: true })
@@ -41,7 +41,7 @@ interface Found {
 
 async function found(folder: string): Promise<Found> {
   const trouble: string[] = []
-  const { store } = await openDiskStore(folder, 'a1', { onTrouble: (text) => trouble.push(text) })
+  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => trouble.push(text) })
   const same = (i: number): boolean => {
     const { keyId, key, value } = recordAt(i)
     return Buffer.from(value).equals(store.get(keyId, key)?.value ?? Buffer.alloc(0))
@@ -70,7 +70,7 @@ function change(file: string, at: number, byte: (before: number) => number, coun
 const ALL: Found = { whole: RECORDS, trouble: [], forgotten: 1 }
 
 beforeAll(async () => {
-  const { store } = await openDiskStore(join(parent, 'log'), 'a1', { onTrouble: () => undefined })
+  const { store } = await openDiskStore(join(parent, 'log'), 'a1', { onError: () => undefined })
   for (let i = 0; i < RECORDS; i++) {
     store.set(recordAt(i))
     if (i === 100) store.forgotten = FORGOTTEN
@@ -132,7 +132,7 @@ describe('what cannot be put right is told, once, and not taken for deleted', ()
 
   test.each([1, 3])('what came after a write that failed %i times, and was there all the same', async (times) => {
     const folder = join(parent, `failed-${times}`)
-    const { store } = await openDiskStore(folder, 'a1', { onTrouble: () => undefined })
+    const { store } = await openDiskStore(folder, 'a1', { onError: () => undefined })
     const { batch } = ClassicLevel.prototype
     const spy = vi.spyOn(ClassicLevel.prototype, 'batch')
     store.set(recordAt(0))
@@ -172,7 +172,7 @@ test.each(['/', '/.', '-link'])('a folder that is named with %s is mended, and k
   const { folder } = copyOf('log', '.log')
   symlinkSync(folder, `${folder}-link`, 'junction')
   writeFileSync(join(folder, 'CURRENT'), 'nonsense')
-  await (await openOrMend(folder + end, 'a1', { onTrouble: () => undefined })).store.end()
+  await (await openOrRecover(folder + end, 'a1', { onError: () => undefined })).store.end()
   expect(await found(folder + end)).toEqual(ALL)
   expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
 })

@@ -47,8 +47,8 @@ export class DiskFaults {
     this.#hands.say(`${who} will take no writes for ${Math.ceil(fault.ms)} ms: ${trouble.why}`)
     // Whoever leaves meanwhile has none any more.
     const disks = met.map(({ disk }) => disk)
-    for (const disk of disks) disk.troubles.add(trouble)
-    clock.deadline(fault.ms, () => disks.forEach((disk) => disk.troubles.delete(trouble)))
+    for (const disk of disks) disk.errors.add(trouble)
+    clock.deadline(fault.ms, () => disks.forEach((disk) => disk.errors.delete(trouble)))
     const [slot] = met
     if (fault.b >= 0.4 || slot === undefined) return
     const { endpoint } = slot
@@ -75,7 +75,7 @@ export class DiskFaults {
   /** All disks are in order from now on; what they lost stays lost. */
   stop(): void {
     for (const { disk } of this.#world.slots) {
-      disk?.troubles.clear()
+      disk?.errors.clear()
       if (disk !== null) disk.failsOnce = false
     }
   }

@@ -51,17 +51,17 @@ export class Disks {
   }
 
   #options(slot: Slot, disk: SimDisk, told: string[] = []): Parameters<typeof loadStore>[1] {
-    const onTrouble = (text: string): void => {
+    const onError = (text: string): void => {
       told.push(text)
       this.#world.say(`${name(slot)}: ${text}`)
     }
-    return { onTrouble, later: (ms, task) => disk.later(ms, task) }
+    return { onError, later: (ms, task) => disk.later(ms, task) }
   }
 
   /** Reads what lies on the disk of a slot, for its next process. Returns why that cannot begin now, or null. */
   async open(slot: Slot, disk: SimDisk): Promise<string | null> {
     const { ledger, data, clock } = this.#world
-    const [trouble] = disk.troubles
+    const [trouble] = disk.errors
     if (trouble !== undefined) return trouble.why
     const damaged = disk.spoil()
     ledger.destroy(damaged, [disk.image(), ...this.#others(slot)], clock.now())

@@ -5,7 +5,7 @@
 import { isMessage, type MessageCondition } from '../../../shared/formats/condition'
 import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
-import type { Facts } from '../../faults/conditions'
+import type { RingFacts } from '../../faults/conditions'
 import type { Message } from '../../faults/message'
 import { type FaultOrder, FaultSchedule } from '../../faults/schedule'
 import type { Slot } from './slot'
@@ -35,7 +35,7 @@ export class SimFaults {
       },
       begin: (fault) => this.#act(fault, 'begin'),
       end: (fault) => this.#act(fault, 'end'),
-      told: () => undefined
+      onPhase: () => undefined
     })
   }
 
@@ -55,8 +55,8 @@ export class SimFaults {
   #await(message: MessageCondition, group: string): void {
     const { faults } = this.#world
     const deliver = (): void => {
-      const mine = faults.tray.views.filter(({ caughtBy }) => caughtBy === group)
-      faults.tray.decide(
+      const mine = faults.heldMessages.views.filter(({ caughtBy }) => caughtBy === group)
+      faults.heldMessages.decide(
         mine.map(({ held }) => held),
         'deliver'
       )
@@ -94,8 +94,8 @@ export class SimFaults {
   }
 
   /** Looks whether conditions have come true. */
-  look(facts: Facts): void {
-    this.#schedule.look(facts)
+  look(facts: RingFacts): void {
+    this.#schedule.check(facts)
   }
 
   /** Somebody ended by hand what a fault had done to a node. */

@@ -69,7 +69,7 @@ export class HandoffFaults {
   constructor(world: World, hands: Hands) {
     this.#world = world
     this.#hands = hands
-    world.faults.tray.onChange = () => void world.clock.deadline(0, () => this.#decide())
+    world.faults.heldMessages.onChange = () => void world.clock.deadline(0, () => this.#decide())
   }
 
   /** Waits for the message that the fault is meant for. */
@@ -95,7 +95,7 @@ export class HandoffFaults {
   }
 
   #decide(): void {
-    const { tray } = this.#world.faults
+    const { heldMessages: tray } = this.#world.faults
     for (const { held, method, isAnswer, deliverAtMs } of tray.views)
       if (deliverAtMs === null) tray.decide([held], this.#decisions.get(`${method} ${isAnswer}`) ?? 'deliver', LATE_MS)
   }

@@ -81,7 +81,7 @@ export class FaultPlayer {
     const { faults } = this.#world
     for (const name of [STEP, HANDOFF]) faults.unwatch(name)
     await this.#faults.clear(({ what, title }) => !STAYS.has(what.kind) || title === SET_RIGHT)
-    faults.tray.releaseAll()
+    faults.heldMessages.releaseAll()
     this.#disks.stop()
     await this.#blackouts.stop()
   }

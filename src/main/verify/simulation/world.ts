@@ -7,7 +7,7 @@ import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import type { Store } from '../../chord/ports'
 import { MemoryDurableState } from '../../chord/services/durable-state'
-import { afflicted, NodeClock } from '../../faults/faulty-node'
+import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryStore } from '../../store/memory-store'
 import { DataWatch } from './data-checker'
@@ -21,7 +21,7 @@ import { SimNetwork } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
 import { addressesOf, addressOf, name, type Slot } from './slot'
-import { Trace } from '../../sim/trace-hash'
+import { TraceHash } from '../../sim/trace-hash'
 import { ViewWatch } from './view-checker'
 import { WatchedStore } from './watched-store'
 import { wireCheck } from '../../sim/wire-check'
@@ -39,7 +39,7 @@ export class World {
   readonly clock = new SimClock()
   /** The faults that are on, as on real nodes. */
   readonly faults = new FaultTable(this.clock)
-  readonly trace = new Trace()
+  readonly trace = new TraceHash()
   readonly network: SimNetwork
   readonly watch: RingWatch
   readonly ledger = new Ledger()
@@ -164,7 +164,7 @@ export class World {
       },
       {
         transport,
-        clock: new NodeClock(process, faults, slot.id),
+        clock: new FaultyClock(process, faults, slot.id),
         random,
         store: new WatchedStore(slot.store, (record) => this.data.dropping(slot, record)),
         hash: (text) => this.hash(text),
@@ -174,7 +174,7 @@ export class World {
         }
       }
     )
-    endpoint.handler = afflicted(node, slot.id, faults, process)
+    endpoint.handler = faultyHandler(node, slot.id, faults, process)
     slot.node = node
     slot.endpoint = endpoint
     slot.leaving = false
@@ -235,7 +235,7 @@ export class World {
     node.halt()
     // Whoever starts here next does not hang, and what is held of this one is nobody's any more.
     this.faults.resume(slot.id)
-    this.faults.tray.forget(slot.id)
+    this.faults.heldMessages.forget(slot.id)
     slot.node = null
     slot.endpoint = null
     slot.leaving = false

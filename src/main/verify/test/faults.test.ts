@@ -1,4 +1,4 @@
-import { afflicted, NodeClock } from '../../faults/faulty-node'
+import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import type { OpenPair } from '../../faults/test/fault-bench'
 import { faultContract } from '../../faults/test/fault-contract'
 import { FaultTable } from '../../faults/table'
@@ -9,7 +9,7 @@ import { SimClock } from '../../sim/clock'
 import { SimNetwork } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
-import { Trace } from '../../sim/trace-hash'
+import { TraceHash } from '../../sim/trace-hash'
 
 /** A network on a good day. */
 const GOOD = { leastMs: 0.1, mostMs: 0.2, inOrder: true }
@@ -17,13 +17,13 @@ const GOOD = { leastMs: 0.1, mostMs: 0.2, inOrder: true }
 async function simulatedPair(handlers: { a: Handler; b: Handler }): Promise<OpenPair> {
   const clock = new SimClock()
   const faults = new FaultTable(clock)
-  const network = new SimNetwork(clock, new SimRandom('faults'), new Trace(), faults, GOOD)
+  const network = new SimNetwork(clock, new SimRandom('faults'), new TraceHash(), faults, GOOD)
   const make = (index: number, id: string, handler: Handler) => {
     const ref = { id, address: `n${index}` }
     const process = new Process({ id, clock, faults })
     const transport = new SimTransport(network, ref, process)
-    network.open(ref, process, transport).handler = afflicted(handler, id, faults, process)
-    return { ref, transport, clock: new NodeClock(process, faults, id) }
+    network.open(ref, process, transport).handler = faultyHandler(handler, id, faults, process)
+    return { ref, transport, clock: new FaultyClock(process, faults, id) }
   }
   const [a, b] = [make(1, '1'.repeat(40), handlers.a), make(2, '9'.repeat(40), handlers.b)]
   return {

@@ -214,7 +214,7 @@ test('a learner of a takeover becomes no member while it holds a deleted key', a
   const store = ring.stores.get(learner.self.id) as Store
   // As a disk brings it back.
   store.set(old)
-  ring.network.wayMs = (_, to) => (to === learner.self.address ? 60 : 5)
+  ring.network.delayOf = (_, to) => (to === learner.self.address ? 60 : 5)
   ring.crash(owner)
   const isMember = ({ id }: { id: string }): boolean => id === learner.self.id
   await until(ring, () => heir.views().some(({ end, members }) => end === owner.self.id && members.some(isMember)))

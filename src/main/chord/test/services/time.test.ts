@@ -71,7 +71,7 @@ describe('a clock that follows another one', () => {
   test('settles at half of what one way takes longer than the other', async () => {
     const { ring, nodes, order, offMs, views } = await ringOf(3)
     const [one, other] = nodes
-    ring.network.wayMs = (from, to) => (from === one.self.address && to === other.self.address ? 40.1 : 0.1)
+    ring.network.delayOf = (from, to) => (from === one.self.address && to === other.self.address ? 40.1 : 0.1)
     await order(one, { do: 'follow', nodes: [other.self] })
     await ring.clock.run(5000)
     expect(offMs(one)).toBeCloseTo(20, -0.5)
@@ -136,7 +136,7 @@ async function apartMs(count: number, u: number, seed: number): Promise<number> 
   const nodes = inOrder(ring)
   const errors = nodes.map(() => (random.next() - 0.5) * 20_000)
   ring.faults.set(nodes.map(({ self }, i) => ({ fault: `${i}`, what: turned(self.id, errors[i]!), flap: null })))
-  ring.network.wayMs = () => 1 + random.next() * u
+  ring.network.delayOf = () => 1 + random.next() * u
   const refs = nodes.map(({ self }) => self)
   await Promise.all(
     nodes.map((node) => ring.finish(node.order({ service: 'time', order: { do: 'agree', nodes: refs } })))

@@ -14,7 +14,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/changed-node-testing')
 /** A piece of its source, or of own-node.proto, that is there once in the two, and what stands in its place. */
 export type Change = readonly [find: string, put: string]
 
-export interface OwnNode {
+export interface CustomNode {
   readonly address: string
   /** Resolves when it has handed its range over and stopped. */
   leave(): Promise<void>
@@ -50,7 +50,7 @@ const rounds = (async () => { for (; !isStopped && (isMember || !isLeaving); `
 ]
 
 /** Resolves once it answers: alone, or soon a member of the ring of `contact`. */
-export async function startChanged(changes: readonly Change[], contact = ''): Promise<OwnNode> {
+export async function startChanged(changes: readonly Change[], contact = ''): Promise<CustomNode> {
   mkdirSync(CACHE, { recursive: true })
   const folder = mkdtempSync(join(CACHE, 'node-'))
   const [source, proto] = [join(folder, 'node.mjs'), join(folder, 'own-node.proto')]
@@ -64,7 +64,7 @@ export async function startChanged(changes: readonly Change[], contact = ''): Pr
   try {
     writeFileSync(source, (await transformWithOxc(texts[0] as string, 'node.ts')).code)
     writeFileSync(proto, texts[1] as string)
-    return ((await import(pathToFileURL(source).href)) as { guest: OwnNode }).guest
+    return ((await import(pathToFileURL(source).href)) as { guest: CustomNode }).guest
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

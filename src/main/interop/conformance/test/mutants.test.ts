@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Awaited, Session } from '../session'
+import { type Awaited, ConformanceSession } from '../session'
 import { type Change, startChanged } from './changed-node-testing'
 import { MUTANTS, RIGHT } from './mutants'
 import { runChecks } from '../run-checks'
@@ -9,7 +9,7 @@ const NEVER_MS = 500
 const PATIENT = { answerMs: 60_000, doesWithinMs: 60_000 }
 
 /** Ends with the first flaw, which is the one that the author of a node reads first. */
-class Until extends Session {
+class Until extends ConformanceSession {
   readonly #says: string
 
   constructor(address: string, says: string) {
@@ -18,11 +18,11 @@ class Until extends Session {
   }
 
   override within<T>(look: () => Promise<T> | T, isRight: (got: T) => boolean, told: Awaited, ms?: number) {
-    return super.within(look, isRight, told, told.says === this.#says ? NEVER_MS : ms)
+    return super.within(look, isRight, told, told.message === this.#says ? NEVER_MS : ms)
   }
 
-  override flaw(...args: Parameters<Session['flaw']>): void {
-    super.flaw(...args)
+  override report(...args: Parameters<ConformanceSession['report']>): void {
+    super.report(...args)
     throw new Error('a flaw')
   }
 }
@@ -33,27 +33,27 @@ async function firstFlaw(changes: readonly Change[], check: string, says: string
   try {
     await runChecks(session, undefined, check)
   } catch (error) {
-    if (session.flaws.length === 0) throw error
+    if (session.violations.length === 0) throw error
   } finally {
     session.close()
     node.stop()
   }
-  return session.flaws[0]
+  return session.violations[0]
 }
 
 it.concurrent.each(RIGHT)('finds nothing wrong with a node that $name', async ({ changes }) => {
   const node = await startChanged(changes)
-  const session = new Session(node.address, PATIENT)
+  const session = new ConformanceSession(node.address, PATIENT)
   try {
     await runChecks(session)
-    expect(session.flaws).toEqual([])
+    expect(session.violations).toEqual([])
   } finally {
     session.close()
     node.stop()
   }
 })
 
-it.concurrent.each(MUTANTS)('names it when a node $name', async ({ changes, check, field, says }) => {
+it.concurrent.each(MUTANTS)('names it when a node $name', async ({ changes, check, field, message: says }) => {
   const [method, ...rest] = field.split(' ')
   expect(await firstFlaw(changes, check, says)).toMatchObject({ method, field: rest.join(' '), says })
 })

@@ -7,14 +7,14 @@ interface Mutant {
   /** Who has to find it, and the flaw that has to be named: method and field, and the sentence. */
   check: string
   field: string
-  says: string
+  message: string
 }
 
 /** Wrong nodes that the same sentence names. */
 const told = (check: string, field: string, says: string, rows: Record<string, Change | readonly Change[]>): Mutant[] =>
   Object.entries(rows).map(([name, change]) => {
     const changes = (typeof change[0] === 'string' ? [change] : change) as readonly Change[]
-    return { name, changes, check, field, says }
+    return { name, changes, check, field, message: says }
   })
 
 const PUT = "'write', key, { value,"

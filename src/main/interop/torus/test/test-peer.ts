@@ -30,7 +30,7 @@ export class TestPeer {
   /** Primary keys, and copies of others' keys, by their ids. */
   readonly keys = new Map<Id, Buffer>()
   readonly copies = new Map<Id, Buffer>()
-  readonly asked: TorusMethod[] = []
+  readonly calls: TorusMethod[] = []
   predecessor: NodeRef | null = null
   successors: NodeRef[]
   readonly #server: Server
@@ -44,7 +44,7 @@ export class TestPeer {
     const handlers = Object.keys(torusDefinition()).map((name) => [
       name,
       async (call: { request: never }, done: (error: object | null, answer?: object) => void) => {
-        peer?.asked.push(name as TorusMethod)
+        peer?.calls.push(name as TorusMethod)
         let answer: object
         try {
           answer = (await methods[name as TorusMethod](call.request, TIMEOUT_MS)) as object

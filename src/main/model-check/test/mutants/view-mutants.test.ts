@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { checkViews } from '../../views/check'
-import { UNHEARD_PROPOSAL, VIEW_MUTANTS, WRITE_UNDER_WAY } from './view-table'
+import { UNHEARD_PROPOSAL, VIEW_MUTANTS, WRITE_IN_FLIGHT } from './view-table'
 
 test.each([...VIEW_MUTANTS])(
   '%s is caught',
@@ -18,7 +18,7 @@ test.each([
     { changes: 2, writes: 1, crashes: 0, restarts: 0, losses: 1 },
     UNHEARD_PROPOSAL
   ],
-  ['a change, a write and a crash', { changes: 1, writes: 1, crashes: 1, restarts: 0, losses: 0 }, WRITE_UNDER_WAY]
+  ['a change, a write and a crash', { changes: 1, writes: 1, crashes: 1, restarts: 0, losses: 0 }, WRITE_IN_FLIGHT]
 ])('%s leave nothing behind that was acknowledged or read', (_name, budget, after) => {
   expect(checkViews({ budget, after })).toMatchObject({ outcome: 'clean', broken: '' })
 })

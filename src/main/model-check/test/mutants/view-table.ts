@@ -145,10 +145,10 @@ const PROPOSER = [
 ]
 
 /** The coordinator holds a write that no other member has. */
-export const WRITE_UNDER_WAY = ['6 begins write 2', '2 hears of write 2'] as const
+export const WRITE_IN_FLIGHT = ['6 begins write 2', '2 hears of write 2'] as const
 /** And another member has begun to end the view without it. */
 export const UNHEARD_PROPOSAL = [
-  ...WRITE_UNDER_WAY,
+  ...WRITE_IN_FLIGHT,
   'a proposes a2',
   '2 is asked to promise',
   'a takes what 2 holds',
@@ -171,7 +171,7 @@ const COORDINATOR = [
     'a read is answered with what only its coordinator holds',
     { answersHeld: true },
     { ...NOTHING, changes: 1, writes: 1, crashes: 1 },
-    WRITE_UNDER_WAY
+    WRITE_IN_FLIGHT
   )
 ]
 
