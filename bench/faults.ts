@@ -4,7 +4,7 @@ import type { NodeRef } from '../src/shared/model'
 import type { Transport } from '../src/main/chord/ports'
 import { faultyTransport } from '../src/main/faults/faulty-transport'
 import { FaultTable } from '../src/main/faults/table'
-import { LabClock } from '../src/main/host/system-clock'
+import { SystemClock } from '../src/main/host/system-clock'
 import { median, type Report } from './figures'
 import { startedRing } from './ring'
 
@@ -51,7 +51,7 @@ export async function faultFigures(report: Report, runs: number, count: number):
 
 /** What a quiet table adds to one call, ns. */
 async function quietNs(): Promise<number> {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const to: NodeRef = { id: idOf(1), address: '127.0.0.1:1' }
   const answer = Promise.resolve({} as never)
   const bare = { call: () => answer, onLateAnswer: () => undefined } as unknown as Transport

@@ -5,7 +5,7 @@ import type { Method, ResponseOf } from '../src/main/chord/messages'
 import type { Handler } from '../src/main/chord/ports'
 import { formatVersion } from '../src/main/chord/records/records'
 import { RingClient } from '../src/main/rpc/client/client'
-import { LabClock } from '../src/main/host/system-clock'
+import { SystemClock } from '../src/main/host/system-clock'
 import { LinkTransport } from '../src/main/rpc/link/link-transport'
 import { RingServer } from '../src/main/rpc/server/server'
 
@@ -57,7 +57,7 @@ export async function echoNode(
 ): Promise<{ ref: NodeRef; links: LinkTransport; close(): Promise<void> }> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const ref = { id, address: server.address }
-  const links = new LinkTransport({ self: ref, space: SPACE_160, clock: new LabClock() })
+  const links = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock() })
   const value = new Uint8Array(valueBytes)
   const version = { wallMs: Date.now(), counter: 0, writer: id }
   const past = { expiresAtMs: 0, deleted: false, operation: id.slice(0, 20), existed: true, partedMs: 0 }

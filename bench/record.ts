@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import type { Batch } from '../src/shared/api/contract'
 import type { LabState } from '../src/shared/model'
 import type { RpcColumns } from '../src/shared/recording/rpc-columns'
-import { KeptRun, runName } from '../src/main/recorder/run-writer'
-import { Record } from '../src/main/recorder/recording'
+import { RunWriter, runName } from '../src/main/recorder/run-writer'
+import { Recording } from '../src/main/recorder/recording'
 import { median, quantile, type Report } from './figures'
 import { startedRing } from './ring'
 
@@ -24,7 +24,7 @@ interface Take {
   parts: { batch: Batch; calls: RpcColumns[] }[]
 }
 
-export interface RecordOptions {
+export interface RecordingOptions {
   runs: number
   /** Puts of each run. */
   puts: number
@@ -33,7 +33,7 @@ export interface RecordOptions {
 }
 
 /** Adds the figures of the record. */
-export async function recordFigures(report: Report, { runs, puts, minutes }: RecordOptions): Promise<void> {
+export async function recordFigures(report: Report, { runs, puts, minutes }: RecordingOptions): Promise<void> {
   await putCost(report, runs, puts)
   const take = await takeOf(NODES)
   const record = await longRecord(take, ({ info }) => info.toMs >= minutes * 60_000)
@@ -142,8 +142,8 @@ export async function takeOf(nodes: number): Promise<Take> {
 }
 
 /** The take again and again, each later than the one before, until the record is long enough. */
-export async function longRecord({ state, parts }: Take, isLong: (record: Record) => boolean): Promise<Record> {
-  const record = new Record({ ...state, seq: 0, atMs: 0 })
+export async function longRecord({ state, parts }: Take, isLong: (record: Recording) => boolean): Promise<Recording> {
+  const record = new Recording({ ...state, seq: 0, atMs: 0 })
   let [seq, atMs, call] = [0, 0, 1]
   while (!isLong(record)) {
     const [seqShift, msShift] = [seq - state.seq, atMs - state.atMs]
@@ -170,12 +170,12 @@ export async function longRecord({ state, parts }: Take, isLong: (record: Record
   return record
 }
 
-async function keepOnDisk(record: Record, folder: string): Promise<void> {
+async function keepOnDisk(record: Recording, folder: string): Promise<void> {
   const refuse = (reason: string): never => {
     throw new Error(reason)
   }
   const bounds = { mostBytes: Infinity, fileBytes: 8 * 1024 * 1024 }
-  await record.keepIn(new KeptRun(folder, runName(Date.now() - 3_600_000, 1), bounds, refuse))
+  await record.keepIn(new RunWriter(folder, runName(Date.now() - 3_600_000, 1), bounds, refuse))
   await record.keepIn(null)
 }
 

@@ -4,7 +4,7 @@
  */
 import { expectTypeOf, test } from 'vitest'
 import type { PersistentState } from '../../src/main/chord/services/raft/state'
-import type { Session } from '../../src/main/host/data/manifest'
+import type { ManifestData } from '../../src/main/host/data/manifest'
 import type { ProcessOps } from '../../src/main/host/observer/commands'
 import type { HostBatch } from '../../src/main/host/protocol'
 import type * as Released from './d537b15/json-fields'
@@ -30,5 +30,5 @@ test('the released JSON fields are still there', () => {
   expectTypeOf<None<Exclude<Released.Batch, Fields<HostBatch, 'batch'>>>>().toBeNever()
   expectTypeOf<None<Exclude<Released.Commands, Fields<ProcessOps, 'op'>>>>().toBeNever()
   expectTypeOf<None<Exclude<Released.RaftState, Fields<PersistentState, 'raft'>>>>().toBeNever()
-  expectTypeOf<None<Exclude<Released.Manifest, Fields<Session, 'manifest'>>>>().toBeNever()
+  expectTypeOf<None<Exclude<Released.Manifest, Fields<ManifestData, 'manifest'>>>>().toBeNever()
 })

@@ -7,7 +7,7 @@ import {
   MAX_PULSES_PER_BATCH,
   ROUTINE_INTERVAL_MS
 } from '../../shared/limits'
-import { Outbox } from './batcher'
+import { Batcher } from './batcher'
 import type { HostBatch } from './protocol'
 
 const A = 'a'.repeat(40)
@@ -15,12 +15,12 @@ const pulse = (): LabEvent => ({ type: 'rpc', from: A, to: A, method: 'ping', st
 const state = (): LabEvent => ({ type: 'peer-dead', node: A, peer: A, evidence: 'refused' })
 
 let sent: HostBatch[]
-let outbox: Outbox
+let outbox: Batcher
 
 beforeEach(() => {
   vi.useFakeTimers()
   sent = []
-  outbox = new Outbox({
+  outbox = new Batcher({
     atMs: () => Date.now(),
     collect: () => ({ nodes: [], removed: [], tasks: [], losses: {}, starting: null }),
     send: (batch) => sent.push(batch)
@@ -29,11 +29,11 @@ beforeEach(() => {
 afterEach(() => vi.useRealTimers())
 
 test('the first change goes out at once, the next ones together, and then there is silence', () => {
-  outbox.tell(state())
+  outbox.emit(state())
   vi.advanceTimersByTime(1)
   expect(sent).toHaveLength(1)
-  outbox.tell(state())
-  outbox.tell(state())
+  outbox.emit(state())
+  outbox.emit(state())
   vi.advanceTimersByTime(BATCH_INTERVAL_MS - 5)
   expect(sent).toHaveLength(1)
   vi.advanceTimersByTime(5)
@@ -43,17 +43,17 @@ test('the first change goes out at once, the next ones together, and then there 
 })
 
 test('maintenance that found everything in place waits for company, and goes with whatever is in a hurry', () => {
-  outbox.tell(state())
+  outbox.emit(state())
   vi.advanceTimersByTime(BATCH_INTERVAL_MS)
   sent = []
-  outbox.pulse(pulse())
+  outbox.emitTraffic(pulse())
   vi.advanceTimersByTime(ROUTINE_INTERVAL_MS - 1)
-  outbox.pulse(pulse())
+  outbox.emitTraffic(pulse())
   expect(sent).toHaveLength(0)
   vi.advanceTimersByTime(1)
   expect(sent.map((batch) => batch.events.length)).toEqual([2])
-  outbox.pulse(pulse())
-  outbox.pulse({ ...pulse(), ok: false } as LabEvent)
+  outbox.emitTraffic(pulse())
+  outbox.emitTraffic({ ...pulse(), ok: false } as LabEvent)
   vi.advanceTimersByTime(BATCH_INTERVAL_MS)
   expect(sent.map((batch) => batch.events.length)).toEqual([2, 2])
   vi.advanceTimersByTime(10_000)
@@ -61,16 +61,16 @@ test('maintenance that found everything in place waits for company, and goes wit
 })
 
 test('after a while in which nothing else happened, maintenance is told once a second', () => {
-  outbox.tell(state())
+  outbox.emit(state())
   vi.advanceTimersByTime(CALM_AFTER_MS + 1)
   sent = []
-  outbox.pulse(pulse())
+  outbox.emitTraffic(pulse())
   vi.advanceTimersByTime(CALM_INTERVAL_MS - 1)
   expect(sent).toHaveLength(0)
-  outbox.tell(state())
+  outbox.emit(state())
   vi.advanceTimersByTime(1)
   expect(sent.map((batch) => batch.events.length)).toEqual([2])
-  outbox.pulse(pulse())
+  outbox.emitTraffic(pulse())
   vi.advanceTimersByTime(ROUTINE_INTERVAL_MS)
   expect(sent).toHaveLength(2)
 })
@@ -78,8 +78,8 @@ test('after a while in which nothing else happened, maintenance is told once a s
 test('pulses over the cap are counted, the rest always arrives, and every RPC is counted', () => {
   for (let i = 0; i < MAX_PULSES_PER_BATCH + 100; i++) {
     outbox.countRpc()
-    outbox.pulse(pulse())
-    if (i % 10 === 0) outbox.tell(state())
+    outbox.emitTraffic(pulse())
+    if (i % 10 === 0) outbox.emit(state())
   }
   outbox.flush()
   const { events, droppedPulses, rpcs } = sent[0]!
@@ -90,7 +90,7 @@ test('pulses over the cap are counted, the rest always arrives, and every RPC is
 
 test('a flood is sampled more thinly while it lasts', () => {
   for (const count of [3, 3, 1, 1].map((times) => times * MAX_PULSES_PER_BATCH)) {
-    for (let i = 0; i < count; i++) outbox.pulse(pulse())
+    for (let i = 0; i < count; i++) outbox.emitTraffic(pulse())
     outbox.flush()
   }
   expect(sent.map(({ events }) => events.length / MAX_PULSES_PER_BATCH)).toEqual([1, 1 / 4, 1 / 4, 1])
@@ -98,7 +98,7 @@ test('a flood is sampled more thinly while it lasts', () => {
 
 test('a side that takes nothing in is waited for, and then gets everything in one batch', () => {
   for (let i = 0; i < 20; i++) {
-    outbox.tell(state())
+    outbox.emit(state())
     vi.advanceTimersByTime(BATCH_INTERVAL_MS)
   }
   const ahead = sent.length

@@ -13,7 +13,7 @@ import {
 } from '../../shared/limits'
 import type { HostBatch, Timed } from './protocol'
 
-export interface OutboxOptions {
+export interface BatcherOptions {
   /** Lab time now, ms. */
   atMs: () => number
   /** The newest views of whatever changed; called once per batch. */
@@ -26,10 +26,10 @@ const MAX_AHEAD = 4
 /** Only a sample of a flood arrives anyway, and copying full batches takes a tenth of the nodes' thread. */
 const FLOOD_SHARE = 1 / 4
 
-export class Outbox {
-  readonly #options: OutboxOptions
+export class Batcher {
+  readonly #options: BatcherOptions
   /** Traffic events in one batch; threads of one ring have the room for them together. */
-  mostPulses = MAX_PULSES_PER_BATCH
+  maxTraffic = MAX_PULSES_PER_BATCH
   /** How much of that room the next batch gets. */
   #share = 1
   #events: Timed[] = []
@@ -44,18 +44,18 @@ export class Outbox {
   #stirredAtMs = -Infinity
   #timer: NodeJS.Timeout | null = null
 
-  constructor(options: OutboxOptions) {
+  constructor(options: BatcherOptions) {
     this.#options = options
   }
 
   /** An event that always arrives. */
-  tell(event: LabEvent): void {
+  emit(event: LabEvent): void {
     this.changed(this.#keep(event))
   }
 
   /** An event that a busy stream may drop. */
-  pulse(event: LabEvent): void {
-    if (this.#pulses >= this.mostPulses * this.#share) {
+  emitTraffic(event: LabEvent): void {
+    if (this.#pulses >= this.maxTraffic * this.#share) {
       this.#dropped++
       return
     }
@@ -132,7 +132,7 @@ export class Outbox {
     const dropped = this.#dropped
     const rpcs = this.#rpcs
     const atMs = this.#options.atMs()
-    this.#share = dropped > this.mostPulses ? FLOOD_SHARE : 1
+    this.#share = dropped > this.maxTraffic ? FLOOD_SHARE : 1
     this.#events = []
     this.#pulses = 0
     this.#dropped = 0

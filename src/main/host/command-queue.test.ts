@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { Turns } from './command-queue'
+import { CommandQueues } from './command-queue'
 
 test('turns with one node come one after the other, those with another do not wait, and a failure ends a turn', async () => {
-  const turns = new Turns()
+  const turns = new CommandQueues()
   const said: string[] = []
   let finish = (): void => {}
   const first = turns.during('a', async () => {
@@ -21,7 +21,7 @@ test('turns with one node come one after the other, those with another do not wa
 })
 
 test('the end of the run ends every wait, and hands over what comes too late', async () => {
-  const turns = new Turns()
+  const turns = new CommandQueues()
   let bring: (value: string) => void = () => {}
   const late: string[] = []
   const end = await turns.begin('a')

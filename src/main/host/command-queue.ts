@@ -10,7 +10,7 @@ import { Lifetime } from './lifetime'
 export type EndTurn = () => void
 
 /** The commands of one run of the ring, from a reset to the next: after its end none of them goes on. */
-export class Turns {
+export class CommandQueues {
   readonly run = new Lifetime()
   readonly #last = new Map<Id, Promise<void>>()
 

@@ -8,7 +8,7 @@ import { Tracing } from '../chord/tracing'
 import type { Refused } from '../rpc/server/admission'
 import { Credentials } from '../rpc/security/credentials'
 import { CustomPeers } from '../rpc/link/custom-peers'
-import { gated } from './handler-guards'
+import { guardHandlers } from './handler-guards'
 
 const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
 const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
@@ -17,10 +17,10 @@ const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
 function gateBefore(core: Partial<RpcHandlers>, lives: NodeRef): { answers: RpcHandlers; refused: string[] } {
   const call = () => Promise.resolve({ node: lives, life: 'a1' })
   const refused: string[] = []
-  const answers = gated(core as RpcHandlers, new Tracing(), {
+  const answers = guardHandlers(core as RpcHandlers, new Tracing(), {
     self: SELF,
     transport: { call: call as unknown as Transport['call'], isLinked: () => false },
-    plain: new CustomPeers(SPACE_160, Credentials.none, SELF),
+    customPeers: new CustomPeers(SPACE_160, Credentials.none, SELF),
     refused: ({ path, peer, details }: Refused) => refused.push(`${path} ${peer} ${details}`)
   })
   return { answers, refused }

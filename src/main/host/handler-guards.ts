@@ -12,20 +12,20 @@ import type { CustomPeers } from '../rpc/link/custom-peers'
 import { statusOf } from '../rpc/wire/status'
 import { verifyPeers } from '../rpc/security/peer-verification'
 
-export interface GateDeps {
+export interface HandlerGuardDeps {
   readonly self: NodeRef
   /** The way to those who introduce themselves. */
   readonly transport: Pick<Transport, 'call' | 'isLinked'>
-  readonly plain: CustomPeers
+  readonly customPeers: CustomPeers
   /** Told of nodes that the ring turns away: those that keep their copies by other rules. */
   refused(one: Refused): void
 }
 
 /** The answers of the core with what `deps` add to them. */
-export function gated(
+export function guardHandlers(
   answers: RpcHandlers,
   tracing: Tracing,
-  { self, transport, plain, refused }: GateDeps
+  { self, transport, customPeers: plain, refused }: HandlerGuardDeps
 ): RpcHandlers {
   const isGenuine = verifyPeers(self, transport)
   const notify: RpcHandlers['notify'] = (request, timeoutMs) => {

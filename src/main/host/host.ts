@@ -10,22 +10,22 @@ import { keyAnswers } from './keys/queries'
 import { KeyIndex } from './keys/key-index'
 import { labTime } from './lab-time'
 import { Lifecycle } from './lifecycle'
-import { Measured } from './link-stats'
-import { Meter } from './load-meter'
-import { NodeFactory, type OwnParts } from './node-factory'
+import { LinkStats } from './link-stats'
+import { LoadMeter } from './load-meter'
+import { NodeFactory, type PerNodeDeps } from './node-factory'
 import type { HostBatch, HostOp, HostOptions, HostRequest, HostResponse } from './protocol'
 import { HostFaults } from './host-faults'
 import { followWrite } from './keys/pending-writes'
 import { Reporter } from './reporter'
-import { Roster } from './node-table'
+import { NodeTable } from './node-table'
 import { BulkTasks } from './bulk'
 import type { RunningNode } from './running-node'
-import { CopyFeed } from './keys/change-feed'
+import { ChangeFeed } from './keys/change-feed'
 import { UserRequests } from './requests'
 import type { ChordNode } from '../chord/node'
 import type { CallTrace } from '../chord/tracing'
 import { allowNetworkOf, parseAddress } from '../rpc/security/address'
-import { LabClock } from './system-clock'
+import { SystemClock } from './system-clock'
 import type { NodeRef } from '../../shared/model'
 import type { RingServer } from '../rpc/server/server'
 import { measureLinks, runWorkload } from './bench-load'
@@ -46,15 +46,15 @@ const UNFLUSHED: ReadonlySet<HostOp> = new Set([
 ])
 
 export class Host {
-  readonly #meter: Meter
+  readonly #meter: LoadMeter
   readonly #index: KeyIndex
-  readonly #roster = new Roster()
+  readonly #roster = new NodeTable()
   readonly #factory: NodeFactory
   readonly #reporter: Reporter
   readonly #lifecycle: Lifecycle
   readonly #tasks: BulkTasks
   readonly #requests: UserRequests
-  readonly #measured = new Measured()
+  readonly #measured = new LinkStats()
   readonly #faults: HostFaults
   readonly #handlers: Handlers
   readonly #atMs: () => number
@@ -65,9 +65,9 @@ export class Host {
     const atMs = labTime(options)
     this.#atMs = atMs
     const { settings, isExtra } = options
-    const clock = new LabClock()
+    const clock = new SystemClock()
     const roster = this.#roster
-    this.#meter = new Meter(atMs)
+    this.#meter = new LoadMeter(atMs)
     this.#index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
     this.#tasks = new BulkTasks({
       atMs,
@@ -82,7 +82,7 @@ export class Host {
     const meter = this.#meter
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
       heard(event)
-      this.#reporter.heard(event, trace)
+      this.#reporter.onEvent(event, trace)
     }
     this.#factory = new NodeFactory({
       settings,
@@ -130,7 +130,7 @@ export class Host {
   }
 
   /** Takes in a node whose server and records the caller has; on the ring it gets by the caller. */
-  adopt(server: RingServer, self: NodeRef, own: OwnParts): RunningNode {
+  adopt(server: RingServer, self: NodeRef, own: PerNodeDeps): RunningNode {
     return this.#lifecycle.adopt(server, self, own)
   }
 
@@ -238,9 +238,9 @@ export class Host {
       found: async (request) => ({ founders: await this.#lifecycle.starts.found(request) }),
       feed: ({ threads }) => {
         this.#lifecycle.starts.threads = threads
-        this.#reporter.outbox.mostPulses = Math.ceil(MAX_PULSES_PER_BATCH / threads)
+        this.#reporter.outbox.maxTraffic = Math.ceil(MAX_PULSES_PER_BATCH / threads)
         if (threads === 1) index.feed = null
-        else if (index.feed === null) index.tell(new CopyFeed(atMs))
+        else if (index.feed === null) index.publishTo(new ChangeFeed(atMs))
         return {}
       },
       sync: () => {
@@ -286,7 +286,7 @@ export class Host {
       decide: ({ held, decision, ms }) => ({ decided: this.#faults.decide(held, decision, ms) }),
       ping: ({ node, to, timeoutMs }) => this.#roster.up(node).ping(to, timeoutMs),
       order: async ({ node, order }) => ({ answer: await this.#roster.up(node).node.order(order) }),
-      measured: ({ sinceMs }) => ({ atMs: this.#atMs(), cells: this.#measured.cells(sinceMs) })
+      measured: ({ sinceMs }) => ({ atMs: this.#atMs(), cells: this.#measured.pairs(sinceMs) })
     }
   }
 

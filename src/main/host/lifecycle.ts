@@ -11,15 +11,15 @@ import type { RingServer } from '../rpc/server/server'
 import { failureOf, LabFailure } from './failure'
 import { withTimeout } from '../util/timeout'
 import type { KeyIndex } from './keys/key-index'
-import type { NodeFactory, OwnParts } from './node-factory'
-import type { SessionNode } from './data/manifest'
-import { NodeRow } from './node-entry'
+import type { NodeFactory, PerNodeDeps } from './node-factory'
+import type { ManifestNode } from './data/manifest'
+import { NodeEntry } from './node-entry'
 import { type DeadNode, DEAD_STATES, type HostResponse } from './protocol'
 import type { Reporter } from './reporter'
-import { notIn, type Roster } from './node-table'
+import { notIn, type NodeTable } from './node-table'
 import type { RunningNode } from './running-node'
-import { type Coming, Starts } from './startup'
-import { Turns } from './command-queue'
+import { type StartingNode, Startup } from './startup'
+import { CommandQueues } from './command-queue'
 
 /** A leave gives up after this, and a joiner is no longer waited for, ms. */
 const LEAVE_TIMEOUT_MS = 10_000
@@ -31,7 +31,7 @@ const CLOSE_BOUND_MS = 200
 const STOP_ALL_BOUND_MS = 1200
 
 export interface LifecycleDeps {
-  roster: Roster
+  roster: NodeTable
   factory: NodeFactory
   reporter: Reporter
   index: KeyIndex
@@ -42,8 +42,8 @@ export interface LifecycleDeps {
 export class Lifecycle {
   readonly #deps: LifecycleDeps
   /** How many nodes come at once. */
-  readonly starts: Starts
-  #turns = new Turns()
+  readonly starts: Startup
+  #turns = new CommandQueues()
   /** Resolves when no reset is under way: what is asked for meanwhile concerns the ring after it. */
   #stopped: Promise<void> = Promise.resolve()
   /** Every node that has a server, whether a row still names it or not. */
@@ -51,7 +51,7 @@ export class Lifecycle {
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps
-    this.starts = new Starts({
+    this.starts = new Startup({
       ...deps,
       begin: () => this.#stopped.then(() => this.#turns),
       isOver: (turns) => turns !== this.#turns,
@@ -95,7 +95,7 @@ export class Lifecycle {
         return { node: reporter.view(row), keysHandedOver: outcome.handedOver, unfinished }
       }
       this.#count(row)
-      row.freeze()
+      row.captureView()
       void this.#note(row, 'left')
       await turns.run.unlessOver(running.close(CLOSE_BOUND_MS))
       this.#running.delete(running)
@@ -132,8 +132,8 @@ export class Lifecycle {
   }
 
   /** Puts a node on the list whose server somebody else has bound, and who brings it onto the ring. */
-  adopt(server: RingServer, ref: NodeRef, own: OwnParts): RunningNode {
-    const row = new NodeRow(ref, server.port, this.#deps.atMs())
+  adopt(server: RingServer, ref: NodeRef, own: PerNodeDeps): RunningNode {
+    const row = new NodeEntry(ref, server.port, this.#deps.atMs())
     this.#insert(row)
     const running = this.#deps.factory.assemble(server, ref, own)
     this.#mount(row, running)
@@ -176,7 +176,7 @@ export class Lifecycle {
 
   /** Puts a node on the list that is not up. */
   recall(node: DeadNode): void {
-    this.#insert(NodeRow.dead(node))
+    this.#insert(NodeEntry.dead(node))
   }
 
   /** Stops every node, takes all off the list, and takes new settings. Resolves when the folders of the nodes are free. */
@@ -187,7 +187,7 @@ export class Lifecycle {
       await factory.data?.released()
       factory.reset(settings, inMemory)
       index.clear(factory.space)
-      reporter.tellStarting(null)
+      reporter.reportStarting(null)
     })
   }
 
@@ -198,7 +198,7 @@ export class Lifecycle {
       this.#turns.run.end(reason)
       await this.#stopEach(reason)
       await after()
-      this.#turns = new Turns()
+      this.#turns = new CommandQueues()
     })
     this.#stopped = stopping.catch(() => {})
     return stopping
@@ -223,13 +223,13 @@ export class Lifecycle {
     for (const one of running) one.breakOff()
     for (const row of roster.rows) {
       if (DEAD_STATES.includes(row.state)) continue
-      row.freeze()
+      row.captureView()
       reporter.enter(row, 'left')
     }
   }
 
   /** As it was before the start: what the node keeps from an earlier run is there for the next one. */
-  #undo({ row, endTurn, folder }: Coming): void {
+  #undo({ row, endTurn, folder }: StartingNode): void {
     if (row.running !== null) this.#end(row, row.running, null, `start was given up: ${row.id}`)
     if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
     if (folder.isNew) this.#deps.factory.data?.discard(row.id)
@@ -237,7 +237,7 @@ export class Lifecycle {
   }
 
   /** A server for a new node, and its row. Its turn begins with the row and is ended by the caller. */
-  async #prepare(turns: Turns, id: Id | null, port: number, machine?: string): Promise<Coming> {
+  async #prepare(turns: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode> {
     const ofId = id === null ? undefined : await turns.begin(id)
     let server: RingServer | null = null
     let endTurn = ofId
@@ -246,10 +246,10 @@ export class Lifecycle {
       server = await turns.run.unlessOver(this.#bind(id, port), (late) => late.crash())
       const ref = { id: id ?? this.#deps.factory.hash(server.address), address: server.address }
       endTurn ??= await turns.begin(ref.id)
-      const row = new NodeRow(ref, server.port, this.#deps.atMs())
+      const row = new NodeEntry(ref, server.port, this.#deps.atMs())
       row.machine = machine
       this.#insert(row)
-      const folder: Coming['folder'] = { isNew: false, troubles: [] }
+      const folder: StartingNode['folder'] = { isNew: false, troubles: [] }
       await this.#install(turns, row, server, folder).catch((cause: unknown) => {
         if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
         if (folder.isNew) this.#deps.factory.data?.discard(row.id)
@@ -271,42 +271,52 @@ export class Lifecycle {
     )
   }
 
-  #insert(row: NodeRow): void {
+  #insert(row: NodeEntry): void {
     this.#deps.roster.insert(row)
     this.#deps.reporter.inserted(row)
   }
 
-  #takeOff(row: NodeRow): void {
+  #takeOff(row: NodeEntry): void {
     this.#deps.roster.remove(row)
     this.#deps.reporter.forgotten(row)
   }
 
   /** What the next run of the lab is to know of a node. */
-  async #note({ ref, port, machine }: NodeRow, state: SessionNode['state']): Promise<void> {
+  async #note({ ref, port, machine }: NodeEntry, state: ManifestNode['state']): Promise<void> {
     await this.#deps.factory.data?.note({ id: ref.id, address: ref.address, port, state, machine })
   }
 
   /** Takes a last look at what a node keeps on disk: its records leave the index with it. */
-  #count(row: NodeRow): void {
-    if (row.kept !== undefined) row.kept = this.#deps.index.heldBy(row.id)
+  #count(row: NodeEntry): void {
+    if (row.savedKeys !== undefined) row.savedKeys = this.#deps.index.heldBy(row.id)
   }
 
   /** A node over its server and its records, which a disk brings in its own time. `folder` learns of what was found there. */
-  async #install(turns: Turns, row: NodeRow, server: RingServer, folder?: Coming['folder']): Promise<void> {
+  async #install(
+    turns: CommandQueues,
+    row: NodeEntry,
+    server: RingServer,
+    folder?: StartingNode['folder']
+  ): Promise<void> {
     const { factory } = this.#deps
     if (folder !== undefined) folder.isNew = (await factory.dataFolder())?.has(row.id) === false
     const opening = factory.storeOf(row.id, (text, place) =>
       folder?.troubles.push({ node: row.id, text, folder: place })
     )
     const store = await turns.run.unlessOver(opening, (late) => void late?.end())
-    const { cells, machine } = row
-    const running = factory.assemble(server, row.ref, { store, cells, credentials: server.credentials, machine })
-    row.kept = factory.data === null ? undefined : 0
+    const { durableState: cells, machine } = row
+    const running = factory.assemble(server, row.ref, {
+      store,
+      durableState: cells,
+      credentials: server.credentials,
+      machine
+    })
+    row.savedKeys = factory.data === null ? undefined : 0
     this.#running.add(running)
     this.#mount(row, running)
   }
 
-  #mount(row: NodeRow, running: RunningNode): void {
+  #mount(row: NodeEntry, running: RunningNode): void {
     row.running = running
     row.startedAtMs = this.#deps.atMs()
     row.beliefsChanged()
@@ -317,9 +327,9 @@ export class Lifecycle {
    * Gone at once; whoever waits for it hears the reason. The next run hears of it unless `state` is null. Returns how many keys
    * lost their newest write by that.
    */
-  #end(row: NodeRow, running: RunningNode, state: SessionNode['state'] | null, reason: string): number {
+  #end(row: NodeEntry, running: RunningNode, state: ManifestNode['state'] | null, reason: string): number {
     this.#count(row)
-    row.freeze()
+    row.captureView()
     this.#running.delete(running)
     const lost = running.crash(reason)
     if (state !== null) void this.#note(row, state)
@@ -328,7 +338,7 @@ export class Lifecycle {
   }
 
   /** Gets a bound node onto the ring and waits until it serves. On failure the row says why. */
-  async #bringUp(row: NodeRow, come = this.#joins): Promise<void> {
+  async #bringUp(row: NodeEntry, come = this.#joins): Promise<void> {
     const { reporter } = this.#deps
     const turns = this.#turns
     const { running } = row

@@ -16,7 +16,7 @@ interface Cell {
   atMs: number
 }
 
-export class Measured {
+export class LinkStats {
   #rows = new Map<Id, Map<Id, Cell>>()
   /** The rows that were full before: a pair that talks again goes on from there. */
   #old = new Map<Id, Map<Id, Cell>>()
@@ -36,7 +36,7 @@ export class Measured {
   }
 
   /** The pairs that talked since `sinceMs`. */
-  cells(sinceMs: number): CellView[] {
+  pairs(sinceMs: number): CellView[] {
     const found: CellView[] = []
     for (const rows of [this.#old, this.#rows])
       for (const [from, row] of rows)

@@ -18,7 +18,7 @@ export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadV
   return { bytes: load.bytes + bytes, requests: load.requests + requests, lag: lag ?? load.lag }
 }
 
-export class Meter {
+export class LoadMeter {
   readonly #atMs: () => number
   readonly #timer: NodeJS.Timeout
   #lookedAtMs = performance.now()

@@ -22,7 +22,7 @@ interface Beliefs {
   servedFrom: Id | null
 }
 
-export class NodeRow {
+export class NodeEntry {
   readonly ref: NodeRef
   readonly port: number
   state: NodeState = 'starting'
@@ -32,9 +32,9 @@ export class NodeRow {
   running: RunningNode | null = null
   rpcPerSecond = 0
   /** Live keys in its folder on disk; undefined where it keeps none there. */
-  kept: number | undefined
+  savedKeys: number | undefined
   /** What services keep outlives the node's process here, where it has no disk. */
-  readonly cells = new MemoryDurableState(randomUUID())
+  readonly durableState = new MemoryDurableState(randomUUID())
   /** Its machine, where that has other places. */
   machine: string | undefined
   #beliefs: Beliefs
@@ -55,13 +55,13 @@ export class NodeRow {
   }
 
   /** A node that is not up, from elsewhere. */
-  static dead(node: DeadNode): NodeRow {
-    const row = new NodeRow({ id: node.id, address: node.address }, node.port, node.startedAtMs)
+  static dead(node: DeadNode): NodeEntry {
+    const row = new NodeEntry({ id: node.id, address: node.address }, node.port, node.startedAtMs)
     const { predecessor, successors, fingers } = node
     row.state = node.state
     row.sinceMs = node.sinceMs
     row.reason = node.reason
-    row.kept = node.kept
+    row.savedKeys = node.kept
     row.machine = node.machine
     row.#beliefs = { predecessor, successors, fingers, servedFrom: null }
     return row
@@ -89,7 +89,7 @@ export class NodeRow {
   }
 
   /** Takes the last look before the node goes: what it believed stays visible. */
-  freeze(): void {
+  captureView(): void {
     this.#refresh()
     this.#beliefs = { ...this.#beliefs, servedFrom: null }
     if (this.#views !== null) this.#views = []
@@ -128,7 +128,7 @@ export class NodeRow {
     const { ref, port, state, sinceMs, startedAtMs, rpcPerSecond } = this
     const view: NodeView = { ...ref, port, state, sinceMs, startedAtMs, ...this.#beliefs, keys, rpcPerSecond }
     if (this.reason !== undefined) view.reason = this.reason
-    if (this.kept !== undefined) view.kept = this.running === null ? this.kept : held
+    if (this.savedKeys !== undefined) view.kept = this.running === null ? this.savedKeys : held
     if (this.machine !== undefined) view.machine = this.machine
     if (this.#strangers.length > 0) view.strangers = this.#strangers
     if (this.#services !== undefined) view.services = this.#services
@@ -143,6 +143,6 @@ export class NodeRow {
     const { node } = this.running
     this.#services = node.services
     this.#views = node.copies > 1 ? node.views() : null
-    this.#strangers = this.running.strangersAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
+    this.#strangers = this.running.foreignAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
   }
 }

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
-import { LabClock } from './system-clock'
+import { SystemClock } from './system-clock'
 import type { RingServer } from '../rpc/server/server'
 import { KeyIndex } from './keys/key-index'
 import { NodeFactory } from './node-factory'
 
 const settings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }
-const clock = new LabClock()
+const clock = new SystemClock()
 const index = new KeyIndex({ space: SPACE_160, wall: () => clock.wall(), atMs: () => clock.now() })
 const silent = { emit: () => {}, servicesChanged: () => undefined, moved: () => {}, isOurs: () => true }
 const factory = new NodeFactory({ settings, startedAt: 0, clock, index, ...silent })

@@ -7,7 +7,7 @@ import type { LabSettings, NodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import { FaultTable } from '../faults/table'
-import type { LabClock } from './system-clock'
+import type { SystemClock } from './system-clock'
 import type { CallTrace } from '../chord/tracing'
 import { RingServer } from '../rpc/server/server'
 import type { ManagedStore } from '../store/managed-store'
@@ -30,7 +30,7 @@ export interface NodeFactoryDeps {
   settings: LabSettings
   /** Tells the machines of this lab from those of others. */
   startedAt: number
-  clock: LabClock
+  clock: SystemClock
   /** Where the nodes' stores tell what they hold. */
   index: KeyIndex
   emit: (event: NodeEvent, trace?: CallTrace) => void
@@ -52,10 +52,10 @@ export interface NodeFactoryDeps {
 }
 
 /** What one node has for itself. */
-export type OwnParts = Pick<NodeDeps, 'store' | 'cells' | 'credentials' | 'hashedIds' | 'machine'>
+export type PerNodeDeps = Pick<NodeDeps, 'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine'>
 
 export class NodeFactory {
-  readonly clock: LabClock
+  readonly clock: SystemClock
   readonly faults: FaultTable
   readonly #random = new SecureRandom()
   readonly #numbers = processNumbers(this.#random)
@@ -104,7 +104,7 @@ export class NodeFactory {
 
   /** Binds a server. Throws LabFailure `conflict` when the port is in use. */
   async bind(port: number): Promise<RingServer> {
-    const seat = await this.#enrollment?.seat()
+    const seat = await this.#enrollment?.nextCredentials()
     try {
       return await RingServer.bind({ space: this.#circle, port, ...seat })
     } catch (cause) {
@@ -161,7 +161,7 @@ export class NodeFactory {
   }
 
   /** Puts a node together over its server and its records. */
-  assemble(server: RingServer, self: NodeRef, own: OwnParts): RunningNode {
+  assemble(server: RingServer, self: NodeRef, own: PerNodeDeps): RunningNode {
     const { settings, clock, faults } = this
     const deps = this.#deps
     const space = this.#circle

@@ -86,11 +86,11 @@ export class NodeSource {
   }
 
   /** Runs one request, from this node whatever `from` says; the reply of the contract's command. */
-  async ask<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
+  async call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     try {
       const asked = requestOf(command, request as Accepted<KeyCommand>)
       const { lookup, value, failure } = await this.#requests.run(asked, () => this.#options.running.node)
-      this.heard({ type: 'lookup', lookup })
+      this.onEvent({ type: 'lookup', lookup })
       if (failure !== null) return { ok: false, error: failure }
       return { ok: true, value: command === 'key.get' ? { ...lookup, value } : lookup } as Reply<C>
     } catch (cause) {
@@ -105,7 +105,7 @@ export class NodeSource {
   }
 
   /** The node tells something: whoever makes it passes its events on here. */
-  heard(event: NodeEvent | Extract<LabEvent, { type: 'lookup' }>): void {
+  onEvent(event: NodeEvent | Extract<LabEvent, { type: 'lookup' }>): void {
     if (this.#listeners.size === 0) return
     const recorded = { ...event, seq: ++this.#seq, atMs: Date.now() } as Recorded
     const changed = CHANGES.has(event.type)

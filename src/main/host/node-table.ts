@@ -4,24 +4,24 @@ import { MAX_NODES } from '../../shared/limits'
 import { LIVE_STATES, type NodeRef } from '../../shared/model'
 import type { ChordNode } from '../chord/node'
 import { LabFailure } from './failure'
-import type { NodeRow } from './node-entry'
+import type { NodeEntry } from './node-entry'
 import type { RunningNode } from './running-node'
 
 /** Contacts that a joiner is given. */
 const CONTACTS = 3
 
-export class Roster {
-  readonly #byId = new Map<Id, NodeRow>()
+export class NodeTable {
+  readonly #byId = new Map<Id, NodeEntry>()
   /** Of all nodes that were ever on the list. */
   readonly #addresses = new Set<string>()
   /** Nodes of the ring in other hosts: whom a node joins by that finds nobody here. */
   others: readonly NodeRef[] = []
   /** Ports of dead nodes in other hosts. */
   otherPorts: readonly number[] = []
-  #origins: NodeRow[] | null = null
+  #origins: NodeEntry[] | null = null
   #nextOrigin = 0
 
-  get rows(): IterableIterator<NodeRow> {
+  get rows(): IterableIterator<NodeEntry> {
     return this.#byId.values()
   }
 
@@ -33,7 +33,7 @@ export class Roster {
     return this.#byId.has(id)
   }
 
-  find(id: Id): NodeRow | undefined {
+  find(id: Id): NodeEntry | undefined {
     return this.#byId.get(id)
   }
 
@@ -43,7 +43,7 @@ export class Roster {
   }
 
   /** Throws LabFailure for an unknown node. */
-  row(id: Id): NodeRow {
+  row(id: Id): NodeEntry {
     const row = this.#byId.get(id)
     if (row === undefined) throw new LabFailure('not-found', `unknown node: ${id}`)
     return row
@@ -57,7 +57,7 @@ export class Roster {
   }
 
   /** Throws LabFailure when the id is taken or the list is full. */
-  insert(row: NodeRow): void {
+  insert(row: NodeEntry): void {
     if (this.#byId.has(row.id)) throw new LabFailure('conflict', `duplicate id: ${row.id}`)
     if (this.#byId.size >= MAX_NODES)
       throw new LabFailure('conflict', `too many nodes: ${this.#byId.size + 1} (limit ${MAX_NODES})`)
@@ -65,7 +65,7 @@ export class Roster {
     this.#addresses.add(row.ref.address)
   }
 
-  remove(row: NodeRow): void {
+  remove(row: NodeEntry): void {
     this.#byId.delete(row.id)
     this.#origins = null
   }
@@ -106,6 +106,6 @@ export class Roster {
 }
 
 /** `node is crashed: 4f2a…`, for what does not fit the node's state. */
-export function notIn(row: NodeRow): LabFailure {
+export function notIn(row: NodeEntry): LabFailure {
   return new LabFailure('conflict', `node is ${row.state}: ${row.id}`)
 }

@@ -27,11 +27,11 @@ import type {
   NodeView,
   TaskView
 } from '../../shared/model'
-import type { Session, SessionNode } from './data/manifest'
-import type { StretchQuery } from './keys/key-span'
+import type { ManifestData, ManifestNode } from './data/manifest'
+import type { SpanQuery } from './keys/key-span'
 import type { Shown } from './remote/enrollment'
 import type { HostLoad } from './load-meter'
-import type { Asked } from './requests'
+import type { RequestResult } from './requests'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
 
 /** What a host is made from. */
@@ -114,7 +114,7 @@ export type DeadNode = Pick<
 export type Machines = Readonly<Record<Id, string>>
 
 /** What was wrong with the folder of a node that was to start. */
-export interface FolderTrouble {
+export interface FolderError {
   node: Id
   text: string
   /** Why the node did not start; left out where it did. */
@@ -141,21 +141,21 @@ export interface HostOps {
   /** What happened until now has been told when it answers, with the time. */
   sync: { request: Record<string, never>; response: { atMs: number } }
   /** What the next run is to know of nodes in other threads. */
-  note: { request: { nodes: SessionNode[] }; response: Record<string, never> }
+  note: { request: { nodes: ManifestNode[] }; response: Record<string, never> }
   /** `nodes`: those that serve. All of them, or none, come up but for those whose folder cannot be used. */
   start: {
     request: { count: number; ids: (Id | null)[]; ports?: number[]; machines?: Machines | undefined }
-    response: { nodes: Id[]; troubles?: FolderTrouble[] }
+    response: { nodes: Id[]; troubles?: FolderError[] }
   }
   /** A step of a ring that the nodes of several threads begin together: `founders` have their servers, then they serve. */
-  found: { request: FoundingStep; response: { founders: ViewMember[] } }
+  found: { request: BootstrapStep; response: { founders: ViewMember[] } }
   /** Finds the ring that the node at the address is on, and observes it. `settings`: with what its nodes show of theirs. */
   attach: {
     request: { address: string; token: string; tls?: TlsMaterial | undefined }
     response: { nodes: NodeView[]; settings: LabSettings }
   }
   /** The nodes of the run before, and their ring, as far as they are kept; `problem`: what was wrong with that. */
-  session: { request: Record<string, never>; response: { session: Session | null; problem?: string | null } }
+  session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
   /** The live keys in folders of nodes that are down, which are named by their ids; null where nobody can say. */
   kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
   crash: { request: { node: Id }; response: { node: NodeView; keysLost: number } }
@@ -208,7 +208,7 @@ export interface HostOps {
       /** The number of its trace; one of the host's own when it is left out. */
       trace?: number | undefined
     }
-    response: Asked
+    response: RequestResult
   }
   /** Puts many keys as a task whose progress comes in batches; answers when the task has ended. */
   bulk: { request: BulkRequest; response: { task: TaskView } }
@@ -221,7 +221,7 @@ export interface HostOps {
   losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
   records: { request: { past?: PastTime }; response: { records: SnapshotRecord[] } }
   /** Who held which copy in a stretch of time. */
-  keyStretch: { request: StretchQuery; response: KeyStretch }
+  keyStretch: { request: SpanQuery; response: KeyStretch }
   /** One key: its newest record, who holds it, and the last changes of its copies until then. */
   keyHistory: { request: { key: string; past: PastTime; limit: number }; response: KeyHistoryView }
 
@@ -251,7 +251,7 @@ export interface HostOps {
 }
 
 /** All threads have done one step before any does the next: whoever is asked has to have its place. */
-export type FoundingStep =
+export type BootstrapStep =
   | { step: 'bind'; count: number; ids: (Id | null)[]; ports: number[]; machines?: Machines | undefined }
   /** All founders, those of other threads too. */
   | { step: 'place'; founders: ViewMember[] }

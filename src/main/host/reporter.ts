@@ -9,22 +9,22 @@ import { RpcLog } from '../../shared/recording/rpc-columns'
 import type { CallTrace } from '../chord/tracing'
 import { timingOf } from './call-timing'
 import type { KeyIndex } from './keys/key-index'
-import type { Measured } from './link-stats'
-import type { Meter } from './load-meter'
-import type { NodeRow } from './node-entry'
-import { Outbox } from './batcher'
+import type { LinkStats } from './link-stats'
+import type { LoadMeter } from './load-meter'
+import type { NodeEntry } from './node-entry'
+import { Batcher } from './batcher'
 import type { HostBatch } from './protocol'
-import type { Roster } from './node-table'
+import type { NodeTable } from './node-table'
 
 const SECOND_MS = 1000
 /** A loop held up for longer is worth a batch of its own, ms. */
 const LATE_MS = 50
 
 export interface ReporterDeps {
-  roster: Roster
+  roster: NodeTable
   index: KeyIndex
-  meter: Meter
-  measured: Measured
+  meter: LoadMeter
+  measured: LinkStats
   /** Copies that the settings ask for. */
   replicas: () => number
   /** Lab time now, ms. */
@@ -39,10 +39,10 @@ export interface ReporterDeps {
 }
 
 export class Reporter {
-  readonly outbox: Outbox
+  readonly outbox: Batcher
   readonly #deps: ReporterDeps
   readonly #calls = new RpcLog()
-  readonly #dirty = new Set<NodeRow>()
+  readonly #dirty = new Set<NodeEntry>()
   #removed: Id[] = []
   #starting: HostBatch['starting'] = null
   #ticker: NodeJS.Timeout | null = null
@@ -50,11 +50,11 @@ export class Reporter {
   constructor(deps: ReporterDeps) {
     this.#deps = deps
     const { atMs, send } = deps
-    this.outbox = new Outbox({ atMs, send, collect: () => this.#collect() })
+    this.outbox = new Batcher({ atMs, send, collect: () => this.#collect() })
   }
 
   /** The row as the lab sees it. */
-  view(row: NodeRow): NodeView {
+  view(row: NodeEntry): NodeView {
     const { index } = this.#deps
     return row.view(index.ownedBy(row.id), index.heldBy(row.id))
   }
@@ -83,13 +83,13 @@ export class Reporter {
   }
 
   /** A row is on the list now. */
-  inserted(row: NodeRow): void {
+  inserted(row: NodeEntry): void {
     this.#ticker ??= setInterval(() => this.#tick(), SECOND_MS)
     this.touch(row)
   }
 
   /** A row is off the list. */
-  forgotten(row: NodeRow): void {
+  forgotten(row: NodeEntry): void {
     this.#dirty.delete(row)
     this.#deps.measured.forget(row.id)
     this.#removed.push(row.id)
@@ -98,14 +98,14 @@ export class Reporter {
   }
 
   /** The row is to be sent anew. */
-  touch(row: NodeRow): void {
+  touch(row: NodeEntry): void {
     this.#dirty.add(row)
     this.outbox.changed()
   }
 
   /** A node's state changed, as seen from outside; `stamps` where the node itself said so. */
   enter(
-    row: NodeRow,
+    row: NodeEntry,
     state: NodeState,
     reason?: string,
     before: NodeState | null = row.state,
@@ -117,18 +117,18 @@ export class Reporter {
     const { id: node, address } = row.ref
     const why = reason === undefined ? {} : { reason }
     const event: LabEvent & EventStamps = { type: 'node-state', node, address, before, after: state, ...why, ...stamps }
-    this.outbox.tell(event)
+    this.outbox.emit(event)
     this.touch(row)
   }
 
   /** How far a start has come; null when it is over. */
-  tellStarting(starting: HostBatch['starting']): void {
+  reportStarting(starting: HostBatch['starting']): void {
     this.#starting = starting
     this.outbox.changed()
   }
 
   /** What a node tells while it works. */
-  heard(event: NodeEvent, trace?: CallTrace): void {
+  onEvent(event: NodeEvent, trace?: CallTrace): void {
     switch (event.type) {
       case 'rpc':
         this.#heardCall(event, trace)
@@ -137,7 +137,7 @@ export class Reporter {
       case 'record-written':
       case 'record-dropped':
       case 'stabilized':
-        this.outbox.pulse(event)
+        this.outbox.emitTraffic(event)
         return
       case 'node-state':
         this.#heardState(event)
@@ -147,7 +147,7 @@ export class Reporter {
         this.#beliefsChanged(event)
         return
       default:
-        this.outbox.tell(event)
+        this.outbox.emit(event)
         this.#beliefsChanged(event)
     }
   }
@@ -177,7 +177,7 @@ export class Reporter {
     roster.find(event.to)?.sawRpc(event)
     measured.note(event, atMs)
     this.#calls.add(event, atMs, timingOf(event, trace, clockAtMs))
-    this.outbox.pulse(event)
+    this.outbox.emitTraffic(event)
   }
 
   #heardState(event: NodeEvent & EventStamps & { type: 'node-state' }): void {
@@ -223,7 +223,7 @@ export class Reporter {
 
   #collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
     const { index, roster, meter, takeTasks, takeHeld } = this.#deps
-    for (const news of index.losses.takeNews()) this.outbox.tell(news)
+    for (const news of index.losses.takeChanges()) this.outbox.emit(news)
     const changes = index.takeChanges()
     for (const id of changes.nodes) {
       const row = roster.find(id)

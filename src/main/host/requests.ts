@@ -25,7 +25,7 @@ export interface RequestDeps {
 }
 
 /** What came of a request: its path in any case, and why the ring gave no answer, or null. */
-export interface Asked {
+export interface RequestResult {
   lookup: LookupView
   value: ValueView | null
   failure: Failure | null
@@ -40,7 +40,7 @@ export class UserRequests {
   }
 
   /** Throws LabFailure for a request that cannot be asked. `pick` gives the node to start at, once the request is known to be sound. */
-  async run(request: HostRequest<'request'>, pick: () => ChordNode): Promise<Asked> {
+  async run(request: HostRequest<'request'>, pick: () => ChordNode): Promise<RequestResult> {
     const run = this.#prepare(request)
     const deps = this.#deps
     const { op, key, id } = request

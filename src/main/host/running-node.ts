@@ -21,11 +21,11 @@ import type { ManagedStore } from '../store/managed-store'
 import { MemoryStore } from '../store/memory-store'
 import { TorusFacade } from '../interop/torus/facade'
 import { unsupportedMethods } from '../interop/torus/unsupported'
-import { gated } from './handler-guards'
+import { guardHandlers } from './handler-guards'
 import { hashId } from '../rpc/wire/hash'
 import type { KeyIndex } from './keys/key-index'
 import { Lifetime } from './lifetime'
-import { StoreWatch } from './keys/store-listener'
+import { StoreListener } from './keys/store-listener'
 import { refusals } from './rejection-log'
 import { STORED } from './keys/store-budget'
 
@@ -60,7 +60,7 @@ export interface NodeDeps {
   /** Where the node keeps its records; in memory when it is left out. */
   store?: ManagedStore | undefined
   /** Where its services keep what outlives the process, unless its store keeps that. */
-  cells?: DurableState | undefined
+  durableState?: DurableState | undefined
   /** What the services of a node show is not what it was. */
   servicesChanged?: (node: Id) => void
   /** Whether the index hears of what the node at this address holds; of all that are no strangers when it is left out. */
@@ -73,7 +73,7 @@ type Ways = Pick<Transport, 'call'> & Handler
 export class RunningNode {
   readonly node: ChordNode
   /** What it holds, as the observer sees it. */
-  readonly records: StoreWatch
+  readonly records: StoreListener
   readonly #server: RingServer
   readonly #links: LinkTransport
   /** The ways out and in, as they are while there are no faults, and with what stands on them while there are. */
@@ -117,7 +117,7 @@ export class RunningNode {
       onBytes: deps.moved ?? (() => undefined)
     })
     const { index, store = new MemoryStore() } = deps
-    this.records = new StoreWatch(store, self.id, index, STORED, (keyId) => this.#wentAbroad(keyId))
+    this.records = new StoreListener(store, self.id, index, STORED, (keyId) => this.#onSentToRemote(keyId))
     this.#torus = new TorusFacade({
       self,
       successors: settings.successors,
@@ -138,11 +138,12 @@ export class RunningNode {
       random,
       store,
       hash,
-      durableState: store.durableState ?? deps.cells,
+      durableState: store.durableState ?? deps.durableState,
       servicesChanged: () => deps.servicesChanged?.(self.id),
       emit,
       onCall: emit,
-      gate: (answers, tracing) => gated(answers, tracing, { self, transport: this.#links, plain, refused }),
+      gate: (answers, tracing) =>
+        guardHandlers(answers, tracing, { self, transport: this.#links, customPeers: plain, refused }),
       ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.#torus.giveAhead(to, arc, onAnswer) } : {}),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
@@ -159,14 +160,14 @@ export class RunningNode {
   }
 
   /** Those of `ids` that are no nodes of ours. */
-  strangersAmong(ids: readonly Id[]): StrangerRef[] {
+  foreignAmong(ids: readonly Id[]): StrangerRef[] {
     const own = this.#links.customPeers.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
     const torus = this.#torus.detection.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
     return [...own, ...torus].filter(({ id }) => ids.includes(id))
   }
 
   /** Address of a node that has a key, its range or a copy, where the index knows nothing of that node. */
-  #wentAbroad(keyId: Id): string | null {
+  #onSentToRemote(keyId: Id): string | null {
     return this.node.replicaAddressOf(
       keyId,
       (address) =>

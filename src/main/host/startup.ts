@@ -11,12 +11,12 @@ import { StaticBootstrap } from '../chord/ring/static-bootstrap'
 import { FolderFailure } from './data/data-folder'
 import { failureOf, LabFailure } from './failure'
 import type { NodeFactory } from './node-factory'
-import type { NodeRow } from './node-entry'
+import type { NodeEntry } from './node-entry'
 import { inParallel, spread } from '../util/parallel'
-import type { FolderTrouble, FoundingStep, HostRequest, HostResponse } from './protocol'
+import type { FolderError, BootstrapStep, HostRequest, HostResponse } from './protocol'
 import type { Reporter } from './reporter'
-import type { Roster } from './node-table'
-import type { EndTurn, Turns } from './command-queue'
+import type { NodeTable } from './node-table'
+import type { EndTurn, CommandQueues } from './command-queue'
 
 /** Nodes that join at once, at most: more would only wait for each other's answers, until they take each other for dead. */
 const WAVE = 64
@@ -28,25 +28,25 @@ const VERIFIED_AT_ONCE = 4
 const PATIENCE = 5
 
 /** A node with a server and a row, whose turn lasts until it has come up. */
-export interface Coming {
-  row: NodeRow
+export interface StartingNode {
+  row: NodeEntry
   endTurn: EndTurn
   /** Where its records are: whether this start made it, and what was wrong there. */
-  folder: { isNew: boolean; troubles: FolderTrouble[] }
+  folder: { isNew: boolean; troubles: FolderError[] }
 }
 
-export interface StartsDeps {
-  roster: Roster
+export interface StartupDeps {
+  roster: NodeTable
   factory: NodeFactory
   reporter: Reporter
   /** Waits for a reset under way. */
-  begin(): Promise<Turns>
+  begin(): Promise<CommandQueues>
   /** Whether the ring of these turns has been reset. */
-  isOver(turns: Turns): boolean
-  prepare(turns: Turns, id: Id | null, port: number, machine?: string): Promise<Coming>
+  isOver(turns: CommandQueues): boolean
+  prepare(turns: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode>
   /** Resolves when the node serves; `come` gets it onto the ring, where it does not join by whoever is there. */
-  bringUp(row: NodeRow, come?: (node: ChordNode) => Promise<void>): Promise<void>
-  undo(coming: Coming): void
+  bringUp(row: NodeEntry, come?: (node: ChordNode) => Promise<void>): Promise<void>
+  undo(coming: StartingNode): void
 }
 
 /** Whether a ring that begins with so many nodes is founded by all of them together. */
@@ -54,14 +54,14 @@ export function isFoundedTogether(count: number): boolean {
   return count > 1
 }
 
-export class Starts {
-  readonly #deps: StartsDeps
+export class Startup {
+  readonly #deps: StartupDeps
   /** Threads that bring up nodes of one ring beside this one, itself included. */
   threads = 1
   /** Founders that have a server, and wait for the others. */
-  #founders: { turns: Turns; coming: Coming[] } | null = null
+  #founders: { turns: CommandQueues; coming: StartingNode[] } | null = null
 
-  constructor(deps: StartsDeps) {
+  constructor(deps: StartupDeps) {
     this.#deps = deps
   }
 
@@ -73,7 +73,7 @@ export class Starts {
     const { count } = request
     const { roster, factory } = this.#deps
     const turns = await this.#deps.begin()
-    const troubles: FolderTrouble[] = []
+    const troubles: FolderError[] = []
     const up = await this.#telling(turns, count, async (came) => {
       const coming = await this.#prepareAll(turns, request, troubles)
       // Whoever has records from before is no founder: they may be newer than those of its neighbours.
@@ -90,7 +90,7 @@ export class Starts {
   }
 
   /** One step of founding a ring together with other threads. Returns the founders with their servers, then those that serve. */
-  async found(request: FoundingStep): Promise<ViewMember[]> {
+  async found(request: BootstrapStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const turns = await this.#deps.begin()
       const coming = await this.#prepareAll(turns, request)
@@ -112,23 +112,23 @@ export class Starts {
   }
 
   /** Tells how far the start has come while `work` goes on, which says so of each node. */
-  async #telling(turns: Turns, count: number, work: (came: () => void) => Promise<Id[]>): Promise<Id[]> {
+  async #telling(turns: CommandQueues, count: number, work: (came: () => void) => Promise<Id[]>): Promise<Id[]> {
     const { reporter, isOver } = this.#deps
     let up = 0
-    reporter.tellStarting({ total: count, up })
+    reporter.reportStarting({ total: count, up })
     try {
       return await work(() => {
-        if (!isOver(turns)) reporter.tellStarting({ total: count, up: ++up })
+        if (!isOver(turns)) reporter.reportStarting({ total: count, up: ++up })
       })
     } finally {
-      if (!isOver(turns)) reporter.tellStarting(null)
+      if (!isOver(turns)) reporter.reportStarting(null)
     }
   }
 
-  async #join(turns: Turns, coming: readonly Coming[], came: () => void): Promise<Id[]> {
+  async #join(turns: CommandQueues, coming: readonly StartingNode[], came: () => void): Promise<Id[]> {
     const { roster, isOver } = this.#deps
     const up: Id[] = []
-    const comes = (one: Coming): Promise<void> => this.#comeUp(one, up, came)
+    const comes = (one: StartingNode): Promise<void> => this.#comeUp(one, up, came)
     const order = spread(coming)
     const first = roster.contacts(null).length === 0 ? order.shift() : undefined
     if (first !== undefined) await comes(first)
@@ -142,7 +142,7 @@ export class Starts {
   }
 
   async #comeUp(
-    { row, endTurn }: Coming,
+    { row, endTurn }: StartingNode,
     up: Id[],
     came: () => void,
     come?: (node: ChordNode) => Promise<void>
@@ -158,7 +158,7 @@ export class Starts {
     endTurn()
   }
 
-  #refsOf(coming: readonly Coming[]): ViewMember[] {
+  #refsOf(coming: readonly StartingNode[]): ViewMember[] {
     return coming.flatMap(({ row: { ref, running } }) =>
       running === null ? [] : [{ ...ref, life: running.node.life }]
     )
@@ -184,19 +184,19 @@ export class Starts {
   }
 
   /** The founders wait so many times as long for an answer as the settings say. */
-  #wait(coming: readonly Coming[], times: number): void {
+  #wait(coming: readonly StartingNode[], times: number): void {
     const { rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = this.#deps.factory.settings
     for (const { row } of coming) row.running?.node.setRpcTimeout(times * rpcTimeoutMs)
   }
 
   /** All or none, in the order of their ids; but for those whose folder cannot be used, which are left out. */
   async #prepareAll(
-    turns: Turns,
+    turns: CommandQueues,
     { count, ids, ports = [], machines = {} }: HostRequest<'start'>,
-    troubles: FolderTrouble[] = []
-  ): Promise<Coming[]> {
+    troubles: FolderError[] = []
+  ): Promise<StartingNode[]> {
     const { prepare, undo } = this.#deps
-    const coming: Coming[] = []
+    const coming: StartingNode[] = []
     let failed = false
     try {
       await inParallel(Array(count).keys(), BINDS_AT_ONCE, async (i) => {

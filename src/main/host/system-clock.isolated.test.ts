@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { LabClock } from './system-clock'
+import { SystemClock } from './system-clock'
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'clearImmediate', 'performance', 'Date'] })
@@ -8,10 +8,10 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-describe('LabClock', () => {
+describe('SystemClock', () => {
   test('runs a task after its delay, once', () => {
     const task = vi.fn<() => void>()
-    new LabClock().schedule(100, task)
+    new SystemClock().schedule(100, task)
     vi.advanceTimersByTime(99)
     expect(task).not.toHaveBeenCalled()
     vi.advanceTimersByTime(1000)
@@ -20,14 +20,14 @@ describe('LabClock', () => {
 
   test('runs a task without delay in the next turn, without a timer', () => {
     const task = vi.fn<() => void>()
-    new LabClock().schedule(0, task)
+    new SystemClock().schedule(0, task)
     expect(task).not.toHaveBeenCalled()
     vi.advanceTimersByTime(0)
     expect(task).toHaveBeenCalledTimes(1)
   })
 
   test('forgets a cancelled task, and a second cancel does nothing', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     const task = vi.fn<() => void>()
     const other = vi.fn<() => void>()
     const cancel = clock.schedule(100, task)
@@ -42,7 +42,7 @@ describe('LabClock', () => {
   })
 
   test('ends long waits together, late rather than early, each once and not when cancelled', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     const ended: number[] = []
     const wait = (ms: number) => clock.deadline(ms, () => ended.push(performance.now()))
     const startMs = performance.now()
@@ -62,13 +62,13 @@ describe('LabClock', () => {
   })
 
   test('leaves no timer behind when every wait that ends together was cancelled', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     for (const cancel of [500, 501, 5000].map((ms) => clock.deadline(ms, () => undefined))) cancel()
     expect(vi.getTimerCount()).toBe(0)
   })
 
   test('stretches delays in slow motion, and counts no delay as a tick', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     clock.setRate(0.01, false)
     const delayed = vi.fn<() => void>()
     const immediate = vi.fn<() => void>()
@@ -85,7 +85,7 @@ describe('LabClock', () => {
   })
 
   test('a change of pace counts only for the rest of a delay', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     const task = vi.fn<() => void>()
     clock.schedule(100, task)
     vi.advanceTimersByTime(60)
@@ -97,7 +97,7 @@ describe('LabClock', () => {
   })
 
   test('holds everything while paused, and goes on where it stood', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     const delayed = vi.fn<() => void>()
     const immediate = vi.fn<() => void>()
     const later = vi.fn<() => void>()
@@ -125,7 +125,7 @@ describe('LabClock', () => {
   })
 
   test('a task may be cancelled while paused', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     clock.setRate(1, true)
     const task = vi.fn<() => void>()
     clock.schedule(10, task)()
@@ -135,7 +135,7 @@ describe('LabClock', () => {
   })
 
   test('deadlines know neither pace nor pause', () => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     clock.setRate(0.01, true)
     const task = vi.fn<() => void>()
     const cancelled = vi.fn<() => void>()
@@ -150,7 +150,7 @@ describe('LabClock', () => {
   })
 
   test.each([0, -1, 1.5, Number.NaN])('refuses the rate %d and keeps its own', (rate) => {
-    const clock = new LabClock()
+    const clock = new SystemClock()
     expect(() => clock.setRate(rate, true)).toThrow(`clock rate not in 0..1: ${rate}`)
     expect([clock.rate, clock.paused]).toEqual([1, false])
   })

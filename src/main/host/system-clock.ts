@@ -32,7 +32,7 @@ const TICK_MS = 1
  * The clock that all nodes of a host share. Protocol time passes `rate` times as fast as real time, and not at all while
  * paused; deadlines know neither. At rate 1 a task without delay runs in the next turn of the event loop.
  */
-export class LabClock implements Clock {
+export class SystemClock implements Clock {
   readonly #tasks = new Set<Task>()
   /** What ends at each point of a grid, by its time in ms. */
   readonly #slots = new Map<number, Slot>()

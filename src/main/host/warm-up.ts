@@ -10,7 +10,7 @@ const KEYS = 20
  * needs: in a cold thread the first ring takes twice as long as the second. A rehearsal that fails is no failure; the
  * ring that is asked for will tell.
  */
-export async function rehearse(options: HostOptions): Promise<void> {
+export async function warmUp(options: HostOptions): Promise<void> {
   const host: Host = new Host({ ...options, dataDir: null }, () => host.taken())
   try {
     await host.call('start', { count: NODES, ids: [] })

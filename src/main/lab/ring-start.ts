@@ -3,7 +3,7 @@ import { type Id, shortId } from '../../shared/ids'
 import { delaysOf } from '../../shared/formats/snapshot'
 import { plural } from '../../shared/util/words'
 import { LabFailure } from '../host/failure'
-import type { SessionNode } from '../host/data/manifest'
+import type { ManifestNode } from '../host/data/manifest'
 import type { DeadNode, HostRequest } from '../host/protocol'
 import { checkDone, startBulk } from './commands/key'
 import type { LabContext } from './lab-context'
@@ -21,7 +21,7 @@ export interface Started {
 export async function startNodes(
   lab: LabContext,
   request: HostRequest<'start'>,
-  kept: readonly SessionNode[] = []
+  kept: readonly ManifestNode[] = []
 ): Promise<Started> {
   const { nodes, troubles = [] } = await lab.ask('start', request)
   const first = troubles.find(({ code }) => code !== undefined)
@@ -64,7 +64,7 @@ export async function keptKeys(lab: LabContext, folders: readonly string[]): Pro
 /** Puts nodes of an earlier run on the list that are not up. */
 export async function recallKept(
   lab: LabContext,
-  nodes: readonly (Pick<SessionNode, 'id' | 'address' | 'port' | 'machine'> &
+  nodes: readonly (Pick<ManifestNode, 'id' | 'address' | 'port' | 'machine'> &
     Pick<DeadNode, 'state' | 'reason'> & { kept: number | undefined })[]
 ): Promise<void> {
   const atMs = lab.model.atMs()

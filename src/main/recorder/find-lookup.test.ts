@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import type { Batch } from '../../shared/api/contract'
 import type { LabState, LookupView } from '../../shared/model'
 import { lookupIn } from './find-lookup'
-import { Record } from './recording'
+import { Recording } from './recording'
 
 const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
 
 /** Lookups 1 to 200, a second each. */
-async function recorded(options: ConstructorParameters<typeof Record>[1]): Promise<Record> {
-  const record = new Record(EMPTY, options)
+async function recorded(options: ConstructorParameters<typeof Recording>[1]): Promise<Recording> {
+  const record = new Recording(EMPTY, options)
   for (let n = 1; n <= 200; n++) {
     const atMs = n * 1000
     const lookup = { lookup: String(n), op: 'get', key: `k${n}`, atMs } as LookupView

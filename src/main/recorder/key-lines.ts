@@ -78,7 +78,7 @@ function check(stretch: unknown): void {
 }
 
 /** The stretch that was packed, and found whole when it was read. */
-export async function stretchIn([first, ...pieces]: PackedKeys): Promise<KeyStretch> {
+export async function spanIn([first, ...pieces]: PackedKeys): Promise<KeyStretch> {
   const read = async (packed: Uint8Array | undefined): Promise<unknown> =>
     JSON.parse((await unpackLater(packed ?? new Uint8Array())).toString('utf8'))
   const stretch = await read(first)

@@ -36,7 +36,7 @@ export function packedParts({ bounds, detail, parts }: Block): BlockParts {
 }
 
 /** Blocks as far as they are whole, oldest first, and a sentence for each that is not. */
-export interface ReadRecord {
+export interface ReadRecording {
   blocks: BlockParts[]
   /** Stretches of the keys, oldest first. */
   keys: PackedKeys[]
@@ -85,20 +85,20 @@ export function splitRecord(text: string): { document: string; record: { lines: 
 export function readLines(
   { lines, firstLine }: { lines: string; firstLine: number },
   end: { atMs: number; seq: number }
-): ReadRecord {
+): ReadRecording {
   const reader = new LineReader()
   reader.take(lines, { firstLine })
   const { blocks, flaws } = reader.read
   const last = blocks.at(-1)?.bounds
   // A file that was cut off between two lines has no flaw in any of them.
   if (flaws.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
-    reader.flaw(`record is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
+    reader.reportError(`record is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
   return reader.read
 }
 
 /** Takes blocks in, text by text, until there are more than a reader holds. */
 export class LineReader {
-  readonly read: ReadRecord = { blocks: [], keys: [], flaws: [] }
+  readonly read: ReadRecording = { blocks: [], keys: [], flaws: [] }
   #bytes = 0
   #lastSeq = -1
   #isFull = false
@@ -121,12 +121,12 @@ export class LineReader {
     try {
       take()
     } catch (cause) {
-      this.flaw(`${place}: ${(cause as Error).message}`)
+      this.reportError(`${place}: ${(cause as Error).message}`)
     }
   }
 
   /** Tells what could not be opened. A file may be made of flaws. */
-  flaw(sentence: string): void {
+  reportError(sentence: string): void {
     const { flaws } = this.read
     if (flaws.length < TOLD_FLAWS) return void flaws.push(sentence)
     if (this.#untold++ > 0) flaws.pop()
@@ -135,7 +135,7 @@ export class LineReader {
 
   #addKeys(packed: PackedKeys): void {
     if (this.#hasRoom(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
-    else this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
+    else this.reportError(`record is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
   }
 
   #hasRoom(bytes: number): boolean {
@@ -149,7 +149,7 @@ export class LineReader {
     const { fromMs, afterSeq, lastSeq } = parts.bounds
     const { blocks } = this.read
     if (!this.#hasRoom(parts.body.length + (parts.calls?.length ?? 0))) {
-      this.flaw(`record is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
+      this.reportError(`record is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
       return
     }
     if (afterSeq < this.#lastSeq) throw new Error(`block begins before the one before it ended: event ${afterSeq}`)

@@ -3,7 +3,7 @@ import type { Batch } from '../../shared/api/contract'
 import type { LabState, NodeView } from '../../shared/model'
 import { type RpcColumns, RpcLog } from '../../shared/recording/rpc-columns'
 import { pack, unpack } from './compression'
-import { Record } from './recording'
+import { Recording } from './recording'
 
 const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
 
@@ -52,8 +52,8 @@ function batch(n: number, log: RpcLog): { batch: Batch; calls: RpcColumns | unde
   }
 }
 
-function filled(count: number, options: ConstructorParameters<typeof Record>[1]): Record {
-  const record = new Record(EMPTY, options)
+function filled(count: number, options: ConstructorParameters<typeof Recording>[1]): Recording {
+  const record = new Recording(EMPTY, options)
   for (const { batch: one, calls } of told(count)) record.append(one, calls === undefined ? [] : [calls])
   return record
 }
@@ -76,7 +76,7 @@ test.each([1, 7, 50, 99, 100])('batch %i of many blocks is the moment at its tim
 
 test('before its first batch the record shows the state that it began with', () => {
   expect(filled(3, {}).at(50).state.keys).toBe(0)
-  expect(new Record(EMPTY).at(0).state).toBe(EMPTY)
+  expect(new Recording(EMPTY).at(0).state).toBe(EMPTY)
 })
 
 test('batches come back as they were told, their calls in their places', async () => {

@@ -11,12 +11,12 @@ import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Moment, RecordInfo, RecordStretch, Tape } from '../../shared/recording/types'
 import type { Searched } from './traces'
-import type { RecordSink } from './run-writer'
+import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'
-import { TapeWriter } from './timeline'
+import { TimelineWriter } from './timeline'
 import { Block, BlockWriter, type OpenedBlock, type Piece, wholeBatches } from './block'
 
-export interface RecordOptions {
+export interface RecordingOptions {
   /** A block ends after so long, ms, or at this size, bytes: whoever asks for a moment waits for a whole block to be opened. */
   blockMs?: number
   blockBytes?: number
@@ -24,7 +24,7 @@ export interface RecordOptions {
   budgetBytes?: number
 }
 
-const DEFAULTS: Required<RecordOptions> = {
+const DEFAULTS: Required<RecordingOptions> = {
   blockMs: 10_000,
   blockBytes: 512 * 1024,
   budgetBytes: 160 * 1024 * 1024
@@ -34,8 +34,8 @@ const CHANGES_PER_CHECKPOINT = 4
 /** Opened blocks kept at hand: while somebody drags along the timeline the same ones are asked for again and again. */
 const OPENED = 16
 
-export class Record {
-  readonly #options: Required<RecordOptions>
+export class Recording {
+  readonly #options: Required<RecordingOptions>
   #blocks: Block[] = []
   #writer: BlockWriter | null = null
   /** The state after the last batch. */
@@ -44,32 +44,32 @@ export class Record {
   /** Bytes of the finished blocks, by the last count. */
   #bytes = 0
   #rpcs = 0
-  readonly #written: TapeWriter
+  readonly #written: TimelineWriter
   /** Number of the next call. */
   #nextCall = 1
   /** Blocks that are being thinned: one at a time, beside the event loop. */
   #thinning: Promise<void> | null = null
   /** Keeps a copy of everything outside of this process, while there is one. */
-  #sink: RecordSink | null = null
+  #sink: RecordingSink | null = null
   /** The sink's number of the block that is being written. */
   #begun: number | null = null
   /** Finished blocks reach the sink in their order. */
   #handed: Promise<void> = Promise.resolve()
 
-  constructor(state: LabState, options: RecordOptions = {}) {
+  constructor(state: LabState, options: RecordingOptions = {}) {
     this.#options = { ...DEFAULTS, ...options }
     this.#state = state
-    this.#written = new TapeWriter(state.load)
+    this.#written = new TimelineWriter(state.load)
   }
 
   /** A record that was read from elsewhere; it ends with its last block. Throws Error when there is none. */
-  static ofBlocks(parts: readonly BlockParts[]): Record {
+  static ofBlocks(parts: readonly BlockParts[]): Recording {
     const blocks = parts.map(({ bounds, detail, body, calls }) =>
       Block.ofPacked(bounds, detail, viewOf(body), calls === null ? null : viewOf(calls))
     )
     const [first] = blocks
     if (first === undefined) throw new Error('record has no block')
-    const record = new Record(first.open().checkpoint)
+    const record = new Recording(first.open().checkpoint)
     record.#blocks = blocks
     record.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
     record.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
@@ -87,7 +87,7 @@ export class Record {
   }
 
   /** What there is, and everything from now on, goes to `sink` too; null ends that. Resolves when the one before has all. */
-  async keepIn(sink: RecordSink | null): Promise<void> {
+  async keepIn(sink: RecordingSink | null): Promise<void> {
     this.#close()
     const handed = this.#handed
     const blocks = this.#blocks
@@ -341,7 +341,7 @@ export class Record {
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length)
 
 /** A sink gets a block when it is packed and those before it are there. */
-async function handOver(before: Promise<void>, sink: RecordSink, begun: number | null, block: Block): Promise<void> {
+async function handOver(before: Promise<void>, sink: RecordingSink, begun: number | null, block: Block): Promise<void> {
   await before
   await block.packed
   await sink.end(begun, lineOf(block))

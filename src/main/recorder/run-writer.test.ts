@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Batch } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
-import { KeptRun, keptRuns, readRun, runName } from './run-writer'
-import { Record } from './recording'
+import { RunWriter, savedRuns, readRun, runName } from './run-writer'
+import { Recording } from './recording'
 
 let folder = ''
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-run-'))))
@@ -22,11 +22,11 @@ const batch = (n: number): Batch => ({
 const noise = (n: number): string => Array.from({ length: 40 }, (_, i) => Math.sin(n * 100 + i).toString(36)).join('')
 
 async function keep(run: string, count: number): Promise<void> {
-  const record = new Record(EMPTY, { blockMs: 500 })
+  const record = new Recording(EMPTY, { blockMs: 500 })
   const refuse = (reason: string): never => {
     throw new Error(reason)
   }
-  await record.keepIn(new KeptRun(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, refuse))
+  await record.keepIn(new RunWriter(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, refuse))
   for (let n = 1; n <= count; n++) record.append(batch(n))
   await record.keepIn(null)
 }
@@ -34,9 +34,9 @@ async function keep(run: string, count: number): Promise<void> {
 test('runs stay within their room: the oldest files go, and whoever opens what is left is told', async () => {
   const [old, other] = [runName(1e12, 1), runName(1e12 + 5, 2)]
   await keep(old, 20)
-  expect((await keptRuns(folder)).map(({ run }) => run)).toEqual([old])
+  expect((await savedRuns(folder)).map(({ run }) => run)).toEqual([old])
   await keep(other, 400)
-  const runs = await keptRuns(folder)
+  const runs = await savedRuns(folder)
   expect(runs.map(({ run, startedAt, isOpen }) => ({ run, startedAt, isOpen }))).toEqual([
     { run: other, startedAt: 1e12 + 5, isOpen: false }
   ])
@@ -47,5 +47,5 @@ test('runs stay within their room: the oldest files go, and whoever opens what i
   expect(bytes).toBeGreaterThan(40_000)
   const { blocks, flaws } = await readRun(join(folder, other), async (path) => readFileSync(path, 'utf8'))
   expect(flaws).toEqual([expect.stringMatching(/^what was older made room for newer records: \d+ files$/)])
-  expect(Record.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 400, seq: 400 })
+  expect(Recording.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 400, seq: 400 })
 })

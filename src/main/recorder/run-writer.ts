@@ -11,11 +11,11 @@ import type { KeptRunInfo } from '../../shared/recording/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
-import { type BlockParts, LineReader, type ReadRecord } from './recording-lines'
+import { type BlockParts, LineReader, type ReadRecording } from './recording-lines'
 import { tapeOf } from './timeline'
 
 /** What a record tells whoever keeps a copy of it. */
-export interface RecordSink {
+export interface RecordingSink {
   /** A block begins, with this state as text. Returns its number. */
   begin(state: string): number
   /** The next batch of that block, as text, and its calls. */
@@ -24,7 +24,7 @@ export interface RecordSink {
   end(begun: number | null, line: string): Promise<void>
 }
 
-export interface KeptBounds {
+export interface RetentionLimits {
   /** All runs of the folder together, bytes: beyond it the oldest files go. */
   mostBytes: number
   /** A file is followed by another at this size, bytes. */
@@ -39,10 +39,10 @@ const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
   `${String(number).padStart(6, '0')}.${ending}`
 
 /** Writes one run. Nothing here throws: `onError` hears of what a disk refuses, once until it takes something again. */
-export class KeptRun implements RecordSink {
+export class RunWriter implements RecordingSink {
   readonly #parent: string
   readonly #folder: string
-  readonly #bounds: KeptBounds
+  readonly #bounds: RetentionLimits
   readonly #onError: (reason: string) => void
   #file = 1
   #fileBytes = 0
@@ -56,7 +56,7 @@ export class KeptRun implements RecordSink {
   #keysBytes = 0
   #writing: Promise<void> = Promise.resolve()
 
-  constructor(parent: string, run: string, bounds: KeptBounds, onError: (reason: string) => void) {
+  constructor(parent: string, run: string, bounds: RetentionLimits, onError: (reason: string) => void) {
     this.#parent = parent
     this.#folder = join(parent, run)
     this.#bounds = bounds
@@ -225,7 +225,7 @@ export const isRun = (name: string): boolean => RUN.test(name)
 const startOf = (run: string): number => Date.parse(run.replace(RUN, '$1$2:$3:$4'))
 
 /** The runs of a folder, newest first. */
-export async function keptRuns(parent: string): Promise<KeptRunInfo[]> {
+export async function savedRuns(parent: string): Promise<KeptRunInfo[]> {
   const runs = new Map<string, KeptRunInfo>()
   for (const { run, name, bytes, atMs } of await filesIn(parent)) {
     const before = runs.get(run) ?? { run, startedAt: startOf(run), endedAt: 0, bytes: 0, isOpen: false }
@@ -236,13 +236,13 @@ export async function keptRuns(parent: string): Promise<KeptRunInfo[]> {
 }
 
 /** Reads a run as far as it is whole. `readText` reads a file. */
-export async function readRun(folder: string, readText: (path: string) => Promise<string>): Promise<ReadRecord> {
+export async function readRun(folder: string, readText: (path: string) => Promise<string>): Promise<ReadRecording> {
   const reader = new LineReader()
   const names = await namesIn(folder)
   const blocks = names.filter((name) => BLOCKS.test(name))
   for (const name of [...names.filter((one) => KEYS.test(one)), ...blocks]) {
     const text = await readText(join(folder, name)).catch((cause: Error) => cause)
-    if (text instanceof Error) reader.flaw(`${name}: ${text.message}`)
+    if (text instanceof Error) reader.reportError(`${name}: ${text.message}`)
     else reader.take(text, { place: `${name} ` })
   }
   const first = Number(BLOCKS.exec(blocks[0] ?? '')?.[1] ?? 1)
@@ -251,18 +251,18 @@ export async function readRun(folder: string, readText: (path: string) => Promis
     const read = await readText(join(folder, name))
       .then(openBlock)
       .catch((cause: Error) => cause)
-    if (read instanceof Error) reader.flaw(`${name} ${read.message}`)
+    if (read instanceof Error) reader.reportError(`${name} ${read.message}`)
     // Its block was finished, and the process ended before this was cleared away.
     else if (read.parts.bounds.fromMs >= (reader.read.blocks.at(-1)?.bounds.toMs ?? 0)) {
       reader.try(name, () => reader.add(read.parts))
-      if (read.flaw !== null) reader.flaw(`${name} ${read.flaw}`)
+      if (read.error !== null) reader.reportError(`${name} ${read.error}`)
     }
   }
   return reader.read
 }
 
 /** A block that nobody finished, up to its last whole batch. Throws where not even its beginning is whole. */
-async function openBlock(text: string): Promise<{ parts: BlockParts; flaw: string | null }> {
+async function openBlock(text: string): Promise<{ parts: BlockParts; error: string | null }> {
   const lines = text.split('\n')
   const head = lineIn<{ state: LabState }>(lines[0] as string, 'state')
   if (head === null) throw new Error('line 1: beginning is cut off or damaged')
@@ -282,7 +282,7 @@ async function openBlock(text: string): Promise<{ parts: BlockParts; flaw: strin
   const tape = tapeOf(head.state.load, writer.open().batches)
   const block = writer.close()
   await block.packed
-  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, flaw }
+  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, error: flaw }
 }
 
 /** A line with a checksum that fits, or null. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LoadView } from '../../shared/model'
-import { tapeOf, TapeWriter } from './timeline'
+import { tapeOf, TimelineWriter } from './timeline'
 
 const load = (requests: number, lagMs: number | null = null): LoadView => ({
   requests,
@@ -33,7 +33,7 @@ test('a tape has what was done in each second, whichever blocks its batches are 
     'user 1200'
   ])
   expect(whole.lags.map(({ atMs }) => atMs)).toEqual([1000])
-  const joined = new TapeWriter(load(0))
+  const joined = new TimelineWriter(load(0))
   joined.join(tapeOf(load(3), batches.slice(0, 3)))
   joined.join(tapeOf(load(8, 1000), batches.slice(3)))
   expect(joined.tape()).toEqual(whole)

@@ -9,7 +9,7 @@ const MOST_SECONDS = 3600
 /** Events that are remembered: as many as a window shows. */
 const MOST_EVENTS = 5000
 
-export class TapeWriter {
+export class TimelineWriter {
   #load: LoadView
   #seconds: SecondSample[] = []
   #lags: Tape['lags'] = []
@@ -66,7 +66,7 @@ export class TapeWriter {
 
 /** The tape of some batches that follow on a state. */
 export function tapeOf(load: LoadView, batches: readonly Batch[]): Tape {
-  const writer = new TapeWriter(load)
+  const writer = new TimelineWriter(load)
   for (const batch of batches) writer.add(batch)
   return writer.tape()
 }

@@ -22,7 +22,7 @@ export function BottomBar() {
       </nav>
       <ClockControls />
       <SessionStrip />
-      <LabClock />
+      <SystemClock />
       <LivePill />
     </footer>
   )
@@ -126,7 +126,7 @@ function ClockControls() {
   )
 }
 
-function LabClock() {
+function SystemClock() {
   const now = useNow()
   const paused = useLab((lab) => lab.clock.paused)
   const isEmpty = useLab((lab) => lab.nodes.length === 0)

@@ -17,7 +17,7 @@ import { labRest } from '../../gateway/rest/lab-rest'
 import type { Rest } from '../../gateway/rest/rest'
 import { type Gateway, openGateway } from '../../gateway/server'
 import { foreign } from '../../host/data/data-folder'
-import { strangersIn } from '../../host/data/unlisted-nodes'
+import { foreignFilesIn } from '../../host/data/unlisted-nodes'
 import { threadedHost } from '../../host/thread/worker-host'
 import { openInBrowser } from '../open-browser'
 import { untilAskedToStop } from '../stop'
@@ -140,7 +140,7 @@ async function listenToo(rest: Rest, gateway: Gateway): Promise<void> {
 /** Whoever names the wrong folder hears of it before anything starts. */
 function checkPlace(folder: string): void {
   if (existsSync(folder) && !statSync(folder).isDirectory()) throw new OptionError(`--data is no folder: ${folder}`)
-  const strangers = strangersIn(folder)
+  const strangers = foreignFilesIn(folder)
   if (strangers.length > 0) throw new OptionError(`--data: ${foreign(folder, strangers)}`)
 }
 

@@ -165,7 +165,7 @@ async function listen(
 ): Promise<RingServer> {
   const shown = { token: ring?.token ?? '', tls: ring?.tls && { ...ring.tls, revoked: new Set<string>() } }
   try {
-    const seat = ring === undefined ? {} : await new Enrollment(ring.nodes, shown).seat()
+    const seat = ring === undefined ? {} : await new Enrollment(ring.nodes, shown).nextCredentials()
     return await RingServer.bind({ space, credentials, torusToken, ...at, ...seat })
   } catch (cause) {
     if (cause instanceof OptionError) throw cause

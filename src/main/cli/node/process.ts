@@ -215,7 +215,7 @@ export class NodeProcess {
   }
 
   #heard(event: NodeEvent): void {
-    this.source.heard(event)
+    this.source.onEvent(event)
     if (event.type === 'transfer' && event.phase === 'progress') {
       this.#progress.show(`${event.moved} of ${event.total} keys moved`)
     } else if (event.type === 'peer-dead') {

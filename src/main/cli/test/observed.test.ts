@@ -49,7 +49,7 @@ async function breakableLine(): Promise<{ address: string; cut(): void; close():
 }
 
 const put = (line: RemoteNode, key: string) =>
-  line.ask('request', {
+  line.call('request', {
     from: null,
     op: 'put',
     key,
@@ -86,14 +86,14 @@ test('a line that breaks is taken up where it was: nothing is missing and nothin
 test('bad input is named, and whoever has no token or a wrong one hears nothing', async () => {
   const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await line.ready()
-  await expect(line.ask('reset' as 'step', {})).rejects.toThrow('unknown command: reset')
-  await expect(line.ask('step', 5 as never)).rejects.toThrow('request of step is no JSON object: 5')
+  await expect(line.call('reset' as 'step', {})).rejects.toThrow('unknown command: reset')
+  await expect(line.call('step', 5 as never)).rejects.toThrow('request of step is no JSON object: 5')
   line.close()
 
   const batch = (): void => expect.unreachable('a stranger was told')
   const stranger = new RemoteNode({ address, credentials: Credentials.showing('guessed'), zeroMs: 0, batch })
   await expect(stranger.ready()).rejects.toThrow(`token is malformed: ${address}`)
-  await expect(stranger.ask('step', {})).rejects.toThrow(`token is malformed: ${address}`)
+  await expect(stranger.call('step', {})).rejects.toThrow(`token is malformed: ${address}`)
   stranger.close()
   const looker = new RemoteNode({
     address,
@@ -102,8 +102,8 @@ test('bad input is named, and whoever has no token or a wrong one hears nothing'
     batch: () => undefined
   })
   await looker.ready()
-  expect((await looker.ask('views', {})).nodes).toHaveLength(1)
-  await expect(looker.ask('step', {})).rejects.toThrow('role may not ask for step: observer')
+  expect((await looker.call('views', {})).nodes).toHaveLength(1)
+  await expect(looker.call('step', {})).rejects.toThrow('role may not ask for step: observer')
   await expect(put(looker, 'k')).rejects.toThrow('role may not ask for request: observer')
   looker.close()
   const closed = await nodeOf()
@@ -116,9 +116,9 @@ test('bad input is named, and whoever has no token or a wrong one hears nothing'
 test('a hung node still hears whoever may resume it', async () => {
   const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await line.ready()
-  const [self] = (await line.ask('views', {})).nodes
-  const { node: hung } = await line.ask('hang', { node: self!.id })
+  const [self] = (await line.call('views', {})).nodes
+  const { node: hung } = await line.call('hang', { node: self!.id })
   expect(hung.state).toBe('hung')
-  expect((await line.ask('resume', { node: self!.id })).node.state).toBe('running')
+  expect((await line.call('resume', { node: self!.id })).node.state).toBe('running')
   line.close()
 })

@@ -13,7 +13,7 @@ import type { HostBatch } from '../../host/protocol'
 import { NodeChild } from '../../host/remote/child-process'
 import { RemoteNode } from '../../host/remote/remote-node'
 import { Credentials } from '../../rpc/security/credentials'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { testNode } from '../../rpc/test/test-nodes'
 import { buildCli } from './built-cli'
 
@@ -45,7 +45,7 @@ class FaultsOfBoth implements FaultControl {
 
   get heldMessages(): FaultControl['heldMessages'] {
     const decide = async (held: readonly string[], decision: Decision): Promise<number> =>
-      (await this.#line.ask('decide', { held: [...held], decision, ms: 0 })).decided
+      (await this.#line.call('decide', { held: [...held], decision, ms: 0 })).decided
     return { views: this.#held, decide }
   }
 
@@ -63,12 +63,12 @@ class FaultsOfBoth implements FaultControl {
   async end(): Promise<void> {
     this.#watches = []
     await this.set([])
-    await this.#line.ask('decide', { held: null, decision: 'deliver', ms: 0 })
+    await this.#line.call('decide', { held: null, decision: 'deliver', ms: 0 })
   }
 
   async #tell(): Promise<void> {
     const watches = this.#watches.map(({ name, message }) => ({ name, message, pauses: false, holds: true }))
-    await this.#line.ask('faults', { faults: [...this.#faults], seed: this.#seed, watches })
+    await this.#line.call('faults', { faults: [...this.#faults], seed: this.#seed, watches })
   }
 }
 
@@ -98,14 +98,14 @@ afterAll(async () => {
 })
 
 faultContract('a node in another process', async (handlers): Promise<FaultyPair> => {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const faults = new FaultsOfBoth(line, new FaultTable(clock))
   hear = (batch) => faults.heard(batch)
   // The one over there stays; whom it asks is another one each time.
   const id = `9${++pairs}`.padEnd(40, '0')
   const node = await testNode(id, faultyHandler(handlers.b, id, faults.here, clock), { clock })
   const ping = async (timeoutMs: number): Promise<void> => {
-    const { error } = await line.ask('ping', { node: there.id, to: node.ref, timeoutMs })
+    const { error } = await line.call('ping', { node: there.id, to: node.ref, timeoutMs })
     if (error !== null) throw new ChordError(error as ChordErrorCode, `ping: ${error}`)
   }
   // Connecting may take longer on a busy machine than the suite waits for one message.

@@ -23,7 +23,7 @@ export interface RestSource {
   /** Settles when the first nodes are there, or are not to be had; null when none are on their way. */
   toCome(): Promise<unknown> | null
   /** Runs one request; `from` names a node of `nodes()`, or is left out for any. */
-  ask<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>>
+  call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>>
   /**
    * Tells of what happens until the returned function is called. `changed` says that nodes or what they believe are
    * others than before, `untold` how many events there were besides.
@@ -71,7 +71,7 @@ export class LabSource implements RestSource {
     return ringToCome(this.#lab)
   }
 
-  ask<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
+  call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     return this.#lab.handle(command, request)
   }
 

@@ -120,7 +120,7 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
       summary: 'The value of a key; a missing key is found: false',
       answer: getBody,
       run: async (call) => {
-        const { value } = valueOf(await source.ask('key.get', { ...asked(source, call), key: call.parameter }))
+        const { value } = valueOf(await source.call('key.get', { ...asked(source, call), key: call.parameter }))
         return { value: value === null ? '' : toBase64(value), found: value !== null }
       }
     },
@@ -134,7 +134,7 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
       run: async (call) => {
         const { key, value, ttlSeconds } = readSet(call.body as SetBody)
         const ttl = ttlSeconds === 0 ? {} : { ttlSeconds }
-        valueOf(await source.ask('key.put', { ...asked(source, call), key, value: base64Value(value), ...ttl }))
+        valueOf(await source.call('key.put', { ...asked(source, call), key, value: base64Value(value), ...ttl }))
         return { success: true }
       }
     },
@@ -145,7 +145,7 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
       summary: 'Deletes a key; a missing key is a success too',
       answer: successBody,
       run: async (call) => {
-        valueOf(await source.ask('key.delete', { ...asked(source, call), key: call.parameter }))
+        valueOf(await source.call('key.delete', { ...asked(source, call), key: call.parameter }))
         return { success: true }
       }
     },
@@ -157,7 +157,7 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
       answer: lookupBody,
       run: async (call) => {
         const key = call.parameter
-        const lookup = valueOf(await source.ask('key.lookup', { ...asked(source, call), key }))
+        const lookup = valueOf(await source.call('key.lookup', { ...asked(source, call), key }))
         const owner = lookup.owner === null ? null : json.node(lookup.owner)
         if (owner === null) throw refuse.down(`owner not known: ${quoted(key)}`)
         const path = json.path(lookup)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { recordOf } from '../../store/test/store-contract'
 import { DataFolder } from './data-folder'
-import { NodeList } from './manifest'
+import { Manifest } from './manifest'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-folder-'))
 const made = join(parent, 'made')
@@ -93,7 +93,7 @@ test('half a ring that was to be the first of a folder is gone at the next start
 test('a program that ended between two steps of it leaves one ring whole', async () => {
   const [early, late] = [copyOf(made), copyOf(made)]
   // The list knows of it, and no folder has moved.
-  const list = await NodeList.open(early, SETTINGS)
+  const list = await Manifest.open(early, SETTINGS)
   await list.beginReplacing()
   await list.close()
   expect(await found(early)).toEqual(OLD_RING)
@@ -103,7 +103,7 @@ test('a program that ended between two steps of it leaves one ring whole', async
   await data.beginReplacing()
   await fill(data, NEW, 'new')
   await data.close()
-  const stored = await NodeList.open(late, SETTINGS)
+  const stored = await Manifest.open(late, SETTINGS)
   await stored.endReplacing()
   await stored.close()
   expect(await found(late)).toEqual(NEW_RING)
@@ -137,7 +137,7 @@ test('records that the list has lost, and folders that are gone, are told', asyn
   await keysIn(first, 'c3')
   await first.close()
   rmSync(join(folder, 'nodes', 'a1'), { recursive: true })
-  const list = await NodeList.open(folder, SETTINGS)
+  const list = await Manifest.open(folder, SETTINGS)
   await list.unlist(['b2'])
   await list.close()
   const data = await DataFolder.open(folder, SETTINGS)

@@ -19,8 +19,8 @@ import {
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { LabFailure } from '../failure'
-import { foundNodes, strangersIn } from './unlisted-nodes'
-import { NodeList, type Session, type SessionNode } from './manifest'
+import { foundNodes, foreignFilesIn } from './unlisted-nodes'
+import { Manifest, type ManifestData, type ManifestNode } from './manifest'
 import { inParallel } from '../../util/parallel'
 
 /** Folders opened at once to see what lies in them. */
@@ -39,7 +39,7 @@ export class FolderFailure extends LabFailure {
 export class DataFolder {
   readonly #folder: string
   /** Null where another thread keeps it. */
-  readonly #list: NodeList | null
+  readonly #list: Manifest | null
   /** Stores that are letting go of their folders. */
   readonly #ending = new Map<Id, Promise<void>>()
   /** Stores that are being read: a lab may close meanwhile. */
@@ -50,14 +50,14 @@ export class DataFolder {
   /** What was wrong with the list, in a sentence. */
   problem: string | null = null
 
-  private constructor(folder: string, list: NodeList | null) {
+  private constructor(folder: string, list: Manifest | null) {
     this.#folder = folder
     this.#list = list
   }
 
   /** Opens or makes the folder. Throws LabFailure that says what is wrong with it. */
   static async open(folder: string, settings: LabSettings): Promise<DataFolder> {
-    const strangers = strangersIn(folder)
+    const strangers = foreignFilesIn(folder)
     if (strangers.length > 0) throw new LabFailure('invalid', foreign(folder, strangers))
     const list = await openList(folder, settings).catch((cause: unknown) => {
       throw asFailure(cause)
@@ -76,7 +76,7 @@ export class DataFolder {
   }
 
   /** Holds the list against the folders: either may have lost what the other one knows. */
-  async #compare(list: NodeList): Promise<void> {
+  async #compare(list: Manifest): Promise<void> {
     const { nodes } = list.session
     const gone = nodes.filter(({ id, state }) => state === 'up' && !this.has(id)).map(({ id }) => shortId(id))
     const problems =
@@ -100,7 +100,7 @@ export class DataFolder {
     return new DataFolder(folder, null)
   }
 
-  get session(): Session | null {
+  get session(): ManifestData | null {
     return this.#list?.session ?? null
   }
 
@@ -161,7 +161,7 @@ export class DataFolder {
   }
 
   /** A node is on the list, or goes up or down. Resolves when the next run would know. */
-  async note(node: SessionNode): Promise<void> {
+  async note(node: ManifestNode): Promise<void> {
     if (!this.#isClosed) await this.#list?.note(node)
   }
 
@@ -245,7 +245,7 @@ export class DataFolder {
   }
 
   /** Deletes the nodes of a ring that was replaced; what else lay beside them comes back. What fails is done at the next start. */
-  async #clearReplaced(list: NodeList): Promise<void> {
+  async #clearReplaced(list: Manifest): Promise<void> {
     if (list.replaced === null) return
     try {
       mkdirSync(this.#nodes, { recursive: true })
@@ -285,13 +285,13 @@ export class DataFolder {
 }
 
 /** The list of nodes; one that is damaged is set aside, for their folders say most of what it said. */
-async function openList(folder: string, settings: LabSettings): Promise<NodeList> {
+async function openList(folder: string, settings: LabSettings): Promise<Manifest> {
   try {
-    return await NodeList.open(folder, settings)
+    return await Manifest.open(folder, settings)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
     quarantine(join(folder, 'lab'), 'damaged')
-    return NodeList.open(folder, settings)
+    return Manifest.open(folder, settings)
   }
 }
 

@@ -19,7 +19,7 @@ const BEFORE = 'before'
 /** Nodes of a ring that was replaced, whose folders are still to go. */
 const REPLACED = 'replaced'
 
-const sessionSchema = z.object({
+const manifestSchema = z.object({
   settings: z.object({
     bits: z.int().min(1).max(MAX_BITS),
     successors: z.int().min(1).max(MAX_SUCCESSORS),
@@ -41,19 +41,19 @@ const sessionSchema = z.object({
 })
 
 /** The nodes of a lab and the ring that they made. */
-export type Session = z.output<typeof sessionSchema>
-export type SessionNode = Session['nodes'][number]
-type RingSettings = Session['settings']
+export type ManifestData = z.output<typeof manifestSchema>
+export type ManifestNode = ManifestData['nodes'][number]
+type RingSettings = ManifestData['settings']
 
-export class NodeList {
+export class Manifest {
   readonly #disk: Disk
   /** Whether there was none. */
   isNew = true
-  #nodes = new Map<Id, SessionNode>()
+  #nodes = new Map<Id, ManifestNode>()
   #settings: RingSettings
   /** Those of the ring to come: a ring that is on the list keeps its own. */
   #next: RingSettings
-  #before: Session | null = null
+  #before: ManifestData | null = null
   #replaced: readonly Id[] | null = null
   #saving: Promise<void> = Promise.resolve()
   /** The save that waits for the one under way, and takes all that changes until then. */
@@ -66,18 +66,18 @@ export class NodeList {
   }
 
   /** Opens the list in the folder of a lab, or makes it. Throws DiskError. */
-  static async open(folder: string, settings: LabSettings): Promise<NodeList> {
+  static async open(folder: string, settings: LabSettings): Promise<Manifest> {
     const { disk } = await openDisk(join(folder, 'lab'), KIND, 'lab')
-    const list = new NodeList(disk, ringSettings(settings))
+    const list = new Manifest(disk, ringSettings(settings))
     try {
       const read = async <T>(key: string, schema: z.ZodType<T>): Promise<T | null> => {
         for await (const [rest, bytes] of disk.entries(key)) if (rest === '') return parsed(folder, bytes, schema)
         return null
       }
-      const session = await read(SESSION, sessionSchema)
+      const session = await read(SESSION, manifestSchema)
       if (session !== null) list.#take(session)
       list.isNew = session === null
-      list.#before = await read(BEFORE, sessionSchema)
+      list.#before = await read(BEFORE, manifestSchema)
       list.#replaced = await read(REPLACED, z.array(z.string()))
       return list
     } catch (cause) {
@@ -86,14 +86,14 @@ export class NodeList {
     }
   }
 
-  get session(): Session {
+  get session(): ManifestData {
     // The period is a setting of the lab, which a person may have changed since the ring began.
     const { stabilizeIntervalMs } = this.#next
     return { settings: { ...this.#settings, stabilizeIntervalMs }, nodes: [...this.#nodes.values()] }
   }
 
   /** The ring that another one is about to replace, or was when the program ended. */
-  get before(): Session | null {
+  get before(): ManifestData | null {
     return this.#before
   }
 
@@ -107,14 +107,14 @@ export class NodeList {
   }
 
   /** The list has lost these nodes, and their folders are there. */
-  async add(nodes: readonly SessionNode[], bits: number): Promise<void> {
+  async add(nodes: readonly ManifestNode[], bits: number): Promise<void> {
     const session = { settings: { ...this.#settings, bits }, nodes: [...this.#nodes.values(), ...nodes] }
     await this.#write({ type: 'put', key: SESSION, value: bytesOf(session) })
     this.#take(session)
   }
 
   /** A node is on the list, or goes up or down. Resolves when that is on disk, or was refused there. */
-  note(node: SessionNode): Promise<void> {
+  note(node: ManifestNode): Promise<void> {
     if (this.#nodes.size === 0) this.#settings = this.#next
     this.#nodes.set(node.id, node)
     return this.#save()
@@ -165,7 +165,7 @@ export class NodeList {
     await this.#disk.close()
   }
 
-  #take({ settings, nodes }: Session): void {
+  #take({ settings, nodes }: ManifestData): void {
     // A list without nodes says nothing of the next ring.
     if (nodes.length > 0) this.#settings = settings
     this.#nodes = new Map(nodes.map((node) => [node.id, node]))

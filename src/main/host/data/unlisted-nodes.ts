@@ -5,7 +5,7 @@ import { type Id, idSpace, isId } from '../../../shared/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/limits'
 import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
-import type { Session, SessionNode } from './manifest'
+import type { ManifestData, ManifestNode } from './manifest'
 
 /** What a lab makes there, and what the system does. */
 const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)$/
@@ -13,7 +13,7 @@ const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)
 const FIRST_PORT = 49_152
 
 /** Names in the folder that are none of a lab's; none where it has one already, whatever else lies beside it. */
-export function strangersIn(folder: string): string[] {
+export function foreignFilesIn(folder: string): string[] {
   if (!existsSync(folder) || existsSync(join(folder, 'lab', 'CURRENT')) || idsIn(folder).length > 0) return []
   return readdirSync(folder).filter((name) => !OURS.test(name))
 }
@@ -24,8 +24,8 @@ export function strangersIn(folder: string): string[] {
  */
 export async function foundNodes(
   folder: string,
-  list: Session | null
-): Promise<{ nodes: SessionNode[]; bits: number } | null> {
+  list: ManifestData | null
+): Promise<{ nodes: ManifestNode[]; bits: number } | null> {
   const listed = list?.nodes ?? []
   const bits = listed.length === 0 ? undefined : list?.settings.bits
   const ids: Id[] = []
@@ -35,7 +35,7 @@ export async function foundNodes(
     if (list === null || (await holdsRecords(join(folder, 'nodes', id), id).catch(() => true))) ids.push(id)
   }
   let port = FIRST_PORT - 1
-  const nodes = ids.slice(0, MAX_NODES - listed.length).map((id): SessionNode => {
+  const nodes = ids.slice(0, MAX_NODES - listed.length).map((id): ManifestNode => {
     do port++
     while (listed.some((node) => node.port === port))
     return { id, address: `127.0.0.1:${port}`, port, state: list === null ? 'up' : 'crashed' }

@@ -15,7 +15,7 @@ const WHATS = ['written', 'dropped', 'gone', 'hidden', 'shown', 'asked', 'answer
 const CAUSES: readonly LossCause[] = ['crashed', 'hung', 'left', 'dropped', 'host']
 
 /** One change, or what somebody was told about a key. */
-export interface CopyNews {
+export interface ReplicaChange {
   what: (typeof WHATS)[number]
   /** Lab time, µs. */
   atUs: number
@@ -31,7 +31,7 @@ export interface CopyNews {
   sinceUs: number
 }
 
-const news = message<CopyNews>({
+const news = message<ReplicaChange>({
   what: choice(1, WHATS),
   atUs: uint(2),
   node: idOrEmpty(3),
@@ -42,9 +42,9 @@ const news = message<CopyNews>({
   to: text(8),
   sinceUs: uint(9)
 })
-const list = message<{ news: CopyNews[] }>({ news: many(1, news, Infinity) })
+const list = message<{ changes: ReplicaChange[] }>({ changes: many(1, news, Infinity) })
 
-const BLANK: Omit<CopyNews, 'what' | 'atUs'> = {
+const BLANK: Omit<ReplicaChange, 'what' | 'atUs'> = {
   node: '',
   key: '',
   record: null,
@@ -54,9 +54,9 @@ const BLANK: Omit<CopyNews, 'what' | 'atUs'> = {
   sinceUs: 0
 }
 
-export class CopyFeed {
+export class ChangeFeed {
   readonly #atMs: () => number
-  #waiting: CopyNews[] = []
+  #waiting: ReplicaChange[] = []
 
   constructor(atMs: () => number) {
     this.#atMs = atMs
@@ -78,7 +78,7 @@ export class CopyFeed {
     this.#add(isHidden ? 'hidden' : 'shown', { node })
   }
 
-  asked(name: string): void {
+  onWriteRequested(name: string): void {
     this.#add('asked', { key: name })
   }
 
@@ -106,24 +106,28 @@ export class CopyFeed {
   /** What has gathered since the last time; undefined when nothing has. */
   take(space: IdSpace): Uint8Array | undefined {
     if (this.#waiting.length === 0) return undefined
-    const bytes = encode(space, list, { news: this.#waiting })
+    const bytes = encode(space, list, { changes: this.#waiting })
     this.#waiting = []
     return bytes
   }
 
-  #add(what: CopyNews['what'], about: Partial<CopyNews>): void {
-    this.#waiting.push(newsOf(what, this.#atMs(), about))
+  #add(what: ReplicaChange['what'], about: Partial<ReplicaChange>): void {
+    this.#waiting.push(replicaChangeOf(what, this.#atMs(), about))
   }
 }
 
 /** One change at a lab time. */
-export function newsOf(what: CopyNews['what'], atMs: number, about: Partial<CopyNews>): CopyNews {
+export function replicaChangeOf(
+  what: ReplicaChange['what'],
+  atMs: number,
+  about: Partial<ReplicaChange>
+): ReplicaChange {
   return { ...BLANK, ...about, what, atUs: inUs(atMs) }
 }
 
 /** What a feed told. */
-export function copyNewsFrom(space: IdSpace, { buffer, byteOffset, byteLength }: Uint8Array): CopyNews[] {
-  return decode(space, list, Buffer.from(buffer, byteOffset, byteLength)).news
+export function decodeChanges(space: IdSpace, { buffer, byteOffset, byteLength }: Uint8Array): ReplicaChange[] {
+  return decode(space, list, Buffer.from(buffer, byteOffset, byteLength)).changes
 }
 
 const inUs = (ms: number): number => Math.max(0, Math.round(ms * 1000))

@@ -6,7 +6,7 @@ import { MemoryStore } from '../../store/memory-store'
 import { KeyHistory } from './key-history'
 import { KeyIndex } from './key-index'
 import type { KeyEntry } from './key-lists'
-import { StoreWatch } from './store-listener'
+import { StoreListener } from './store-listener'
 import { recordWith } from '../../chord/test/testing'
 
 const space = idSpace(16)
@@ -37,12 +37,12 @@ test('the copies of any moment come back, whatever was written, dropped, cleared
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
       let atMs = 0
       const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
-      const open = (node: string) => new StoreWatch(new MemoryStore(), node, index)
+      const open = (node: string) => new StoreListener(new MemoryStore(), node, index)
       const stores = new Map(NODES.map((node) => [node, open(node)]))
       const truths = [{ atMs, copies: picture(index.all()) }]
       for (const { do: what, node, n } of steps) {
         atMs += 10
-        const store = stores.get(node) as StoreWatch
+        const store = stores.get(node) as StoreListener
         if (what === 'set') store.store.set(record(n, atMs))
         else if (what === 'tombstone') store.store.set(record(n, atMs, true))
         else if (what === 'delete') store.store.delete(record(n, 0).keyId, `key:${n}`)

@@ -5,13 +5,13 @@ import type { StoredRecord, Version } from '../../chord/messages'
 import { MemoryStore } from '../../store/memory-store'
 import { keyAnswers } from './queries'
 import { KeyIndex } from './key-index'
-import { StoreWatch } from './store-listener'
+import { StoreListener } from './store-listener'
 import type { KeyQuery } from '../protocol'
 import { recordWith } from '../../chord/test/testing'
 
 const space = idSpace(16)
 let nowMs: number
-let stores: Map<Id, StoreWatch>
+let stores: Map<Id, StoreListener>
 let index: KeyIndex
 
 beforeEach(() => {
@@ -20,8 +20,8 @@ beforeEach(() => {
   index = new KeyIndex({ space, wall: () => nowMs, atMs: () => nowMs })
 })
 
-function store(node: Id): StoreWatch {
-  const found = stores.get(node) ?? new StoreWatch(new MemoryStore(), node, index)
+function store(node: Id): StoreListener {
+  const found = stores.get(node) ?? new StoreListener(new MemoryStore(), node, index)
   stores.set(node, found)
   return found
 }
@@ -69,13 +69,13 @@ test('a crash loses exactly what nobody else holds, and writing a lost key again
   const row = (n: number) => ({ key: `key:${n}`, id: record(n).keyId, node: '4000', cause: 'crashed', atMs: 1000 })
   expect(index.losses.page(0, 9)).toEqual({ total: 2, rows: [row(3), row(1)] })
   expect(index.losses.page(1, 9)).toEqual({ total: 2, rows: [row(1)] })
-  expect(index.losses.takeNews()).toEqual([
+  expect(index.losses.takeChanges()).toEqual([
     { type: 'keys-lost', node: '4000', cause: 'crashed', keys: 2, sample: ['key:1', 'key:3'] }
   ])
   store('c000').store.set(record(3, { version: version(2) }))
   expect({ keys: index.keys, lost: index.losses.size }).toEqual({ keys: 2, lost: 1 })
   // It stands in the place of what was lost, which has not come back.
-  expect(index.losses.takeNews()).toEqual([])
+  expect(index.losses.takeChanges()).toEqual([])
   // What a dying node still writes is as gone as the node.
   stores.get('4000')?.store.set(record(9))
   expect(index.keys).toBe(2)
@@ -97,7 +97,7 @@ test('an acknowledged update is lost though an older copy is left, until it is w
 test('a write that the lab asked for is lost only when it was acknowledged, before its node went or after', () => {
   store('4000').store.set(record(4))
   for (const n of [1, 2, 3, 4]) {
-    index.asked(`key:${n}`)
+    index.onWriteRequested(`key:${n}`)
     store('4000').store.set(record(n, { version: version(2) }))
   }
   index.answered('key:1', record(1, { version: version(2) }))
@@ -127,7 +127,7 @@ test('what a hung node alone holds is out of reach while others serve in its pla
   expect(index.losses.byCause()).toEqual({ hung: 1 })
   store('4000').show()
   expect(index.losses.size).toBe(0)
-  expect(index.losses.takeNews()).toEqual([
+  expect(index.losses.takeChanges()).toEqual([
     { type: 'keys-lost', node: '4000', cause: 'hung', keys: 2, sample: ['key:1', 'key:3'] },
     { type: 'keys-found', node: '4000', cause: 'hung', keys: 1, sample: ['key:1'] }
   ])
@@ -136,10 +136,10 @@ test('what a hung node alone holds is out of reach while others serve in its pla
 test('a hung node that crashes takes with it for good what it alone holds', () => {
   store('4000').store.set(record(1))
   store('4000').hide()
-  index.losses.takeNews()
+  index.losses.takeChanges()
   expect(store('4000').destroy('crashed')).toBe(1)
   expect(index.losses.byCause()).toEqual({ crashed: 1 })
-  expect(index.losses.takeNews()).toMatchObject([{ type: 'keys-lost', cause: 'crashed', keys: 1 }])
+  expect(index.losses.takeChanges()).toMatchObject([{ type: 'keys-lost', cause: 'crashed', keys: 1 }])
 })
 
 test('nobody misses a lost key from when it would have expired', () => {

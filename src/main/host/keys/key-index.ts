@@ -11,13 +11,13 @@ import { type Arc, covered } from '../../chord/arcs'
 import type { StoredRecord, Version } from '../../chord/messages'
 import type { Store } from '../../chord/ports'
 import { compareVersions, isVisible } from '../../chord/records/records'
-import { Copies } from './replica-counts'
+import { ReplicaCounts } from './replica-counts'
 import { type HeldKey, KeyHistory } from './key-history'
 import { holds, type KeyEntry, KeyLists, newestOf } from './key-lists'
 import { Losses } from './losses'
-import { noWrite, OpenWrites } from './pending-writes'
+import { noWrite, PendingWrites } from './pending-writes'
 import type { RequestOutcome } from '../../chord/routing/requests'
-import type { CopyFeed } from './change-feed'
+import type { ChangeFeed } from './change-feed'
 
 const NO_BYTES = new Uint8Array(0)
 
@@ -35,15 +35,15 @@ export class KeyIndex {
   readonly density: number[] = Array.from({ length: DENSITY_BINS }, () => 0)
   readonly lists: KeyLists
   readonly losses = new Losses()
-  readonly copies = new Copies()
+  readonly copies = new ReplicaCounts()
   /** Who held what before. */
   readonly history: KeyHistory
   /** Told of every change as well, where the ring has nodes in other threads. */
-  feed: CopyFeed | null = null
+  feed: ChangeFeed | null = null
   readonly #deps: KeyIndexDeps
   #space: IdSpace
   readonly #entries = new Map<string, KeyEntry>()
-  readonly #open = new OpenWrites()
+  readonly #open = new PendingWrites()
   readonly #counts = new Map<Id, number>()
   /** Of nodes that hold keys for others: which are their own, and how many of those live. */
   readonly #owners = new Map<Id, { arcs: readonly Arc[]; keys: number }>()
@@ -134,18 +134,18 @@ export class KeyIndex {
     entry.record = entry.copies.length === 1 ? record : newestOf(entry.copies)
     if (record.expiresAtMs !== 0) this.#watchExpiry(entry)
     this.#judge(entry)
-    if (before === undefined) this.copies.look(entry)
+    if (before === undefined) this.copies.update(entry)
     if (holds(record, entry.newest) && !this.#hidden.has(node)) this.#settle(entry, record)
     else this.#assess(entry, before === undefined ? null : { node, cause: 'dropped' })
   }
 
   /** A node's store dropped its record of this key. */
   dropped(node: Id, key: string): void {
-    this.wentAbroad(node, key, '')
+    this.onSentToRemote(node, key, '')
   }
 
   /** The same, where the node at `address` has the key, which is none that this index hears of: it is not lost. */
-  wentAbroad(node: Id, key: string, address: string): void {
+  onSentToRemote(node: Id, key: string, address: string): void {
     this.feed?.dropped(node, key, address)
     const { holders = [], copies = [], record } = this.#entries.get(key) ?? {}
     const tombstones = holders.filter((_, i) => copies[i]?.deleted === true)
@@ -189,8 +189,8 @@ export class KeyIndex {
   }
 
   /** The lab asks for a write of this key. */
-  asked(key: string): void {
-    this.feed?.asked(key)
+  onWriteRequested(key: string): void {
+    this.feed?.onWriteRequested(key)
     this.#open.begin(key)
   }
 
@@ -228,7 +228,7 @@ export class KeyIndex {
   }
 
   get hasChanges(): boolean {
-    return this.#dirtyKeys || this.#dirtyNodes.size > 0 || this.losses.hasNews || this.feed?.isWaiting === true
+    return this.#dirtyKeys || this.#dirtyNodes.size > 0 || this.losses.hasChanges || this.feed?.isWaiting === true
   }
 
   /** What changed since the last call: nodes with another count, and whether the set of keys did. */
@@ -240,7 +240,7 @@ export class KeyIndex {
   }
 
   /** Tells an index of the whole ring of every change from now on, beginning with how everything is. */
-  tell(feed: CopyFeed): void {
+  publishTo(feed: ChangeFeed): void {
     this.feed = feed
     for (const { holders, copies } of this.#entries.values())
       holders.forEach((node, i) => feed.written(node, copies[i] as StoredRecord))
@@ -303,7 +303,7 @@ export class KeyIndex {
       entry.record = newestOf(entry.copies)
       this.#judge(entry)
     }
-    this.copies.look(entry, true)
+    this.copies.update(entry, true)
     const last = cause !== null && holds(copy, entry.newest) ? { node, cause } : null
     const open = this.#open.of(key)
     if (open !== undefined) open.last = last
@@ -366,7 +366,7 @@ export class KeyIndex {
   #setLive(entry: KeyEntry, live: boolean): void {
     if (entry.live === live) return
     entry.live = live
-    this.copies.look(entry)
+    this.copies.update(entry)
     const by = live ? 1 : -1
     const bin = Math.min(DENSITY_BINS - 1, Math.floor(turnOf(this.#space, entry.keyId) * DENSITY_BINS))
     this.density[bin] = (this.density[bin] as number) + by

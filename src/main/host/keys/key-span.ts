@@ -9,7 +9,7 @@ import { LabFailure } from '../failure'
 import type { HeldKey, KeyHistory } from './key-history'
 import { textOf } from './values'
 
-export interface StretchQuery {
+export interface SpanQuery {
   /** Lab time of its start, ms; the present when it is left out. */
   fromMs?: number | undefined
   /** Lab time of its end, ms; the present when it is left out, or lies ahead. */
@@ -19,9 +19,9 @@ export interface StretchQuery {
 }
 
 /** What became of the copies in (fromMs, toMs]. `now` are those of the present. */
-export async function stretchOf(
+export async function keySpanOf(
   history: KeyHistory,
-  { fromMs, toMs, held }: StretchQuery,
+  { fromMs, toMs, held }: SpanQuery,
   now: () => Iterable<HeldKey>,
   nowMs: number
 ): Promise<KeyStretch> {
@@ -78,7 +78,7 @@ class Numbered {
 }
 
 /** Stretches of several hosts as one, up to where all of them know what happened. */
-export async function mergeStretches(parts: readonly KeyStretch[]): Promise<KeyStretch> {
+export async function mergeSpans(parts: readonly KeyStretch[]): Promise<KeyStretch> {
   const toMs = Math.min(...parts.map((part) => part.toMs))
   const merged: KeyStretch = { fromMs: 0, toMs, nodes: [], records: [], held: null, changes: [] }
   for (const { fromMs, reason, nodes, records, held, changes } of parts) {

@@ -23,7 +23,7 @@ export interface Loss {
 }
 
 /** Losses of one node and one cause since they were last told, or losses that its return took back. */
-export interface LossNews {
+export interface LossChange {
   type: 'keys-lost' | 'keys-found'
   node: Id
   cause: LossCause
@@ -37,14 +37,14 @@ const SAMPLE_KEYS = 5
 export class Losses {
   readonly #byKey = new Map<string, Loss>()
   readonly #counts = new Map<LossCause, number>()
-  #news = new Map<string, LossNews>()
+  #news = new Map<string, LossChange>()
 
   get size(): number {
     return this.#byKey.size
   }
 
-  /** Something was lost or came back since `takeNews`. */
-  get hasNews(): boolean {
+  /** Something was lost or came back since `takeChanges`. */
+  get hasChanges(): boolean {
     return this.#news.size > 0
   }
 
@@ -94,7 +94,7 @@ export class Losses {
       if (expiresAtMs !== 0 && expiresAtMs <= nowMs) this.forget(key)
   }
 
-  takeNews(): LossNews[] {
+  takeChanges(): LossChange[] {
     const news = [...this.#news.values()]
     this.#news = new Map()
     return news
@@ -119,7 +119,7 @@ export class Losses {
     this.#counts.set(cause, (this.#counts.get(cause) ?? 0) + by)
   }
 
-  #tell(type: LossNews['type'], { key, node, cause }: Loss): void {
+  #tell(type: LossChange['type'], { key, node, cause }: Loss): void {
     const name = `${type} ${node} ${cause}`
     let news = this.#news.get(name)
     if (news === undefined) this.#news.set(name, (news = { type, node, cause, keys: 0, sample: [] }))

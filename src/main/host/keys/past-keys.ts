@@ -8,7 +8,7 @@ import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../failure'
 import type { HeldKey, KeyHistory, ThenKeys } from './key-history'
 import { type KeyEntry, rowOf } from './key-lists'
-import { type StretchQuery, stretchOf } from './key-span'
+import { type SpanQuery, keySpanOf } from './key-span'
 import type { KeyQuery, PastTime } from '../protocol'
 import { textOf } from './values'
 
@@ -39,8 +39,8 @@ export class PastKeys {
   }
 
   /** What became of all copies in a stretch of time; the present is `nowMs`. */
-  stretch(query: StretchQuery, nowMs: number): Promise<KeyStretch> {
-    return stretchOf(this.#history, query, this.#now, nowMs)
+  span(query: SpanQuery, nowMs: number): Promise<KeyStretch> {
+    return keySpanOf(this.#history, query, this.#now, nowMs)
   }
 
   /** One key, and the last `limit` changes of its copies until then. */

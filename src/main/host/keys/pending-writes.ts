@@ -11,7 +11,7 @@ interface Open {
   last?: KeyEntry['missing']
 }
 
-export class OpenWrites {
+export class PendingWrites {
   readonly #byKey = new Map<string, Open>()
 
   of(key: string): Open | undefined {
@@ -50,7 +50,7 @@ export async function followWrite(
 ): Promise<RequestOutcome> {
   const expiresAtMs = ttlMs === 0 ? 0 : Date.now() + ttlMs
   let write: StoredRecord | null = null
-  index.asked(key)
+  index.onWriteRequested(key)
   try {
     const outcome = await run()
     write = noWrite({ key, keyId: outcome.target })

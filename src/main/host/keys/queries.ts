@@ -19,7 +19,7 @@ export function keyAnswers(index: KeyIndex, liveIds: () => Id[], atMs: () => num
       return past === undefined ? index.lists.page(query, query.live ?? liveIds()) : then.page(query, past)
     },
     keyHistory: ({ key, past, limit }) => then.lifeOf(key, past, limit),
-    keyStretch: (query) => then.stretch(query, atMs()),
+    keyStretch: (query) => then.span(query, atMs()),
     losses: ({ offset, limit }) => {
       index.sweep()
       return index.losses.page(offset, limit)

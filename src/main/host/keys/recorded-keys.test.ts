@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
 import type { KeyStretch } from '../../../shared/recording/key-span'
-import { type KeptKeys, keysOfStretches } from './recorded-keys'
+import { type RecordedKeys, keysOfSpans } from './recorded-keys'
 import { KeyHistory } from './key-history'
 import { type HeldKey } from './key-history'
-import { mergeStretches } from './key-span'
+import { mergeSpans } from './key-span'
 import { PastKeys } from './past-keys'
 
 /** A random run: nodes take, overwrite and drop copies; `truth` is what they held after each change. */
@@ -80,15 +80,12 @@ test('keys that were written down in stretches are those of the run at every mom
       await run.change()
       if (run.random(8) > 0) continue
       // A file begins anew now and then, in the middle of the story.
-      const stretch = await run.keys.stretch(
-        { fromMs: toMs, held: toMs === undefined || run.random(3) === 0 },
-        run.atMs
-      )
+      const stretch = await run.keys.span({ fromMs: toMs, held: toMs === undefined || run.random(3) === 0 }, run.atMs)
       toMs = stretch.toMs
       stretches.push(travelled(stretch))
     }
     const [first] = stretches
-    const read = (await keysOfStretches(stretches))?.at(toMs ?? 0) as PastKeys
+    const read = (await keysOfSpans(stretches))?.at(toMs ?? 0) as PastKeys
     const known = run.truth.filter(({ atMs }) => atMs >= (first?.fromMs ?? 0) && atMs <= (toMs ?? 0))
     expect(known.length).toBeGreaterThan(20)
     for (const { atMs, copies } of known) expect(await copiesIn(read, atMs)).toBe(copies)
@@ -105,22 +102,22 @@ test('both sides of a gap are known, and why the gap is there', async () => {
   const run = new Run(3)
   const next = async (fromMs: number | undefined, held: boolean): Promise<KeyStretch> => {
     for (let i = 0; i < 10; i++) await run.change()
-    return run.keys.stretch({ fromMs, held }, run.atMs)
+    return run.keys.span({ fromMs, held }, run.atMs)
   }
   const first = await next(undefined, true)
   const lost = await next(first.toMs, false)
   const third = await next(lost.toMs, false)
   const anew = await next(third.toMs, true)
-  expect(await keysOfStretches([third])).toBeNull()
+  expect(await keysOfSpans([third])).toBeNull()
   // Why nobody knows what was between.
-  const read = (await keysOfStretches([first, third, { ...anew, reason: 'host ended: out of memory' }])) as KeptKeys
+  const read = (await keysOfSpans([first, third, { ...anew, reason: 'host ended: out of memory' }])) as RecordedKeys
   for (const atMs of [first.toMs, anew.fromMs, run.atMs])
     expect(await copiesIn(read.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
   expect(() => read.at(lost.toMs)).toThrow(
     `keys of the moment not known: ${lost.toMs} ms (they are until ${first.toMs} ms and from ${anew.fromMs} ms on; host ended: out of memory)`
   )
   await expect(read.at(0).records(pastOf(0))).rejects.toThrow(`0 ms (they are from ${first.fromMs} ms on)`)
-  const again = (await keysOfStretches((await read.stretches(0, run.atMs)).map(travelled))) as KeptKeys
+  const again = (await keysOfSpans((await read.spans(0, run.atMs)).map(travelled))) as RecordedKeys
   expect(() => again.at(lost.toMs)).toThrow('host ended: out of memory')
   for (const atMs of [first.toMs, run.atMs])
     expect(await copiesIn(again.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
@@ -130,11 +127,11 @@ test('stretches of several hosts are one, up to where all of them know', async (
   const [a, b] = [new Run(5), new Run(6)]
   for (let i = 0; i < 40; i++) for (const run of [a, b]) await run.change()
   const fromMs = Math.min(a.atMs, b.atMs) - 60
-  const parts = await Promise.all([a, b].map((run) => run.keys.stretch({ fromMs, held: true }, run.atMs)))
-  const merged = await mergeStretches(parts)
+  const parts = await Promise.all([a, b].map((run) => run.keys.span({ fromMs, held: true }, run.atMs)))
+  const merged = await mergeSpans(parts)
   expect(merged.toMs).toBe(Math.min(a.atMs, b.atMs))
-  const read = (await keysOfStretches([merged]))?.at(merged.toMs) as PastKeys
-  const one = (await keysOfStretches(parts.slice(0, 1)))?.at(merged.toMs) as PastKeys
+  const read = (await keysOfSpans([merged]))?.at(merged.toMs) as PastKeys
+  const one = (await keysOfSpans(parts.slice(0, 1)))?.at(merged.toMs) as PastKeys
   const keysOf = async (keys: PastKeys): Promise<string[]> =>
     (await keys.records(pastOf(merged.toMs))).map(({ key }) => key)
   expect(await keysOf(read)).toEqual(expect.arrayContaining(await keysOf(one)))

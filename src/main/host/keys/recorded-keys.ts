@@ -7,7 +7,7 @@ import { type HeldKey, KeyHistory } from './key-history'
 import { notKnown, PastKeys } from './past-keys'
 
 /** The keys of a record: one part after the other, where some of their changes are known to nobody. */
-export class KeptKeys {
+export class RecordedKeys {
   /** Oldest first, one at least. */
   readonly #parts: readonly Replay[]
 
@@ -27,14 +27,14 @@ export class KeptKeys {
   }
 
   /** What became of all copies in a stretch of time, as far as it is known; each part begins with the copies that there were. */
-  stretches(fromMs: number, toMs: number): Promise<KeyStretch[]> {
+  spans(fromMs: number, toMs: number): Promise<KeyStretch[]> {
     const parts = this.#parts.filter((part) => part.history.fromMs <= toMs && part.toMs >= fromMs)
-    return Promise.all(parts.map((part) => part.keys.stretch({ fromMs, toMs, held: true }, part.toMs)))
+    return Promise.all(parts.map((part) => part.keys.span({ fromMs, toMs, held: true }, part.toMs)))
   }
 }
 
 /** The keys of stretches, oldest first; null when none begins with the copies that there were. */
-export async function keysOfStretches(stretches: readonly KeyStretch[]): Promise<KeptKeys | null> {
+export async function keysOfSpans(stretches: readonly KeyStretch[]): Promise<RecordedKeys | null> {
   const parts: Replay[] = []
   for (const stretch of stretches) {
     // After a gap only what begins anew can be gone on with.
@@ -46,7 +46,7 @@ export async function keysOfStretches(stretches: readonly KeyStretch[]): Promise
     }
     await parts.at(-1)?.follow(stretch)
   }
-  return parts.length === 0 ? null : new KeptKeys(parts)
+  return parts.length === 0 ? null : new RecordedKeys(parts)
 }
 
 class Replay {

@@ -8,7 +8,7 @@ import type { Version } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import type { KeyEntry } from './key-lists'
 
-export class Copies {
+export class ReplicaCounts {
   /** Copies that each key should have now; with one there is nothing to count. */
   #wanted = 1
   readonly #short = new Set<KeyEntry>()
@@ -25,11 +25,11 @@ export class Copies {
     this.#wanted = copies
     this.#short.clear()
     this.#hurt.clear()
-    for (const entry of entries) this.look(entry)
+    for (const entry of entries) this.update(entry)
   }
 
   /** The copies of a key are others than before; `isLoss`: one of them went. */
-  look(entry: KeyEntry, isLoss = false): void {
+  update(entry: KeyEntry, isLoss = false): void {
     if (this.#wanted === 1) return
     if (entry.live && !entry.gone && entry.copies.length < this.#wanted) {
       this.#short.add(entry)

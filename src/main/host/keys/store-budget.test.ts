@@ -5,7 +5,7 @@ import { SimClock } from '../../sim/clock'
 import { MemoryStore } from '../../store/memory-store'
 import { SPACE_160 } from '../../../shared/ids'
 import { KeyIndex } from './key-index'
-import { StoreWatch } from './store-listener'
+import { StoreListener } from './store-listener'
 import { StoreBudget } from './store-budget'
 import { recordWith } from '../../chord/test/testing'
 
@@ -21,7 +21,7 @@ const record = (key: string, bytes: number): StoredRecord =>
 it('counts what stores hold, and refuses new values when it is enough', () => {
   const budget = new StoreBudget(10_000)
   const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
-  const store = new StoreWatch(new MemoryStore(), ID, index, budget)
+  const store = new StoreListener(new MemoryStore(), ID, index, budget)
   const take = (bytes: number): void => store.store.check(bytes)
 
   store.store.set(record('a', 5000))
@@ -40,7 +40,7 @@ it('counts what stores hold, and refuses new values when it is enough', () => {
 
 it('lets keys be deleted or made smaller, and answers a retry, when the nodes are full', async () => {
   const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
-  const { store } = new StoreWatch(new MemoryStore(), ID, index, new StoreBudget(1000))
+  const { store } = new StoreListener(new MemoryStore(), ID, index, new StoreBudget(1000))
   const storage = new Storage(ID, store, new SimClock(), () => {})
   const write = async (key: string, size: number, operation: string): Promise<string> => {
     const request = { ...record(key, size), operation, deleted: size === 0, ageMs: 0, consistency: 'quorum' } as const

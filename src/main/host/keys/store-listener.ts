@@ -6,17 +6,17 @@ import type { LossCause, RangeView } from '../../../shared/model'
 import type { KeyIndex } from './key-index'
 import { STORED, type StoreBudget } from './store-budget'
 
-export class StoreWatch {
+export class StoreListener {
   readonly store: ManagedStore
   readonly #node: Id
   readonly #index: KeyIndex
   readonly #budget: StoreBudget
-  readonly #wentAbroad: (keyId: Id) => string | null
+  readonly #onSentToRemote: (keyId: Id) => string | null
   /** Resolves when what was destroyed has let go of its disk. */
   ended: Promise<void> = Promise.resolve()
 
   /**
-   * What the store holds already, from a disk, is told at once. `wentAbroad`: address of the node that got the
+   * What the store holds already, from a disk, is told at once. `onSentToRemote`: address of the node that got the
    * key, where it is none of ours and the observer cannot follow it.
    */
   constructor(
@@ -24,13 +24,13 @@ export class StoreWatch {
     node: Id,
     index: KeyIndex,
     budget = STORED,
-    wentAbroad: (keyId: Id) => string | null = () => null
+    onSentToRemote: (keyId: Id) => string | null = () => null
   ) {
     this.store = store
     this.#node = node
     this.#index = index
     this.#budget = budget
-    this.#wentAbroad = wentAbroad
+    this.#onSentToRemote = onSentToRemote
     for (const record of this.#all()) this.#changed(undefined, record)
     store.budget = budget
     store.onChange = (before, record) => this.#changed(before, record)
@@ -40,9 +40,9 @@ export class StoreWatch {
     this.#budget.changed(before, record)
     if (record !== undefined) return this.#index.written(this.#node, record)
     if (before === undefined) return
-    const to = this.#wentAbroad(before.keyId)
+    const to = this.#onSentToRemote(before.keyId)
     if (to === null) this.#index.dropped(this.#node, before.key)
-    else this.#index.wentAbroad(this.#node, before.key, to)
+    else this.#index.onSentToRemote(this.#node, before.key, to)
   }
 
   /** With copies a node holds keys of others as well; its own are those of `views`, which it coordinates. */
@@ -54,7 +54,7 @@ export class StoreWatch {
   hide(): void {
     this.#index.hide(
       this.#node,
-      [...this.#all()].filter(({ keyId }) => this.#wentAbroad(keyId) === null)
+      [...this.#all()].filter(({ keyId }) => this.#onSentToRemote(keyId) === null)
     )
   }
 
@@ -72,7 +72,7 @@ export class StoreWatch {
     this.store.close()
     for (const record of records) this.#budget.changed(record, undefined)
     this.ended = this.store.end()
-    return this.#index.nodeGone(this.#node, records, cause, (keyId) => this.#wentAbroad(keyId) !== null)
+    return this.#index.nodeGone(this.#node, records, cause, (keyId) => this.#onSentToRemote(keyId) !== null)
   }
 
   #all(): Iterable<StoredRecord> {

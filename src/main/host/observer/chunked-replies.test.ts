@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { LongAnswers } from './chunked-replies'
+import { ChunkedReplies } from './chunked-replies'
 
 test('a long answer comes in parts that make the whole, characters of two units included', () => {
-  const answers = new LongAnswers(7)
+  const answers = new ChunkedReplies(7)
   const value = { text: '😀'.repeat(20), more: 'äöü' }
   let part = answers.begin(value)
   const parts = [part.value]
@@ -17,7 +17,7 @@ test('a long answer comes in parts that make the whole, characters of two units 
 })
 
 test('a rest is given once, and those that nobody comes for are forgotten', () => {
-  const answers = new LongAnswers(4)
+  const answers = new ChunkedReplies(4)
   const { rest } = answers.begin('long enough')
   answers.next({ rest })
   expect(() => answers.next({ rest })).toThrow(`rest of an answer is not kept: ${rest}`)

@@ -14,7 +14,7 @@ export interface Part {
   rest: string
 }
 
-export class LongAnswers {
+export class ChunkedReplies {
   readonly #kept = new Map<string, string>()
   readonly #partChars: number
 

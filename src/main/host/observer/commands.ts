@@ -35,7 +35,7 @@ export function isPassed(name: string): name is Passed {
 }
 
 /** Whether a caller of this role may ask for a command: all may look, clients may read and write, and admins do the rest. */
-export function mayAsk(role: Role, name: string): boolean {
+export function mayCall(role: Role, name: string): boolean {
   if (role === 'admin' || name === 'use' || name === 'rest' || (LOOKS as readonly string[]).includes(name)) return true
   return role !== 'observer' && (REQUESTS as readonly string[]).includes(name)
 }

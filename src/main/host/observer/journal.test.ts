@@ -9,7 +9,12 @@ function journalOf(keptBytes?: number) {
   let nowMs = 0
   let rpcs = 0
   const batch = (): HostBatch => ({ ...NOTHING, atMs: nowMs, rpcs })
-  const journal = new Journal({ zeroMs: 5, whole: batch, now: () => nowMs, ...(keptBytes ? { keptBytes } : {}) })
+  const journal = new Journal({
+    zeroMs: 5,
+    whole: batch,
+    now: () => nowMs,
+    ...(keptBytes ? { maxBytes: keptBytes } : {})
+  })
   const add = (): void => {
     rpcs++
     journal.add(batch())

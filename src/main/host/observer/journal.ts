@@ -26,12 +26,12 @@ export interface JournalOptions {
   /** How everything is now; what changed until then has been added. */
   whole(): HostBatch
   now(): number
-  keptBytes?: number
+  maxBytes?: number
 }
 
 interface Kept {
   readonly number: number
-  readonly told: Told
+  readonly message: Told
   readonly bytes: number
 }
 
@@ -75,11 +75,11 @@ export class Journal {
     }
     const told = this.#tell(batch)
     const bytes = (told.changes as string).length + (told.calls as Uint8Array).length
-    this.#kept.push({ number: this.#lastNumber, told, bytes })
+    this.#kept.push({ number: this.#lastNumber, message: told, bytes })
     this.#keptBytes += bytes
     // An index that missed a change would be wrong for good.
     const mayGo = (): boolean => (this.#kept[0]?.number ?? Infinity) <= this.#takenNumber
-    while (this.#keptBytes > (this.#options.keptBytes ?? KEPT_BYTES) && mayGo())
+    while (this.#keptBytes > (this.#options.maxBytes ?? KEPT_BYTES) && mayGo())
       this.#keptBytes -= this.#kept.shift()?.bytes ?? 0
     for (const wake of this.#observers) wake()
   }
@@ -117,7 +117,7 @@ export class Journal {
 
   #after(at: number): Told | null {
     const first = this.#kept[0]?.number ?? 0
-    return at >= this.#lastNumber ? null : (this.#kept[at + 1 - first]?.told ?? null)
+    return at >= this.#lastNumber ? null : (this.#kept[at + 1 - first]?.message ?? null)
   }
 
   #whole(at: number | null): Told {

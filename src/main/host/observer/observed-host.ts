@@ -10,9 +10,9 @@ import { failureOf, LabFailure } from '../failure'
 import type { Host } from '../host'
 import type { HostRequest, HostResponse } from '../protocol'
 import type { Role } from '../../rpc/security/roles'
-import { type Enrolled, isPassed, mayAsk, type ProcessOps } from './commands'
+import { type Enrolled, isPassed, mayCall, type ProcessOps } from './commands'
 import type { Journal } from './journal'
-import { LongAnswers } from './chunked-replies'
+import { ChunkedReplies } from './chunked-replies'
 
 export interface ObservedHostOptions {
   readonly credentials: Credentials
@@ -32,7 +32,7 @@ export type Enroll = (request: ProcessOps['enroll']['request']) => Promise<Enrol
 export class ObservedHost implements Watched {
   readonly credentials: Credentials
   readonly #options: ObservedHostOptions
-  readonly #long = new LongAnswers()
+  readonly #long = new ChunkedReplies()
 
   constructor(options: ObservedHostOptions) {
     this.#options = options
@@ -47,7 +47,7 @@ export class ObservedHost implements Watched {
     const { journal } = this.#options
     const stamps = (): Answer => ({ number: journal.number, wallMs: performance.timeOrigin + performance.now() })
     try {
-      const role = roles.find((one) => !mayAsk(one, command))
+      const role = roles.find((one) => !mayCall(one, command))
       if (role !== undefined) throw new LabFailure('conflict', `role may not ask for ${command.slice(0, 64)}: ${role}`)
       const asked = parsed(command, request)
       const part = command === 'rest' ? this.#long.next(asked) : this.#long.begin(await this.#run(command, asked))

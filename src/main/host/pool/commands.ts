@@ -12,16 +12,16 @@ import {
   type WorkloadResult
 } from '../protocol'
 import { WORKLOAD_KEYS } from '../bench-load'
-import { comingTable, ordersOf } from './placement'
+import { placementCommands, ordersOf } from './placement'
 import type { HostPool } from './host-pool'
 import { keyTable } from './key-commands'
-import { isThread, type Member } from './threads'
+import { isThread, type PoolHost } from './threads'
 
 /** Calls that one question about a node is answered with. */
 const RECENT_CALLS = 64
 
 export function poolCommands(pool: HostPool): Handlers {
-  return { ...nodeTable(pool), ...comingTable(pool), ...ringTable(pool), ...workTable(pool), ...keyTable(pool) }
+  return { ...nodeTable(pool), ...placementCommands(pool), ...ringTable(pool), ...workTable(pool), ...keyTable(pool) }
 }
 
 function nodeTable(pool: HostPool): Handlers {
@@ -31,12 +31,12 @@ function nodeTable(pool: HostPool): Handlers {
     <O extends 'hang' | 'resume' | 'leave' | 'forget' | 'ping' | 'order' | 'rpcs'>(op: O) =>
     async (request: HostRequest<O>): Promise<HostResponse<O>> => {
       const home = pool.homeOf(request.node)
-      return (isThread(home) ? await threads.open(home.place) : home).host.call(op, request)
+      return (isThread(home) ? await threads.open(home.index) : home).host.call(op, request)
     }
   /** A process that is stopped or killed cannot tell of its last writes, so it is heard first. */
   const hasProcess = (nodes: readonly Id[]): boolean => nodes.some((node) => processes.byId.has(node))
   /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
-  const lostWith = async (home: Member, nodes: readonly Id[], told: number): Promise<number> => {
+  const lostWith = async (home: PoolHost, nodes: readonly Id[], told: number): Promise<number> => {
     const { spread } = pool
     if (spread === null || processes.attached.some((host) => host === home)) return told
     await pool.caughtUp()
@@ -64,7 +64,7 @@ function nodeTable(pool: HostPool): Handlers {
     },
     crashMany: async ({ nodes }) => {
       if (hasProcess(nodes)) await pool.caughtUp()
-      const byHome = new Map<Member, Id[]>()
+      const byHome = new Map<PoolHost, Id[]>()
       for (const node of nodes) {
         const home = pool.homeOf(node)
         const state = (threads.views.get(node) ?? processes.byId.get(node)?.view)?.state ?? 'crashed'
@@ -78,7 +78,7 @@ function nodeTable(pool: HostPool): Handlers {
     },
     recall: async ({ nodes, ended }) => {
       let at = 0
-      for (const { place, count } of ordersOf(threads, nodes.length)) {
+      for (const { index: place, count } of ordersOf(threads, nodes.length)) {
         const { host } = await threads.open(place)
         await host.call('recall', { nodes: nodes.slice(at, (at += count)), ended })
       }
@@ -97,12 +97,15 @@ function ringTable(pool: HostPool): Handlers {
   const { threads, processes } = pool
   const askAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
     (
-      await Promise.all([Promise.all(threads.up.map(({ host }) => host.call(op, request))), processes.ask(op, request)])
+      await Promise.all([
+        Promise.all(threads.up.map(({ host }) => host.call(op, request))),
+        processes.call(op, request)
+      ])
     ).flat()
   /** Tells all: processes first, which may refuse. One that stands still hears of it when it goes on. */
   const tellAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
     for (const host of processes.byId.values()) if (!host.answers) void host.call(op, request).catch(() => undefined)
-    const others = await processes.ask(op, request)
+    const others = await processes.call(op, request)
     return [...(await Promise.all(threads.up.map(({ host }) => host.call(op, request)))), ...others]
   }
   const told =
@@ -171,7 +174,7 @@ function workTable(pool: HostPool): Handlers {
   const { threads, processes, tasks } = pool
   let turn = 0
   /** Where a request may begin: there, or in each thread that serves; in a process where none does. */
-  const originsOf = (from: Id | null): Member[] => {
+  const originsOf = (from: Id | null): PoolHost[] => {
     if (from !== null) return [pool.homeOf(from)]
     const isServed = [...threads.views.values()].some(({ state }) => state === 'running')
     const process = isServed ? undefined : processes.answering.find(({ view }) => view?.state === 'running')
@@ -187,7 +190,7 @@ function workTable(pool: HostPool): Handlers {
   return {
     request: async (request) => {
       const all = originsOf(request.from)
-      return (all[turn++ % all.length] as Member).host.call('request', request)
+      return (all[turn++ % all.length] as PoolHost).host.call('request', request)
     },
     bulk: async (request) => ({ task: await tasks.run(request, originsOf(request.from), lastInUse) }),
     // It may have begun while there was one thread alone.
@@ -203,7 +206,7 @@ function workTable(pool: HostPool): Handlers {
     },
     ringLink: (request) => {
       const [most] = [...threads.up].sort((a, b) => threads.at(b).length - threads.at(a).length)
-      return (most as Member).host.call('ringLink', request)
+      return (most as PoolHost).host.call('ringLink', request)
     }
   }
 }

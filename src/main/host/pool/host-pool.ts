@@ -22,14 +22,14 @@ import {
 import type { NodeProgram } from '../remote/child-process'
 import type { RemoteHost } from '../remote/remote-host'
 import { poolCommands } from './commands'
-import type { CopyNews } from '../keys/change-feed'
-import { OneStream } from './merged-stream'
+import type { ReplicaChange } from '../keys/change-feed'
+import { MergedStream } from './merged-stream'
 import { Processes } from './processes'
 import { ReceivedCalls } from './inbound-calls'
 import { RingIndex } from './ring-index'
-import { SessionNotes } from './manifest-writer'
+import { ManifestWriter } from './manifest-writer'
 import { SplitTasks } from './split-tasks'
-import { type Member, named, ofProcess, type Thread, Threads } from './threads'
+import { type PoolHost, named, ofProcess, type Thread, Threads } from './threads'
 import { Totals } from './totals'
 
 const SECOND_MS = 1000
@@ -64,7 +64,7 @@ export class HostPool implements HostConnection {
   readonly threads = new Threads(this)
   readonly processes = new Processes(this)
   readonly tasks = new SplitTasks()
-  readonly notes = new SessionNotes(() => (this.keeps && this.threads.all[0]?.isUp === true ? this.first : null))
+  readonly notes = new ManifestWriter(() => (this.keeps && this.threads.all[0]?.isUp === true ? this.first : null))
   spread: Spread | null = null
   settings: LabSettings
   /** Whether what is kept on disk waits. */
@@ -76,7 +76,7 @@ export class HostPool implements HostConnection {
   readonly #exitListeners: ((reason: string) => void)[] = []
   readonly #totals = new Totals()
   /** While there is more than one host. */
-  #stream: OneStream | null = null
+  #stream: MergedStream | null = null
   /** How far a start has come, by thread. */
   #coming = new Map<Thread, number>()
   #starting: HostBatch['starting'] = null
@@ -108,7 +108,7 @@ export class HostPool implements HostConnection {
   }
 
   /** All who answer at this moment, threads first. */
-  get members(): Member[] {
+  get members(): PoolHost[] {
     return [...this.threads.up, ...this.processes.answering]
   }
 
@@ -121,7 +121,7 @@ export class HostPool implements HostConnection {
   }
 
   /** Throws LabFailure for a node that nobody has. */
-  homeOf(node: Id): Member {
+  homeOf(node: Id): PoolHost {
     const home = this.processes.byId.get(node) ?? this.threads.homeOf(node)
     if (home === undefined) throw new LabFailure('not-found', `unknown node: ${node}`)
     return home
@@ -178,7 +178,7 @@ export class HostPool implements HostConnection {
   }
 
   /** A start of `total` nodes is under way; null when it is over. */
-  tellStarting(total: number | null): void {
+  reportStarting(total: number | null): void {
     this.#coming = new Map()
     this.#starting = total === null ? null : { total, up: 0 }
     this.#tell(this.#nothing())
@@ -208,7 +208,7 @@ export class HostPool implements HostConnection {
   }
 
   /** Takes in what a process of others told. */
-  heard(host: RemoteHost, told: HostBatch): void {
+  onAttachedBatch(host: RemoteHost, told: HostBatch): void {
     const batch = ofProcess(told)
     this.#totals.take(host, batch)
     this.#stream ??= this.#newStream()
@@ -216,8 +216,8 @@ export class HostPool implements HostConnection {
   }
 
   /** Takes in what a process of the lab told, whose keys the index follows. */
-  heardOwn(host: RemoteHost, told: HostBatch): void {
-    this.#passFed(host, ofProcess(told), this.spread?.index.newsOfProcess(told, this.options.atMs()))
+  onProcessBatch(host: RemoteHost, told: HostBatch): void {
+    this.#passFed(host, ofProcess(told), this.spread?.index.applyProcessChanges(told, this.options.atMs()))
   }
 
   /** These processes are gone, with what they counted; `removed` are nodes that are off the list by that. */
@@ -272,17 +272,17 @@ export class HostPool implements HostConnection {
     this.#stream = null
   }
 
-  #newStream(): OneStream {
+  #newStream(): MergedStream {
     const { threads, processes, options } = this
-    return new OneStream({
+    return new MergedStream({
       atMs: options.atMs,
       processes: () => processes.byId.size,
       // Changes of copies always stand in order.
-      asked: (hasNews) => [
+      hostsToSync: (hasNews) => [
         ...(hasNews || this.spread !== null ? threads.up : []),
         ...(hasNews ? processes.answering : [])
       ],
-      tell: (batch, news) => {
+      emit: (batch, news) => {
         this.spread?.index.take(news)
         this.#tell(batch)
       }
@@ -290,30 +290,30 @@ export class HostPool implements HostConnection {
   }
 
   /** Takes in what a thread told. */
-  heardThread(thread: Thread, { copyNews, ...batch }: HostBatch): void {
+  onThreadBatch(thread: Thread, { copyNews, ...batch }: HostBatch): void {
     const { spread, threads } = this
-    threads.heard(thread, batch)
-    this.notes.heard(thread, batch)
+    threads.onBatch(thread, batch)
+    this.notes.onBatch(thread, batch)
     if (spread === null) {
       this.#totals.take(threads, batch)
       this.#starting = batch.starting
       return this.#pass(thread, batch)
     }
     if (batch.starting !== null) this.#coming.set(thread, batch.starting.up)
-    this.#passFed(thread, batch, spread.index.newsIn(copyNews))
+    this.#passFed(thread, batch, spread.index.applyThreadChanges(copyNews))
   }
 
   /** The index of the ring tells of losses. */
-  #passFed(member: Member, batch: HostBatch, news?: readonly CopyNews[]): void {
+  #passFed(member: PoolHost, batch: HostBatch, news?: readonly ReplicaChange[]): void {
     const events = batch.events.filter(({ type }) => type !== 'keys-lost' && type !== 'keys-found')
     this.#pass(member, { ...batch, events }, news)
   }
 
-  #pass(member: Member, told: HostBatch, news: readonly CopyNews[] = []): void {
-    member.toldMs = told.atMs - member.errorMs
-    const batch = this.tasks.heard(member, named(member.prefix, told))
+  #pass(member: PoolHost, told: HostBatch, news: readonly ReplicaChange[] = []): void {
+    member.reportedUntilMs = told.atMs - member.errorMs
+    const batch = this.tasks.onBatch(member, named(member.prefix, told))
     if (this.#stream === null) this.#tell(batch)
-    else this.#stream.take(member, { batch, news })
+    else this.#stream.take(member, { batch, changes: news })
   }
 
   /** Completes a batch with what is true of the whole ring, and tells it. */
@@ -321,7 +321,7 @@ export class HostPool implements HostConnection {
     // Threads that close take their keys with them one by one, which is no loss.
     if (this.isClosed && this.threads.up.length > 1) return
     const whole = this.spread === null ? { ...told } : this.#joined(told, this.spread)
-    Object.assign(whole, this.#totals.news(this.#nodes), { starting: this.#starting })
+    Object.assign(whole, this.#totals.changes(this.#nodes), { starting: this.#starting })
     if (whole.calls !== undefined) {
       // Numbered through, whoever told of them.
       whole.calls = { ...whole.calls, first: this.#calls + 1 }
@@ -367,7 +367,7 @@ export class HostPool implements HostConnection {
     }
     const atMs = options.atMs()
     const why = `${HOST_ENDED}${reason}`
-    if (thread.place === 0) {
+    if (thread.index === 0) {
       spread.index.firstKnows = false
       spread.index.keys.history.reason = why
     }
@@ -379,7 +379,7 @@ export class HostPool implements HostConnection {
       const none = { keys: 0, servedFrom: null, rpcPerSecond: 0 }
       return [{ ...node, ...none, state: 'crashed', reason: why, sinceMs: atMs }]
     })
-    threads.heard(thread, { nodes, removed: [] })
+    threads.onBatch(thread, { nodes, removed: [] })
     // What the thread told last comes first.
     void this.caughtUp().then(() => {
       const lost = nodes.reduce((sum, { id }) => sum + spread.index.ended(id, atMs), 0)

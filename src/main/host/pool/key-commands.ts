@@ -1,7 +1,7 @@
 /** What a pool of hosts knows of keys: of the lab's nodes by the index that they share, of attached ones by the pages that each gives. */
 import { type Id, inArc } from '../../../shared/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../keys/queries'
-import { mergeStretches } from '../keys/key-span'
+import { mergeSpans } from '../keys/key-span'
 import type { Handlers, HostRequest, HostResponse, PastTime } from '../protocol'
 import type { HostPool } from './host-pool'
 import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'
@@ -12,7 +12,7 @@ export function keyTable(pool: HostPool): Handlers {
   const { processes } = pool
   const askThreads = threadsOf(pool)
   const askAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
-    const [own, others] = await Promise.all([askThreads(op, request), processes.ask(op, request, processes.attached)])
+    const [own, others] = await Promise.all([askThreads(op, request), processes.call(op, request, processes.attached)])
     return [own, ...others]
   }
   /** Whether a key counts. What hung nodes alone hold of a range that another node serves may have been deleted since. */
@@ -52,7 +52,7 @@ export function keyTable(pool: HostPool): Handlers {
         // Where one of them has to begin anew, or later, all do.
         const fromMs = Math.max(...parts.map((part) => part.fromMs))
         const isUneven = parts.some((part) => part.held !== null) && parts.some((part) => part.fromMs < fromMs)
-        return mergeStretches(isUneven ? await askAll('keyStretch', { ...request, fromMs, held: true }) : parts)
+        return mergeSpans(isUneven ? await askAll('keyStretch', { ...request, fromMs, held: true }) : parts)
       })
   }
 }

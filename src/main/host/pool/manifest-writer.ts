@@ -1,13 +1,13 @@
 /** Keeps the list of nodes for the next run, which the first thread writes for all. */
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
-import type { SessionNode } from '../data/manifest'
+import type { ManifestNode } from '../data/manifest'
 import type { HostBatch, HostConnection } from '../protocol'
 import type { Thread } from './threads'
 
-export class SessionNotes {
+export class ManifestWriter {
   /** What the next run would know of nodes in other threads than the first. */
-  readonly #noted = new Map<Id, SessionNode['state']>()
+  readonly #noted = new Map<Id, ManifestNode['state']>()
   readonly #writer: () => HostConnection | null
   isPaused = false
 
@@ -16,7 +16,7 @@ export class SessionNotes {
     this.#writer = writer
   }
 
-  heard({ place }: Thread, { nodes: views, removed }: HostBatch): void {
+  onBatch({ index: place }: Thread, { nodes: views, removed }: HostBatch): void {
     for (const id of removed) this.#noted.delete(id)
     const writer = this.#writer()
     if (place === 0 || this.isPaused || writer === null) return
@@ -32,7 +32,7 @@ export class SessionNotes {
   }
 }
 
-function sessionNode({ id, address, port, state, machine }: NodeView): SessionNode {
+function sessionNode({ id, address, port, state, machine }: NodeView): ManifestNode {
   const isDown = state === 'crashed' || state === 'left' || state === 'failed'
   return { id, address, port, machine, state: isDown ? state : 'up' }
 }

@@ -9,8 +9,8 @@ import { joinColumns, sortedColumns } from '../../../shared/recording/rpc-column
 import { withTimeout } from '../../util/timeout'
 import type { HostBatch, Timed } from '../protocol'
 import { CausalOrder, type EventClock } from './causal-order'
-import type { CopyNews } from '../keys/change-feed'
-import { isThread, type Member } from './threads'
+import type { ReplicaChange } from '../keys/change-feed'
+import { isThread, type PoolHost } from './threads'
 
 /** Who has more to do than it can is not waited for any longer, ms; what it tells later is told later. */
 const THREAD_BOUND_MS = 200
@@ -30,31 +30,31 @@ const OURS: EventClock = { errorMs: 0 }
 /** What a host told, with the news of its stores taken out. */
 export interface Part {
   readonly batch: HostBatch
-  readonly news: readonly CopyNews[]
+  readonly changes: readonly ReplicaChange[]
 }
 
-export interface OneStreamOptions {
+export interface MergedStreamOptions {
   /** Lab time, ms. */
   atMs(): number
   /** Who may have something to tell that has to stand in order; `hasNews`: events wait that do. */
-  asked(hasNews: boolean): readonly Member[]
+  hostsToSync(hasNews: boolean): readonly PoolHost[]
   /** How many processes there are. */
   processes(): number
   /** Takes what belongs together: the batch and the changes of copies until then, in order. */
-  tell(batch: HostBatch, news: readonly CopyNews[]): void
+  emit(batch: HostBatch, news: readonly ReplicaChange[]): void
 }
 
-export class OneStream {
-  readonly #options: OneStreamOptions
+export class MergedStream {
+  readonly #options: MergedStreamOptions
   readonly #clocks = new WeakMap<Timed, EventClock>()
   readonly #order = new CausalOrder((event) => this.#clocks.get(event) ?? OURS)
   #parts: Part[] = []
   #events: Timed[] = []
-  #news: CopyNews[] = []
+  #news: ReplicaChange[] = []
   /** Something waits that has to stand in order. */
   #hasNews = false
   /** Processes that were asked what they did, and have not answered yet. */
-  readonly #late = new Set<Member>()
+  readonly #late = new Set<PoolHost>()
   #round: Promise<void> | null = null
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
@@ -64,14 +64,14 @@ export class OneStream {
   /** When the last round began, ms. */
   #passedMs = -Infinity
 
-  constructor(options: OneStreamOptions) {
+  constructor(options: MergedStreamOptions) {
     this.#options = options
   }
 
-  take(member: Member, part: Part): void {
+  take(member: PoolHost, part: Part): void {
     const { events } = part.batch
     if (member.errorMs > 0) for (const event of events) this.#clocks.set(event, member)
-    if (events.some(isNews) || part.news.length > 0) this.#hasNews = true
+    if (events.some(isNews) || part.changes.length > 0) this.#hasNews = true
     this.#parts.push(part)
     if (this.#round !== null) return
     if (this.#options.atMs() - this.#passedMs >= this.#gapMs) void this.#begin()
@@ -134,10 +134,10 @@ export class OneStream {
   /** Asks everybody who has not told everything since then to do so; resolves to the time until which all have, ms. */
   async #sync(startMs: number, sinceMs: number): Promise<number> {
     const asked = this.#options
-      .asked(this.#hasNews || this.#asked > this.#answered)
+      .hostsToSync(this.#hasNews || this.#asked > this.#answered)
       .filter((member) => !this.#late.has(member))
     const times = asked.map(async (member) => {
-      if (member.toldMs >= sinceMs) return member.toldMs
+      if (member.reportedUntilMs >= sinceMs) return member.reportedUntilMs
       if (!isThread(member)) this.#late.add(member)
       // Whoever cannot answer has nothing more to say.
       const answer = await member.host.call('sync', {}).catch(() => null)
@@ -153,15 +153,15 @@ export class OneStream {
     const parts = this.#parts
     this.#parts = []
     this.#events.push(...parts.flatMap(({ batch }) => batch.events))
-    this.#news = this.#news.concat(...parts.map(({ news }) => news))
+    this.#news = this.#news.concat(...parts.map(({ changes: news }) => news))
     if (parts.length + this.#events.length + this.#news.length === 0) return
     const { ripe, rest } = this.#order.take(this.#events, upToMs)
     this.#events = rest
-    const isRipe = ({ atUs }: CopyNews): boolean => atUs <= upToMs * 1000
+    const isRipe = ({ atUs }: ReplicaChange): boolean => atUs <= upToMs * 1000
     const news = this.#news.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
     this.#news = this.#news.filter((one) => !isRipe(one))
     this.#hasNews = rest.length + this.#news.length > 0
-    this.#options.tell({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, news)
+    this.#options.emit({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, news)
   }
 
   #merged(batches: readonly HostBatch[]): HostBatch {

@@ -2,16 +2,16 @@
 import type { Id } from '../../../shared/ids'
 import type { ViewMember as Founder } from '../../chord/replication/view'
 import { LabFailure } from '../failure'
-import type { FolderTrouble, FoundingStep, Handlers, HostRequest } from '../protocol'
+import type { FolderError, BootstrapStep, Handlers, HostRequest } from '../protocol'
 import { isFoundedTogether } from '../startup'
 import type { HostPool } from './host-pool'
 import { isThread, type Thread, type Threads } from './threads'
 
 /** What one thread has to do of a start. */
 type Order = Required<Omit<HostRequest<'start'>, 'machines'>> &
-  Pick<HostRequest<'start'>, 'machines'> & { place: number }
+  Pick<HostRequest<'start'>, 'machines'> & { index: number }
 
-export function comingTable(pool: HostPool): Handlers {
+export function placementCommands(pool: HostPool): Handlers {
   const { threads, processes } = pool
   /** Whoever begins the ring; everybody else joins it. */
   let founding: Promise<unknown> | null = null
@@ -32,7 +32,7 @@ export function comingTable(pool: HostPool): Handlers {
       if (request.process === true) return { node: await bringUp(null, () => processes.add(request)) }
       const { id } = request
       const known = id === null ? undefined : (threads.homeOf(id) ?? coming.get(id))
-      const thread = known ?? (await threads.open((ordersOf(threads, 1)[0] as Order).place))
+      const thread = known ?? (await threads.open((ordersOf(threads, 1)[0] as Order).index))
       if (id !== null) coming.set(id, thread)
       try {
         return await bringUp(thread, () => thread.host.call('add', request))
@@ -43,17 +43,17 @@ export function comingTable(pool: HostPool): Handlers {
     restart: async (request) => {
       const home = pool.homeOf(request.node)
       if (!isThread(home)) return { node: await bringUp(null, () => processes.restart(request.node)) }
-      const thread = await threads.open(home.place)
+      const thread = await threads.open(home.index)
       return bringUp(thread, () => thread.host.call('restart', request))
     },
     start: async ({ count, ids, ports = [], machines }) => {
       const taken = ids.find((id, i) => id !== null && (pool.has(id) || ids.indexOf(id) < i))
       if (taken != null) throw new LabFailure('conflict', `duplicate id: ${taken}`)
-      pool.tellStarting(count)
+      pool.reportStarting(count)
       const orders = ordersOf(threads, count, ids, ports).map((order): Order => ({ ...order, machines }))
       const up: Id[] = []
-      const troubles: FolderTrouble[] = []
-      const bring = async ({ place, ...order }: Order): Promise<void> => {
+      const troubles: FolderError[] = []
+      const bring = async ({ index: place, ...order }: Order): Promise<void> => {
         const thread = await threads.open(place)
         const started = await bringUp(thread, () => thread.host.call('start', order))
         up.push(...started.nodes)
@@ -70,7 +70,7 @@ export function comingTable(pool: HostPool): Handlers {
         const failed = rest.find((one) => one.status === 'rejected')
         if (failed !== undefined && (up.length === 0 || !isNoneUp(failed.reason))) throw failed.reason
       } finally {
-        pool.tellStarting(null)
+        pool.reportStarting(null)
       }
       return { nodes: up, ...(troubles.length === 0 ? {} : { troubles }) }
     }
@@ -85,7 +85,7 @@ export function ordersOf(
   ports: readonly number[] = []
 ): Order[] {
   const sizes = threads.sizes()
-  const orders = sizes.map((_, place): Order => ({ place, count: 0, ids: [], ports: [] }))
+  const orders = sizes.map((_, place): Order => ({ index: place, count: 0, ids: [], ports: [] }))
   for (let i = 0; i < count; i++) {
     const least = sizes.indexOf(Math.min(...sizes))
     const order = orders[least] as Order
@@ -110,8 +110,8 @@ const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cau
  * nodes that serve. All have a server and a place, or none is left.
  */
 async function foundTogether(pool: HostPool, orders: readonly Order[]): Promise<Id[]> {
-  const all = await Promise.all(orders.map(({ place }) => pool.threads.open(place)))
-  const inAll = async (stepOf: (order: Order) => FoundingStep): Promise<Founder[]> => {
+  const all = await Promise.all(orders.map(({ index: place }) => pool.threads.open(place)))
+  const inAll = async (stepOf: (order: Order) => BootstrapStep): Promise<Founder[]> => {
     const steps = orders.map((order, i) => (all[i] as Thread).host.call('found', stepOf(order)))
     const answers = await Promise.allSettled(steps)
     const failed = answers.find((one) => one.status === 'rejected')

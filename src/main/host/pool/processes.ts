@@ -57,7 +57,7 @@ export class Processes {
   }
 
   /** The answers of those who answer. One that ends or falls silent meanwhile does not fail the others. */
-  async ask<O extends HostOp>(
+  async call<O extends HostOp>(
     op: O,
     request: HostRequest<O>,
     hosts: readonly RemoteHost[] = this.answering
@@ -88,7 +88,7 @@ export class Processes {
       isTaken: (found) => pool.has(found),
       send: (batch) => {
         if (host.view !== null) byId.set(host.view.id, host)
-        pool.heardOwn(host, batch)
+        pool.onProcessBatch(host, batch)
       }
     })
     coming.add(host)
@@ -136,7 +136,7 @@ export class Processes {
       isOurs: (id) => pool.has(id) && !attachment.nodes.has(id),
       send: (node, batch) => {
         this.byId.set(node.ref.id, node)
-        pool.heard(node, batch)
+        pool.onAttachedBatch(node, batch)
       }
     })
     this.#attachment = attachment

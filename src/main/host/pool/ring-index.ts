@@ -6,7 +6,7 @@ import type { StoredRecord, Version } from '../../chord/messages'
 import { KeyIndex } from '../keys/key-index'
 import { holds, type KeyEntry } from '../keys/key-lists'
 import { DEAD_STATES, type HostBatch, type Timed } from '../protocol'
-import { type CopyNews, copyNewsFrom, newsOf } from '../keys/change-feed'
+import { type ReplicaChange, decodeChanges, replicaChangeOf } from '../keys/change-feed'
 
 /** A write that was acknowledged, and when, µs. */
 interface Acknowledged {
@@ -49,19 +49,19 @@ export class RingIndex {
 
   /** All copies that there are have been heard of. What was lost before has been told before. */
   begin(atMs: number): void {
-    this.keys.losses.takeNews()
+    this.keys.losses.takeChanges()
     this.keys.history.fromMs = this.sinceMs = atMs
   }
 
   /** What the stores of a thread told. */
-  newsIn(news: Uint8Array | undefined): CopyNews[] {
-    return news === undefined ? [] : copyNewsFrom(this.#space, news)
+  applyThreadChanges(news: Uint8Array | undefined): ReplicaChange[] {
+    return news === undefined ? [] : decodeChanges(this.#space, news)
   }
 
   /** What the store of a process told, and what became of the process, which it cannot tell. It was heard at `nowMs`. */
-  newsOfProcess({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): CopyNews[] {
+  applyProcessChanges({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): ReplicaChange[] {
     for (const { id } of nodes) if (!this.#untold.has(id)) this.#untold.set(id, new Map())
-    const news = this.newsIn(copyNews).filter(({ what }) => what !== 'gone')
+    const news = this.applyThreadChanges(copyNews).filter(({ what }) => what !== 'gone')
     for (const one of news) {
       // However its clock errs, nothing of it comes after its end.
       one.atUs = Math.min(one.atUs + copyShiftMs * 1000, Math.floor(nowMs * 1000))
@@ -71,15 +71,15 @@ export class RingIndex {
       if (event.type !== 'node-state') continue
       const { node, before, after } = event
       const cause = after === 'left' ? 'left' : 'crashed'
-      if (DEAD_STATES.includes(after)) news.push(newsOf('gone', nowMs, { node, cause }))
+      if (DEAD_STATES.includes(after)) news.push(replicaChangeOf('gone', nowMs, { node, cause }))
       else if (after === 'hung' || before === 'hung')
-        news.push(newsOf(after === 'hung' ? 'hidden' : 'shown', nowMs, { node }))
+        news.push(replicaChangeOf(after === 'hung' ? 'hidden' : 'shown', nowMs, { node }))
     }
     return news
   }
 
   /** Takes changes in, in the order in which they happened. */
-  take(news: readonly CopyNews[]): void {
+  take(news: readonly ReplicaChange[]): void {
     for (const one of news) {
       this.#atMs = one.atUs / 1000
       this.#enter(one)
@@ -106,20 +106,20 @@ export class RingIndex {
     this.#atMs = atMs
     keys.sweep()
     keys.copies.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
-    const events = keys.losses.takeNews().map((news): Timed => ({ ...news, atMs }))
+    const events = keys.losses.takeChanges().map((news): Timed => ({ ...news, atMs }))
     const counts = { events, losses: keys.losses.byCause(), copies: keys.copies.take() }
     return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
   }
 
-  #enter(news: CopyNews): void {
+  #enter(news: ReplicaChange): void {
     const { what, node, key, cause, record, version } = news
     const { keys } = this
     if (what === 'written' && record !== null) this.#written(node, record)
-    else if (what === 'dropped') keys.wentAbroad(node, key, this.#others.isOurs(news.to) ? '' : news.to)
+    else if (what === 'dropped') keys.onSentToRemote(node, key, this.#others.isOurs(news.to) ? '' : news.to)
     else if (what === 'gone') this.#lostWith.set(node, this.#gone(node, cause))
     else if (what === 'hidden') keys.hide(node, this.#others.hasUnseenCopies() ? [] : this.#heldBy(node))
     else if (what === 'shown') keys.show(node, this.#heldBy(node))
-    else if (what === 'asked') keys.asked(key)
+    else if (what === 'asked') keys.onWriteRequested(key)
     else if (what === 'answered') this.#answered(news)
     else if (what === 'read') this.#read(key, version, news.sinceUs)
     else if (what === 'lost' && record !== null) this.#lost(news, record)
@@ -141,12 +141,12 @@ export class RingIndex {
     return this.keys.nodeGone(node, this.#heldBy(node), cause, this.#others.hasUnseenCopies)
   }
 
-  #lost({ node, cause, sinceUs }: CopyNews, write: StoredRecord): void {
+  #lost({ node, cause, sinceUs }: ReplicaChange, write: StoredRecord): void {
     const { key, keyId, expiresAtMs } = write
     this.keys.losses.enter({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
   }
 
-  #answered({ key, record, atUs }: CopyNews): void {
+  #answered({ key, record, atUs }: ReplicaChange): void {
     this.keys.answered(key, record)
     const entry = this.keys.find(key)
     if (record === null) return

@@ -2,7 +2,7 @@
 import type { TaskView } from '../../../shared/model'
 import { widthOf } from '../bulk'
 import type { BulkEntry, BulkRequest, HostBatch } from '../protocol'
-import type { Member } from './threads'
+import type { PoolHost } from './threads'
 
 type Part = BulkRequest['source']
 
@@ -48,8 +48,8 @@ function wholeOf(parts: readonly TaskView[], total: number): TaskView {
 
 interface Split {
   readonly total: number
-  readonly members: readonly Member[]
-  readonly parts: Map<Member, TaskView>
+  readonly members: readonly PoolHost[]
+  readonly parts: Map<PoolHost, TaskView>
   /** Whether the hosts have been asked, and somebody cancelled it before that. */
   isBegun: boolean
   isCancelled: boolean
@@ -62,7 +62,7 @@ export class SplitTasks {
   /** Runs a task in these hosts; resolves to how it ended. `last`: the largest number in use behind a prefix. */
   async run(
     request: BulkRequest,
-    members: readonly Member[],
+    members: readonly PoolHost[],
     last: (prefix: string) => Promise<number>
   ): Promise<TaskView> {
     const { task, title, source } = request
@@ -96,20 +96,20 @@ export class SplitTasks {
   }
 
   /** A host's batch, with whole tasks in the place of their parts. */
-  heard(member: Member, batch: HostBatch): HostBatch {
+  onBatch(member: PoolHost, batch: HostBatch): HostBatch {
     if (this.#running.size === 0 || batch.tasks.length === 0) return batch
     return { ...batch, tasks: batch.tasks.map((view) => this.#enter(member, view)) }
   }
 
   /** A host is gone: what it had to do of each task is not done. */
-  ended(member: Member, reason: string): TaskView[] {
+  ended(member: PoolHost, reason: string): TaskView[] {
     return [...this.#running.values()].flatMap(({ parts }) => {
       const view = parts.get(member)
       return view?.state === 'running' ? [this.#enter(member, { ...view, state: 'failed', reason })] : []
     })
   }
 
-  #enter(member: Member, view: TaskView): TaskView {
+  #enter(member: PoolHost, view: TaskView): TaskView {
     const split = this.#running.get(view.task)
     if (split === undefined) return view
     split.parts.set(member, view)

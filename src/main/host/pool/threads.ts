@@ -5,24 +5,24 @@ import { DEAD_STATES, type HostBatch, type HostConnection } from '../protocol'
 import type { HostPool } from './host-pool'
 
 /** A host of a pool: a thread with many nodes, or the process of one. */
-export interface Member {
+export interface PoolHost {
   readonly host: Pick<HostConnection, 'call'>
   /** Stands before the names that it gives to messages in hand. */
   readonly prefix: string
   /** How far its times may be off from ours, ms. */
   readonly errorMs: number
   /** Until when it has told everything, lab time, ms. */
-  toldMs: number
+  reportedUntilMs: number
 }
 
 /** A thread with its place; another one takes the place of one that ended. */
-export interface Thread extends Member {
-  readonly place: number
+export interface Thread extends PoolHost {
+  readonly index: number
   host: HostConnection
   isUp: boolean
 }
 
-export const isThread = (member: Member): member is Thread => 'place' in member
+export const isThread = (member: PoolHost): member is Thread => 'index' in member
 
 /** Names that each host gives by itself, as names of the pool. */
 export function named(prefix: string, batch: HostBatch): HostBatch {
@@ -82,11 +82,18 @@ export class Threads {
     const { settings, inMemory } = pool
     const host = pool.options.connect({ settings, isExtra: place > 0, inMemory })
     const prefix = place === 0 ? '' : `${place}.`
-    const thread: Thread = this.all[place] ?? { place, prefix, errorMs: 0, toldMs: -Infinity, isUp: false, host }
+    const thread: Thread = this.all[place] ?? {
+      index: place,
+      prefix,
+      errorMs: 0,
+      reportedUntilMs: -Infinity,
+      isUp: false,
+      host
+    }
     thread.host = host
     this.all[place] = thread
     host.onBatch((batch) => {
-      if (thread.host === host) pool.heardThread(thread, batch)
+      if (thread.host === host) pool.onThreadBatch(thread, batch)
     })
     host.onExit((reason) => {
       if (thread.host === host) pool.ended(thread, reason)
@@ -121,7 +128,7 @@ export class Threads {
   }
 
   /** Takes in where nodes are, and who is gone. */
-  heard(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
+  onBatch(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
     for (const id of removed) {
       if (this.#homes.get(id) !== thread) continue
       this.views.delete(id)

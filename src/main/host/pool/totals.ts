@@ -32,7 +32,7 @@ export class Totals {
   }
 
   /** The losses of the ring, and those counts that are others than the last time; `nodes` are all of it. */
-  news(nodes: readonly NodeView[]): Told {
+  changes(nodes: readonly NodeView[]): Told {
     const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
     const news: Told = { losses: this.#losses() }
     if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(news, this.#keys(owned))

@@ -45,7 +45,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
       batch: (batch, missed) => {
         this.isSilent = false
         // Where we found it is where it can be reached from here.
-        this.heard(batch, missed, { address: this.ref.address, port: this.view.port })
+        this.onBatch(batch, missed, { address: this.ref.address, port: this.view.port })
       },
       cut: (why) => this.silent(why.message),
       silence: (isSilent) => this.silence(isSilent)
@@ -68,7 +68,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })
     if (isSame && state === 'running') return
     this.view = { ...this.view, ...seen }
-    if (state === 'running') this.tell([])
+    if (state === 'running') this.emit([])
     else this.enter('running')
   }
 
@@ -84,7 +84,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   async crash(): Promise<HostResponse<'crash'>> {
     // With copies elsewhere, nobody here can say which of its records were the last.
     const keysLost = this.view.views === undefined ? this.view.keys : 0
-    await this.ask('crash', { node: this.ref.id }).catch((cause: unknown) => {
+    await this.callProcess('crash', { node: this.ref.id }).catch((cause: unknown) => {
       // The line may break before the answer has left: that is what was asked for.
       if (this.isSilent || !['cancelled', 'unavailable'].includes(failureOf(cause).code)) throw cause
     })
@@ -93,17 +93,17 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   async suspend(): Promise<NodeView> {
-    await this.ask('hang', { node: this.ref.id })
+    await this.callProcess('hang', { node: this.ref.id })
     return this.view
   }
 
   async resume(): Promise<NodeView> {
-    await this.ask('resume', { node: this.ref.id })
+    await this.callProcess('resume', { node: this.ref.id })
     return this.view
   }
 
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
-    const answer = await this.ask('leave', { node: this.ref.id, abandonKeys })
+    const answer = await this.callProcess('leave', { node: this.ref.id, abandonKeys })
     if (answer.unfinished === undefined) this.enter('left')
     return { ...answer, node: this.view }
   }
@@ -114,8 +114,11 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     )
   }
 
-  ask<O extends keyof ProcessOps>(op: O, request: ProcessOps[O]['request']): Promise<ProcessOps[O]['response']> {
-    if (this.line !== null) return this.line.ask(op, request)
+  callProcess<O extends keyof ProcessOps>(
+    op: O,
+    request: ProcessOps[O]['request']
+  ): Promise<ProcessOps[O]['response']> {
+    if (this.line !== null) return this.line.call(op, request)
     return Promise.reject(
       new LabFailure('conflict', `node is seen from outside, and takes no commands: ${this.ref.id}`)
     )

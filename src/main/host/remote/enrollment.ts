@@ -24,7 +24,7 @@ export interface Shown {
 }
 
 /** Where a new member listens, 127.0.0.1 unless it says so, and what it shows to the others. */
-export interface Seat {
+export interface EnrolledCredentials {
   host?: string
   credentials?: Credentials
 }
@@ -43,7 +43,7 @@ export class Enrollment {
   }
 
   /** What the next node of ours needs. Rejects with LabFailure where nobody vouches for it. */
-  async seat(): Promise<Seat> {
+  async nextCredentials(): Promise<EnrolledCredentials> {
     this.#terms ??= this.#learn().catch((cause: unknown) => {
       this.#terms = null
       throw cause

@@ -64,7 +64,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
       throw cause
     })
     this.view = { ...(this.view ?? newRow(self, options.atMs())), process: { pid: child.pid } }
-    this.toldState = 'starting'
+    this.reportedState = 'starting'
     this.enter('starting', undefined, isFirst)
     const line = new RemoteNode({
       address: self.address,
@@ -87,15 +87,15 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   async #join(child: NodeChild, line: RemoteNode): Promise<void> {
     const { known } = this.options
     await line.ready()
-    await line.ask('feed', { threads: 2 })
-    await line.ask('settings', { settings: known().settings })
+    await line.call('feed', { threads: 2 })
+    await line.call('settings', { settings: known().settings })
     for (const op of ['clock', 'faults'] as const) {
       const request = known()[op]
-      if (request !== undefined) await line.ask(op, request)
+      if (request !== undefined) await line.call(op, request)
     }
     await withTimeout(child.running, READY_TIMEOUT_MS)
     // This answer comes after all that the node did until then.
-    await this.ask('sync', {})
+    await this.callProcess('sync', {})
   }
 
   /** SIGKILL. Resolves when the process is gone; the index of the ring knows what was lost. */
@@ -117,7 +117,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   /** SIGCONT. Resolves when it answers again. */
   async resume(): Promise<NodeView> {
     this.#up().resume()
-    await this.ask('sync', {})
+    await this.callProcess('sync', {})
     this.silence(false)
     return this.#seen()
   }
@@ -126,7 +126,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
     const child = this.#up()
     const { id } = this.#seen()
-    const answer = await this.ask('leave', { node: id, abandonKeys })
+    const answer = await this.callProcess('leave', { node: id, abandonKeys })
     if (answer.unfinished === undefined) await child.ended
     return { ...answer, node: this.#seen() }
   }
@@ -138,9 +138,12 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   }
 
   /** Rejects with LabFailure where the process does not answer. */
-  ask<O extends keyof ProcessOps>(op: O, request: ProcessOps[O]['request']): Promise<ProcessOps[O]['response']> {
+  callProcess<O extends keyof ProcessOps>(
+    op: O,
+    request: ProcessOps[O]['request']
+  ): Promise<ProcessOps[O]['response']> {
     if (this.line === null) return Promise.reject(this.#notUp())
-    return this.line.ask(op, request)
+    return this.line.call(op, request)
   }
 
   /** Ends the process at once, and tells nobody. */
@@ -165,11 +168,11 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   }
 
   #heardOf({ pid }: NodeChild, batch: HostBatch, missed: number): void {
-    if (!this.isSilent) return this.heard(batch, missed, { process: { pid } })
+    if (!this.isSilent) return this.onBatch(batch, missed, { process: { pid } })
     // What it says while it is being stopped was true before.
     const { state, sinceMs } = this.#seen()
     const events = batch.events.filter(({ type }) => type !== 'node-state')
-    this.heard({ ...batch, events }, missed, { state, sinceMs, process: { pid } })
+    this.onBatch({ ...batch, events }, missed, { state, sinceMs, process: { pid } })
   }
 
   /** The process is gone, whoever ended it. */

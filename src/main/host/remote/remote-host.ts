@@ -25,7 +25,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   /** A pool holds it beside threads, which are hosts as well. */
   readonly host = this
   /** Until when it has told everything, lab time, ms. */
-  toldMs = -Infinity
+  reportedUntilMs = -Infinity
   /** The node as it was last seen; null before it is known who it is. */
   abstract view: NodeView | null
   /** Its clock, where another machine may have it. */
@@ -35,7 +35,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   protected isSilent = false
   protected isClosed = false
   /** The state that the node itself told last. */
-  protected toldState: NodeState = 'running'
+  protected reportedState: NodeState = 'running'
   /** What happens to the process itself; all else is asked of its node. */
   readonly #own: Handlers = {
     crash: () => this.crash(),
@@ -45,7 +45,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     leave: ({ abandonKeys }) => this.leave(abandonKeys),
     rpcs: async (request) => {
       if (!this.answers) return { rows: [] }
-      const [{ rows }, use] = await Promise.all([this.ask('rpcs', request), this.ask('use', {})])
+      const [{ rows }, use] = await Promise.all([this.callProcess('rpcs', request), this.callProcess('use', {})])
       return { rows, use: this.clock === null ? use : { ...use, clock: this.clock } }
     }
   }
@@ -72,7 +72,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   /** Rejects with LabFailure, also where it does not answer. */
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
     const own = this.#own[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
-    return own?.(request) ?? (this.ask(op as keyof ProcessOps, request as never) as Promise<never>)
+    return own?.(request) ?? (this.callProcess(op as keyof ProcessOps, request as never) as Promise<never>)
   }
 
   /** Nothing is told of it any more. */
@@ -86,15 +86,15 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     if (this.view === null || DEAD_STATES.includes(this.view.state)) return
     this.isSilent = isSilent
     if (isSilent) this.enter('hung', 'no answer: its process is silent')
-    else if (this.view.state === 'hung') this.enter(this.toldState)
+    else if (this.view.state === 'hung') this.enter(this.reportedState)
   }
 
   /** Passes a batch of the node on, with its view as `seen` from here. */
-  protected heard(batch: HostBatch, missed: number, seen: Partial<NodeView>): void {
+  protected onBatch(batch: HostBatch, missed: number, seen: Partial<NodeView>): void {
     if (this.isClosed || this.view === null) return
     const { id } = this.view
     const node = batch.nodes.at(-1)
-    this.toldState = node?.state ?? this.toldState
+    this.reportedState = node?.state ?? this.reportedState
     if (node !== undefined) this.view = { ...node, ...seen }
     const atMs = this.options.atMs()
     const gap: Timed[] =
@@ -115,11 +115,11 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     const { id: node, address, keys } = view
     const events: Timed[] = [{ type: 'node-state', node, address, before, after: state, atMs, ...why }]
     // With one copy, the number that it told last is all that is known of what went with it.
-    if ((state !== 'crashed' && state !== 'hung') || view.views !== undefined || keys === 0) return this.tell(events)
-    this.tell([...events, { type: 'keys-lost', node, cause: state, keys, sample: [], atMs }], { [state]: keys })
+    if ((state !== 'crashed' && state !== 'hung') || view.views !== undefined || keys === 0) return this.emit(events)
+    this.emit([...events, { type: 'keys-lost', node, cause: state, keys, sample: [], atMs }], { [state]: keys })
   }
 
-  protected tell(events: Timed[], losses: LossCounts = {}): void {
+  protected emit(events: Timed[], losses: LossCounts = {}): void {
     if (this.view === null) return
     const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses }
     const counts = DEAD_STATES.includes(this.view.state) ? { keys: 0, density: [] } : {}
@@ -131,7 +131,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   protected abstract suspend(): Promise<NodeView>
   protected abstract resume(): Promise<NodeView>
   protected abstract leave(abandonKeys: boolean): Promise<HostResponse<'leave'>>
-  protected abstract ask<O extends keyof ProcessOps>(
+  protected abstract callProcess<O extends keyof ProcessOps>(
     op: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']>

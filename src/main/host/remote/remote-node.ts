@@ -94,7 +94,7 @@ export class RemoteNode {
    * Asks the process. When it answers, the batches with the effects have been given. Rejects with LabFailure, also when it has
    * fallen silent: it does what was asked when it goes on.
    */
-  async ask<O extends keyof ProcessOps>(
+  async call<O extends keyof ProcessOps>(
     command: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {

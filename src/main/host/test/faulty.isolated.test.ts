@@ -11,7 +11,7 @@ import { faultyTransport } from '../../faults/faulty-transport'
 import type { ActiveFault } from '../../faults/rules'
 import { FaultTable } from '../../faults/table'
 import { transportFaultContract } from '../../faults/test/transport-fault-contract'
-import { LabClock } from '../system-clock'
+import { SystemClock } from '../system-clock'
 import { deadNode, testNode } from '../../rpc/test/test-nodes'
 import type { TestNode } from '../../rpc/test/test-nodes'
 import { transportContract } from '../../rpc/test/transport-contract'
@@ -21,7 +21,7 @@ const B: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
 const C: NodeRef = { id: 'c'.repeat(40), address: '127.0.0.1:13' }
 
 /** A network that works, as a list of what was asked of it. */
-function plain(asked: string[], clock: LabClock): Transport {
+function plain(asked: string[], clock: SystemClock): Transport {
   return {
     call(to, method, _request, timeoutMs) {
       asked.push(`${method} ${to.id[0]} ${timeoutMs} at ${clock.now()}`)
@@ -48,14 +48,14 @@ describe('faulty', () => {
   let faults: FaultTable
   let events: NodeEvent[]
   let asked: string[]
-  let clock: LabClock
+  let clock: SystemClock
   let transport: Transport
 
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'clearImmediate', 'performance'] })
     events = []
     asked = []
-    clock = new LabClock()
+    clock = new SystemClock()
     faults = new FaultTable(clock)
     const emit = (event: NodeEvent): unknown => events.push(event)
     transport = faultyTransport(plain(asked, clock), { self: A, faults, clock, emit })
@@ -138,7 +138,7 @@ describe('faulty', () => {
 })
 
 transportContract('LinkTransport with decorators', async (handlers) => {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const faults = new FaultTable(clock)
   // Some faults somewhere else: the slow path is taken, and must change nothing here.
   faults.set([...delays([C.id, C.id, 5]), { fault: 'slow', what: { kind: 'slow', nodes: C.id, ms: 5 }, flap: null }])
@@ -161,7 +161,7 @@ transportContract('LinkTransport with decorators', async (handlers) => {
 })
 
 async function pairOfSockets(handlers: { a: Handler; b: Handler }): Promise<OpenPair> {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const faults = new FaultTable(clock)
   const nodes: TestNode[] = []
   const make = async (id: string, handler: Handler) => {

@@ -5,7 +5,7 @@ import type { NodeRef } from '../../../shared/model'
 import { FaultTable } from '../../faults/table'
 import { issue, newAuthority } from '../../rpc/security/authority'
 import { Credentials } from '../../rpc/security/credentials'
-import { LabClock } from '../system-clock'
+import { SystemClock } from '../system-clock'
 import { RingTls } from '../../rpc/security/ring-tls'
 import { RingServer } from '../../rpc/server/server'
 import type { TorusMethod, TorusRequest } from '../../rpc/server/torus-service'
@@ -39,7 +39,7 @@ interface Node {
 async function node(contacts: readonly Node[], kind: Kind = {}): Promise<Node> {
   const { replicas = 1, torusToken } = kind
   const credentials = kind.credentials?.()
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const server = await RingServer.bind({ space: SPACE_160, port: 0, torusToken: torusToken ?? '', credentials })
   const ref = { id: hashId(SPACE_160, server.address), address: server.address }
   const running = new RunningNode(

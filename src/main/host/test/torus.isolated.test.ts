@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { FaultTable } from '../../faults/table'
-import { LabClock } from '../system-clock'
+import { SystemClock } from '../system-clock'
 import { RingServer } from '../../rpc/server/server'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
@@ -27,7 +27,7 @@ interface Node {
 }
 
 async function node(contacts: readonly NodeRef[], torusToken = ''): Promise<Node> {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const server = await RingServer.bind({ space: SPACE_160, port: 0, torusToken })
   const ref = { id: hashId(SPACE_160, server.address), address: server.address }
   const running = new RunningNode(

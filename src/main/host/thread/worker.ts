@@ -5,7 +5,7 @@ import { failureOf } from '../failure'
 import { Host } from '../host'
 import { withTimeout } from '../../util/timeout'
 import { ChunkedPort } from '../../util/chunked-port'
-import { rehearse } from '../warm-up'
+import { warmUp } from '../warm-up'
 import type { HostRequest } from '../protocol'
 import { STORED } from '../keys/store-budget'
 import type { FromHost, HostThreadData, ToHost } from './messages'
@@ -24,7 +24,7 @@ function main(): void {
   const options = workerData as HostThreadData
   // They never wait for a long answer.
   const host = new Host(options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
-  const rehearsed = rehearse(options)
+  const rehearsed = warmUp(options)
   const answering = new Set<Promise<void>>()
 
   const hear = (message: ToHost): void => {

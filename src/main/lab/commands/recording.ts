@@ -5,7 +5,7 @@ import type { Moment } from '../../../shared/recording/types'
 import { LabFailure } from '../../host/failure'
 import { turn } from '../../util/pace'
 import { withSum } from '../../recorder/checksum'
-import type { Record } from '../../recorder/recording'
+import type { Recording } from '../../recorder/recording'
 import { lookupIn } from '../../recorder/find-lookup'
 import { historyIn, traceIn } from '../../recorder/traces'
 import type { Commands } from './types'
@@ -20,7 +20,7 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
     if (of === undefined) model.flush()
     return sourceOf(lab, of)
   }
-  const recordOf = (of: string | undefined): Record => source(of).record
+  const recordOf = (of: string | undefined): Recording => source(of).record
 
   return {
     'record.info': ({ of }) => recordOf(of).info,

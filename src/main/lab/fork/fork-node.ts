@@ -3,14 +3,14 @@ import type { Id } from '../../../shared/ids'
 import type { NodeState, NodeView } from '../../../shared/model'
 import type { ChordNode } from '../../chord/node'
 import type { KeyIndex } from '../../host/keys/key-index'
-import type { StoreWatch } from '../../host/keys/store-listener'
+import type { StoreListener } from '../../host/keys/store-listener'
 import type { Endpoint } from '../../sim/network'
 
 /** What a node is while it is up. */
 export interface Life {
   node: ChordNode
   endpoint: Endpoint
-  records: StoreWatch
+  records: StoreListener
 }
 
 export class ForkNode {

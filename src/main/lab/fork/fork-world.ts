@@ -17,7 +17,7 @@ import type { ActiveFault } from '../../faults/rules'
 import { FaultTable } from '../../faults/table'
 import { hashId, machineDigits } from '../../rpc/wire/hash'
 import { KeyIndex } from '../../host/keys/key-index'
-import { StoreWatch } from '../../host/keys/store-listener'
+import { StoreListener } from '../../host/keys/store-listener'
 import { StoreBudget } from '../../host/keys/store-budget'
 import { Process } from '../../sim/process'
 import { SimClock } from '../../sim/clock'
@@ -180,7 +180,7 @@ export class ForkWorld {
     const process = new Process({ id: node.id, clock: this.#clock, faults: this.#faults, wallSkewMs: skewMs })
     const transport = new SimTransport(this.#network, self, process)
     const endpoint = this.#network.open(self, process, transport)
-    const records = new StoreWatch(new MemoryStore(), node.id, this.#index, this.#budget)
+    const records = new StoreListener(new MemoryStore(), node.id, this.#index, this.#budget)
     const chord = new ChordNode(
       {
         self,
@@ -302,7 +302,7 @@ export class ForkWorld {
   /** What changed since the last look, as a batch; null when nothing did. */
   #look(): Batch | null {
     this.#index.sweep()
-    for (const news of this.#index.losses.takeNews()) this.#teller.tell(news, this.#atMs())
+    for (const news of this.#index.losses.takeChanges()) this.#teller.tell(news, this.#atMs())
     const changes = this.#index.takeChanges()
     for (const id of changes.nodes) {
       const node = this.#nodes.get(id)

@@ -6,15 +6,15 @@ import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import type { Moment } from '../../../shared/recording/types'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/failure'
-import type { KeptKeys } from '../../host/keys/recorded-keys'
+import type { RecordedKeys } from '../../host/keys/recorded-keys'
 import type { KeyQuery, PastTime } from '../../host/protocol'
-import type { Record } from '../../recorder/recording'
+import type { Recording } from '../../recorder/recording'
 import type { LabContext } from '../lab-context'
 import type { Ring } from '../ring-plan'
 
 /** A record that commands may ask. */
 export interface RecordSource {
-  record: Record
+  record: Recording
   /** Lab time of its last moment, ms. */
   nowMs: number
   keys: {
@@ -45,7 +45,7 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordSource 
   const opened = lab.opened.get(of)
   if (opened === undefined) throw new LabFailure('not-found', `record is not open: ${of}`)
   const { record, keys } = opened
-  const known = async (): Promise<KeptKeys> => {
+  const known = async (): Promise<RecordedKeys> => {
     const found = await keys()
     if (found === null) throw new LabFailure('not-found', `record holds no keys: ${of}`)
     return found
@@ -57,7 +57,7 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordSource 
       page: async (query, past) => (await known()).at(past.atMs).page(query, past),
       lifeOf: async (key, past, limit) => (await known()).at(past.atMs).lifeOf(key, past, limit),
       records: async (past) => (await known()).at(past.atMs).records(past),
-      stretches: async (fromMs, toMs) => (await known()).stretches(fromMs, toMs)
+      stretches: async (fromMs, toMs) => (await known()).spans(fromMs, toMs)
     }
   }
 }

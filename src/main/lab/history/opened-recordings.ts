@@ -2,15 +2,15 @@
 import type { KeyStretch } from '../../../shared/recording/key-span'
 import { OPENED_RECORDS } from '../../../shared/limits'
 import type { OpenedRecord } from '../../../shared/recording/types'
-import { type KeptKeys, keysOfStretches } from '../../host/keys/recorded-keys'
-import { stretchIn } from '../../recorder/key-lines'
-import { Record } from '../../recorder/recording'
-import type { ReadRecord } from '../../recorder/recording-lines'
+import { type RecordedKeys, keysOfSpans } from '../../host/keys/recorded-keys'
+import { spanIn } from '../../recorder/key-lines'
+import { Recording } from '../../recorder/recording'
+import type { ReadRecording } from '../../recorder/recording-lines'
 
 interface Opened {
-  record: Record
+  record: Recording
   /** Null where it has none. Put together when they are first asked for. */
-  keys: () => Promise<KeptKeys | null>
+  keys: () => Promise<RecordedKeys | null>
 }
 
 export class OpenedRecords {
@@ -18,11 +18,11 @@ export class OpenedRecords {
   #count = 0
 
   /** Takes a record in; null when not one of its blocks is whole. */
-  add({ blocks, keys, flaws }: ReadRecord): OpenedRecord | null {
+  add({ blocks, keys, flaws }: ReadRecording): OpenedRecord | null {
     if (blocks.length === 0) return null
-    const record = Record.ofBlocks(blocks)
+    const record = Recording.ofBlocks(blocks)
     const of = `opened-${++this.#count}`
-    let made: Promise<KeptKeys | null> | undefined
+    let made: Promise<RecordedKeys | null> | undefined
     this.#records.set(of, {
       record,
       keys: () => (made ??= readKeys(keys))
@@ -36,8 +36,8 @@ export class OpenedRecords {
   }
 }
 
-async function readKeys(packed: ReadRecord['keys']): Promise<KeptKeys | null> {
+async function readKeys(packed: ReadRecording['keys']): Promise<RecordedKeys | null> {
   const stretches: KeyStretch[] = []
-  for (const one of packed) stretches.push(await stretchIn(one))
-  return keysOfStretches(stretches)
+  for (const one of packed) stretches.push(await spanIn(one))
+  return keysOfSpans(stretches)
 }

@@ -5,10 +5,10 @@ import type { KeyStretch } from '../../../shared/recording/key-span'
 import type { KeptRecords } from '../../../shared/recording/types'
 import { quoted } from '../../../shared/util/text'
 import { failureOf, LabFailure } from '../../host/failure'
-import type { StretchQuery } from '../../host/keys/key-span'
-import { isRun, KeptRun, keptRuns, runName } from '../../recorder/run-writer'
+import type { SpanQuery } from '../../host/keys/key-span'
+import { isRun, RunWriter, savedRuns, runName } from '../../recorder/run-writer'
 import { keysLineOf } from '../../recorder/key-lines'
-import type { ReadRecord } from '../../recorder/recording-lines'
+import type { ReadRecording } from '../../recorder/recording-lines'
 import type { LabModel } from '../state/model'
 import type { TextReader } from '../import/reader'
 
@@ -21,7 +21,7 @@ const KEYS_EVERY_MS = 1000
 const UNCHANGED_EVERY_MS = 10_000
 
 /** Asks the nodes' host for a stretch of the keys; undefined where there is none. */
-type AskKeys = (query: StretchQuery) => Promise<KeyStretch | undefined>
+type AskKeys = (query: SpanQuery) => Promise<KeyStretch | undefined>
 
 export class RecordShelf {
   /** Null: this lab has no place of its own. */
@@ -29,7 +29,7 @@ export class RecordShelf {
   readonly #model: LabModel
   readonly #run: string
   readonly #askKeys: AskKeys
-  #keeper: KeptRun | null = null
+  #keeper: RunWriter | null = null
   #changing: Promise<void> = Promise.resolve()
   /** Up to when the keys are written, ms. */
   #keysToMs = 0
@@ -54,7 +54,7 @@ export class RecordShelf {
         model.tell({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
       const keysWritten = this.keepKeys()
       this.#deafen()
-      this.#keeper = keeps ? new KeptRun(folder, this.#run, bounds, told) : null
+      this.#keeper = keeps ? new RunWriter(folder, this.#run, bounds, told) : null
       // What the record had before is kept too, and so are its keys.
       this.#keysToMs = model.record.info.fromMs
       if (keeps) this.#deafen = model.subscribe(() => this.#keepKeysSoon())
@@ -101,12 +101,12 @@ export class RecordShelf {
   /** What there is of earlier runs. */
   async view(): Promise<KeptRecords> {
     const folder = this.#folder
-    const runs = folder === null ? [] : await keptRuns(folder).catch(refuse)
+    const runs = folder === null ? [] : await savedRuns(folder).catch(refuse)
     return { folder, mostBytes: MAX_KEPT_RECORD_BYTES, runs: runs.filter(({ run }) => run !== this.#run) }
   }
 
   /** Reads an earlier run. Rejects with LabFailure. */
-  async read(run: string, reader: TextReader): Promise<ReadRecord> {
+  async read(run: string, reader: TextReader): Promise<ReadRecording> {
     const isKnown = isRun(run) && (await this.view()).runs.some((one) => one.run === run)
     if (this.#folder === null || !isKnown) throw new LabFailure('not-found', `no such run on disk: ${quoted(run)}`)
     return reader.read('run', { folder: join(this.#folder, run) })

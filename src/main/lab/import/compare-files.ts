@@ -4,8 +4,8 @@ import { type Comparison, compareRecords } from '../../../shared/recording/compa
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { readTextFile, whyUnread } from '../../util/regular-file'
-import { Record } from '../../recorder/recording'
-import type { ReadRecord } from '../../recorder/recording-lines'
+import { Recording } from '../../recorder/recording'
+import type { ReadRecording } from '../../recorder/recording-lines'
 import { read } from './read'
 
 /** What differs between two records, and what of each could not be opened. */
@@ -21,16 +21,16 @@ export async function compareFiles(a: string, b: string): Promise<ComparedFiles>
   return { comparison: compareRecords(one.record.compared, other.record.compared), flaws }
 }
 
-async function recordIn(path: string): Promise<{ record: Record; flaws: string[] }> {
+async function recordIn(path: string): Promise<{ record: Recording; flaws: string[] }> {
   try {
     const found = statSync(path).isDirectory() ? await read('run', { folder: path }) : await recordBehind(path)
     if (found === null || found.blocks.length === 0) throw new Error(found?.flaws[0] ?? 'it has no record')
-    return { record: Record.ofBlocks(found.blocks), flaws: found.flaws }
+    return { record: Recording.ofBlocks(found.blocks), flaws: found.flaws }
   } catch (cause) {
     throw new Error(`record cannot be read: ${whyUnread(path, cause)}`, { cause })
   }
 }
 
-async function recordBehind(path: string): Promise<ReadRecord | null> {
+async function recordBehind(path: string): Promise<ReadRecording | null> {
   return (await read('snapshot', { text: await readTextFile(path, MAX_SNAPSHOT_CHARS, decodeSnapshot) })).record
 }

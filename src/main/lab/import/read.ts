@@ -10,7 +10,7 @@ import { hashId } from '../../rpc/wire/hash'
 import type { ForkResult } from '../../../shared/api/fork'
 import { type ForkPlan, runFork } from '../fork/fork'
 import { changeOf } from '../../recorder/checksum'
-import { type ReadRecord, readLines, splitRecord } from '../../recorder/recording-lines'
+import { type ReadRecording, readLines, splitRecord } from '../../recorder/recording-lines'
 import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
 import { readRun } from '../../recorder/run-writer'
 import { readSnapshot } from '../../recorder/snapshot'
@@ -27,7 +27,7 @@ export interface Reads {
   /** The same for windows: the parts of its JSON, which nobody on the way has to take apart. */
   written: { request: { text: string }; result: SnapshotWritten }
   /** The record of an earlier run, in a folder of its own. */
-  run: { request: { folder: string }; result: ReadRecord }
+  run: { request: { folder: string }; result: ReadRecording }
   /** A fork of a moment to run. */
   fork: { request: ForkPlan; result: ForkResult }
   /** A span of a record to write; its text is told in parts. */
@@ -39,7 +39,7 @@ export interface Reads {
 export interface SnapshotRead {
   snapshot: Snapshot
   state: LabState
-  record: ReadRecord | null
+  record: ReadRecording | null
   /** Says that the document has changed since it was written, where it has. */
   warning?: string
 }

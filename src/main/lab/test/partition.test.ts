@@ -7,7 +7,7 @@ import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../../host/keys/key-index'
 import { RunningNode } from '../../host/running-node'
 import { FaultTable } from '../../faults/table'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { RingServer } from '../../rpc/server/server'
 import { isIdeal, type RingView } from '../../invariants/predicates'
 
@@ -20,7 +20,7 @@ class Ring {
   readonly nodes: RunningNode[] = []
   /** Rounds finished by each node since it was last cleared. */
   readonly rounds = new Map<Id, number>()
-  readonly clock = new LabClock()
+  readonly clock = new SystemClock()
   readonly faults = new FaultTable(this.clock)
 
   async start(count: number): Promise<void> {

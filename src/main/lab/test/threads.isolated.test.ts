@@ -6,7 +6,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import type { LabEvent } from '../../../shared/events'
 import { LabFailure } from '../../host/failure'
 import { InlineHost } from '../../host/inline-host'
-import type { FoundingStep, HostConnection, HostOptions } from '../../host/protocol'
+import type { BootstrapStep, HostConnection, HostOptions } from '../../host/protocol'
 import { threadsFor } from '../../host/pool/thread-count'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
@@ -102,7 +102,7 @@ test('where one thread cannot give its founders their places, none of any thread
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   await ok(lab, 'lab.reset', { confirm: true })
   const call = vi.spyOn(MortalHost.prototype, 'call').mockImplementation(function (this: MortalHost, op, request) {
-    const isMet = op === 'found' && (request as FoundingStep).step === 'place' && this !== hosts[0]
+    const isMet = op === 'found' && (request as BootstrapStep).step === 'place' && this !== hosts[0]
     if (isMet) return Promise.reject(new LabFailure('unavailable', 'thread has no room'))
     return callInline.call(this, op, request) as Promise<never>
   })

@@ -3,7 +3,7 @@ import type { ExportFormat } from '../../../shared/recording/types'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
 import { TextError } from '../../../shared/util/text'
 import { tracedRpcAt, type TracedRpc } from '../../../shared/recording/rpc-columns'
-import { Record } from '../recording'
+import { Recording } from '../recording'
 import type { BlockParts } from '../recording-lines'
 import type { Searched } from '../traces'
 import { rpcCsv } from './csv'
@@ -47,7 +47,7 @@ export interface WrittenPart {
 /** Writes a span, and tells each part. Throws TextError where a text would be too long. */
 export function writeSpan(request: SpanRequest, tell: (part: WrittenPart) => void): { mime: string; ending: string } {
   const { format, blocks, fromMs, toMs } = request
-  const record = Record.ofBlocks(blocks)
+  const record = Recording.ofBlocks(blocks)
   const { state } = record.at(toMs)
   const { write, perCall, mime, ending } = TEXTS[format]
   const span = spanOf(record.searched, fromMs, toMs)

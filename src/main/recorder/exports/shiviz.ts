@@ -13,7 +13,7 @@ interface Step {
   text: string
   /** The message that this step sends, or the one that arrives with it. */
   sends?: string
-  hears?: string
+  receives?: string
 }
 
 /** The log as text, events in an order in which no message arrives before it was sent. */
@@ -27,7 +27,7 @@ export function* shivizLog({ rpcs, events }: Evidence): Pieces {
   const hosts = [...places.keys()]
   const clocks = hosts.map(() => new Uint32Array(hosts.length))
   const sent = new Map<string, Uint32Array>()
-  for (const { host, text, sends, hears } of steps) {
+  for (const { host, text, sends, receives: hears } of steps) {
     const place = places.get(host) as number
     const clock = clocks[place] as Uint32Array
     const heard = hears === undefined ? undefined : sent.get(hears)
@@ -61,9 +61,9 @@ function stepsOf(rpc: Evidence['rpcs'][number]): Step[] {
   const outcome = ok ? 'answer' : `error ${rpc.error ?? 'failed'}`
   return [
     asked,
-    { host: to, atMs: arrivedMs(rpc), order: 1, text: `${method} asked by ${from}`, hears: request },
+    { host: to, atMs: arrivedMs(rpc), order: 1, text: `${method} asked by ${from}`, receives: request },
     { host: to, atMs: repliedMs(rpc), order: 2, text: `${outcome} to ${from}: ${method}`, sends: reply },
-    { ...end, text: `${outcome} of ${to}: ${method}`, hears: reply }
+    { ...end, text: `${outcome} of ${to}: ${method}`, receives: reply }
   ]
 }
 

@@ -7,7 +7,7 @@ import { SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Arc } from '../../chord/arcs'
 import type { StoredRecord } from '../../chord/messages'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { LinkTransport } from './link-transport'
 import { type CustomHandlers, CustomServer } from '../../interop/conformance/custom-server'
 import { recordWith } from '../../chord/test/testing'
@@ -56,7 +56,7 @@ function transport(): LinkTransport {
   const links = new LinkTransport({
     self: { id: OURS, address: '127.0.0.1:1' },
     space: SPACE_160,
-    clock: new LabClock()
+    clock: new SystemClock()
   })
   cleanups.push(() => links.close())
   return links

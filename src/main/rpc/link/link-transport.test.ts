@@ -1,10 +1,10 @@
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { deadNode, testNode } from '../test/test-nodes'
 import { transportContract } from '../test/transport-contract'
 import type { MakePair } from '../test/transport-contract'
 
 const makePair: MakePair = async (handlers) => {
-  const clock = new LabClock()
+  const clock = new SystemClock()
   const a = await testNode('1'.repeat(40), handlers.a, { clock })
   const b = await testNode('9'.repeat(40), handlers.b, { clock })
   return {

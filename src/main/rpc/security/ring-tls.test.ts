@@ -5,7 +5,7 @@ import type { Refused } from '../server/admission'
 import { issue, newAuthority, type Pair, serialOf } from './authority'
 import { RingClient } from '../client/client'
 import { Credentials } from './credentials'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { probeAddress } from '../link/probe'
 import { type Named, RingTls, type TlsMaterial } from './ring-tls'
 import { pingHandler, type TestNode, testNode } from '../test/test-nodes'
@@ -56,7 +56,7 @@ function client({ ref }: TestNode, tls: RingTls | null): RingClient {
 test('members ask each other both ways, and programs within the role of their certificate', async () => {
   const [a, b] = [await member(ID.a), await member(ID.b)]
   // Whoever only looks whether a node listens is told of to nobody.
-  expect(await probeAddress(a.ref.address, 3000, new LabClock())).toBe('alive')
+  expect(await probeAddress(a.ref.address, 3000, new SystemClock())).toBe('alive')
   expect(await a.links.call(b.ref, 'ping', {}, 3000)).toMatchObject({ node: b.ref })
   expect(await b.links.call(a.ref, 'ping', {}, 3000)).toMatchObject({ node: a.ref })
   const observer = client(a, new RingTls(await material({ role: 'observer', address: null })))

@@ -6,7 +6,7 @@ import { MAX_LINK_BUFFER_BYTES } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
 import type { Cancel, Handler } from '../../chord/ports'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { LinkTransport } from '../link/link-transport'
 import { METHODS } from '../wire/messages'
 import { asIs, LINK_PATH, rawService } from '../wire/protos'
@@ -24,7 +24,7 @@ afterEach(async () => {
 })
 
 /** Real time with a hand on the deadlines: `skip` makes it later, and runs what is due. */
-class SkippedClock extends LabClock {
+class SkippedClock extends SystemClock {
   #skippedMs = 0
   readonly #timers = new Map<() => void, number>()
 
@@ -109,7 +109,7 @@ describe('links', () => {
     b.crash()
     await vi.waitFor(() => expect(a.lost).toEqual([b.ref]))
     const server = await RingServer.bind({ space: SPACE_160, port: b.server.port })
-    const links = new LinkTransport({ self: b.ref, space: SPACE_160, clock: new LabClock() })
+    const links = new LinkTransport({ self: b.ref, space: SPACE_160, clock: new SystemClock() })
     server.serve(
       pingHandler(() => b.ref),
       links

@@ -4,7 +4,7 @@ import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Handler } from '../../chord/ports'
 import type { Refused } from '../server/admission'
-import { LabClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/system-clock'
 import { LinkTransport } from '../link/link-transport'
 import type { LinkTransportOptions } from '../link/link-transport'
 import type { ServerTimeouts } from '../server/connections'
@@ -38,7 +38,7 @@ export async function testNode(
   })
   server.onRefused = options.onRefused ?? server.onRefused
   const ref = { id, address: server.address }
-  const links = new LinkTransport({ clock: new LabClock(), ...options, self: ref, space })
+  const links = new LinkTransport({ clock: new SystemClock(), ...options, self: ref, space })
   server.serve(handler, links)
   return {
     ref,
