@@ -31,7 +31,7 @@ export async function benchLab(replicas = 1): Promise<BenchLab> {
     connect: (settings) => (host = new WorkerHost(HOST_ENTRY, { settings, startedAt, protoDir: PROTO_DIR }))
   })
   // The host comes with the first thing asked of it.
-  await lab.ask('keys', { search: '', node: null, offset: 0, limit: 1, sort: 'key', descending: false })
+  await lab.callHost('keys', { search: '', node: null, offset: 0, limit: 1, sort: 'key', descending: false })
   if (host === null) throw new Error('no host was made')
   return { lab, host, close: () => lab.close() }
 }

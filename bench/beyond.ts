@@ -52,12 +52,12 @@ export async function threadFigures(report: Report, runs: number, count: number)
   for (let run = 0; run < runs; run++) {
     for (const [threads, found] of perSecond) {
       const lab = labOver(threads)
-      await lab.ask('start', { count: 16, ids: [] })
+      await lab.callHost('start', { count: 16, ids: [] })
       await untilIdeal(lab, 16, 60_000)
       const load = { op: 'put' as const, inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, prefix: 'threads-' }
-      await lab.ask('workload', { ...load, count: Math.ceil(count / 4) })
+      await lab.callHost('workload', { ...load, count: Math.ceil(count / 4) })
       const before = process.cpuUsage()
-      found.push((await lab.ask('workload', { ...load, count })).perSecond)
+      found.push((await lab.callHost('workload', { ...load, count })).perSecond)
       const { user, system } = process.cpuUsage(before)
       cpuUs.get(threads)?.push((user + system) / count)
       await lab.close()
@@ -80,7 +80,7 @@ export async function thousandFigures(report: Report): Promise<void> {
 export async function runThousand(nodes: number): Promise<{ tookMs: number; rssMb: number }> {
   const lab = labOver('auto')
   const startMs = performance.now()
-  await lab.ask('start', { count: nodes, ids: [] })
+  await lab.callHost('start', { count: nodes, ids: [] })
   await untilIdeal(lab, nodes, 100_000)
   const tookMs = performance.now() - startMs
   const rssMb = process.memoryUsage().rss / 1e6

@@ -46,7 +46,7 @@ describe('what is counted', () => {
     const before = sum(await scrape(), 'torus_rpc_duration_seconds_count{method="write"')
     // How much a machine gets done between two batches decides whether events are dropped.
     await vi.waitFor(async () => {
-      await lab.ask('workload', { op: 'put', count: 12_000, inFlight: 512, valueBytes: 10, prefix: 'w' })
+      await lab.callHost('workload', { op: 'put', count: 12_000, inFlight: 512, valueBytes: 10, prefix: 'w' })
       expect((await scrape()).get('torus_events_dropped_total')).toBeGreaterThan(0)
     })
     await vi.waitFor(async () => {

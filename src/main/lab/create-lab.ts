@@ -63,7 +63,7 @@ export function createLab(options: CreateLabOptions): Lab {
   const wanted = (): number | 'auto' | undefined => (threads === 'auto' ? kept.view().kept.threads || 'auto' : threads)
   return new Lab({
     settings: { ...DEFAULT_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas, ...settings },
-    kept,
+    settingsFile: kept,
     reader,
     forker,
     recordDir: settingsFolder === undefined ? undefined : join(settingsFolder, 'record'),

@@ -22,7 +22,7 @@ const FIRST_SEED = 1
 /** What faults do to messages is told this often at most, ms. */
 const TELL_EVERY_MS = 500
 
-export class FaultList {
+export class FaultController {
   readonly #lab: LabContext
   readonly #schedule: FaultSchedule
   #breaks = new Map<string, BreakView>()
@@ -48,13 +48,13 @@ export class FaultList {
       begin: (fault) => this.#act(fault, 'begin'),
       end: (fault) => this.#act(fault, 'end'),
       onPhase: (phase, fault) => {
-        model.tell(eventOf(phase, fault))
+        model.emit(eventOf(phase, fault))
         const hasWaited = fault.when !== null || fault.startsAtMs !== null
         if (phase === 'began' && hasWaited) lab.recorder?.began(fault, model.atMs())
       }
     })
     model.onAbsorbed = (batch) => this.#absorbed(batch)
-    model.onLook = (facts) => this.#look(facts)
+    model.onCheck = (facts) => this.#look(facts)
   }
 
   get seed(): number {
@@ -107,10 +107,10 @@ export class FaultList {
 
   /** Tells a host that has just been started, or all of them. */
   send(): Promise<void> {
-    this.#sending = this.#lab.askIfUp('faults', this.request()).then(
+    this.#sending = this.#lab.callHostIfUp('faults', this.request()).then(
       () => undefined,
       (cause: unknown) =>
-        this.#lab.model.tell({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
+        this.#lab.model.emit({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
     )
     return this.#sending
   }
@@ -212,18 +212,18 @@ export class FaultList {
     // It goes on its way, and meets what it set off.
     const mine = this.#lab.model.held.filter(({ caughtBy }) => caughtBy === name)
     if (mine.length > 0)
-      await this.#lab.askIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
+      await this.#lab.callHostIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
   }
 
   #hitBreak(view: BreakView, atMs: number, text: string): void {
     const { model } = this.#lab
     this.#putBreak({ ...view, state: 'hit', hitAtMs: atMs, text })
-    model.tell({ type: 'break', name: view.name, text, nodes: [] })
+    model.emit({ type: 'break', name: view.name, text, nodes: [] })
     // The host stopped its clock at that moment, or is told now.
     if (!model.clock.paused) {
       const clock = { ...model.clock, paused: true }
       model.setClock(clock)
-      void this.#lab.askIfUp('clock', clock).catch(() => undefined)
+      void this.#lab.callHostIfUp('clock', clock).catch(() => undefined)
     }
   }
 
@@ -258,9 +258,9 @@ export class FaultList {
     const nodes = namesOf(fault.nodes).filter(suits)
     await Promise.all(
       nodes.map((node) =>
-        this.#lab.ask(act.op, { node }).catch((cause: unknown) => {
+        this.#lab.callHost(act.op, { node }).catch((cause: unknown) => {
           const text = `${act.op} ${shortId(node)}: ${failureOf(cause).message}`
-          model.tell({ type: 'error', text, nodes: [node] })
+          model.emit({ type: 'error', text, nodes: [node] })
         })
       )
     )

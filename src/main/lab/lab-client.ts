@@ -1,9 +1,9 @@
 /** A lab as a scenario's stage sees it: by the contract, each request validated as at a door. */
 import { parseRequest } from '../../shared/api/contract'
-import type { StageLab } from '../scenario/lab-driver'
+import type { LabClient } from '../scenario/lab-driver'
 import type { Lab } from './lab'
 
-export function stageLabOf(lab: Pick<Lab, 'handle' | 'subscribe'>): StageLab {
+export function labClient(lab: Pick<Lab, 'handle' | 'subscribe'>): LabClient {
   return {
     call(command, request) {
       const parsed = parseRequest(command, request)

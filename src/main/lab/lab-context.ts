@@ -9,16 +9,16 @@ import {
   type HostResponse
 } from '../host/protocol'
 import { type ClockView, HOST_ENDED, type LabSettings } from '../../shared/model'
-import { FaultList } from './fault-controller'
+import { FaultController } from './fault-controller'
 import { LabModel, type LabModelOptions } from './state/model'
-import { RecordShelf } from './history/saved-recordings'
-import { OpenedRecords } from './history/opened-recordings'
-import type { Ring } from './ring-plan'
-import { RequestStories } from './state/request-trace'
+import { SavedRecordings } from './history/saved-recordings'
+import { OpenedRecordings } from './history/opened-recordings'
+import type { StoppedRing } from './ring-plan'
+import { RequestTraces } from './state/request-trace'
 import type { ScenarioRecorder } from './scenario-recorder'
-import { SideKeys } from './health/partition-keys'
+import { PartitionKeys } from './health/partition-keys'
 import { inlineReader, type TextReader } from './import/reader'
-import { StrangerWatch } from './health/foreign-nodes'
+import { ForeignNodeMonitor } from './health/foreign-nodes'
 import { forgetfulSettings, type SettingsFile } from './settings-file'
 
 export interface LabOptions extends LabModelOptions {
@@ -28,7 +28,7 @@ export interface LabOptions extends LabModelOptions {
    */
   connect: (settings: LabSettings, inMemory: boolean) => HostConnection
   /** What is kept between runs; without it, settings end with the lab. */
-  kept?: SettingsFile
+  settingsFile?: SettingsFile
   /** Reads texts that come in; without it the lab reads them in its own thread. */
   reader?: TextReader | undefined
   /** Runs forks; without it they are run in the lab's own thread. */
@@ -49,12 +49,12 @@ interface Exclusive {
 
 export class LabContext {
   readonly model: LabModel
-  readonly kept: SettingsFile
+  readonly settingsFile: SettingsFile
   readonly reader: TextReader
-  readonly faults: FaultList
-  readonly #strangers: StrangerWatch
-  readonly #sideKeys: SideKeys
-  readonly requests: RequestStories
+  readonly faults: FaultController
+  readonly #strangers: ForeignNodeMonitor
+  readonly #sideKeys: PartitionKeys
+  readonly requests: RequestTraces
   readonly forker: TextReader
   readonly scenarioDir: string | undefined
   /** What is done by hand is written down, while there is one. */
@@ -62,9 +62,9 @@ export class LabContext {
   /** Requests of this run that were answered; their numbers are their names. */
   lookups = 0
   /** Records that came with snapshots. */
-  readonly opened = new OpenedRecords()
+  readonly opened = new OpenedRecordings()
   /** Records on disk. */
-  readonly shelf: RecordShelf
+  readonly savedRecordings: SavedRecordings
   readonly #options: LabOptions
   #host: HostConnection | null = null
   #exclusive: Exclusive | null = null
@@ -75,18 +75,18 @@ export class LabContext {
 
   constructor(options: LabOptions) {
     this.#options = options
-    this.kept = options.kept ?? forgetfulSettings()
+    this.settingsFile = options.settingsFile ?? forgetfulSettings()
     this.reader = options.reader ?? inlineReader
     this.forker = options.forker ?? inlineReader
     this.model = new LabModel(options)
-    this.faults = new FaultList(this)
-    this.shelf = new RecordShelf(options.recordDir ?? null, this.model, options.startedAt, (query) =>
-      this.askIfUp('keyStretch', query)
+    this.faults = new FaultController(this)
+    this.savedRecordings = new SavedRecordings(options.recordDir ?? null, this.model, options.startedAt, (query) =>
+      this.callHostIfUp('keyStretch', query)
     )
-    void this.shelf.keep(this.kept.view().kept.keepRecord)
-    this.#strangers = new StrangerWatch(this.model, options.torusToken)
-    this.#sideKeys = new SideKeys(this)
-    this.requests = new RequestStories(this.model)
+    void this.savedRecordings.keep(this.settingsFile.view().kept.keepRecord)
+    this.#strangers = new ForeignNodeMonitor(this.model, options.torusToken)
+    this.#sideKeys = new PartitionKeys(this)
+    this.requests = new RequestTraces(this.model)
     this.scenarioDir = options.scenarioDir
   }
 
@@ -106,13 +106,13 @@ export class LabContext {
     this.#strangers.close()
     this.#sideKeys.close()
     // Asked before the nodes stop, which takes their keys along.
-    void this.shelf.keepKeys()
+    void this.savedRecordings.keepKeys()
     await Promise.all([this.#host?.close(), this.reader.close(), this.forker.close()]).finally(() => this.model.close())
-    await this.shelf.keep(false)
+    await this.savedRecordings.keep(false)
   }
 
   /** Asks the host, starting one if there is none. */
-  async ask<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
+  async callHost<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
     return (this.#host ?? (await this.#connect())).call(op, request)
   }
 
@@ -135,34 +135,34 @@ export class LabContext {
 
   /** Runs an accepted command of the user: it is told before its effects, and so is its failure. */
   async act<T>(action: string, text: string, nodes: string[], work: () => Promise<T>): Promise<T> {
-    this.model.tell({ type: 'user', action, text, nodes })
+    this.model.emit({ type: 'user', action, text, nodes })
     try {
       return await work()
     } catch (cause) {
-      this.model.tell({ type: 'error', text: `${text}: ${failureOf(cause).message}`, nodes })
+      this.model.emit({ type: 'error', text: `${text}: ${failureOf(cause).message}`, nodes })
       throw cause
     }
   }
 
   /** Asks the host if there is one. */
-  async askIfUp<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O> | undefined> {
+  async callHostIfUp<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O> | undefined> {
     return this.#host?.call(op, request)
   }
 
   /** Programs reach the nodes at these ports from now on. */
   async setHttpPorts(ports: HttpPorts): Promise<void> {
     this.#httpPorts = ports
-    await this.askIfUp('httpPorts', ports)
+    await this.callHostIfUp('httpPorts', ports)
   }
 
   /** Changes the pace of protocol time, in the host first. */
   async setClock(clock: ClockView): Promise<void> {
-    await this.ask('clock', clock)
+    await this.callHost('clock', clock)
     this.model.setClock(clock)
   }
 
   /** The ring is another one from now on, without faults. `aside`: one's own, which waits meanwhile. */
-  restart(settings: LabSettings, aside: Ring | null = null): void {
+  restart(settings: LabSettings, aside: StoppedRing | null = null): void {
     this.#forgetTimers()
     this.faults.reset()
     this.model.restart(settings, aside)
@@ -174,7 +174,7 @@ export class LabContext {
   }
 
   async #connect(): Promise<HostConnection> {
-    const host = this.#options.connect(this.model.settings, this.model.aside !== null)
+    const host = this.#options.connect(this.model.settings, this.model.parked !== null)
     this.#host = host
     host.onBatch((batch) => {
       if (this.#host === host) this.model.absorb(batch)

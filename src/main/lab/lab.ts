@@ -8,7 +8,7 @@ import { turn } from '../util/pace'
 import { failureOf, LabFailure } from '../host/failure'
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
-import { stageLabOf } from './lab-client'
+import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
 
 export class Lab extends LabContext {
@@ -18,7 +18,7 @@ export class Lab extends LabContext {
 
   constructor(options: LabOptions) {
     super(options)
-    this.#commands = commandTable(this, stageLabOf(this))
+    this.#commands = commandTable(this, labClient(this))
   }
 
   /** Answers one command, which a door has validated; never rejects. A refused command has changed nothing. */

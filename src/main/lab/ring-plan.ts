@@ -8,13 +8,13 @@ import { LabFailure } from '../host/failure'
 import { type BulkEntry, DEAD_STATES } from '../host/protocol'
 
 /** A ring as it was when it stopped. */
-export interface Ring {
+export interface StoppedRing {
   state: LabState
   records: SnapshotRecord[]
 }
 
 /** How large a ring is that waits, for all to see. */
-export function asideOf({ state: { health, keys, nodes } }: Ring): LabState['aside'] {
+export function parkedSizeOf({ state: { health, keys, nodes } }: StoppedRing): LabState['aside'] {
   const down = nodes.reduce((sum, { state, kept = 0 }) => (DEAD_STATES.includes(state) ? sum + kept : sum), 0)
   return { nodes: health.live, keys, ...(down === 0 ? {} : { down }) }
 }

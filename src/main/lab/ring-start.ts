@@ -23,11 +23,11 @@ export async function startNodes(
   request: HostRequest<'start'>,
   kept: readonly ManifestNode[] = []
 ): Promise<Started> {
-  const { nodes, troubles = [] } = await lab.ask('start', request)
+  const { nodes, troubles = [] } = await lab.callHost('start', request)
   const first = troubles.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
   if (troubles.length === 0) return { nodes }
-  const keysIn = await keptKeys(
+  const keysIn = await savedKeys(
     lab,
     troubles.flatMap(({ folder }) => folder ?? [])
   )
@@ -35,13 +35,13 @@ export async function startNodes(
     const known = code === undefined ? undefined : kept.find(({ id }) => id === node)
     return known === undefined ? [] : [{ ...known, state: 'failed' as const, reason, kept: keysIn.get(node)?.length }]
   })
-  await recallKept(lab, dead)
-  const held = new Set((await lab.ask('records', {})).records.map(({ key }) => key))
+  await recallSaved(lab, dead)
+  const held = new Set((await lab.callHost('records', {})).records.map(({ key }) => key))
   const sentences = troubles.map(({ node, text, code, folder }) => {
     const what = `node ${shortId(node)}${code === undefined ? '' : ' is left out'}: ${text}`
     const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
     const sentence = folder === undefined ? what : `${what}; ${missing(alone)}`
-    lab.model.tell({ type: 'error', text: sentence, nodes: [node] })
+    lab.model.emit({ type: 'error', text: sentence, nodes: [node] })
     return sentence
   })
   return { nodes, troubles: sentences }
@@ -55,14 +55,14 @@ function missing(keys: number | undefined): string {
 }
 
 /** The live keys in folders of nodes that are not up; none is named where nobody can say. */
-export async function keptKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
+export async function savedKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
   if (folders.length === 0) return new Map()
-  const { keys } = await lab.ask('kept', { folders: [...folders] })
+  const { keys } = await lab.callHost('kept', { folders: [...folders] })
   return new Map(folders.flatMap((folder, i) => (keys[i] == null ? [] : [[folder, keys[i]]])))
 }
 
 /** Puts nodes of an earlier run on the list that are not up. */
-export async function recallKept(
+export async function recallSaved(
   lab: LabContext,
   nodes: readonly (Pick<ManifestNode, 'id' | 'address' | 'port' | 'machine'> &
     Pick<DeadNode, 'state' | 'reason'> & { kept: number | undefined })[]
@@ -73,7 +73,7 @@ export async function recallKept(
     const pointers = { predecessor: node.id, successors: [], fingers: [] }
     return { ...node, ...times, ...pointers, ...(kept === undefined ? {} : { kept }) }
   })
-  if (dead.length > 0) await lab.ask('recall', { nodes: dead })
+  if (dead.length > 0) await lab.callHost('recall', { nodes: dead })
 }
 
 /**
@@ -84,7 +84,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
   const { model } = lab
   const { latency, clock } = plan
   const nodes = plan.nodes.filter(({ id }) => !model.nodes.has(id))
-  const held = new Set((await lab.ask('records', {})).records.map(({ key }) => key))
+  const held = new Set((await lab.callHost('records', {})).records.map(({ key }) => key))
   const entries = plan.entries.filter(({ key }) => !held.has(key))
   const ids = nodes.filter(isUp).map(({ id }) => id)
   const hung = plan.nodes.filter(({ state }) => state === 'hung').map(({ id }) => id)
@@ -92,7 +92,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
   if (isThere && clock.rate === 1 && !clock.paused) return { nodes: [] }
   return lab.act('snapshot.restore', `${verb} ${sizeOf(plan)}`, ids, async () => {
     const dead = nodes.filter((node) => !isUp(node)).map((node) => deadNode(node, model.atMs()))
-    if (dead.length > 0) await lab.ask('recall', { nodes: dead })
+    if (dead.length > 0) await lab.callHost('recall', { nodes: dead })
     const started =
       ids.length === 0 ? { nodes: [] } : await startNodes(lab, { count: ids.length, ids, machines: machinesOf(nodes) })
     if (entries.length > 0) {

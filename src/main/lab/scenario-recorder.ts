@@ -4,7 +4,7 @@ import type { Id } from '../../shared/ids'
 import type { FaultView } from '../../shared/api/fault'
 import type { LabSettings, LabState } from '../../shared/model'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
-import { placesOf } from './virtual-nodes'
+import { virtualNodeCount } from './virtual-nodes'
 
 type Step = Partial<ScenarioStep>
 /** What commands name that is gone when they are done. */
@@ -61,7 +61,7 @@ export class ScenarioRecorder {
 const WRITERS: Writers = {
   'node.add': ({ id }) => ({ add: id === undefined ? 1 : [id] }),
   'node.addMany': (machines) => {
-    const places = placesOf(machines)
+    const places = virtualNodeCount(machines)
     return { add: machines.count, ...(places === 1 ? {} : { places }) }
   },
   'node.crash': ({ node }) => ({ crash: node }),

@@ -29,17 +29,17 @@ export interface SettingsFile {
 
 /** Settings that end with the lab. */
 export function forgetfulSettings(): SettingsFile {
-  return new KeptFile(DEFAULT_KEPT, null, null)
+  return new JsonSettingsFile(DEFAULT_KEPT, null, null)
 }
 
 /** The settings of a folder. What cannot be understood in their place is set aside, and the view says so. */
 export function openSettings(folder: string): SettingsFile {
   const file = join(folder, FILE)
   try {
-    return new KeptFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
+    return new JsonSettingsFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    return new KeptFile(DEFAULT_KEPT, file, isMissing ? null : setAside(file, reasonOf(cause)))
+    return new JsonSettingsFile(DEFAULT_KEPT, file, isMissing ? null : parkRing(file, reasonOf(cause)))
   }
 }
 
@@ -58,7 +58,7 @@ export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
   }
 }
 
-class KeptFile implements SettingsFile {
+class JsonSettingsFile implements SettingsFile {
   #kept: KeptSettings
   readonly #file: string | null
   #problem: string | null
@@ -90,7 +90,7 @@ function parse(text: string): KeptSettings {
 }
 
 /** Moves a bad file out of the way without losing it; says where it is now. */
-function setAside(file: string, reason: string): string {
+function parkRing(file: string, reason: string): string {
   let place = file.replace(/\.json$/, '.bad.json')
   for (let i = 2; existsSync(place); i++) place = file.replace(/\.json$/, `.bad-${i}.json`)
   try {

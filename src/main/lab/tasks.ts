@@ -38,7 +38,7 @@ export async function asTask<T>(
 }
 
 /** Cancels a task of the lab itself; false when it has none of this name. */
-export function cancelOwn(lab: LabContext, task: string): boolean {
+export function cancelLabTask(lab: LabContext, task: string): boolean {
   const stop = running.get(lab)?.get(task)
   stop?.abort()
   return stop !== undefined

@@ -14,14 +14,14 @@ export interface NewMachines {
 }
 
 /** Places of one machine; a small one has one all the same. */
-export const placesOf = ({ places, weight }: NewMachines): number => Math.max(1, Math.round(places * weight))
+export const virtualNodeCount = ({ places, weight }: NewMachines): number => Math.max(1, Math.round(places * weight))
 
 /** How many nodes that makes. */
-export const nodesOf = (machines: NewMachines): number => machines.count * placesOf(machines)
+export const nodesOf = (machines: NewMachines): number => machines.count * virtualNodeCount(machines)
 
 /** `3 nodes`, or `3 machines with 4 places each`. */
 export function machineWords(machines: NewMachines): string {
-  const places = placesOf(machines)
+  const places = virtualNodeCount(machines)
   return places === 1
     ? plural(machines.count, 'node')
     : `${plural(machines.count, 'machine')} with ${places} places${machines.count === 1 ? '' : ' each'}`
@@ -33,7 +33,7 @@ export function machineWords(machines: NewMachines): string {
  */
 export function startOf(lab: LabContext, machines: NewMachines, ids: readonly Id[] = []): HostRequest<'start'> {
   const { settings, nodes } = lab.model
-  const places = placesOf(machines)
+  const places = virtualNodeCount(machines)
   if (places === 1) return { count: machines.count, ids: [...ids] }
   const there = [...nodes.values()]
   const names = newMachines(Object.values(machinesOf(there)), machines.count, places)

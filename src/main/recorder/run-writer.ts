@@ -163,7 +163,7 @@ function sumOf(text: string, calls: readonly string[]): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-interface KeptFile {
+interface JsonSettingsFile {
   path: string
   run: string
   name: string
@@ -173,10 +173,10 @@ interface KeptFile {
 }
 
 /** Every file of every run, the oldest run first, and of each run what was written to longest ago. */
-async function filesIn(parent: string): Promise<KeptFile[]> {
-  const files: KeptFile[] = []
+async function filesIn(parent: string): Promise<JsonSettingsFile[]> {
+  const files: JsonSettingsFile[] = []
   for (const run of (await namesIn(parent)).filter(isRun)) {
-    const own: KeptFile[] = []
+    const own: JsonSettingsFile[] = []
     for (const name of await namesIn(join(parent, run))) {
       if (![BLOCKS, OPEN, KEYS].some((kind) => kind.test(name))) continue
       const path = join(parent, run, name)

@@ -20,7 +20,7 @@ export interface StagedNode {
 
 export type NodeAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart'
 
-export interface Stage {
+export interface ScenarioDriver {
   /** Monotonic time in which the scenario's times are reckoned, ms. */
   nowMs(): number
   /** Begins with a ring of these nodes; resolves when it stands. */
@@ -77,6 +77,6 @@ export interface Written {
 }
 
 /** What went wrong, in a sentence. */
-export function sentence(cause: unknown): string {
+export function messageOf(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause)
 }

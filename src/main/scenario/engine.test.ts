@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import type { Scenario } from '../../shared/formats/scenario'
 import { Engine } from './engine'
 import { readScenario } from './read'
-import { SimStage } from './sim-stage'
-import type { Stage } from './driver'
+import { SimDriver } from './sim-stage'
+import type { ScenarioDriver } from './driver'
 
 const scenario = (fields: object): Scenario =>
   readScenario(JSON.stringify({ name: 'x', nodes: 3, steps: [{ crash: 'n0' }], ...fields }))
@@ -13,22 +13,22 @@ test('a ring without a free place takes no more nodes, and says so', async () =>
   const full = scenario({ nodes: 8, settings: { bits: 3 } })
   // As it would be if the reader had let it through.
   const steps = [{ add: 1 }] as Scenario['steps']
-  const { outcome, failures } = await new Engine({ ...full, steps }, new SimStage()).run()
+  const { outcome, failures } = await new Engine({ ...full, steps }, new SimDriver()).run()
   expect({ outcome, failures }).toEqual({ outcome: 'failed', failures: ['step 1: all 8 places are taken'] })
 })
 
 test('a ring of one node is a ring', async () => {
   const alone = scenario({ nodes: 1, keys: { a: 'b' }, steps: [{ expect: { ring: 'ideal', value: { a: 'b' } } }] })
-  expect(await new Engine(alone, new SimStage()).run()).toMatchObject({ outcome: 'passed', failures: [] })
+  expect(await new Engine(alone, new SimDriver()).run()).toMatchObject({ outcome: 'passed', failures: [] })
 })
 
 /** A stage that never answers what `member` asks of it, and counts what comes afterwards. */
-function stuckAt(member: keyof Stage): { stage: Stage; reached: Promise<void>; later: () => number } {
+function stuckAt(member: keyof ScenarioDriver): { stage: ScenarioDriver; reached: Promise<void>; later: () => number } {
   let later = 0
   let tell: () => void = () => undefined
   const reached = new Promise<void>((resolve) => (tell = resolve))
   let isStuck = false
-  const stage = new Proxy<Stage>(new SimStage(), {
+  const stage = new Proxy<ScenarioDriver>(new SimDriver(), {
     get: (target, name) => {
       const value: unknown = Reflect.get(target, name)
       if (typeof value !== 'function') return value
@@ -64,7 +64,7 @@ test('the get of a group is judged by what it finds', async () => {
     get({ 'config/colour': 'red', 'config/size': null }),
     get({ 'config/colour': 'blue' })
   ]
-  const { failures } = await new Engine(scenario({ steps }), new SimStage()).run()
+  const { failures } = await new Engine(scenario({ steps }), new SimDriver()).run()
   expect(failures).toEqual(['step 4: config/colour expected to be "blue": "red"'])
   expect(() => scenario({ steps: [order({ do: 'compact' }, { finds: {} })] })).toThrow('goes with the get of a group')
 })

@@ -9,16 +9,16 @@ import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/sce
 import { holds } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
-import { checkFound, expectationFlaws } from './expect'
+import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
-import { listOf, placesFlaw, resolve, resolveAll, type Ring } from './names'
+import { listOf, capacityError, resolve, resolveAll, type NamedRing } from './names'
 import {
   DEFAULT_BITS,
   DEFAULT_SUCCESSORS,
   DEFAULT_WITHIN_MS,
   type NodeAct,
-  sentence,
-  type Stage,
+  messageOf,
+  type ScenarioDriver,
   type Written
 } from './driver'
 
@@ -37,12 +37,12 @@ interface RunResult {
 }
 
 export class Engine {
-  readonly ring: Ring
+  readonly ring: NamedRing
   readonly written: Written = { values: new Map(), tookMs: [] }
   readonly #scenario: Scenario
   /** What the steps act on: nothing more is done to it once the run was cancelled. */
-  readonly #stage: Stage
-  readonly #whole: Stage
+  readonly #stage: ScenarioDriver
+  readonly #whole: ScenarioDriver
   readonly #tell: (progress: Progress) => void
   readonly #started: Id[]
   readonly #added: Id[] = []
@@ -57,7 +57,7 @@ export class Engine {
   /** `film` takes up what the ring looked like on the way. */
   constructor(
     scenario: Scenario,
-    stage: Stage,
+    stage: ScenarioDriver,
     tell: (progress: Progress) => void = () => undefined,
     film: Film | null = null
   ) {
@@ -74,7 +74,7 @@ export class Engine {
       added: this.#added,
       live,
       all: () => stage.nodes().map(({ id }) => id),
-      placesOf: (machine) => stage.nodes().flatMap((node) => (node.machine === machine ? [node.id] : [])),
+      virtualNodesOf: (machine) => stage.nodes().flatMap((node) => (node.machine === machine ? [node.id] : [])),
       hash: (key) => stage.hash(key)
     }
   }
@@ -91,8 +91,8 @@ export class Engine {
     this.#startMs = stage.nowMs()
     const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
     const failures = await Promise.race([this.#playAll(), cancelled])
-    await stage.clearFaults().catch((cause: unknown) => failures.push(`take faults back: ${sentence(cause)}`))
-    await stage.endLoad().catch((cause: unknown) => failures.push(`end the load: ${sentence(cause)}`))
+    await stage.clearFaults().catch((cause: unknown) => failures.push(`take faults back: ${messageOf(cause)}`))
+    await stage.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
     const broken = (this.#scenario.throughout ?? []).filter((name) => stage.broken().has(name))
     failures.push(...broken.map((name) => `throughout: ${name} was broken`))
     const outcome = this.#isCancelled ? 'cancelled' : failures.length > 0 ? 'failed' : 'passed'
@@ -110,13 +110,13 @@ export class Engine {
         this.#step = i + 1
         this.#tell({ step: i, caption: this.#caption })
         this.#look()
-        const flaws = await this.#play(step).catch((cause: unknown) => [sentence(cause)])
+        const flaws = await this.#play(step).catch((cause: unknown) => [messageOf(cause)])
         this.#look(flaws.length > 0)
         if (flaws.length > 0) return flaws.map((flaw) => `step ${i + 1}: ${flaw}`)
       }
       return []
     } catch (cause) {
-      return [`start: ${sentence(cause)}`]
+      return [`start: ${messageOf(cause)}`]
     }
   }
 
@@ -137,7 +137,7 @@ export class Engine {
     const { level, live, predicates } = stage.facts()
     const broken = predicates.flatMap((one) => (one.level === 'holds' ? [] : [`${one.name} ${one.level}`]))
     const condition = [`ring ${level}`, `${live} live`, ...broken].join(' · ')
-    film.look({ atMs: stage.nowMs() - this.#startMs, step, caption, condition, nodes: stage.picture() }, isEnd)
+    film.capture({ atMs: stage.nowMs() - this.#startMs, step, caption, condition, nodes: stage.picture() }, isEnd)
   }
 
   async #begin(): Promise<void> {
@@ -158,7 +158,7 @@ export class Engine {
     if (step.held !== undefined) await this.#stage.decide(this.#heldOrder(step.held))
     if (step.clock !== undefined) await this.#stage.clock(step.clock)
     if (step.expect === undefined) return []
-    return expectationFlaws(step.expect, this, this.#stage)
+    return unmetExpectations(step.expect, this, this.#stage)
   }
 
   /** Waits for the step's moment; what is wrong if it did not come. */
@@ -276,7 +276,7 @@ export class Engine {
   #freshIds(count: number): Id[] {
     const space = idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS)
     const taken = new Set(this.ring.all())
-    const flaw = placesFlaw(space.bits, taken.size, count)
+    const flaw = capacityError(space.bits, taken.size, count)
     if (flaw !== null) throw new Error(flaw)
     const ids: Id[] = []
     while (ids.length < count) {
@@ -297,7 +297,7 @@ export function startIds(scenario: Scenario, random = randomOf(scenario)): Id[] 
   const space = idSpace(settings.bits ?? DEFAULT_BITS)
   if (typeof scenario.nodes !== 'number') return scenario.nodes.map((id) => parseId(space, id)).sort()
   const nodes = scenario.nodes * places
-  const flaw = placesFlaw(space.bits, 0, nodes)
+  const flaw = capacityError(space.bits, 0, nodes)
   if (flaw !== null) throw new Error(flaw)
   const size = 1n << BigInt(space.bits)
   // Each somewhere in the first half of its share of the circle: no two are the same, and no two arcs are alike.
@@ -313,7 +313,7 @@ function placed({ places = 1, settings }: Scenario, ids: readonly Id[], random: 
 }
 
 /** A stage on which nothing more happens when `isOn` says so: what was under way there ends at its next act. */
-function actingWhile(stage: Stage, isOn: () => boolean): Stage {
+function actingWhile(stage: ScenarioDriver, isOn: () => boolean): ScenarioDriver {
   return new Proxy(stage, {
     get: (target, name) => {
       const member: unknown = Reflect.get(target, name)

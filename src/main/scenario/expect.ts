@@ -6,12 +6,12 @@ import type { Expectation } from '../../shared/formats/scenario'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { quoted } from '../../shared/util/text'
 import { type RingFacts, holds, isRing } from '../faults/conditions'
-import { resolve, type Ring } from './names'
-import { DEFAULT_WITHIN_MS, sentence, type Stage, type Written } from './driver'
+import { resolve, type NamedRing } from './names'
+import { DEFAULT_WITHIN_MS, messageOf, type ScenarioDriver, type Written } from './driver'
 
 /** What is asked of a run to judge it. */
 interface Judged {
-  readonly ring: Ring
+  readonly ring: NamedRing
   readonly written: Written
   /** Waits until `done`, at most so long. */
   until(done: () => boolean, limitMs: number): Promise<boolean>
@@ -21,7 +21,11 @@ interface Judged {
 const READ_AGAIN_MS = 100
 
 /** What is not as expected after its time, a sentence each; empty when all is so. */
-export async function expectationFlaws(expect: Expectation, engine: Judged, stage: Stage): Promise<readonly string[]> {
+export async function unmetExpectations(
+  expect: Expectation,
+  engine: Judged,
+  stage: ScenarioDriver
+): Promise<readonly string[]> {
   if (expect.holds !== undefined) stage.refuseUnknown(expect.holds)
   const withinMs = expect.withinMs ?? DEFAULT_WITHIN_MS
   const untilMs = stage.nowMs() + withinMs
@@ -39,7 +43,7 @@ export async function expectationFlaws(expect: Expectation, engine: Judged, stag
 }
 
 /** What can be seen without asking anybody. */
-function stateFlaws(expect: Expectation, { ring }: Judged, stage: Stage): string[] {
+function stateFlaws(expect: Expectation, { ring }: Judged, stage: ScenarioDriver): string[] {
   const facts = stage.facts()
   const flaws: string[] = []
   if (expect.ring !== undefined && !isRing(facts.level, expect.ring))
@@ -57,11 +61,11 @@ function stateFlaws(expect: Expectation, { ring }: Judged, stage: Stage): string
   return flaws
 }
 
-async function askedFlaws(expect: Expectation, engine: Judged, stage: Stage): Promise<string[]> {
+async function askedFlaws(expect: Expectation, engine: Judged, stage: ScenarioDriver): Promise<string[]> {
   const { ring, written } = engine
   const flaws: string[] = []
   for (const [key, name] of Object.entries(expect.owner ?? {})) {
-    const [owner, expected] = [await stage.owner(key).catch(sentence), resolve(name, ring)]
+    const [owner, expected] = [await stage.owner(key).catch(messageOf), resolve(name, ring)]
     if (owner !== expected) flaws.push(`owner of ${key} expected to be ${name}: ${owner}`)
   }
   for (const [key, value] of Object.entries(expect.value ?? {})) {
@@ -83,7 +87,11 @@ async function askedFlaws(expect: Expectation, engine: Judged, stage: Stage): Pr
   return flaws
 }
 
-async function writesFlaws({ writes, writesLost }: Expectation, written: Written, stage: Stage): Promise<string[]> {
+async function writesFlaws(
+  { writes, writesLost }: Expectation,
+  written: Written,
+  stage: ScenarioDriver
+): Promise<string[]> {
   if (written.values.size === 0) return ['writes expected to be read back: there was none that is to last']
   const found: ReadFlaw[] = []
   for (const [key, value] of written.values) {
@@ -135,13 +143,13 @@ interface ReadFlaw {
   readonly isAnswered: boolean
 }
 
-async function readFlaw(stage: Stage, key: string, expected: string | null): Promise<ReadFlaw | null> {
+async function readFlaw(stage: ScenarioDriver, key: string, expected: string | null): Promise<ReadFlaw | null> {
   const words = (found: string): string => `${key} expected to be ${quoted(expected)}: ${found}`
   try {
     const found = await stage.get(key)
     return found === expected ? null : { words: words(quoted(found)), isAnswered: true }
   } catch (cause) {
-    return { words: words(sentence(cause)), isAnswered: false }
+    return { words: words(messageOf(cause)), isAnswered: false }
   }
 }
 

@@ -25,7 +25,7 @@ export class Film {
   }
 
   /** Takes the ring up if it is another one than before, or the end. How many keys a node has changes all the time. */
-  look(frame: Frame, isEnd: boolean): void {
+  capture(frame: Frame, isEnd: boolean): void {
     const { step, condition, nodes } = frame
     const shown = nodes.map(({ id, state, predecessor, successors }) => [id, state, predecessor, successors])
     const now = JSON.stringify([step, condition, shown])

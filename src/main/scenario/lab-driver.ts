@@ -16,10 +16,10 @@ import { type RingFacts, isRing } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type Stage, type StagedNode } from './driver'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type StagedNode } from './driver'
 
 /** What the stage needs of a lab. */
-export interface StageLab {
+export interface LabClient {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   subscribe(listener: (update: Update) => void): () => void
 }
@@ -29,8 +29,8 @@ const LOOK_MS = 10
 /** How long as many messages as a step decides over may take to come, ms. */
 const HELD_LIMIT_MS = 10_000
 
-export class LabStage implements Stage {
-  readonly #lab: StageLab
+export class LabDriver implements ScenarioDriver {
+  readonly #lab: LabClient
   readonly #stop: () => void
   #state!: LabState
   readonly #found = new Set<string>()
@@ -45,7 +45,7 @@ export class LabStage implements Stage {
   /** What the lab's own setting was, where the scenario has another. */
   #rpcTimeoutMs: number | null = null
 
-  constructor(lab: StageLab) {
+  constructor(lab: LabClient) {
     this.#lab = lab
     this.#stop = lab.subscribe((update) => {
       this.#state = update.kind === 'state' ? update.state : foldBatch(this.#state, update)

@@ -6,8 +6,8 @@ import { RuleRing } from '../model-check/mutants/rule-ring'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../invariants/predicates'
 import { startIds } from './engine'
-import { listOf, resolve, type Ring } from './names'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, sentence } from './driver'
+import { listOf, resolve, type NamedRing } from './names'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS, messageOf } from './driver'
 
 /** What a schedule for mutants may hold: the acts of the ring protocol, and what is not for mutants to do. */
 const KNOWN: ReadonlySet<string> = new Set([
@@ -42,7 +42,7 @@ export function playAgainstMutants(scenario: Scenario): Verdicts {
       if (found === null) verdicts.failures.push(`mutant ${name} expected to break ${what}: it does not`)
       else verdicts.remarks.push(`mutant ${name} breaks ${what} ${found}`)
     } catch (cause) {
-      verdicts.failures.push(`mutant ${name}: ${sentence(cause)}`)
+      verdicts.failures.push(`mutant ${name}: ${messageOf(cause)}`)
     }
   }
   return verdicts
@@ -57,7 +57,7 @@ function play(scenario: Scenario, rules: Rules, predicate: SafetyPredicate): str
   const added: Id[] = []
   const ring = new RuleRing(space, r, rules, started)
   const live = (): Id[] => [...ring.view.keys()].sort()
-  const names: Ring = { started, added, live, all: () => [...started, ...added], hash: () => '' }
+  const names: NamedRing = { started, added, live, all: () => [...started, ...added], hash: () => '' }
   const isBroken = (): boolean => brokenSafety(ring.view, r).some((one) => one.predicate === predicate)
   let brokenAt = 0
   for (const [i, step] of steps.entries()) {
@@ -71,7 +71,7 @@ function play(scenario: Scenario, rules: Rules, predicate: SafetyPredicate): str
       for (const id of ids(step.restart)) ring.join(id)
       for (const id of ids(step.stabilize)) ring.stabilize(id)
     } catch (cause) {
-      throw new Error(`step ${i + 1}: ${sentence(cause)}`, { cause })
+      throw new Error(`step ${i + 1}: ${messageOf(cause)}`, { cause })
     }
     if (brokenAt === 0 && isBroken()) brokenAt = i + 1
   }

@@ -7,14 +7,14 @@ import type { Id } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
 
 /** What a name is resolved by. */
-export interface Ring {
+export interface NamedRing {
   readonly started: readonly Id[]
   readonly added: readonly Id[]
   /** Ids of live nodes, in the order of the circle. */
   live(): readonly Id[]
   all(): readonly Id[]
   /** The places of a machine; left out where none has several. */
-  placesOf?(machine: string): readonly Id[]
+  virtualNodesOf?(machine: string): readonly Id[]
   hash(key: string): Id
 }
 
@@ -22,9 +22,9 @@ const NUMBERED = /^([na])(\d{1,4})$/
 const AFTER = /^(.*)\+(\d{1,3})$/
 
 /** What is wrong with a name before anything runs, or null. */
-export function nameFlaw(name: string, known: { started: number; added: number }): string | null {
+export function nameError(name: string, known: { started: number; added: number }): string | null {
   const after = AFTER.exec(name)
-  if (after !== null) return nameFlaw(after[1] as string, known)
+  if (after !== null) return nameError(after[1] as string, known)
   if (name.startsWith('owner:')) return name === 'owner:' ? `owner of no key: ${name}` : null
   const numbered = NUMBERED.exec(name)
   if (numbered !== null) {
@@ -35,14 +35,14 @@ export function nameFlaw(name: string, known: { started: number; added: number }
 }
 
 /** The same for a name that may be that of one of so many machines. */
-export function namesFlaw(name: string, known: { started: number; added: number; machines: number }): string | null {
+export function namesError(name: string, known: { started: number; added: number; machines: number }): string | null {
   const number = machineNumber(name)
-  if (number === null) return nameFlaw(name, known)
+  if (number === null) return nameError(name, known)
   return number <= known.machines ? null : `unknown machine: ${name} (there are ${known.machines})`
 }
 
 /** What is wrong with so many more nodes on a circle of 2^`bits` places, or null. */
-export function placesFlaw(bits: number, taken: number, more: number): string | null {
+export function capacityError(bits: number, taken: number, more: number): string | null {
   const places = 2 ** bits
   if (taken + more <= places) return null
   return taken >= places
@@ -51,7 +51,7 @@ export function placesFlaw(bits: number, taken: number, more: number): string | 
 }
 
 /** The node that a name stands for now. Throws an Error that names it. */
-export function resolve(name: string, ring: Ring): Id {
+export function resolve(name: string, ring: NamedRing): Id {
   const after = AFTER.exec(name)
   if (after !== null) {
     const start = resolve(after[1] as string, ring)
@@ -77,9 +77,9 @@ export function resolve(name: string, ring: Ring): Id {
 }
 
 /** All nodes that a name stands for now: those of a machine, or one. */
-export function resolveAll(name: string, ring: Ring): readonly Id[] {
+export function resolveAll(name: string, ring: NamedRing): readonly Id[] {
   if (machineNumber(name) === null) return [resolve(name, ring)]
-  const places = ring.placesOf?.(name) ?? []
+  const places = ring.virtualNodesOf?.(name) ?? []
   if (places.length === 0) throw new Error(`unknown machine: ${name}`)
   return places
 }

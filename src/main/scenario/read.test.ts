@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { scenarioSchema } from '../../shared/formats/scenario'
 import { ValidationError, describeIssue } from '../util/commented-json'
-import { nameFlaw, resolve, type Ring } from './names'
+import { nameError, resolve, type NamedRing } from './names'
 import { readScenario } from './read'
 import { htmlOf, junitOf, type RunReport, textOf } from './report'
 
@@ -79,7 +79,7 @@ describe('a scenario that cannot be played', () => {
 
 test('names are those of the ring as it is when they are used', () => {
   const live = ['10', '40', '80', 'c0']
-  const ring: Ring = {
+  const ring: NamedRing = {
     started: ['10', '40'],
     added: ['80'],
     live: () => live,
@@ -89,7 +89,7 @@ test('names are those of the ring as it is when they are used', () => {
   const names = ['n1', 'a0', 'owner:k', 'owner:k+1', 'n0+3', 'f0']
   expect(names.map((name) => resolve(name, ring))).toEqual(['40', '80', 'c0', '10', 'c0', 'f0'])
   expect(() => resolve('e', ring)).toThrow('unknown node: e')
-  expect(nameFlaw('owner:', { started: 1, added: 0 })).toBe('owner of no key: owner:')
+  expect(nameError('owner:', { started: 1, added: 0 })).toBe('owner of no key: owner:')
 })
 
 test('reports say what came of each run', () => {

@@ -14,7 +14,7 @@ import { partsOf } from '../../shared/services'
 import { type ValidationIssue, ValidationError, readBySchema, readCommented } from '../util/commented-json'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { unknownToMutants } from './mutants'
-import { listOf, nameFlaw, namesFlaw, placesFlaw } from './names'
+import { listOf, nameError, namesError, capacityError } from './names'
 import { DEFAULT_BITS } from './driver'
 
 type Place = readonly PropertyKey[]
@@ -66,7 +66,7 @@ function check(scenario: Scenario, report: Report): void {
     })
   }
   if (typeof nodes !== 'number') checkIds(nodes, ['nodes'])
-  const tooMany = placesFlaw(space.bits, 0, unnamed)
+  const tooMany = capacityError(space.bits, 0, unnamed)
   if (tooMany !== null) report(['nodes'], tooMany)
   checkMutants(scenario, report)
   let lastAtMs = 0
@@ -84,7 +84,7 @@ function check(scenario: Scenario, report: Report): void {
     if (Array.isArray(step.add)) checkIds(step.add, [...at, 'add'])
     else if (step.add !== undefined) {
       const added = step.add * (step.places ?? 1)
-      const flaw = tooMany === null ? placesFlaw(space.bits, named.size + unnamed, added) : null
+      const flaw = tooMany === null ? capacityError(space.bits, named.size + unnamed, added) : null
       if (flaw !== null) report([...at, 'add'], flaw)
       unnamed += added
       known.added += added
@@ -160,17 +160,17 @@ function mentionsMessage(condition: Condition): boolean {
 }
 
 /** Every place where a step names nodes. */
-function checkNames(step: ScenarioStep, at: Place, known: Parameters<typeof namesFlaw>[1], report: Report): void {
+function checkNames(step: ScenarioStep, at: Place, known: Parameters<typeof namesError>[1], report: Report): void {
   const lookBy =
-    (flawOf: typeof namesFlaw) =>
+    (flawOf: typeof namesError) =>
     (names: readonly string[], ...path: PropertyKey[]): void => {
       for (const name of names) {
         const flaw = flawOf(name, known)
         if (flaw !== null) report([...at, ...path], flaw)
       }
     }
-  const look = lookBy(nameFlaw)
-  const lookAtAll = lookBy(namesFlaw)
+  const look = lookBy(nameError)
+  const lookAtAll = lookBy(namesError)
   for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const) lookAtAll(listOf(step[act]), act)
   look(listOf(step.stabilize), 'stabilize')
   look(step.load?.from ?? [], 'load', 'from')

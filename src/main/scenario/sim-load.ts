@@ -6,12 +6,12 @@ import { ChordError } from '../chord/errors'
 import type { StoredRecord } from '../chord/messages'
 import type { ChordNode } from '../chord/node'
 import type { Clock } from '../chord/ports'
-import { GroupLoad, type Member } from './load/raft-load'
+import { RaftLoad, type RaftNodeView } from './load/raft-load'
 import type { LoadWorld } from './load/load-run'
 
 export interface SimulatedRing {
   readonly clock: Clock
-  shown(): readonly Member[]
+  shown(): readonly RaftNodeView[]
   /** This node, or any; null while it is down. */
   node(id: Id | null): ChordNode | null
 }
@@ -23,7 +23,7 @@ export function simulatedLoad(ring: SimulatedRing, { asks, consistency }: Accept
     if (node === null) throw new ChordError('unavailable', `node is down: ${id}`)
     return node
   }
-  const group = new GroupLoad(
+  const group = new RaftLoad(
     ring.shown,
     async (id, order) => (await at(id).order({ service: 'raft', order })) as RaftAnswer
   )

@@ -20,10 +20,10 @@ import { SimFaults } from '../verify/simulation/fault-interpreter'
 import { SimRandom } from '../sim/random'
 import type { Slot } from '../verify/simulation/slot'
 import { World } from '../verify/simulation/world'
-import { groupRefusal, type Member } from './load/raft-load'
+import { groupRefusal, type RaftNodeView } from './load/raft-load'
 import { LoadRun } from './load/load-run'
 import { simulatedLoad, textOf } from './sim-load'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type Stage, type StagedNode } from './driver'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type StagedNode } from './driver'
 
 /** A network on a good day. */
 const CONDITIONS = { leastMs: 0.1, mostMs: 0.5, inOrder: true }
@@ -33,7 +33,7 @@ const ACT_LIMIT_MS = 30_000
 /** Predicates that a node keeps by itself, whatever it is told: those are broken as soon as they do not hold. */
 const LOCAL: ReadonlySet<string> = new Set(['D1', 'D2'])
 
-export class SimStage implements Stage {
+export class SimDriver implements ScenarioDriver {
   #world!: World
   #faults!: SimFaults
   #clients: LoadRun | null = null
@@ -73,7 +73,7 @@ export class SimStage implements Stage {
     for (const { id, machine } of nodes) if (machine !== undefined) this.#machines.set(id, machine)
     this.#random = new SimRandom(`${seed}/places`)
     this.#consistency = settings.consistency ?? 'quorum'
-    const world = new World(profile, { tellsAll: false, guarded: false })
+    const world = new World(profile, { logsAll: false, guarded: false })
     this.#world = world
     world.onService = (event) => this.#services.note([event])
     this.#faults = new SimFaults(world, () => this.#contacts())
@@ -282,7 +282,7 @@ export class SimStage implements Stage {
   }
 
   /** The nodes with what they show beside the ring. */
-  #shown(): Member[] {
+  #shown(): RaftNodeView[] {
     return this.#world.slots.map((slot) => ({ id: slot.id, state: this.#stateOf(slot), services: slot.node?.services }))
   }
 
@@ -308,10 +308,10 @@ export class SimStage implements Stage {
 
   #observe(): void {
     const world = this.#world
-    const isDirty = world.look()
+    const isDirty = world.check()
     if (world.errors.length > 0) throw new Error(`node code: ${world.errors[0]}`)
     const nowMs = world.clock.now()
-    this.#faults.look(this.#lazyFacts())
+    this.#faults.check(this.#lazyFacts())
     if (!isDirty && nowMs - this.#lookedMs < LOOK_MS) return
     this.#lookedMs = nowMs
     const broken = new Set<string>(world.watch.broken().map(({ predicate }) => predicate))
@@ -322,7 +322,7 @@ export class SimStage implements Stage {
       level: !broken.has(name) ? 'holds' : LOCAL.has(name) ? 'broken' : 'healing'
     }))
     for (const { name, level } of this.#predicates) if (level === 'broken') this.#found.add(name)
-    for (const { predicate, level } of this.#services.look(this.#shown(), this.#faults.views, nowMs))
+    for (const { predicate, level } of this.#services.check(this.#shown(), this.#faults.views, nowMs))
       if (level === 'broken') this.#found.add(predicate)
   }
 

@@ -3,20 +3,20 @@ import { idSpace } from '../../../shared/ids'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { Engine } from '../../scenario/engine'
 import { Film } from '../../scenario/film'
-import { LabStage, type StageLab } from '../../scenario/lab-driver'
+import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { playAgainstMutants } from '../../scenario/mutants'
 import type { RunReport } from '../../scenario/report'
-import { SimStage } from '../../scenario/sim-stage'
+import { SimDriver } from '../../scenario/sim-stage'
 import { DEFAULT_BITS } from '../../scenario/driver'
 
 /** Plays on the nodes of a lab, whose ring it takes the place of, until `stop`. A failed run brings its film. */
 export async function playOnLab(
-  lab: StageLab,
+  lab: LabClient,
   scenario: Scenario,
   file: string,
   stop?: AbortSignal
 ): Promise<RunReport> {
-  const stage = new LabStage(lab)
+  const stage = new LabDriver(lab)
   const film = new Film()
   try {
     const engine = new Engine(scenario, stage, undefined, film)
@@ -32,7 +32,7 @@ export async function playOnLab(
 
 /** Plays in a simulation of its own. */
 export async function playSimulated(scenario: Scenario, file: string, film?: Film): Promise<RunReport> {
-  const { outcome, failures, tookMs } = await new Engine(scenario, new SimStage(), undefined, film).run()
+  const { outcome, failures, tookMs } = await new Engine(scenario, new SimDriver(), undefined, film).run()
   const { name, seed } = scenario
   const run = { file, name, where: 'simulator', seed, tookMs } as const
   if (outcome !== 'passed' || scenario.mutants === undefined) return { ...run, outcome, failures }

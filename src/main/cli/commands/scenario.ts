@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
 import { createLab } from '../../lab/create-lab'
-import { stageLabOf } from '../../lab/lab-client'
+import { labClient } from '../../lab/lab-client'
 import { flag, OptionError, readOptions, usageOf, valued, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { ValidationError, describeIssue } from '../../util/commented-json'
@@ -110,7 +110,7 @@ function keepReport(file: string | undefined, report: () => string): boolean {
 async function playReal(scenario: Scenario, file: string, stop: AbortSignal): Promise<RunReport> {
   const lab = createLab({ connect: threadedHost(BUNDLE.hostEntry), protoDir: BUNDLE.protoDir })
   try {
-    return await playOnLab(stageLabOf(lab), scenario, basename(file), stop)
+    return await playOnLab(labClient(lab), scenario, basename(file), stop)
   } finally {
     await lab.close()
   }

@@ -1,6 +1,6 @@
 /** `sim`: runs rings over a simulated clock and network and reports the first thing that goes wrong in each. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
-import { copiesOf, DEFAULT_CLIENTS, placesOf } from '../../verify/simulation/profile'
+import { copiesOf, DEFAULT_CLIENTS, virtualNodesOf } from '../../verify/simulation/profile'
 import { shrink } from '../../verify/simulation/shrink'
 import { type RunOptions, type RunResult, simulate } from '../../verify/simulation/simulation'
 import { type Options, readOptions } from './sim-options'
@@ -28,9 +28,9 @@ async function runSeeds(options: Options): Promise<number> {
     if (performance.now() - startedMs > options.limitMs) break
     const replicas = options.replicas ?? copiesOf(seed)
     const { events, clients, deadlineMs } = options
-    const places = options.places ?? placesOf(seed)
+    const places = options.places ?? virtualNodesOf(seed)
     const asked = { events, replicas, clients, places, rpcTimeoutMs: deadlineMs }
-    const result = await simulate(seed, { ...asked, tellsAll: options.log })
+    const result = await simulate(seed, { ...asked, logsAll: options.log })
     runs.push(result)
     if (options.single && !options.json) tellRun(result, options.log)
     const shrinks = result.failure !== null && failures.length < MAX_SHRUNK
@@ -61,7 +61,7 @@ function commandOf(seed: number, { events, replicas = 1, clients, places = 1, rp
 async function replayTrace(path: string, options: Options): Promise<number> {
   const { trace, seed, ...asked } = loadTrace(path)
   const { events } = asked
-  const result = await simulate(seed, { ...asked, tellsAll: options.log })
+  const result = await simulate(seed, { ...asked, logsAll: options.log })
   const same = result.trace === trace
   const failure = result.failure && reportOf(result, result, `npm run sim -- --replay ${path}`)
   if (options.json) say(JSON.stringify({ seed, events, trace: result.trace, same, failure }, null, 2))

@@ -10,12 +10,12 @@ import { hashId } from '../../rpc/wire/hash'
 import { threadedHost } from '../../host/thread/worker-host'
 import { SimRandom } from '../../sim/random'
 import { say } from '../terminal'
-import { stageLabOf } from '../../lab/lab-client'
+import { labClient } from '../../lab/lab-client'
 import { Churn } from '../../verify/torture/nemesis'
 import { Clients } from '../../verify/torture/clients'
 import { judgeKey, type KeyVerdict } from '../../verify/torture/judge'
 import { readTorture, type TortureOptions } from './torture-options'
-import { type Outcome, report, type Rest } from '../../verify/torture/report'
+import { type TortureOutcome, report, type Rest } from '../../verify/torture/report'
 import { Verdicts } from '../../verify/torture/false-suspicions'
 
 export { USAGE } from './torture-options'
@@ -43,7 +43,7 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
   const random = (of: string): SimRandom => new SimRandom(`${options.seed}/torture/${of}`)
   const verdicts = new Verdicts()
   const stopCounting = lab.subscribe((update) => verdicts.take(update))
-  const started = await stageLabOf(lab).call('lab.start', { count: options.nodes })
+  const started = await labClient(lab).call('lab.start', { count: options.nodes })
   if (!started.ok) throw new Error(started.error.message)
   const clients = new Clients(lab, random('clients'), options.keys)
   const churn = new Churn(lab, random('churn'), options.nodes, (key, startMs, endMs) =>
@@ -71,13 +71,13 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
  * What the lab itself says became of each key that it ever counted as lost, and of the range of each key of which the copies
  * went with too many members. Kept up to date until `stop` is called.
  */
-function followLedger(lab: Lab, keys: Iterable<string>): { losses: Outcome['losses']; stop: () => void } {
+function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcome['losses']; stop: () => void } {
   const losses = new Map<string, Set<string>>()
   const note = (key: string, text: string): void =>
     void losses.set(key, (losses.get(key) ?? new Set<string>()).add(text))
   const ids = Array.from(keys, (key) => [key, hashId(SPACE_160, key)] as const)
   const look = async (): Promise<void> => {
-    const reply = await stageLabOf(lab).call('losses.list', { limit: 1000 })
+    const reply = await labClient(lab).call('losses.list', { limit: 1000 })
     if (!reply.ok) return
     for (const { key, node, cause, atMs } of reply.value.rows)
       note(key, `${cause} with ${shortId(node)} at ${Math.round(atMs)} ms`)

@@ -8,7 +8,7 @@ import { holdRecord, readOf } from './samples'
 
 export async function checkTakeBack(session: ConformanceSession, partner: Partner): Promise<void> {
   const records = [...partner.records.values()]
-  if (!(await bringBack(session, partner, records))) return
+  if (!(await unparkRing(session, partner, records))) return
   partner.close()
   const servedFrom = async (): Promise<Id | null | undefined> =>
     (await session.call('neighbours', {})).reply?.servedFrom
@@ -31,7 +31,7 @@ export async function checkTakeBack(session: ConformanceSession, partner: Partne
 }
 
 /** One record a call, the last of them with the word that this is all. */
-async function bringBack(
+async function unparkRing(
   session: ConformanceSession,
   partner: Partner,
   records: readonly StoredRecord[]

@@ -13,12 +13,12 @@ const OTHER = '2'.repeat(40)
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-/** The old owner holds `KEY`. `onServed` runs when the range begins here, `onLook` after each answer of the old owner. */
+/** The old owner holds `KEY`. `onServed` runs when the range begins here, `onCheck` after each answer of the old owner. */
 function scene() {
   const there = new Map<Id, string>([[KEY, 'old']])
   const here = new Map<Id, StoredRecord>()
   const shelf = new UnnamedValueStore(Date.now, () => undefined)
-  const hooks = { onServed: (): void => undefined, onLook: (_count: number): void => undefined }
+  const hooks = { onServed: (): void => undefined, onCheck: (_count: number): void => undefined }
   const write = (keyId: Id, value: string): void => {
     const version = { wallMs: Date.now(), counter: 1, writer: KEY }
     here.set(keyId, { keyId, key: keyId, value: Buffer.from(value), version } as unknown as StoredRecord)
@@ -27,7 +27,7 @@ function scene() {
   const peer = {
     range: async () => {
       const items = [...there].map(([keyId, value]) => ({ keyId, value: Buffer.from(value), ttlSeconds: 0 }))
-      hooks.onLook(++looks)
+      hooks.onCheck(++looks)
       return items
     },
     deleteRange: async () => there.clear()
@@ -52,7 +52,7 @@ function scene() {
 
 test('a write that comes to the old owner right after a look is not deleted unseen', async () => {
   const { there, hooks, take, read } = scene()
-  hooks.onLook = (count) => void (count === 2 && there.set(OTHER, 'late'))
+  hooks.onCheck = (count) => void (count === 2 && there.set(OTHER, 'late'))
   take()
   await vi.advanceTimersByTimeAsync(10_000)
   expect([read(OTHER), there.size]).toEqual(['late', 0])

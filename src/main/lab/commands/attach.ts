@@ -35,7 +35,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         )
       const tls = folder.trim() === '' ? undefined : certificateIn(folder.trim())
       const work = async () => {
-        const { nodes, settings } = await lab.ask('attach', { address, token, tls })
+        const { nodes, settings } = await lab.callHost('attach', { address, token, tls })
         model.setSettings(settings)
         const outside = nodes.filter((node) => node.outside === true)
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }

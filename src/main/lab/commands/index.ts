@@ -6,7 +6,7 @@ import { faultCommandsOf } from './fault'
 import { forkCommands } from './fork'
 import { forgetCommands } from './forget'
 import { keyCommands } from './key'
-import type { StageLab } from '../../scenario/lab-driver'
+import type { LabClient } from '../../scenario/lab-driver'
 import type { LabContext } from '../lab-context'
 import { loadCommandsOf } from './load'
 import { lessonCommands } from './lesson'
@@ -20,7 +20,7 @@ import { settingsCommands } from './settings'
 import { snapshotCommands } from './snapshot'
 
 /** Every command, over one lab. */
-export function commandTable(lab: LabContext, own: StageLab): CommandTable {
+export function commandTable(lab: LabContext, own: LabClient): CommandTable {
   return {
     ...ringCommands(lab),
     ...faultCommandsOf(lab),

@@ -14,7 +14,7 @@ import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { pastOf, sourceOf } from '../history/moments'
 import { findNode, findServingNode, readId } from '../node-lookup'
-import { cancelOwn, newTask } from '../tasks'
+import { cancelLabTask, newTask } from '../tasks'
 
 /** Longest number behind the prefix of a generated key. */
 const NUMBER_DIGITS = 12
@@ -23,7 +23,7 @@ type UserRequest = Omit<HostRequest<'request'>, 'from' | 'trace'>
 
 export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
   const { model } = lab
-  const usual = (): KeptSettings => lab.kept.view().kept
+  const usual = (): KeptSettings => lab.settingsFile.view().kept
 
   return {
     'key.put': async ({ from, key, value, ttlSeconds, consistency = usual().writes }) => {
@@ -72,7 +72,7 @@ export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
       const view = model.tasks.find((one) => one.task === task)
       if (view === undefined) throw new LabFailure('not-found', `unknown task: ${task}`)
       if (view.state !== 'running') throw new LabFailure('conflict', `task is ${view.state}: ${task}`)
-      return cancelOwn(lab, task) ? {} : lab.ask('cancel', { task })
+      return cancelLabTask(lab, task) ? {} : lab.callHost('cancel', { task })
     }
   }
 }
@@ -95,12 +95,12 @@ function ask(lab: LabContext, command: CommandName, origin: string | undefined, 
   return lab.act(command, text, from === null ? [] : [from], async () => {
     const target = key === null ? (id ?? '') : hashId(idSpace(model.settings.bits), key)
     const asked = await requests.during({ op, key, target, origin: from }, (trace) =>
-      lab.ask('request', { ...request, from, trace })
+      lab.callHost('request', { ...request, from, trace })
     )
     const { value, failure } = asked
     // Each host counts its own, and another one that follows it begins anew.
     const lookup = requests.whole({ ...asked.lookup, lookup: String(++lab.lookups) })
-    model.tell({ type: 'lookup', lookup })
+    model.emit({ type: 'lookup', lookup })
     if (failure !== null) throw new LabFailure(failure.code, failure.message)
     return { lookup, value }
   })
@@ -119,7 +119,7 @@ async function countHeld(lab: LabContext, keys: ReadonlySet<string>): Promise<nu
   let held = 0
   for (let offset = 0; ; offset += HELD_PAGE) {
     const page = { search: '', node: null, offset, limit: HELD_PAGE, sort: 'key', descending: false } as const
-    const { total, rows } = await lab.ask('keys', page)
+    const { total, rows } = await lab.callHost('keys', page)
     held += rows.filter(({ key }) => keys.has(key)).length
     if (rows.length === 0 || offset + rows.length >= total) return held
   }
@@ -140,7 +140,7 @@ async function listKeys(
     within: arc,
     node: node === undefined ? null : findNode(nodes, node).id
   })
-  if (atMs === undefined && of === undefined) return lab.ask('keys', queryOf(lab.model.nodes))
+  if (atMs === undefined && of === undefined) return lab.callHost('keys', queryOf(lab.model.nodes))
   const source = sourceOf(lab, of)
   const { past, nodes } = pastOf(source, atMs ?? source.nowMs)
   // There may have been no host to know of keys.
@@ -171,14 +171,14 @@ export function startBulk(
   const action = source.kind === 'generate' ? 'key.generate' : 'key.import'
   const nodes = from === null ? [] : [from]
   const ended = lab
-    .act(action, title.toLowerCase(), nodes, () => lab.ask('bulk', { task, title, from, source }))
+    .act(action, title.toLowerCase(), nodes, () => lab.callHost('bulk', { task, title, from, source }))
     .then(
       (answer) => answer.task,
       (cause: unknown) => ({ ...view, state: 'failed' as const, reason: failureOf(cause).message })
     )
     .then((last) => {
       model.setTask(last)
-      if (last.done > 0) model.tell({ type: 'keys-put', keys: last.done, copies: model.settings.replicas ?? 1 })
+      if (last.done > 0) model.emit({ type: 'keys-put', keys: last.done, copies: model.settings.replicas ?? 1 })
       return last
     })
   return { task: view, ended }

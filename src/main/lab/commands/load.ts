@@ -4,7 +4,7 @@ import type { RaftAnswer } from '../../../shared/services/raft'
 import { plural } from '../../../shared/util/words'
 import { performance } from 'node:perf_hooks'
 import { failureOf, LabFailure } from '../../host/failure'
-import { GroupLoad, groupRefusal } from '../../scenario/load/raft-load'
+import { RaftLoad, groupRefusal } from '../../scenario/load/raft-load'
 import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
@@ -54,19 +54,19 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
   }
 }
 
-function groupOf(lab: LabContext): GroupLoad {
-  return new GroupLoad(
+function groupOf(lab: LabContext): RaftLoad {
+  return new RaftLoad(
     () => lab.model.live(),
     async (node, order) => {
-      const { answer } = await lab.ask('order', { node, order: { service: 'raft', order } })
+      const { answer } = await lab.callHost('order', { node, order: { service: 'raft', order } })
       return answer as RaftAnswer
     }
   )
 }
 
 /** Real nodes and real time; with `group` its settings are asked for in place of keys. */
-function worldOf(lab: LabContext, group: GroupLoad | null, wanted?: Consistency): LoadWorld {
-  const { writes, reads } = lab.kept.view().kept
+function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency): LoadWorld {
+  const { writes, reads } = lab.settingsFile.view().kept
   return {
     now: () => performance.now(),
     pause: (ms) => new Promise((resolve) => (ms <= 0 ? setImmediate(resolve) : setTimeout(resolve, ms))),
@@ -75,7 +75,7 @@ function worldOf(lab: LabContext, group: GroupLoad | null, wanted?: Consistency)
       const consistency = wanted ?? (op === 'get' ? reads : writes)
       try {
         if (group !== null) return { code: null, value: await group.request(from, op, key, data) }
-        const asked = await lab.ask('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
+        const asked = await lab.callHost('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
         return { code: asked.failure?.code ?? null, value: asked.value?.data ?? null }
       } catch (cause) {
         return { code: failureOf(cause).code, value: null }

@@ -6,7 +6,7 @@ import type { NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { LabFailure } from '../../host/failure'
 import { DEAD_STATES, type HostResponse } from '../../host/protocol'
-import { placesFlaw } from '../../scenario/names'
+import { capacityError } from '../../scenario/names'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
@@ -14,10 +14,10 @@ import { findNode, notIn, readId } from '../node-lookup'
 import { startNodes } from '../ring-start'
 
 /** Throws LabFailure when `count` more nodes would be too many. */
-export function checkRoom(lab: LabContext, count: number): void {
+export function checkCapacity(lab: LabContext, count: number): void {
   const total = lab.model.nodes.size + count
   if (total > MAX_NODES) throw new LabFailure('conflict', `too many nodes: ${total} (limit ${MAX_NODES})`)
-  const flaw = placesFlaw(lab.model.settings.bits, lab.model.nodes.size, count)
+  const flaw = capacityError(lab.model.settings.bits, lab.model.nodes.size, count)
   if (flaw !== null) throw new LabFailure('conflict', flaw)
 }
 
@@ -31,16 +31,16 @@ export function nodeCommands(
 
   return {
     'node.add': ({ id: text, port = 0, process }) => {
-      checkRoom(lab, 1)
+      checkCapacity(lab, 1)
       const id = text === undefined ? null : readId(lab.model.settings, text)
       if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
       checkPort(lab, port)
       const nodes = id === null ? [] : [id]
       const what = process ? 'add 1 in a process of its own' : 'add 1'
-      return lab.act('node.add', what, nodes, () => lab.ask('add', { id, port, process }))
+      return lab.act('node.add', what, nodes, () => lab.callHost('add', { id, port, process }))
     },
     'node.addMany': (machines) => {
-      checkRoom(lab, nodesOf(machines))
+      checkCapacity(lab, nodesOf(machines))
       const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
       const work = () => lab.act('node.addMany', `add ${machineWords(machines)}`, [], start)
       return lab.alone(`adding ${machineWords(machines)}`, work, 'yields')
@@ -49,7 +49,7 @@ export function nodeCommands(
       const node = find(text)
       if (DEAD_STATES.includes(node.state)) throw notIn(node, text)
       askFirst(lab, node, text, confirm)
-      return act('crash', node, () => lab.ask('crash', { node: node.id }))
+      return act('crash', node, () => lab.callHost('crash', { node: node.id }))
     },
     'node.leave': ({ node: text, confirm, abandonKeys }) => {
       const node = find(text)
@@ -64,7 +64,7 @@ export function nodeCommands(
       // It has no place on the ring before maintenance gives it one.
       const waits = model.clock.paused ? ': it joins when the clock runs again' : ''
       const text = `restart ${shortId(node.id)}${waits}`
-      return lab.act('node.restart', text, [node.id], () => lab.ask('restart', { node: node.id }))
+      return lab.act('node.restart', text, [node.id], () => lab.callHost('restart', { node: node.id }))
     },
     'node.hang': ({ node: text }) => {
       const node = find(text)
@@ -79,17 +79,17 @@ export function nodeCommands(
     'node.resume': ({ node: text }) => {
       const node = find(text)
       if (node.state !== 'hung') throw notIn(node, text)
-      return act('resume', node, () => lab.ask('resume', { node: node.id }))
+      return act('resume', node, () => lab.callHost('resume', { node: node.id }))
     },
     'node.declareGone': ({ node: text, confirm }) => {
       const node = find(text)
       checkSilent([...model.nodes.values()], node, text, confirm)
       return act('declareGone', node, () =>
-        lab.ask('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
+        lab.callHost('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
       )
     },
     'node.detail': async ({ node: text }) => {
-      const { rows, use } = await lab.ask('rpcs', { node: find(text).id })
+      const { rows, use } = await lab.callHost('rpcs', { node: find(text).id })
       return { ...beside(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
     }
   }
@@ -107,12 +107,12 @@ function checkSilent(all: readonly NodeView[], node: NodeView, text: string, con
 
 /** Lets a node leave; that it stays, and why, is told to everyone. */
 async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<HostResponse<'leave'>> {
-  const answer = await lab.ask('leave', { node, abandonKeys })
+  const answer = await lab.callHost('leave', { node, abandonKeys })
   const { unfinished } = answer
   if (unfinished !== undefined) {
     const held = plural(unfinished.keys, 'key')
     const text = `${shortId(node)} stays with ${held} that nobody else holds: ${unfinished.reason}`
-    lab.model.tell({ type: 'error', text, nodes: [node] })
+    lab.model.emit({ type: 'error', text, nodes: [node] })
   }
   return answer
 }

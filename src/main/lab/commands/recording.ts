@@ -25,9 +25,9 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
   return {
     'record.info': ({ of }) => recordOf(of).info,
     'record.tape': ({ of, events }) => recordOf(of).tape(events),
-    'record.kept': () => lab.shelf.view(),
+    'record.kept': () => lab.savedRecordings.view(),
     'record.open': async ({ run }) => {
-      const read = await lab.shelf.read(run, lab.reader)
+      const read = await lab.savedRecordings.read(run, lab.reader)
       const record = lab.opened.add(read)
       if (record === null) throw new LabFailure('invalid', `record cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
       await turn()
@@ -52,7 +52,7 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
     },
     'record.lookup': async ({ lookup, of }) => {
       const found = await lookupIn(recordOf(of).searched, lookup)
-      if (found !== null) return of === undefined ? { ...found, asked: lab.requests.asked(found) } : found
+      if (found !== null) return of === undefined ? { ...found, asked: lab.requests.contacted(found) } : found
       throw new LabFailure('not-found', `lookup not in the record: ${lookup}`)
     },
     'record.history': ({ node, rpc, fromMs, toMs, limit, of }) => {

@@ -8,8 +8,8 @@ import { checkDone, startBulk } from './key'
 import type { LabContext } from '../lab-context'
 import { sourceOf } from '../history/moments'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
-import { checkRoom } from './node'
-import { bringBack, reopen, setAside, unlist } from '../parked-ring'
+import { checkCapacity } from './node'
+import { unparkRing, reopen, parkRing, unlist } from '../parked-ring'
 import { readId } from '../node-lookup'
 import { startNodes } from '../ring-start'
 
@@ -22,7 +22,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
     'lab.state': () => model.state(),
     'lab.alive': () => ({ atMs: model.atMs() }),
     'lab.start': ({ ids: texts, sampleKeys, ...machines }) => {
-      checkRoom(lab, nodesOf(machines))
+      checkCapacity(lab, nodesOf(machines))
       const ids = readIds(lab, texts, nodesOf(machines))
       const keys = sampleKeys === 0 ? '' : ` with ${plural(sampleKeys, 'sample key')}`
       const work = async () => {
@@ -34,27 +34,27 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       return lab.alone(`starting ${machineWords(machines)}`, () => lab.act('lab.start', text, [], work), 'yields')
     },
     'lab.reopen': async () => {
-      const { aside, scenario } = model
+      const { parked: aside, scenario } = model
       if (aside === null) {
         if (model.nodes.size > 0) throw new LabFailure('conflict', `lab has nodes already: ${model.nodes.size}`)
         return lab.alone('opening what was kept', () => reopen(lab), 'yields')
       }
       // Its steps are meant for the ring that it has now.
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
-      return lab.alone('bringing the ring back', () => bringBack(lab, aside), 'reset')
+      return lab.alone('bringing the ring back', () => unparkRing(lab, aside), 'reset')
     },
-    'lab.reset': ({ replicas = lab.kept.view().kept.replicas, aside }) => {
+    'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, aside }) => {
       const work = async () => {
-        const own = model.aside?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
+        const own = model.parked?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
         const settings = { ...own.settings, replicas }
-        if (aside) await setAside(lab, settings)
+        if (aside) await parkRing(lab, settings)
         else {
           const ids = own.nodes.map(({ id }) => id)
-          await lab.ask('reset', { settings })
+          await lab.callHost('reset', { settings })
           lab.restart(settings)
           await unlist(lab, ids, true)
         }
-        model.tell({ type: 'user', action: 'lab.reset', text: aside ? 'set the ring aside' : 'reset', nodes: [] })
+        model.emit({ type: 'user', action: 'lab.reset', text: aside ? 'set the ring aside' : 'reset', nodes: [] })
         return {}
       }
       return lab.alone('resetting', work, 'reset')
@@ -67,7 +67,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
     'clock.step': () =>
       lab.act('clock.step', 'step one round', [], async () => {
         if (!model.clock.paused) await lab.setClock({ ...model.clock, paused: true })
-        return lab.ask('step', {})
+        return lab.callHost('step', {})
       }),
     'events.page': ({ beforeSeq = Infinity, limit, of }) => {
       if (of === undefined) model.flush()

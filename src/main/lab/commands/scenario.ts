@@ -7,14 +7,14 @@ import { ValidationError } from '../../util/commented-json'
 import { readTextFile } from '../../util/regular-file'
 import { failureOf, LabFailure } from '../../host/failure'
 import { Engine } from '../../scenario/engine'
-import { LabStage, type StageLab } from '../../scenario/lab-driver'
+import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { readScenario } from '../../scenario/read'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { ScenarioRecorder } from '../scenario-recorder'
 
 /** `own` is the same lab as a window sees it: a scenario can do no more than that. */
-export function scenarioCommandsOf(lab: LabContext, own: StageLab): Commands<'scenario'> {
+export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'scenario'> {
   const { model } = lab
   let running: { engine: Engine; ended: Promise<void> } | null = null
 
@@ -40,7 +40,7 @@ export function scenarioCommandsOf(lab: LabContext, own: StageLab): Commands<'sc
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
         const view = viewOf(scenario, model.atMs())
         model.setScenario(view)
-        const stage = new LabStage(own)
+        const stage = new LabDriver(own)
         const engine = new Engine(scenario, stage, (progress) => model.setScenario({ ...model.scenario!, ...progress }))
         const ended = play(lab, engine, stage).finally(() => {
           running = null
@@ -74,14 +74,14 @@ export function scenarioCommandsOf(lab: LabContext, own: StageLab): Commands<'sc
   }
 }
 
-async function play(lab: LabContext, engine: Engine, stage: LabStage): Promise<void> {
+async function play(lab: LabContext, engine: Engine, stage: LabDriver): Promise<void> {
   const { model } = lab
   const startedMs = model.atMs()
   const end = (outcome: Exclude<ScenarioView['state'], 'running'>, failures: readonly string[]): void => {
     const view = { ...model.scenario!, state: outcome, failures: [...failures], tookMs: model.atMs() - startedMs }
     model.setScenario(view)
     const why = failures.length === 0 ? '' : `: ${failures[0]}`
-    model.tell({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })
+    model.emit({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })
   }
   try {
     const { outcome, failures } = await engine.run().finally(() => stage.close())

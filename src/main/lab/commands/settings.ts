@@ -7,18 +7,18 @@ import type { LabContext } from '../lab-context'
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
   const pace = new Pace(lab)
   const follow = async (next: KeptSettings): Promise<SettingsView> => {
-    const before = lab.kept.view().kept.replicas
-    lab.kept.keep(next)
+    const before = lab.settingsFile.view().kept.replicas
+    lab.settingsFile.keep(next)
     // Some rings have a number of their own, which no other setting changes.
     if (next.replicas !== before) pace.copies = next.replicas
-    await Promise.all([pace.follow(), lab.shelf.keep(next.keepRecord)])
-    return lab.kept.view()
+    await Promise.all([pace.follow(), lab.savedRecordings.keep(next.keepRecord)])
+    return lab.settingsFile.view()
   }
   return {
-    'settings.get': () => lab.kept.view(),
+    'settings.get': () => lab.settingsFile.view(),
     'settings.set': (change) => {
       const said = Object.entries(change).filter(([, value]) => value !== undefined)
-      return follow({ ...lab.kept.view().kept, ...Object.fromEntries(said) })
+      return follow({ ...lab.settingsFile.view().kept, ...Object.fromEntries(said) })
     },
     'settings.reset': () => follow(DEFAULT_KEPT)
   }
@@ -48,7 +48,7 @@ class Pace {
   }
 
   async #apply(): Promise<void> {
-    const { model, kept } = this.#lab
+    const { model, settingsFile: kept } = this.#lab
     const { stabilizeIntervalMs, rpcTimeoutMs } = kept.view().kept
     const before = model.settings.replicas ?? 1
     const replicas = this.copies ?? before
@@ -67,10 +67,10 @@ class Pace {
   async #tell(settings: LabSettings, againMs = AGAIN_MS): Promise<void> {
     const lab = this.#lab
     const before = lab.model.settings
-    const answer = await lab.askIfUp('settings', { settings })
+    const answer = await lab.callHostIfUp('settings', { settings })
     if (answer?.isKept !== false) return lab.model.setSettings(settings)
     const meanwhile = { ...settings, replicas: before.replicas ?? 1 }
-    await lab.askIfUp('settings', { settings: meanwhile })
+    await lab.callHostIfUp('settings', { settings: meanwhile })
     lab.model.setSettings(meanwhile)
     lab.later(againMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(againMs * AGAIN_FACTOR, AGAIN_MOST_MS)))
   }
@@ -80,7 +80,7 @@ class Pace {
     const lab = this.#lab
     this.#turn = this.#turn
       .then(() =>
-        lab.kept.view().kept.replicas === replicas
+        lab.settingsFile.view().kept.replicas === replicas
           ? this.#tell({ ...lab.model.settings, replicas }, againMs)
           : undefined
       )

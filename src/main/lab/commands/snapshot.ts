@@ -26,7 +26,7 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
     'snapshot.restore': async ({ text, aside }) => {
       const plan = await lab.reader.read('plan', { text, nowMs: Date.now() })
       // How long to wait for an answer is a matter of this machine, not of the ring.
-      const settings = { ...plan.settings, rpcTimeoutMs: lab.kept.view().kept.rpcTimeoutMs }
+      const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
       return lab.alone('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
     }
   }

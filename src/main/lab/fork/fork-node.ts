@@ -17,7 +17,7 @@ export class ForkNode {
   readonly id: Id
   readonly address: string
   readonly machine: string | undefined
-  readonly lives: { count: number } = { count: 0 }
+  readonly incarnations: { count: number } = { count: 0 }
   life: Life | null = null
   #view: NodeView
 
@@ -41,7 +41,7 @@ export class ForkNode {
   }
 
   /** The view with what the node believes now; what it believed last stays visible when it is gone. */
-  look(index: KeyIndex): NodeView {
+  snapshot(index: KeyIndex): NodeView {
     const beliefs = this.life?.node.beliefs() ?? { servedFrom: null }
     const node = this.life?.node
     const views = node !== undefined && node.copies > 1 ? node.views() : null

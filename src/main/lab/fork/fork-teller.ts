@@ -15,7 +15,7 @@ interface Look {
   density?: number[]
 }
 
-export class ForkTeller {
+export class ForkReporter {
   readonly #settings: LabSettings
   readonly #before: LabState
   readonly #monitor = new HealthMonitor()
@@ -33,7 +33,7 @@ export class ForkTeller {
     this.#seq = before.seq
   }
 
-  tell(event: LabEvent, atMs: number): number {
+  emit(event: LabEvent, atMs: number): number {
     const recorded: Recorded = { ...event, seq: ++this.#seq, atMs }
     this.#events.push(recorded)
     if (recorded.type === 'transfer') {
@@ -65,18 +65,18 @@ export class ForkTeller {
     const { clock, health } = this.#before
     // What was lost before the moment stays lost.
     const lost = Object.values(losses).reduce((sum, count) => sum + count, health.lostKeys)
-    return this.#monitor.look(
+    return this.#monitor.check(
       {
         nodes,
         settings: this.#settings,
         clock,
         transfers: this.#transfers.all(),
         keys: this.#keys,
-        losses: { keys: lost, by: losses, areNews: false },
+        losses: { keys: lost, by: losses, areRecent: false },
         starting: null,
         atMs
       },
-      { record: (event) => this.tell(event, atMs) }
+      { record: (event) => this.emit(event, atMs) }
     )
   }
 

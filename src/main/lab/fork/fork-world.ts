@@ -27,7 +27,7 @@ import { SimTransport } from '../../sim/transport'
 import { TraceHash } from '../../sim/trace-hash'
 import { MemoryStore } from '../../store/memory-store'
 import { ForkNode } from './fork-node'
-import { ForkTeller } from './fork-teller'
+import { ForkReporter } from './fork-teller'
 
 /** A record with those that held it; values are as long as they were, and empty of meaning. */
 export interface ForkRecord {
@@ -65,7 +65,7 @@ export class ForkWorld {
   readonly #network: SimNetwork
   readonly #index: KeyIndex
   readonly #nodes = new Map<Id, ForkNode>()
-  readonly #teller: ForkTeller
+  readonly #teller: ForkReporter
   readonly #dirty = new Set<ForkNode>()
   /** Of its own: what is simulated takes no room from real nodes. */
   readonly #budget = new StoreBudget(Infinity)
@@ -78,7 +78,7 @@ export class ForkWorld {
     this.#network = new SimNetwork(this.#clock, this.#random('network'), new TraceHash(), this.#faults, conditions)
     this.#index = new KeyIndex({ space: this.#space, wall: () => this.#wallMs(), atMs: () => this.#atMs() })
     for (const view of setup.state.nodes) this.#nodes.set(view.id, new ForkNode(view))
-    this.#teller = new ForkTeller(setup.settings, setup.state)
+    this.#teller = new ForkReporter(setup.settings, setup.state)
   }
 
   /** Runs to the end of its time. The same setup gives the same run. */
@@ -175,7 +175,7 @@ export class ForkWorld {
   #boot(node: ForkNode): NonNullable<ForkNode['life']> {
     const { settings, state } = this.#setup
     const self = { id: node.id, address: node.address }
-    const life = ++node.lives.count
+    const life = ++node.incarnations.count
     const skewMs = Math.round(state.startedAt + state.atMs - this.#clock.wall() + this.#clock.now())
     const process = new Process({ id: node.id, clock: this.#clock, faults: this.#faults, wallSkewMs: skewMs })
     const transport = new SimTransport(this.#network, self, process)
@@ -271,7 +271,7 @@ export class ForkWorld {
     if (before === 'hung' || state === 'hung') this.#setFaults()
     this.#dirty.add(node)
     const { id, address } = node
-    this.#teller.tell(
+    this.#teller.emit(
       { type: 'node-state', node: id, address, before, after: state, ...(reason === undefined ? {} : { reason }) },
       this.#atMs()
     )
@@ -285,11 +285,11 @@ export class ForkWorld {
       if (node.state === 'hung' || node.state === event.after) return
       node.enter(event.after, this.#atMs(), event.reason)
     }
-    if (!UNTOLD.has(event.type)) this.#teller.tell(event, this.#atMs())
+    if (!UNTOLD.has(event.type)) this.#teller.emit(event, this.#atMs())
   }
 
   #views(): NodeView[] {
-    return inRingOrder([...this.#nodes.values()].map((node) => node.look(this.#index)))
+    return inRingOrder([...this.#nodes.values()].map((node) => node.snapshot(this.#index)))
   }
 
   #stateAtStart(): LabState {
@@ -302,19 +302,19 @@ export class ForkWorld {
   /** What changed since the last look, as a batch; null when nothing did. */
   #look(): Batch | null {
     this.#index.sweep()
-    for (const news of this.#index.losses.takeChanges()) this.#teller.tell(news, this.#atMs())
+    for (const news of this.#index.losses.takeChanges()) this.#teller.emit(news, this.#atMs())
     const changes = this.#index.takeChanges()
     for (const id of changes.nodes) {
       const node = this.#nodes.get(id)
       if (node !== undefined) this.#dirty.add(node)
     }
-    const changed = [...this.#dirty].map((node) => node.look(this.#index))
+    const changed = [...this.#dirty].map((node) => node.snapshot(this.#index))
     this.#dirty.clear()
     const rpcs = this.#rpcs
     this.#rpcs = 0
     return this.#teller.batch(this.#atMs(), {
       changed,
-      nodes: [...this.#nodes.values()].map((node) => node.look(this.#index)),
+      nodes: [...this.#nodes.values()].map((node) => node.snapshot(this.#index)),
       rpcs,
       losses: this.#index.losses.byCause(),
       keys: this.#index.keys,

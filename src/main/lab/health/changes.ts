@@ -6,7 +6,7 @@ import type { Timed } from '../../host/protocol'
 /** Nodes that a change of the condition names, at most. */
 const NAMED_NODES = 32
 
-export class HealthNews {
+export class HealthChanges {
   #told: string
 
   /** `health` is known to everybody already. */

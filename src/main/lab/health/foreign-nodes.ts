@@ -6,7 +6,7 @@ import type { Id } from '../../../shared/ids'
 import type { StrangerView } from '../../../shared/model'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
-import type { StrangerReport } from './monitor'
+import type { ForeignNodeReport } from './monitor'
 import type { LabModel } from '../state/model'
 import { Repeated } from '../../interop/conformance/persistent-violations'
 import { checkAmongOthers, checkIdentity, checkPosition, checkRoute } from '../../interop/conformance/identity-checks'
@@ -20,12 +20,12 @@ const AT_ONCE = 16
 
 type Told = Pick<StrangerView, 'id' | 'address' | 'kind'>
 
-export class StrangerWatch {
+export class ForeignNodeMonitor {
   readonly #model: LabModel
   readonly #stop: () => void
   readonly #torus: TorusClient
   readonly #own = new Map<Id, { session: ConformanceSession; repeated: Repeated }>()
-  #reports = new Map<Id, StrangerReport>()
+  #reports = new Map<Id, ForeignNodeReport>()
   #known: readonly Told[] = []
   #timer: NodeJS.Timeout | null = null
   #isAsking = false
@@ -64,14 +64,15 @@ export class StrangerWatch {
     this.#isAsking = false
     if (this.#isClosed) return
     const isKnown = new Set(this.#known.map(({ id }) => id))
-    for (const [i, { id }] of turn.entries()) if (isKnown.has(id)) this.#reports.set(id, answers[i] as StrangerReport)
+    for (const [i, { id }] of turn.entries())
+      if (isKnown.has(id)) this.#reports.set(id, answers[i] as ForeignNodeReport)
     if (this.#known.length > AT_ONCE) this.#known = [...this.#known.slice(AT_ONCE), ...turn]
     // Before telling: whoever hears it may find that there is nobody left to ask.
     if (this.#known.length > 0) this.#timer = setTimeout(() => void this.#round(), ROUND_MS)
     if (JSON.stringify([...this.#reports]) !== before) this.#model.setReports(new Map(this.#reports))
   }
 
-  async #ask({ id, address, kind }: Told): Promise<StrangerReport> {
+  async #ask({ id, address, kind }: Told): Promise<ForeignNodeReport> {
     const before = this.#reports.get(id) ?? { predecessor: null, successors: [], flaws: [] }
     try {
       if (kind === 'own') return await this.#askOwn(id, address, before)
@@ -83,7 +84,7 @@ export class StrangerWatch {
     }
   }
 
-  async #askOwn(id: Id, address: string, before: StrangerReport): Promise<StrangerReport> {
+  async #askOwn(id: Id, address: string, before: ForeignNodeReport): Promise<ForeignNodeReport> {
     const own = this.#own.get(id) ?? { session: new ConformanceSession(address), repeated: new Repeated() }
     this.#own.set(id, own)
     const { session } = own

@@ -8,7 +8,7 @@ import { IdealRing } from '../../invariants/ideal-ring'
 
 const settings = { successors: 2, stabilizeIntervalMs: 1000, bits: 16 }
 const RING = ['1000', '3000', '5000', '7000', '9000', 'b000']
-const NO_LOSSES = { keys: 0, by: {}, areNews: false }
+const NO_LOSSES = { keys: 0, by: {}, areRecent: false }
 /** Without its last node. */
 const SMALLER = RING.slice(0, -1)
 
@@ -32,7 +32,7 @@ function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = 
 }
 
 /** An observer over a ring that is put before it, with a stream of its own. */
-class Watch {
+class ReadListener {
   readonly said: (InvariantEvent & { seq: number })[] = []
   health!: HealthView
   readonly #monitor = new HealthMonitor()
@@ -50,7 +50,7 @@ class Watch {
       losses: NO_LOSSES
     }
     const record = (event: InvariantEvent) => this.said.push({ ...event, seq: ++this.#seq }) && this.#seq
-    this.health = this.#monitor.look({ ...input, starting: null, atMs, ...changes }, { record })
+    this.health = this.#monitor.check({ ...input, starting: null, atMs, ...changes }, { record })
     return this.health
   }
 
@@ -75,7 +75,7 @@ class Watch {
 }
 
 test('an Ideal ring: all ten hold, in their order, and nothing is said', () => {
-  const watch = new Watch()
+  const watch = new ReadListener()
   const { predicates, regime } = watch.look(nodes(RING), 100)
   expect(predicates.map((one) => one.name)).toEqual(['I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7', 'L0'])
   expect(predicates[0]).toEqual({
@@ -87,7 +87,7 @@ test('an Ideal ring: all ten hold, in their order, and nothing is said', () => {
 })
 
 test('a crash: L0 heals, names the nodes and the event, and holds again by the event that made the ring Ideal', () => {
-  const watch = new Watch()
+  const watch = new ReadListener()
   watch.look(nodes(RING), 100)
   const crash = watch.note({ type: 'node-state', node: 'b000', before: 'running', after: 'crashed' }, 180)
   watch.look(nodes(RING, RING, { b000: 'crashed' }), 200)
@@ -108,7 +108,7 @@ test('a crash: L0 heals, names the nodes and the event, and holds again by the e
 })
 
 test('what does not heal is broken after 2 (r + log2 n) slow periods, and stays so until it holds', () => {
-  const watch = new Watch()
+  const watch = new ReadListener()
   watch.look(nodes(RING), 0)
   const stuck = nodes(RING, RING, { b000: 'crashed' })
   const boundMs = stuckAfterPeriods(2, 5) * 1000
@@ -133,17 +133,17 @@ test('what does not heal is broken after 2 (r + log2 n) slow periods, and stays 
 
 test('the bound counts maintenance: a paused clock stops it, a slow one stretches it, another change begins it anew', () => {
   const stuck = nodes(RING, RING, { b000: 'crashed' })
-  const paused = new Watch()
+  const paused = new ReadListener()
   paused.look(nodes(RING), 0)
   paused.lookOn(stuck, 60_000, { clock: { rate: 1, paused: true } })
   expect(paused.levels).toEqual({ L0: 'healing' })
-  const slow = new Watch()
+  const slow = new ReadListener()
   slow.look(nodes(RING), 0)
   slow.lookOn(stuck, 16_000, { clock: { rate: 0.5, paused: false } })
   expect(slow.levels).toEqual({ L0: 'healing' })
   slow.lookOn(stuck, 19_000, { clock: { rate: 0.5, paused: false } })
   expect(slow.levels).toEqual({ L0: 'broken' })
-  const again = new Watch()
+  const again = new ReadListener()
   again.look(nodes(RING), 0)
   again.lookOn(stuck, 6000)
   const more = nodes(RING, RING, { b000: 'crashed', '5000': 'crashed' })
@@ -155,14 +155,14 @@ test('the bound counts maintenance: a paused clock stops it, a slow one stretche
 
 test('a safety predicate: broken at once in a full ring at rest, healing while nodes come and go', () => {
   const doubled = nodes(RING).map((node) => (node.id === '3000' ? { ...node, successors: ['5000', '5000'] } : node))
-  const rest = new Watch()
+  const rest = new ReadListener()
   rest.look(nodes(RING), 0)
   rest.lookOn(nodes(RING), 2000)
   rest.look(doubled, 2100)
   expect(rest.levels).toMatchObject({ D1: 'broken', L0: 'healing' })
   expect(rest.of('D1').nodes).toEqual(['3000'])
 
-  const churn = new Watch()
+  const churn = new ReadListener()
   churn.look(nodes(RING), 0)
   churn.lookOn(nodes(RING), 2000)
   const joining = [...doubled, ...nodes(['d000'], [...RING, 'd000'], { d000: 'joining' })]
@@ -177,7 +177,7 @@ test('a safety predicate: broken at once in a full ring at rest, healing while n
 })
 
 test('a ring stays in bootstrap until it has been Ideal with r + 1 nodes, though all lists are full', () => {
-  const watch = new Watch()
+  const watch = new ReadListener()
   watch.look(nodes(['1000', '3000']), 0)
   expect(watch.health.regime).toBe('bootstrap')
   // Three nodes with lists of two, one of them out of order.

@@ -27,7 +27,7 @@ function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = 
   }))
 }
 
-const NO_LOSSES = { keys: 0, by: {}, areNews: false }
+const NO_LOSSES = { keys: 0, by: {}, areRecent: false }
 
 function input(changes: Partial<HealthInput>): HealthInput {
   return {
@@ -47,17 +47,17 @@ const SLOW = { kind: 'slow', nodes: 'b07c', ms: 5 } as const
 const FAULTS = (['on', 'waiting'] as const).map((state) => ({ state, what: SLOW, flap: null }))
 
 test('no nodes, starting, ideal', () => {
-  expect(new HealthMonitor().look(input({ nodes: [] }))).toMatchObject({
+  expect(new HealthMonitor().check(input({ nodes: [] }))).toMatchObject({
     level: 'none',
     regime: 'empty',
     sentence: 'No nodes running',
     broken: []
   })
-  expect(new HealthMonitor().look(input({ starting: { total: 16, up: 9 } }))).toMatchObject({
+  expect(new HealthMonitor().check(input({ starting: { total: 16, up: 9 } }))).toMatchObject({
     level: 'starting',
     sentence: 'Starting 16 nodes, 9 up'
   })
-  expect(new HealthMonitor().look(input({}))).toMatchObject({
+  expect(new HealthMonitor().check(input({}))).toMatchObject({
     level: 'ideal',
     live: 7,
     behind: [],
@@ -67,7 +67,7 @@ test('no nodes, starting, ideal', () => {
     sentence: '7 nodes · ring ideal · 200 keys',
     short: '7 nodes · ideal'
   })
-  const one = new HealthMonitor().look(input({ nodes: nodes(['3237']), keys: 1 }))
+  const one = new HealthMonitor().check(input({ nodes: nodes(['3237']), keys: 1 }))
   expect(one).toMatchObject({ level: 'ideal', regime: 'bootstrap', sentence: '1 node · ring ideal · 1 key' })
 })
 
@@ -75,7 +75,7 @@ test('fingers that are still wrong are told, though the ring is ideal', () => {
   const [first, ...others] = nodes(RING)
   if (first === undefined) throw new Error('no node')
   const fingers = first.fingers.map((span, at) => (at === 0 ? { ...span, node: first.id } : span))
-  expect(new HealthMonitor().look(input({ nodes: [{ ...first, fingers }, ...others] }))).toMatchObject({
+  expect(new HealthMonitor().check(input({ nodes: [{ ...first, fingers }, ...others] }))).toMatchObject({
     level: 'ideal',
     sinceMs: null,
     sentence: expect.stringMatching(/^7 nodes · ring ideal · [1-9]\d* fingers? still settling$/),
@@ -85,27 +85,27 @@ test('fingers that are still wrong are told, though the ring is ideal', () => {
 
 test('a crash heals: who is still named, since when, and how many are behind', () => {
   const monitor = new HealthMonitor()
-  monitor.look(input({}))
+  monitor.check(input({}))
   const dead = nodes(RING, RING, { b07c: 'crashed' })
-  const first = monitor.look(input({ nodes: dead, atMs: 2000 }))
+  const first = monitor.check(input({ nodes: dead, atMs: 2000 }))
   expect(first).toMatchObject({ level: 'healing', sinceMs: 2000, live: 6 })
   expect(first.broken).toContain('L0')
   expect(first.behind.map((one) => one.node)).toEqual(['0dd7', '5457', '6682', '81e1', 'e7aa'])
   // The first of them only by a finger.
   expect(first.behind[0]).toMatchObject({ stale: [], missing: [], predecessorWrong: false, fingersWrong: 1 })
   expect(first.behind.find((one) => one.node === 'e7aa')).toMatchObject({ predecessorWrong: true, stale: [] })
-  const later = monitor.look(input({ nodes: dead, atMs: 2800 }))
+  const later = monitor.check(input({ nodes: dead, atMs: 2800 }))
   expect(later.sentence).toBe('Healing 0.8 s: 3 successor lists still name b07c')
   expect(later.short).toBe('Healing 0.8 s · 4 nodes behind')
-  const healed = monitor.look(input({ nodes: nodes(RING.filter((id) => id !== 'b07c')), atMs: 3000, keys: 180 }))
+  const healed = monitor.check(input({ nodes: nodes(RING.filter((id) => id !== 'b07c')), atMs: 3000, keys: 180 }))
   expect(healed).toMatchObject({ level: 'ideal', sinceMs: null, sentence: '6 nodes · ring ideal · 180 keys' })
-  const broken = monitor.look(input({ nodes: dead, atMs: 3000, faults: FAULTS }))
+  const broken = monitor.check(input({ nodes: dead, atMs: 3000, faults: FAULTS }))
   expect(broken.sentence).toBe('Healing 0.0 s: 3 successor lists still name b07c · 1 fault on')
 })
 
 test('keys that a frozen node alone holds are named at once, while the ring still heals', () => {
-  const losses = { keys: 36, by: { hung: 34, crashed: 2 }, areNews: true }
-  expect(new HealthMonitor().look(input({ nodes: nodes(RING, RING, { b07c: 'hung' }), losses }))).toMatchObject({
+  const losses = { keys: 36, by: { hung: 34, crashed: 2 }, areRecent: true }
+  expect(new HealthMonitor().check(input({ nodes: nodes(RING, RING, { b07c: 'hung' }), losses }))).toMatchObject({
     level: 'healing',
     sentence: 'Healing 0.0 s: 34 keys out of reach · 3 successor lists still name b07c',
     short: 'Healing 0.0 s · 34 keys out of reach'
@@ -118,14 +118,14 @@ test('a ring that cuts keep apart is split, whatever its pointers say', () => {
   const many = RING.filter((id) => !few.includes(id))
   const cuts = [what(few, many), what(many, few)].map((cut) => ({ state: 'on' as const, what: cut, flap: null }))
   const writes = new Map([['0dd7,5457', 12]])
-  const parted = new HealthMonitor().look(input({ faults: [...cuts, ...FAULTS], writes }))
+  const parted = new HealthMonitor().check(input({ faults: [...cuts, ...FAULTS], writes }))
   expect(parted).toMatchObject({ level: 'ideal', sentence: 'Split: 2 nodes cannot reach 5 · 1 fault on' })
   expect(parted.short).toBe('Split: 2 | 5 · 1 fault on')
   expect(parted.sides).toEqual([{ nodes: many.sort() }, { nodes: few, writes: 12 }])
 })
 
 test('a hung node is not live; what names it is behind', () => {
-  const view = new HealthMonitor().look(input({ nodes: nodes(RING, RING, { '6682': 'hung' }) }))
+  const view = new HealthMonitor().check(input({ nodes: nodes(RING, RING, { '6682': 'hung' }) }))
   expect(view).toMatchObject({
     level: 'healing',
     live: 6,
@@ -136,16 +136,16 @@ test('a hung node is not live; what names it is behind', () => {
 test('a list that misses somebody, and a predecessor out of date', () => {
   const others = RING.filter((id) => id !== 'e7aa')
   const views = [...nodes(others), ...nodes(['e7aa'], RING)]
-  const health = new HealthMonitor().look(input({ nodes: views }))
+  const health = new HealthMonitor().check(input({ nodes: views }))
   expect(health.sentence).toBe('Healing 0.0 s: 3 successor lists miss e7aa')
   const onlyPredecessor = nodes(RING)
   onlyPredecessor[3] = { ...onlyPredecessor[3]!, predecessor: '3237' }
-  expect(new HealthMonitor().look(input({ nodes: onlyPredecessor })).sentence).toBe(
+  expect(new HealthMonitor().check(input({ nodes: onlyPredecessor })).sentence).toBe(
     'Healing 0.0 s: 1 predecessor out of date'
   )
   const oneList = nodes(RING)
   oneList[3] = { ...oneList[3]!, successors: ['81e1', 'b07c', 'e7aa', '9999'] }
-  expect(new HealthMonitor().look(input({ nodes: oneList })).sentence).toBe(
+  expect(new HealthMonitor().check(input({ nodes: oneList })).sentence).toBe(
     'Healing 0.0 s: 1 successor list still names 9999'
   )
 })
@@ -167,25 +167,25 @@ test('a join tells how far its keys have come', () => {
     tookMs: null
   }
   const joining = nodes(RING, RING, { e7aa: 'joining' })
-  expect(new HealthMonitor().look(input({ nodes: joining, transfers: [transfer], atMs: 1700 }))).toMatchObject({
+  expect(new HealthMonitor().check(input({ nodes: joining, transfers: [transfer], atMs: 1700 }))).toMatchObject({
     level: 'starting',
     joining: 1,
     sentence: 'e7aa joining 1.6 s · 17 of 30 keys moved',
     short: 'e7aa joining 1.6 s'
   })
   const two = nodes(RING, RING.slice(0, 5), { e7aa: 'joining', b07c: 'starting' })
-  expect(new HealthMonitor().look(input({ nodes: two, atMs: 1700 })).sentence).toBe('2 nodes joining 1.6 s')
+  expect(new HealthMonitor().check(input({ nodes: two, atMs: 1700 })).sentence).toBe('2 nodes joining 1.6 s')
   const leaving = nodes(RING, RING, { '0dd7': 'leaving' })
   const out = { ...transfer, cause: 'leave' as const, to: '3237' }
-  expect(new HealthMonitor().look(input({ nodes: leaving, transfers: [out], atMs: 600 })).sentence).toBe(
+  expect(new HealthMonitor().check(input({ nodes: leaving, transfers: [out], atMs: 600 })).sentence).toBe(
     '0dd7 leaving 0.5 s · 17 of 30 keys moved'
   )
 })
 
 test('lost keys are said once the ring is whole again; wrong fingers alone are no illness', () => {
-  const lost = (by: LossCounts, areNews = true) => {
+  const lost = (by: LossCounts, areRecent = true) => {
     const keys = Object.values(by).reduce((sum, count) => sum + count, 0)
-    return new HealthMonitor().look(input({ losses: { keys, by, areNews } }))
+    return new HealthMonitor().check(input({ losses: { keys, by, areRecent } }))
   }
   expect(lost({ crashed: 2 })).toMatchObject({
     level: 'lost',
@@ -211,7 +211,7 @@ test('lost keys are said once the ring is whole again; wrong fingers alone are n
     lostKeys: 1814
   })
   const fingers = nodes(RING).map((node) => ({ ...node, fingers: [] }))
-  const view = new HealthMonitor().look(input({ nodes: fingers }))
+  const view = new HealthMonitor().check(input({ nodes: fingers }))
   expect(view.level).toBe('ideal')
   expect(view.behind).toHaveLength(7)
 })

@@ -19,19 +19,19 @@ import {
 import { type Broken, brokenSafety, notIdeal, type RingView } from '../../invariants/predicates'
 import { behindOf } from './stale-pointers'
 import { InvariantMonitor, type RecordEvent } from './invariants'
-import { MachineWatch } from './replica-placement'
+import { ReplicaPlacement } from './replica-placement'
 import {
-  healingSentence,
-  idealSentence,
-  lostSentence,
+  healingSummary,
+  idealSummary,
+  lossSummary,
   type Moving,
-  movingSentence,
+  movingSummary,
   NO_NODES,
-  type Sentence,
-  splitSentence,
-  startingSentence,
+  type Summary,
+  partitionSummary,
+  startingSummary,
   withFaults,
-  withStrangers
+  withForeignNodes
 } from './summary'
 import { sidesOf } from './partitions'
 import { IdealRing } from '../../invariants/ideal-ring'
@@ -40,12 +40,12 @@ import { IdealRing } from '../../invariants/ideal-ring'
 export interface LossInput {
   keys: number
   by: LossCounts
-  areNews: boolean
+  areRecent: boolean
 }
 
 /** What a stranger says of itself, and what it was seen to do wrong. */
-export type StrangerReport = Pick<StrangerView, 'predecessor' | 'successors' | 'flaws'>
-export type StrangerReports = ReadonlyMap<Id, StrangerReport>
+export type ForeignNodeReport = Pick<StrangerView, 'predecessor' | 'successors' | 'flaws'>
+export type ForeignNodeReports = ReadonlyMap<Id, ForeignNodeReport>
 
 /** All that the condition depends on. */
 export interface HealthInput {
@@ -64,11 +64,11 @@ export interface HealthInput {
   writes?: ReadonlyMap<string, number>
   atMs: number
   /** What strangers said of themselves when they were asked last. */
-  reports?: StrangerReports
+  reports?: ForeignNodeReports
 }
 
 /** What a look may use of its surroundings. */
-export interface LookTools {
+export interface CheckTools {
   /** Times the look, ms. */
   costClock?: () => number
   /** Puts what the observer says into the stream. */
@@ -85,7 +85,7 @@ export class HealthMonitor {
   #truthNow: IdealRing | null = null
   #sinceMs: number | null = null
   readonly #invariants = new InvariantMonitor()
-  readonly #machines = new MachineWatch()
+  readonly #machines = new ReplicaPlacement()
   #safety: Broken[] = []
   #judgeAgainAtMs = 0
   readonly #looked = new WeakMap<NodeView, { truth: IdealRing; behind: BehindView | null }>()
@@ -101,7 +101,7 @@ export class HealthMonitor {
   }
 
   /** Looks at the whole ring. */
-  look(input: HealthInput, { costClock = () => 0, record = () => null }: LookTools = {}): HealthView {
+  check(input: HealthInput, { costClock = () => 0, record = () => null }: CheckTools = {}): HealthView {
     const { settings, clock, atMs } = input
     const live = [...input.nodes].filter((node) => LIVE_STATES.includes(node.state))
     const ours = new Set(live.map((node) => node.id))
@@ -119,7 +119,7 @@ export class HealthMonitor {
     this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
     const judged = this.#judge(isMixed ? NO_RING : ring, ideal, input, costClock)
     const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: astray }]
-    const crowded = this.#machines.look(nodes, live)
+    const crowded = this.#machines.check(nodes, live)
     const unheld = crowded.length === 0 ? broken : [...broken, { predicate: 'M1' as const, nodes: crowded }]
     const view = {
       live: live.length,
@@ -135,12 +135,12 @@ export class HealthMonitor {
     const said = { ...condition(view, input, live, truth) }
     const { faults = [], writes } = input
     const parted = sidesOf([...ours], faults)
-    if (parted !== null) Object.assign(said, splitSentence(parted))
+    if (parted !== null) Object.assign(said, partitionSummary(parted))
     const others = faults.filter(({ state, what }) => state === 'on' && (parted === null || what.kind !== 'cut'))
     Object.assign(said, withFaults(said, others.length))
     const sides = parted === null ? {} : { sides: parted.map((nodes) => sideOf(nodes, writes)) }
     if (!isMixed) return { ...view, ...said, ...sides }
-    return { ...view, ...said, ...withStrangers(said, strangers.length), ...sides, strangers }
+    return { ...view, ...said, ...withForeignNodes(said, strangers.length), ...sides, strangers }
   }
 
   /** Judges the safety predicates, unless that was done a moment ago; an Ideal ring keeps all of them. */
@@ -182,7 +182,7 @@ function sideOf(nodes: Id[], writes?: ReadonlyMap<string, number>): SideView {
 }
 
 /** Whom live nodes met beside themselves, in ring order. */
-function strangersOf(live: readonly NodeView[], ours: ReadonlySet<Id>, reports?: StrangerReports): StrangerView[] {
+function strangersOf(live: readonly NodeView[], ours: ReadonlySet<Id>, reports?: ForeignNodeReports): StrangerView[] {
   const met = new Map(live.flatMap((node) => node.strangers ?? []).map((one) => [one.id, one]))
   return [...met.values()]
     .filter(({ id }) => !ours.has(id))
@@ -190,7 +190,7 @@ function strangersOf(live: readonly NodeView[], ours: ReadonlySet<Id>, reports?:
     .map((one) => ({ ...one, ...(reports?.get(one.id) ?? UNASKED) }))
 }
 
-const UNASKED: StrangerReport = { predecessor: null, successors: [], flaws: [] }
+const UNASKED: ForeignNodeReport = { predecessor: null, successors: [], flaws: [] }
 
 type Judged = Pick<HealthView, 'live' | 'behind' | 'sinceMs' | 'broken' | 'lostKeys'>
 
@@ -199,15 +199,14 @@ function condition(
   input: HealthInput,
   live: NodeView[],
   truth: IdealRing
-): Pick<HealthView, 'level'> & Sentence {
-  if (input.starting !== null)
-    return { level: 'starting', ...startingSentence(input.starting.total, input.starting.up) }
+): Pick<HealthView, 'level'> & Summary {
+  if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
   if (view.live === 0 && joining.length === 0) return { level: 'none', ...NO_NODES }
   const ringBehind = view.behind.filter(isRingBehind)
   const namesDead = ringBehind.some((one) => one.stale.some((id) => !truth.isLive(id)))
   if (joining.length > 0 && !namesDead)
-    return { level: 'starting', ...movingSentence(moving(joining, 'joining', input)) }
+    return { level: 'starting', ...movingSummary(moving(joining, 'joining', input)) }
   if (view.sinceMs !== null) {
     const dead = new Set([...input.nodes].map((node) => node.id).filter((id) => !truth.isLive(id)))
     const healing = {
@@ -216,14 +215,14 @@ function condition(
       dead,
       outOfReach: input.losses.by.hung ?? 0
     }
-    return { level: 'healing', ...healingSentence(healing) }
+    return { level: 'healing', ...healingSummary(healing) }
   }
   const leaving = live.filter((node) => node.state === 'leaving')
-  if (leaving.length > 0) return { level: 'ideal', ...movingSentence(moving(leaving, 'leaving', input)) }
-  if (input.losses.areNews) return { level: 'lost', ...lostSentence(input.losses.by) }
+  if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
+  if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
   const { keys, copies } = input
-  return { level: 'ideal', ...idealSentence({ live: view.live, keys, copies, fingersWrong, lost: view.lostKeys }) }
+  return { level: 'ideal', ...idealSummary({ live: view.live, keys, copies, fingersWrong, lost: view.lostKeys }) }
 }
 
 function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Moving {

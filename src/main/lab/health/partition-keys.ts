@@ -7,14 +7,14 @@ import { writableArcs } from './partitions'
 /** Time between two counts, ms: what nodes serve changes all the while as each side becomes a ring. */
 const ROUND_MS = 500
 
-export class SideKeys {
-  readonly #lab: Pick<LabContext, 'model' | 'askIfUp'>
+export class PartitionKeys {
+  readonly #lab: Pick<LabContext, 'model' | 'callHostIfUp'>
   readonly #stop: () => void
   #sides: NonNullable<HealthView['sides']> = []
   #timer: NodeJS.Timeout | null = null
   #told = ''
 
-  constructor(lab: Pick<LabContext, 'model' | 'askIfUp'>) {
+  constructor(lab: Pick<LabContext, 'model' | 'callHostIfUp'>) {
     this.#lab = lab
     this.#stop = lab.model.subscribe((update) => {
       const health = update.kind === 'state' ? update.state.health : update.health
@@ -44,7 +44,7 @@ export class SideKeys {
   async #count(side: readonly string[]): Promise<number> {
     const { model } = this.#lab
     const whole = { search: '', node: null, offset: 0, limit: 0, sort: 'id', descending: false } as const
-    const pages = writableArcs(side, model.nodes).map((within) => this.#lab.askIfUp('keys', { ...whole, within }))
+    const pages = writableArcs(side, model.nodes).map((within) => this.#lab.callHostIfUp('keys', { ...whole, within }))
     return (await Promise.all(pages)).reduce((sum, page) => sum + (page?.total ?? 0), 0)
   }
 }

@@ -3,12 +3,12 @@ import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { sharesMachine } from '../../invariants/machine-predicate'
 
-export class MachineWatch {
+export class ReplicaPlacement {
   /** A node is looked at again only when its view is another one: nobody changes machines. */
   readonly #looked = new WeakMap<NodeView, boolean>()
 
   /** Live nodes with a range whose copies share a machine without need. */
-  look(nodes: readonly NodeView[], live: readonly NodeView[]): Id[] {
+  check(nodes: readonly NodeView[], live: readonly NodeView[]): Id[] {
     const machines = new Map<Id, string>()
     for (const { id, machine } of nodes) if (machine !== undefined) machines.set(id, machine)
     if (machines.size === 0) return []

@@ -33,7 +33,7 @@ export class ServiceHealth {
     }
   }
 
-  look(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceFlaw[] {
+  check(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceFlaw[] {
     if (!all.some(({ services }) => services !== undefined)) return this.#told
     const live = all.filter(({ state }) => LIVE_STATES.includes(state))
     const truth: GroundTruth = {

@@ -4,7 +4,7 @@ import { type Id, shortId } from '../../../shared/ids'
 import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../../shared/model'
 import { plural, seconds } from '../../../shared/util/words'
 
-export interface Sentence {
+export interface Summary {
   sentence: string
   short: string
 }
@@ -28,9 +28,9 @@ export interface Healing {
   outOfReach: number
 }
 
-export const NO_NODES: Sentence = { sentence: 'No nodes running', short: 'No nodes' }
+export const NO_NODES: Summary = { sentence: 'No nodes running', short: 'No nodes' }
 
-export function startingSentence(total: number, up: number): Sentence {
+export function startingSummary(total: number, up: number): Summary {
   return { sentence: `Starting ${plural(total, 'node')}, ${up} up`, short: `Starting · ${up} of ${total} up` }
 }
 
@@ -46,7 +46,7 @@ export interface Ideal {
   lost: number
 }
 
-export function idealSentence({ live, keys, copies, fingersWrong, lost }: Ideal): Sentence {
+export function idealSummary({ live, keys, copies, fingersWrong, lost }: Ideal): Summary {
   const nodes = plural(live, 'node')
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
   if (fingersWrong === 0)
@@ -66,7 +66,7 @@ function copiesOf(keys: number, copies: Ideal['copies']): string {
 }
 
 /** A ring with nodes of Torus, or with somebody's own nodes: nothing that our nodes promise holds for what those own. */
-export function withStrangers({ sentence, short }: Sentence, count: number): Sentence {
+export function withForeignNodes({ sentence, short }: Summary, count: number): Summary {
   const nodes = `${plural(count, 'node')} of another kind`
   return {
     sentence: `${sentence} · ${nodes}: no promise for ${count === 1 ? 'its' : 'their'} keys`,
@@ -75,13 +75,13 @@ export function withStrangers({ sentence, short }: Sentence, count: number): Sen
 }
 
 /** Nodes that cuts keep apart, whatever else is wrong: nothing heals before the cuts do. */
-export function splitSentence(sides: readonly (readonly Id[])[]): Sentence {
+export function partitionSummary(sides: readonly (readonly Id[])[]): Summary {
   const sizes = sides.map((side) => side.length).sort((a, b) => a - b)
   return { sentence: `Split: ${splitWords(sides)}`, short: `Split: ${sizes.join(' | ')}` }
 }
 
 /** A ring in which something is wrong on purpose. */
-export function withFaults({ sentence, short }: Sentence, count: number): Sentence {
+export function withFaults({ sentence, short }: Summary, count: number): Summary {
   const end = count === 0 ? '' : ` · ${plural(count, 'fault')} on`
   return { sentence: `${sentence}${end}`, short: `${short}${end}` }
 }
@@ -95,7 +95,7 @@ const FATES: Record<LossCause, [alone: string, among: string]> = {
   host: ['their host ended', 'ended with their host']
 }
 
-export function lostSentence(by: LossCounts): Sentence {
+export function lossSummary(by: LossCounts): Summary {
   const causes = (Object.keys(FATES) as LossCause[]).filter((cause) => (by[cause] ?? 0) > 0)
   const total = causes.reduce((sum, cause) => sum + (by[cause] ?? 0), 0)
   const short = `${plural(total, 'key')} ${causes.every((cause) => cause === 'hung') ? 'out of reach' : 'lost'}`
@@ -106,14 +106,14 @@ export function lostSentence(by: LossCounts): Sentence {
   return { sentence: `${short}: ${each.join(', ')}`, short }
 }
 
-export function movingSentence({ ids, verb, forMs, moved, total }: Moving): Sentence {
+export function movingSummary({ ids, verb, forMs, moved, total }: Moving): Summary {
   const who = ids.length === 1 ? shortId(ids[0] as Id) : plural(ids.length, 'node')
   const short = `${who} ${verb} ${seconds(forMs)}`
   const keys = total === 1 ? 'key' : 'keys'
   return { sentence: total === 0 ? short : `${short} · ${moved} of ${total} ${keys} moved`, short }
 }
 
-export function healingSentence({ forMs, behind, dead, outOfReach }: Healing): Sentence {
+export function healingSummary({ forMs, behind, dead, outOfReach }: Healing): Summary {
   const lead = `Healing ${seconds(forMs)}`
   const nodes = `${plural(behind.filter(isRingBehind).length, 'node')} behind`
   if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead)}`, short: `${lead} · ${nodes}` }

@@ -74,7 +74,7 @@ export async function exportSpan(
       parts.push(part.text)
       tell(part.done, part.total)
     }
-    const { mime, ending } = await lab.reader.read('span', { format, blocks, ...bounds }, { tell: hear, stop })
+    const { mime, ending } = await lab.reader.read('span', { format, blocks, ...bounds }, { onPart: hear, stop })
     return { name: `ring.${ending}`, mime, text: new LongText(parts) }
   })
 }

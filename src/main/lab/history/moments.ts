@@ -10,7 +10,7 @@ import type { RecordedKeys } from '../../host/keys/recorded-keys'
 import type { KeyQuery, PastTime } from '../../host/protocol'
 import type { Recording } from '../../recorder/recording'
 import type { LabContext } from '../lab-context'
-import type { Ring } from '../ring-plan'
+import type { StoppedRing } from '../ring-plan'
 
 /** A record that commands may ask. */
 export interface RecordSource {
@@ -35,10 +35,12 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordSource 
       record: model.record,
       nowMs: model.atMs(),
       keys: {
-        page: (query, past) => lab.ask('keys', { ...query, past }),
-        lifeOf: (key, past, limit) => lab.ask('keyHistory', { key, past, limit }),
-        records: async (past) => (await lab.ask('records', { past })).records,
-        stretches: async (fromMs, toMs) => [await lab.ask('keyStretch', { fromMs, toMs: finite(toMs), held: true })]
+        page: (query, past) => lab.callHost('keys', { ...query, past }),
+        lifeOf: (key, past, limit) => lab.callHost('keyHistory', { key, past, limit }),
+        records: async (past) => (await lab.callHost('records', { past })).records,
+        stretches: async (fromMs, toMs) => [
+          await lab.callHost('keyStretch', { fromMs, toMs: finite(toMs), held: true })
+        ]
       }
     }
   }
@@ -84,11 +86,11 @@ export function pastOf(source: RecordSource, atMs: number): { past: PastTime; no
 }
 
 /** The living ring: its state, and every record of that moment, which may take a while to come. */
-export async function ringNow(lab: LabContext): Promise<Ring> {
+export async function ringNow(lab: LabContext): Promise<StoppedRing> {
   // When it answers, all that happened until then has been told.
-  const { atMs } = await lab.ask('sync', {})
+  const { atMs } = await lab.callHost('sync', {})
   const state = lab.model.state()
-  const { records } = await lab.ask('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
+  const { records } = await lab.callHost('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
   return { state, records }
 }
 

@@ -13,7 +13,7 @@ interface Opened {
   keys: () => Promise<RecordedKeys | null>
 }
 
-export class OpenedRecords {
+export class OpenedRecordings {
   readonly #records = new Map<string, Opened>()
   #count = 0
 

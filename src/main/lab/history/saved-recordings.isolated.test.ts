@@ -6,7 +6,7 @@ import type { KeyRow } from '../../../shared/api/responses'
 import type { LabState } from '../../../shared/model'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
-import { RecordShelf } from './saved-recordings'
+import { SavedRecordings } from './saved-recordings'
 import type { Lab } from '../lab'
 import type { LabModel } from '../state/model'
 import { ok, PROTO_DIR, refusal, settled } from '../test/testing'
@@ -143,7 +143,7 @@ test('keys are asked for once those asked for before are written', async () => {
     }
     const answers: ((stretch: undefined) => void)[] = []
     const ask = (): Promise<undefined> => new Promise((resolve) => answers.push(resolve))
-    const shelf = new RecordShelf(folder, model as unknown as LabModel, 0, ask)
+    const shelf = new SavedRecordings(folder, model as unknown as LabModel, 0, ask)
     await shelf.keep(true)
     const later = async (): Promise<void> => {
       for (const listener of listeners) listener()

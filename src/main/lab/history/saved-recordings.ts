@@ -23,7 +23,7 @@ const UNCHANGED_EVERY_MS = 10_000
 /** Asks the nodes' host for a stretch of the keys; undefined where there is none. */
 type AskKeys = (query: SpanQuery) => Promise<KeyStretch | undefined>
 
-export class RecordShelf {
+export class SavedRecordings {
   /** Null: this lab has no place of its own. */
   readonly #folder: string | null
   readonly #model: LabModel
@@ -51,7 +51,7 @@ export class RecordShelf {
     if (folder !== null && keeps !== (this.#keeper !== null)) {
       const bounds = { mostBytes: MAX_KEPT_RECORD_BYTES, fileBytes: FILE_BYTES }
       const told = (reason: string): void =>
-        model.tell({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
+        model.emit({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
       const keysWritten = this.keepKeys()
       this.#deafen()
       this.#keeper = keeps ? new RunWriter(folder, this.#run, bounds, told) : null
@@ -95,7 +95,7 @@ export class RecordShelf {
     const { code, message } = failureOf(cause)
     if (code !== 'invalid') return
     this.#deafen()
-    this.#model.tell({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
+    this.#model.emit({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
   }
 
   /** What there is of earlier runs. */

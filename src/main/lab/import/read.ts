@@ -51,9 +51,11 @@ export type ReadKind = keyof Reads
 type Awaitable<T> = T | Promise<T>
 
 /** Hears of a text as it is written. */
-export type HearPart = (part: WrittenPart) => void
+export type PartListener = (part: WrittenPart) => void
 
-const READERS: { [K in ReadKind]: (request: Reads[K]['request'], tell: HearPart) => Awaitable<Reads[K]['result']> } = {
+const READERS: {
+  [K in ReadKind]: (request: Reads[K]['request'], tell: PartListener) => Awaitable<Reads[K]['result']>
+} = {
   fork: (plan) => runFork(plan),
   span: writeSpan,
   entries: ({ format, text }) => parseEntries(format, text),
@@ -79,7 +81,7 @@ function readWhole(text: string): SnapshotRead {
 export async function read<K extends ReadKind>(
   kind: K,
   request: Reads[K]['request'],
-  tell: HearPart = () => undefined
+  tell: PartListener = () => undefined
 ): Promise<Reads[K]['result']> {
   return READERS[kind](request, tell)
 }

@@ -6,19 +6,19 @@ import { Worker } from 'node:worker_threads'
 import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
 import { LabFailure } from '../../host/failure'
 import { ChunkedPort } from '../../util/chunked-port'
-import { type HearPart, read, type ReadKind, type Reads } from './read'
+import { type PartListener, read, type ReadKind, type Reads } from './read'
 import { readFailure } from './read-failure'
 import type { FromReader, Job } from './worker'
 
 /** Who follows the writing of a text. */
-export interface Watch {
-  readonly tell: HearPart
+export interface ReadListener {
+  readonly onPart: PartListener
   readonly stop: AbortSignal
 }
 
 export interface TextReader {
   /** Rejects with LabFailure, also when `watch` has it stopped. */
-  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: Watch): Promise<Reads[K]['result']>
+  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: ReadListener): Promise<Reads[K]['result']>
   /** Ends what is being read. */
   close(): Promise<void>
 }
@@ -27,7 +27,7 @@ export interface TextReader {
 export const inlineReader: TextReader = {
   read: async (kind, request, watch) => {
     try {
-      return await read(kind, request, watch?.tell)
+      return await read(kind, request, watch?.onPart)
     } catch (cause) {
       throw readFailure(cause)
     }
@@ -56,7 +56,7 @@ class ThreadedReader implements TextReader {
     this.#bounds = bounds
   }
 
-  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: Watch): Promise<Reads[K]['result']> {
+  read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: ReadListener): Promise<Reads[K]['result']> {
     const mine = this.#turn.then(() => this.#readNow(kind, request, watch))
     this.#turn = mine.catch(() => undefined)
     return mine
@@ -70,7 +70,7 @@ class ThreadedReader implements TextReader {
   async #readNow<K extends ReadKind>(
     kind: K,
     request: Reads[K]['request'],
-    watch: Watch | undefined
+    watch: ReadListener | undefined
   ): Promise<Reads[K]['result']> {
     if (this.#closed) throw new LabFailure('cancelled', 'lab is closing')
     if (watch?.stop.aborted === true) throw new LabFailure('cancelled', STOPPED)
@@ -86,7 +86,7 @@ class ThreadedReader implements TextReader {
         if (kind !== 'span') timer = setTimeout(late, mostMs)
         watch?.stop.addEventListener('abort', () => reject(new LabFailure('cancelled', STOPPED)), { once: true })
         const hear = (answer: FromReader<K>): void => {
-          if ('part' in answer) watch?.tell(answer.part)
+          if ('part' in answer) watch?.onPart(answer.part)
           else if (answer.ok) resolve(answer.value)
           else reject(new LabFailure(answer.error.code, answer.error.message))
         }

@@ -6,11 +6,11 @@ import type { LabEvent, Recorded } from '../../../shared/events'
 import type { LossCause, LossCounts } from '../../../shared/model'
 
 /** How long a loss is the first thing that the ring's condition says, ms. */
-export const LOSS_NEWS_MS = 20_000
+export const LOSS_NOTICE_MS = 20_000
 
 type LossEvent = Recorded<Extract<LabEvent, { type: 'keys-lost' }>>
 
-export class ToldLosses {
+export class LossNotices {
   /** By the host that runs now. */
   #counts: LossCounts = {}
   /** Keys that went with hosts before it. */
@@ -27,8 +27,8 @@ export class ToldLosses {
   }
 
   /** The newest loss that is still news at `atMs`. */
-  newsAt(atMs: number): LossEvent | null {
-    if (this.#newest === null || this.keys === 0 || atMs - this.#newest.atMs >= LOSS_NEWS_MS) return null
+  recentAt(atMs: number): LossEvent | null {
+    if (this.#newest === null || this.keys === 0 || atMs - this.#newest.atMs >= LOSS_NOTICE_MS) return null
     return this.#newest
   }
 
@@ -42,7 +42,7 @@ export class ToldLosses {
   }
 
   /** Takes an event in; true when it tells of a loss. */
-  heard(event: Recorded): boolean {
+  onEvent(event: Recorded): boolean {
     if (event.type !== 'keys-lost') return false
     this.#newest = event
     return true

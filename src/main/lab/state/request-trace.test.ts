@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Hop, LookupView, NodeView } from '../../../shared/model'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
-import { RequestStories } from './request-trace'
+import { RequestTraces } from './request-trace'
 import { IdealRing } from '../../invariants/ideal-ring'
 import { idSpace } from '../../../shared/ids'
 
@@ -23,7 +23,7 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
     atMs: () => 0,
     listenCalls: (listener: typeof hear) => void (hear = listener)
   }
-  const stories = new RequestStories(model as never)
+  const stories = new RequestTraces(model as never)
   const called = (to: string, error?: string): void => {
     const call = {
       type: 'rpc',
@@ -126,7 +126,7 @@ test.each([
 
 test('a request is known by its trace while it is under way', async () => {
   const requests = new Map()
-  const stories = new RequestStories({ requests, listenCalls: () => undefined } as never)
+  const stories = new RequestTraces({ requests, listenCalls: () => undefined } as never)
   const request = { op: 'get', key: 'k', target: '42', origin: null } as const
   await stories.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
   expect(requests.size).toBe(0)

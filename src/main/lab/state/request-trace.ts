@@ -18,7 +18,7 @@ const COPY_METHODS: ReadonlySet<string> = new Set(['confirm', 'replicate'])
 
 type Known = Pick<LabModel, 'nodes' | 'truth' | 'health' | 'requests'>
 
-export class RequestStories {
+export class RequestTraces {
   readonly #model: Known
   #recent: RpcColumns[] = []
   readonly #nextTrace = processNumbers({ next: Math.random })
@@ -44,12 +44,12 @@ export class RequestStories {
 
   /** The request as everybody is told of it. */
   whole(lookup: LookupView): LookupView {
-    const asked = this.asked(lookup)
+    const asked = this.contacted(lookup)
     return lookup.ok ? { ...lookup, asked } : { ...lookup, asked, stopped: stopOf(lookup, this.#model) }
   }
 
   /** Who was asked, as far as their calls were told by now: those to copies mostly are a moment after the answer. */
-  asked(lookup: LookupView): AskedView[] {
+  contacted(lookup: LookupView): AskedView[] {
     return [...nodesOnTheWay(lookup), ...this.#copiesAsked(lookup)]
   }
 

@@ -23,7 +23,7 @@ export function snapshotState(snapshot: Snapshot): LabState {
     rpcPerSecond: 0
   }))
   const { lostKeys, level } = snapshot.health
-  const losses = { keys: lostKeys, by: {}, areNews: level === 'lost' }
+  const losses = { keys: lostKeys, by: {}, areRecent: level === 'lost' }
   const input = { nodes, settings, clock, transfers: [], keys: live.length, losses, starting: null, atMs: lab.atMs }
   return {
     ...lab,
@@ -38,7 +38,7 @@ export function snapshotState(snapshot: Snapshot): LabState {
     nodes,
     transfers: [],
     tasks: [],
-    health: { ...new HealthMonitor().look(input), sentence: snapshot.health.sentence },
+    health: { ...new HealthMonitor().check(input), sentence: snapshot.health.sentence },
     keys: live.length,
     density,
     load: { bytes: 0, requests: 0, lag: null }

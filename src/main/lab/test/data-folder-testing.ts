@@ -13,7 +13,7 @@ export const KEYS = Array.from({ length: 300 }, (_, i) => `key-${i}`)
 type Start = (lab: Lab, ring: { nodes: number; sampleKeys: number }) => Promise<string>
 
 /** Labs of one test file, and the folders that they keep their rings in. */
-export class KeptRings {
+export class SavedRings {
   readonly #start: Start
   readonly parent = mkdtempSync(join(tmpdir(), 'torus-lab-kept-'))
   readonly #labs: Lab[] = []
@@ -71,7 +71,7 @@ export class KeptRings {
 }
 
 /** The next run finds everything, and complains of nothing. */
-export async function expectKept(rings: KeptRings, folder: string, replicas: number): Promise<void> {
+export async function expectSaved(rings: SavedRings, folder: string, replicas: number): Promise<void> {
   await rings.close()
   const next = rings.lab(folder, replicas)
   expect(await rings.open(next)).toBe('4 nodes are back with what they kept.')

@@ -6,7 +6,7 @@ import { RaftGroup } from '../../chord/services/raft/group'
 import { readScenario } from '../../scenario/read'
 import { playOnLab } from '../../cli/commands/scenario-run'
 import { GROUP_MUTANTS } from '../../model-check/test/mutants/raft-table'
-import { stageLabOf } from '../lab-client'
+import { labClient } from '../lab-client'
 import { inlineLab } from './testing'
 
 const FILE = new URL('../../../../resources/scenarios/raft-figure-8.jsonc', import.meta.url)
@@ -27,6 +27,6 @@ test('a leader that counts who has entries of earlier terms breaks R4 on real no
   const steps = scenario.steps.map(({ expect: expected, ...step }) =>
     expected === undefined || isAbout(expected) ? step : { ...step, expect: expected }
   )
-  const { failures } = await playOnLab(stageLabOf(lab), { ...scenario, steps }, 'raft-figure-8.jsonc')
+  const { failures } = await playOnLab(labClient(lab), { ...scenario, steps }, 'raft-figure-8.jsonc')
   expect(failures.join()).toContain('R4')
 })

@@ -16,7 +16,7 @@ const PERIOD_MS = 200
 const PATIENCE = { timeout: 60_000, interval: 10 }
 const space = idSpace(160)
 
-class Ring {
+class StoppedRing {
   readonly nodes: RunningNode[] = []
   /** Rounds finished by each node since it was last cleared. */
   readonly rounds = new Map<Id, number>()
@@ -69,12 +69,12 @@ class Ring {
   }
 }
 
-const ring = { current: new Ring() }
+const ring = { current: new StoppedRing() }
 
 afterEach(async () => {
   ring.current.faults.clear()
   await Promise.all(ring.current.nodes.map((node) => node.close(200)))
-  ring.current = new Ring()
+  ring.current = new StoppedRing()
 })
 
 test('the halves of a parted ring are rings of their own, and one again within 2(r + log2 N) rounds', async () => {

@@ -8,12 +8,12 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { startRing } from '../../api/start-ring'
 import { startLessonRing } from '../../../shared/formats/lesson-run'
-import { expectAll, expectKept, idsIn, KeptRings, missingIn } from './data-folder-testing'
+import { expectAll, expectSaved, idsIn, SavedRings, missingIn } from './data-folder-testing'
 import type { Lab } from '../lab'
 import { shippedLessons } from '../lessons/shipped'
 import { FailingHost, ok, refusal, send } from './testing'
 
-const rings = new KeptRings(startRing)
+const rings = new SavedRings(startRing)
 /** A snapshot of another ring, with two nodes and 20 keys. */
 let otherRing = ''
 
@@ -54,7 +54,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
       expect(said).toContain('4 nodes are back with what they kept.')
       expect(said).toContain(`set aside as ${place}.damaged-1; what can be read of it goes on.`)
       await expectAll(lab)
-      await expectKept(rings, folder, replicas)
+      await expectSaved(rings, folder, replicas)
     }
   )
 
@@ -88,7 +88,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     }
     await expectAll(lab)
     await vi.waitFor(() => expect(lab.model.state().copies).toMatchObject({ wanted: 3, short: 0 }))
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 
   test('a folder that another program has open comes back when it is free, in the same run', async () => {
@@ -114,7 +114,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await program.close()
     await ok(lab, 'node.restart', { node })
     await expectAll(lab)
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 
   test('a start that fails for all, and one that the end of the lab cuts short, leave everything', async () => {
@@ -132,7 +132,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
       await cut.close()
       await opening
     }
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 
   test('more nodes that cannot start take nobody along', async () => {
@@ -144,7 +144,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     const { port } = lab.model.nodes.get(taken) ?? {}
     await refusal(lab, 'node.add', { id: '2'.repeat(40), port })
     await expectAll(lab)
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 
   test('a lesson runs beside what is kept, whether it is closed or cut short', async () => {
@@ -166,7 +166,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     expect([...lab.model.nodes.keys()].sort()).toEqual(idsIn(folder))
     await bringUp()
     await startLessonRing(io, lesson!)
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 
   test('a scenario runs beside what is kept, and that comes back', async () => {
@@ -188,7 +188,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await ok(lab, 'node.restart', { node: down })
     await expectAll(lab)
     await play([{ crash: 'n0' }])
-    await expectKept(rings, folder, replicas)
+    await expectSaved(rings, folder, replicas)
   })
 })
 
@@ -208,7 +208,7 @@ test('with nodes in several threads it is the same', async () => {
   FailingHost.next = ['bulk']
   await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })
   await expectAll(lab)
-  await expectKept(rings, folder, 1)
+  await expectSaved(rings, folder, 1)
 })
 
 test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
@@ -224,7 +224,7 @@ test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
     )
     expect([...lab.model.nodes.keys()].sort()).toEqual(idsIn(folder))
     await bringUp()
-    await expectKept(rings, folder, 1)
+    await expectSaved(rings, folder, 1)
   }
 )
 
@@ -238,7 +238,7 @@ test('a restore that finds the remains of an older one is refused, and everythin
     `folder is in the way: ${join(folder, 'nodes.before')}; the ring of before is back: 3 nodes`
   )
   await bringUp()
-  await expectKept(rings, folder, 1)
+  await expectSaved(rings, folder, 1)
 })
 
 test('a restore that the end of the lab cuts short leaves one of both rings whole', async () => {
@@ -251,7 +251,7 @@ test('a restore that the end of the lab cuts short leaves one of both rings whol
     await lab.close()
     const { ok: isRestored } = await restoring
     if (!isRestored) {
-      await expectKept(rings, folder, 1)
+      await expectSaved(rings, folder, 1)
       continue
     }
     const next = rings.lab(folder, 1)

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { readScenario } from '../../scenario/read'
 import { playOnLab, playSimulated } from '../../cli/commands/scenario-run'
 import type { Lab } from '../lab'
-import { stageLabOf } from '../lab-client'
+import { labClient } from '../lab-client'
 import { inlineLab } from './testing'
 
 const FOLDER = new URL('../../../../resources/scenarios/', import.meta.url)
@@ -30,7 +30,7 @@ describe.each(FILES)('%s', (file) => {
 
   test('passes on real nodes', async () => {
     lab = inlineLab()
-    const { failures, outcome } = await playOnLab(stageLabOf(lab), readScenario(textOf(file)), file)
+    const { failures, outcome } = await playOnLab(labClient(lab), readScenario(textOf(file)), file)
     expect({ failures, outcome }).toEqual({ failures: [], outcome: 'passed' })
     expect(lab.model.faults).toEqual([])
   })

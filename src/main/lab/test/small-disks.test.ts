@@ -9,10 +9,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { startRing } from '../../api/start-ring'
 import { openDiskStore } from '../../store/disk-store'
 import { clear, fill, SmallDisks } from '../../store/test/small-disks-testing'
-import { expectAll, expectKept, idsIn, KeptRings } from './data-folder-testing'
+import { expectAll, expectSaved, idsIn, SavedRings } from './data-folder-testing'
 import { ok, refusal } from './testing'
 
-const rings = new KeptRings(startRing)
+const rings = new SavedRings(startRing)
 const disks = new SmallDisks()
 const smallDisk = (options: string): string => disks.make(options)
 
@@ -66,7 +66,7 @@ describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody m
         expect(readdirSync(join(folder, 'nodes'))).toEqual(nodes)
       }
       end(disk)
-      await expectKept(rings, folder, replicas)
+      await expectSaved(rings, folder, replicas)
     })
 
     test('a ring whose disk fills up answers that it is unavailable, and why; then it goes on', async () => {
@@ -85,7 +85,7 @@ describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody m
       await expectAll(lab)
       clear(disk)
       await vi.waitFor(() => ok(lab, 'key.put', { key: 'large', value }), { interval: 100 })
-      await expectKept(rings, folder, replicas)
+      await expectSaved(rings, folder, replicas)
     })
   })
 

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { startRing } from '../../api/start-ring'
-import { expectAll, expectKept, idsIn, KeptRings } from './data-folder-testing'
+import { expectAll, expectSaved, idsIn, SavedRings } from './data-folder-testing'
 import { ok } from './testing'
 
-const rings = new KeptRings(startRing)
+const rings = new SavedRings(startRing)
 beforeAll(async () => {
   for (const replicas of [1, 3]) await rings.make(replicas)
 })
@@ -29,7 +29,7 @@ test.each([
   expect(said).toContain(`made anew by the folders of 4 nodes in ${join(folder, 'nodes')}.`)
   expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
   await expectAll(lab)
-  await expectKept(rings, folder, replicas)
+  await expectSaved(rings, folder, replicas)
 })
 
 test('the width of a small circle is found by its keys', async () => {
@@ -57,7 +57,7 @@ test('a folder that holds something else is refused, and left as it is', async (
 test('notes beside a ring are no obstacle, nor is what a system puts into each disk', async () => {
   const folder = rings.folder(1)
   writeFileSync(join(folder, 'notes.txt'), 'mine')
-  await expectKept(rings, folder, 1)
+  await expectSaved(rings, folder, 1)
   const disk = join(rings.parent, 'disk')
   mkdirSync(join(disk, 'lost+found'), { recursive: true })
   const { nodes } = await ok(rings.lab(disk, 1), 'lab.start', { count: 2, sampleKeys: 0 })

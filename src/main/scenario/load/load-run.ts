@@ -4,7 +4,7 @@ import type { WorkloadView } from '../../../shared/api/load'
 import { quantile } from '../../../shared/util/quantile'
 import { SeededRandom } from '../../faults/seeded-random'
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
-import { Freshness } from './stale-reads'
+import { StaleReads } from './stale-reads'
 
 /** Operations that are kept for judging, of one key and of all. */
 const MAX_OPERATIONS_OF_KEY = 400
@@ -49,7 +49,7 @@ export class LoadRun {
   readonly #prefix: string
   readonly #weights: number[]
   readonly #histories = new Map<string, History>()
-  readonly #freshness = new Freshness()
+  readonly #freshness = new StaleReads()
   #staleReads = 0
   readonly #latencies: number[] = []
   readonly #errors: Record<string, number> = {}

@@ -9,12 +9,12 @@ import type { Value } from '../../invariants/linearizability'
 import type { ClientOp } from './load-run'
 
 /** What clients order of a member. */
-export type Asked = Extract<RaftOrder, { do: 'get' | 'set' | 'delete' }>
+export type RaftCommand = Extract<RaftOrder, { do: 'get' | 'set' | 'delete' }>
 
-export type Member = Pick<NodeView, 'id' | 'state' | 'services'>
+export type RaftNodeView = Pick<NodeView, 'id' | 'state' | 'services'>
 
 /** Why a load cannot ask these nodes for settings; null when it can. */
-export function groupRefusal(nodes: readonly Member[], load: Accepted<'load.start'>): string | null {
+export function groupRefusal(nodes: readonly RaftNodeView[], load: Accepted<'load.start'>): string | null {
   if (membersUp(nodes).length === 0) return 'no node is in a group: form one first'
   if (load.keys > MAX_SETTINGS) return `a group keeps ${MAX_SETTINGS} settings at most, not ${load.keys}`
   if (load.valueBytes > MAX_SETTING_BYTES)
@@ -22,14 +22,14 @@ export function groupRefusal(nodes: readonly Member[], load: Accepted<'load.star
   return null
 }
 
-export class GroupLoad {
+export class RaftLoad {
   readonly #names = new Set<string>()
-  readonly #nodes: () => Iterable<Member>
-  readonly #order: (node: Id, order: Asked) => Promise<RaftAnswer>
+  readonly #nodes: () => Iterable<RaftNodeView>
+  readonly #order: (node: Id, order: RaftCommand) => Promise<RaftAnswer>
   #turn = 0
 
   /** `order` rejects where it was not done. */
-  constructor(nodes: () => Iterable<Member>, order: (node: Id, order: Asked) => Promise<RaftAnswer>) {
+  constructor(nodes: () => Iterable<RaftNodeView>, order: (node: Id, order: RaftCommand) => Promise<RaftAnswer>) {
     this.#nodes = nodes
     this.#order = order
   }

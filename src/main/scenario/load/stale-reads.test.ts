@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
-import { Freshness } from './stale-reads'
+import { StaleReads } from './stale-reads'
 
 it('calls a read stale when what it answered was replaced before it began', () => {
-  const fresh = new Freshness()
+  const fresh = new StaleReads()
   const early = fresh.reads('k')
   fresh.writes('k', 'a', 0)(1)
   expect(fresh.reads('k')('a')).toBe(false)
@@ -28,7 +28,7 @@ it('calls no read stale that an order of the operations explains', () => {
   })
   fc.assert(
     fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
-      const fresh = new Freshness()
+      const fresh = new StaleReads()
       const operations: Operation[] = []
       const written: Value[] = [null]
       const underWay = new Map<number, (atMs: number) => void>()

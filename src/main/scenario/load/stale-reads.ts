@@ -11,25 +11,25 @@ const MAX_REMEMBERED = 256
 interface Key {
   /** When the write of each value ended; Infinity while nobody knows. Of deletes the last end counts. */
   readonly endedMs: Map<Value, number>
-  deletesUnderWay: number
+  deletesInFlight: number
   /** The latest beginning among the acknowledged writes. */
   newestMs: number
 }
 
-export class Freshness {
+export class StaleReads {
   readonly #keys = new Map<string, Key>()
 
   /** A write begins; what is returned is told when it was acknowledged, and never when it failed. */
   writes(name: string, value: Value, startMs: number): (endMs: number) => void {
     const key = this.#keyOf(name)
-    if (value === null) key.deletesUnderWay++
+    if (value === null) key.deletesInFlight++
     else key.endedMs.set(value, Infinity)
     for (const old of key.endedMs.keys()) {
       if (key.endedMs.size <= MAX_REMEMBERED) break
       if (old !== null) key.endedMs.delete(old)
     }
     return (endMs) => {
-      if (value === null) key.deletesUnderWay--
+      if (value === null) key.deletesInFlight--
       if (key.endedMs.has(value)) key.endedMs.set(value, endMs)
       key.newestMs = Math.max(key.newestMs, startMs)
     }
@@ -40,7 +40,7 @@ export class Freshness {
     const key = this.#keyOf(name)
     const { newestMs } = key
     return (value) => {
-      if (value === null && key.deletesUnderWay > 0) return false
+      if (value === null && key.deletesInFlight > 0) return false
       const endedMs = key.endedMs.get(value)
       return endedMs !== undefined && endedMs < newestMs
     }
@@ -50,7 +50,7 @@ export class Freshness {
     let key = this.#keys.get(name)
     // Before the first write there is nothing, as if that had been written long ago.
     if (key === undefined)
-      this.#keys.set(name, (key = { endedMs: new Map([[null, -Infinity]]), deletesUnderWay: 0, newestMs: -Infinity }))
+      this.#keys.set(name, (key = { endedMs: new Map([[null, -Infinity]]), deletesInFlight: 0, newestMs: -Infinity }))
     return key
   }
 }

@@ -59,7 +59,7 @@ export class KademliaRing {
   }
 
   /** Looks at all nodes, as an observer does now and then. */
-  look(): void {
+  check(): void {
     const views = [...this.#nodes].map(([id, node]): [Id, KademliaView] => [id, node.view()])
     const truth = { live: () => this.ids, clockErrorMs: () => 0 }
     for (const { predicate } of this.#watch.check(new Map(views), truth)) this.broken.add(predicate)
@@ -69,7 +69,7 @@ export class KademliaRing {
   async settle(): Promise<void> {
     for (let ms = 0; ms < SETTLE_MS; ms += LOOK_EVERY_MS) {
       await this.clock.run(LOOK_EVERY_MS)
-      this.look()
+      this.check()
       if (this.#watch.isSettled) return
     }
     throw new Error(`buckets not full after ${SETTLE_MS} ms`)

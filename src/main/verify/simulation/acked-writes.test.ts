@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { MemoryStore } from '../../store/memory-store'
-import { Ledger } from './acked-writes'
+import { AckedWrites } from './acked-writes'
 
 const [KEY_ID, KEY] = ['1'.repeat(40), 'key']
 const at = (wallMs: number): Version => ({ wallMs, counter: 0, writer: KEY_ID })
@@ -16,7 +16,7 @@ test.each([
   ['stays owed where another disk has it, though a newer write is destroyed', 1, [1]],
   ['is forgiven when its last copy is destroyed', 2, []]
 ])('an acknowledged write %s', (_, acknowledged, owed) => {
-  const [before, after] = [new Ledger(), new Ledger()]
+  const [before, after] = [new AckedWrites(), new AckedWrites()]
   before.acknowledge(KEY_ID, KEY, at(acknowledged))
   for (const ledger of [before, after]) ledger.destroy(diskWith(2), [diskWith(1)], 0)
   after.acknowledge(KEY_ID, KEY, at(acknowledged))
@@ -25,7 +25,7 @@ test.each([
 })
 
 test('a late acknowledgement is forgiven though an older copy was destroyed last', () => {
-  const ledger = new Ledger()
+  const ledger = new AckedWrites()
   ledger.destroy(diskWith(2), [diskWith(1)], 0)
   ledger.destroy(diskWith(1), [], 0)
   ledger.acknowledge(KEY_ID, KEY, at(2))

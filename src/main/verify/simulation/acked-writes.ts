@@ -21,7 +21,7 @@ interface Destroyed {
   readonly left: Version | undefined
 }
 
-export class Ledger {
+export class AckedWrites {
   readonly #debts = new Map<Id, Debt>()
   /** The acknowledgement of such a version may still be on its way. */
   readonly #destroyed = new Map<Id, Destroyed>()

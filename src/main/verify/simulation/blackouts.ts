@@ -10,7 +10,7 @@ import { name, type Slot } from './slot'
 import type { World } from './world'
 
 export interface BlackoutDeps {
-  say(text: string): void
+  log(text: string): void
   freshId(share: number): Id
   /** Gives the next process of a slot its clock and its disk. Resolves to whether it can start. */
   prepare(slot: Slot): Promise<boolean>
@@ -39,7 +39,7 @@ export class Blackouts {
     const first = Math.floor(a * up.length)
     this.#down = [...up.slice(first), ...up.slice(0, first)]
     if (b < EMPTY_FOUNDER) this.#down.unshift(world.addSlot(this.#deps.freshId(c)))
-    this.#deps.say(`all nodes crash, and start again after ${Math.ceil(ms)} ms`)
+    this.#deps.log(`all nodes crash, and start again after ${Math.ceil(ms)} ms`)
     for (const slot of up) this.#faults.crash(slot)
     world.network.era++
     world.views.forget()
@@ -62,7 +62,7 @@ export class Blackouts {
     // Its disk is in order again when the faults end, at the latest.
     if (!(await this.#deps.prepare(slot))) return void this.#down.push(slot)
     const contacts = world.members().slice(0, 3)
-    world.say(`${name(slot)} ${contacts.length === 0 ? 'founds the ring' : 'joins'} with ${slot.store.size} records`)
+    world.log(`${name(slot)} ${contacts.length === 0 ? 'founds the ring' : 'joins'} with ${slot.store.size} records`)
     if (contacts.length === 0) world.boot(slot).bootstrap(true)
     else world.join(slot, contacts)
   }

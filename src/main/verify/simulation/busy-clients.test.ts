@@ -8,7 +8,7 @@ import { type BusyProfile, profileOf } from './profile'
 import type { Sending } from '../../sim/network'
 import { World } from './world'
 
-const BUSY: BusyProfile = { patienceMs: 20, toAll: 0, throughNodes: 0 }
+const BUSY: BusyProfile = { timeoutMs: 20, toAll: 0, throughNodes: 0 }
 
 /** A ring on a good day whose clients ask for one key. */
 function ringOf(seed: number): { world: World; clients: BusyClients } {
@@ -24,7 +24,7 @@ function ringOf(seed: number): { world: World; clients: BusyClients } {
     clients: 5,
     busy: BUSY
   } as const
-  const world = new World({ ...profile, ...quiet, conditions }, { tellsAll: false, guarded: false })
+  const world = new World({ ...profile, ...quiet, conditions }, { logsAll: false, guarded: false })
   world.place(profile.ids)
   return { world, clients: new BusyClients(world, BUSY) }
 }

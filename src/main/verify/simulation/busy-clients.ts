@@ -137,7 +137,7 @@ class Client {
   }
 
   #call<M extends 'read' | 'write'>(to: NodeRef, method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
-    return this.#transport.call(to, method, request, this.#busy.patienceMs)
+    return this.#transport.call(to, method, request, this.#busy.timeoutMs)
   }
 
   /** A node of the ring does it, and tries again by itself; null when it fails, or dies. */
@@ -162,7 +162,7 @@ class Client {
   /** Asks one node after the other until one of them did it; null when nobody knows what came of it. */
   async #ask(keyId: Id, ask: (to: NodeRef, ageMs: number) => Promise<DataReply>): Promise<Done | null> {
     const { clock } = this.#world
-    const endMs = clock.now() + REQUEST_MS - this.#busy.patienceMs
+    const endMs = clock.now() + REQUEST_MS - this.#busy.timeoutMs
     let unknownSinceMs: number | null = null
     let redirects = 0
     let to = this.#anySlot()?.ref ?? null
@@ -195,7 +195,7 @@ class Client {
     const to = this.#anySlot()?.ref
     if (to === undefined) return null
     try {
-      return (await this.#transport.call(to, 'lookup', { id }, this.#busy.patienceMs)).owner
+      return (await this.#transport.call(to, 'lookup', { id }, this.#busy.timeoutMs)).owner
     } catch {
       return this.#anySlot()?.ref ?? null
     }

@@ -17,7 +17,7 @@ const AT_RISK_SHARE = 0.5
 
 /** One request: what is asked of a node, and what is made of its answer; null when nobody knows what came of it. */
 interface Job {
-  readonly ask: (node: ChordNode) => Promise<RequestOutcome>
+  readonly run: (node: ChordNode) => Promise<RequestOutcome>
   readonly end: (outcome: RequestOutcome | null) => void
 }
 
@@ -90,7 +90,7 @@ export class Workload {
     const { clock, data } = this.#world
     const startMs = clock.now()
     return {
-      ask: (node) => node.get(key),
+      run: (node) => node.get(key),
       end: (outcome) => {
         if (outcome === null) return
         const value = textOf(outcome.record)
@@ -99,11 +99,11 @@ export class Workload {
     }
   }
 
-  #write(key: string, value: string | null, ask: Job['ask']): Job {
+  #write(key: string, value: string | null, ask: Job['run']): Job {
     const { clock, data, ledger } = this.#world
     const startMs = clock.now()
     return {
-      ask,
+      run: ask,
       end: (outcome) => {
         const version = outcome?.version ?? null
         data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
@@ -120,7 +120,7 @@ export class Workload {
     const sinceMs = clock.wall()
     if (kind < 0.4)
       return {
-        ask: (node) => node.get(key),
+        run: (node) => node.get(key),
         end: (outcome) => {
           if (outcome !== null) data.readExpiring(outcome.record, newest, sinceMs)
         }
@@ -128,7 +128,7 @@ export class Workload {
     const ttlMs = Math.ceil(this.#expiring.magnitude(200, 20_000))
     const value = TEXT.encode(`${++this.#writes}`)
     return {
-      ask: (node) => (kind < 0.8 ? node.put(key, value, ttlMs) : node.delete(key)),
+      run: (node) => (kind < 0.8 ? node.put(key, value, ttlMs) : node.delete(key)),
       end: (outcome) => {
         if (outcome?.version != null) data.acknowledged(outcome.target, outcome.version)
       }
@@ -149,7 +149,7 @@ export class Workload {
     }
     const died = (): void => end(null)
     slot.onDeath.add(died)
-    job.ask(slot.node as ChordNode).then(end, (cause) => {
+    job.run(slot.node as ChordNode).then(end, (cause) => {
       const error = ChordError.from(cause)
       if (error.code === 'internal' || error.code === 'invalid')
         this.#world.errors.push(`request failed: ${error.message}`)

@@ -7,11 +7,11 @@ import { type Arc, common, overlaps } from '../../chord/arcs'
 import { compareVersions, forgettableMs } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { Histories } from './histories'
-import { holds, type Ledger } from './acked-writes'
+import { holds, type AckedWrites } from './acked-writes'
 import type { Profile } from './profile'
 import type { SimClock } from '../../sim/clock'
 import { name, type Slot } from './slot'
-import type { ViewWatch } from './view-checker'
+import type { ViewChecker } from './view-checker'
 
 export interface DataFault {
   readonly predicate: string
@@ -22,13 +22,13 @@ export interface DataFault {
 interface Watched {
   readonly profile: Profile
   readonly clock: SimClock
-  readonly ledger: Ledger
+  readonly ledger: AckedWrites
   readonly slots: readonly Slot[]
-  readonly views: ViewWatch
+  readonly views: ViewChecker
   hash(text: string): Id
 }
 
-export class DataWatch {
+export class DataChecker {
   readonly #world: Watched
   readonly histories = new Histories()
   /** What is wrong, first things first. */
@@ -81,7 +81,7 @@ export class DataWatch {
   }
 
   /** No two nodes answer for one key without asking anybody. */
-  lookAtOwners(): void {
+  checkOwners(): void {
     const alone = this.#world.slots.flatMap(({ id, node }) =>
       (node?.views() ?? []).flatMap((view) =>
         view.members.length === 1 && view.state === 'serving' && !this.#world.views.wasLossy(view)

@@ -6,7 +6,7 @@ import type { World } from './world'
 
 /** What carries the other parts of a fault out. */
 interface Hands {
-  say(text: string): void
+  log(text: string): void
   crash(slot: Slot, fault: PlannedFault, what: string): boolean
   restart(slot: Slot, fault: PlannedFault): void
 }
@@ -34,7 +34,7 @@ export class DiskFaults {
     const met = fault.c < 0.3 ? all : [one]
     const who = met.length > 1 ? 'all disks' : `the disk of ${name(one)}`
     if (fault.kind === 'disk-error') {
-      this.#hands.say(`${who} will fail one write`)
+      this.#hands.log(`${who} will fail one write`)
       for (const { disk } of met) disk.failsOnce = true
     } else this.#refuse(met, who, fault)
   }
@@ -44,7 +44,7 @@ export class DiskFaults {
     const { clock } = this.#world
     const drawn = (fault.c * 10) % 1
     const trouble = { why: drawn < 0.4 ? NO_SPACE : drawn < 0.7 ? STALLED : IO_ERROR }
-    this.#hands.say(`${who} will take no writes for ${Math.ceil(fault.ms)} ms: ${trouble.why}`)
+    this.#hands.log(`${who} will take no writes for ${Math.ceil(fault.ms)} ms: ${trouble.why}`)
     // Whoever leaves meanwhile has none any more.
     const disks = met.map(({ disk }) => disk)
     for (const disk of disks) disk.errors.add(trouble)

@@ -3,8 +3,8 @@
  * that fails. In other runs whatever a node holds is on its disk at once.
  */
 import { DiskStore, loadStore } from '../../store/disk-store'
-import type { DataWatch } from './data-checker'
-import type { Ledger } from './acked-writes'
+import type { DataChecker } from './data-checker'
+import type { AckedWrites } from './acked-writes'
 import type { Process } from '../../sim/process'
 import { DISK_KINDS, type Profile } from './profile'
 import type { SimClock } from '../../sim/clock'
@@ -15,10 +15,10 @@ import { name, type Slot } from './slot'
 interface Around {
   readonly profile: Profile
   readonly clock: SimClock
-  readonly ledger: Ledger
-  readonly data: DataWatch
+  readonly ledger: AckedWrites
+  readonly data: DataChecker
   readonly slots: readonly Slot[]
-  say(text: string): void
+  log(text: string): void
 }
 
 /** The share of processes that have one where disks have faults. */
@@ -42,7 +42,7 @@ export class Disks {
   begin(slot: Slot, process: Process): void {
     if (!this.#haveFaults) return
     if (slot.disk === null && slot.hasDisk) {
-      const disk = new SimDisk(new SimRandom(`${this.#world.profile.seed}/disk/${slot.index}/${slot.lives}`))
+      const disk = new SimDisk(new SimRandom(`${this.#world.profile.seed}/disk/${slot.index}/${slot.incarnations}`))
       slot.disk = disk
       slot.store = new DiskStore(disk, this.#options(slot, disk))
     }
@@ -53,7 +53,7 @@ export class Disks {
   #options(slot: Slot, disk: SimDisk, told: string[] = []): Parameters<typeof loadStore>[1] {
     const onError = (text: string): void => {
       told.push(text)
-      this.#world.say(`${name(slot)}: ${text}`)
+      this.#world.log(`${name(slot)}: ${text}`)
     }
     return { onError, later: (ms, task) => disk.later(ms, task) }
   }

@@ -94,7 +94,7 @@ export class SimFaults {
   }
 
   /** Looks whether conditions have come true. */
-  look(facts: RingFacts): void {
+  check(facts: RingFacts): void {
     this.#schedule.check(facts)
   }
 

@@ -31,7 +31,7 @@ const SET_RIGHT = 'clock set right'
 const STEP = 'step'
 const HANDOFF = 'hand-off'
 
-export class FaultPlayer {
+export class Nemesis {
   readonly #world: World
   readonly #faults: SimFaults
   readonly #due: PlannedFault[]
@@ -56,13 +56,13 @@ export class FaultPlayer {
       leave: (slot) => !this.#stopped && this.#leaves(slot)
     })
     this.#disks = new DiskFaults(world, {
-      say: (text) => this.#say(text),
+      log: (text) => this.#say(text),
       crash: (slot, fault, what) => !this.#stopped && this.#crash(slot, fault, what),
       restart: (slot, fault) => !this.#stopped && this.#startAgain(slot, fault)
     })
     this.#machines = new MachineFaults(world, this.#faults, (text) => this.#say(text))
     this.#blackouts = new Blackouts(world, this.#faults, {
-      say: (text) => this.#say(text),
+      log: (text) => this.#say(text),
       freshId: (share) => this.#freshId(share),
       prepare: (slot) => this.#prepare(slot)
     })
@@ -103,7 +103,7 @@ export class FaultPlayer {
 
   #say(text: string): void {
     this.played++
-    this.#world.say(text)
+    this.#world.log(text)
   }
 
   /** Sets faults off, for `ms`. */
@@ -237,7 +237,7 @@ export class FaultPlayer {
     const contacts = [fault.b, fault.c].map((share) => members[Math.floor(share * members.length)] as Slot)
     // To those who know its id, a node at another address is a dead node: no reliable detection of failures.
     if (!this.#world.profile.clean && fault.c < 0.3)
-      slot.ref = { id: slot.id, address: addressOf(slot.index, slot.lives) }
+      slot.ref = { id: slot.id, address: addressOf(slot.index, slot.incarnations) }
     const memory = slot.store.size > 0 ? `with ${slot.store.size} records` : 'empty'
     this.#say(`${name(slot)} restarts ${memory} at ${slot.ref.address} through ${contacts.map(name).join(', ')}`)
     this.#faults.forget(slot.id, 'crash')
@@ -255,14 +255,14 @@ export class FaultPlayer {
     if (contact !== undefined) await this.#sideWith(slot, contact)
     const { disk } = slot
     const why = disk === null ? null : await this.#world.disks.open(slot, disk)
-    if (why !== null) this.#world.say(`${name(slot)} cannot start: ${why}`)
+    if (why !== null) this.#world.log(`${name(slot)} cannot start: ${why}`)
     return why === null
   }
 
   async #misset(slots: readonly Slot[]): Promise<void> {
     const { seed, skewMs } = this.#world.profile
     if (skewMs === 0) return
-    const faults = slots.map(({ id, index, lives }): Fault => {
+    const faults = slots.map(({ id, index, incarnations: lives }): Fault => {
       const random = new SimRandom(`${seed}/clock/${index}/${lives}`)
       return { kind: 'clock', nodes: id, offsetMs: Math.floor(skewMs * (2 * random.next() - 1)), driftPpm: 0 }
     })

@@ -65,7 +65,7 @@ export const DEFAULT_CLIENTS: ClientKind = 'usual'
 /** Clients that hurt: they hardly pause, share few keys, and try again elsewhere before the first answer is there. */
 export interface BusyProfile {
   /** How long a client waits for one answer before it asks another node, ms. */
-  readonly patienceMs: number
+  readonly timeoutMs: number
   /** Share of the writes that are to be on all copies. */
   readonly toAll: number
   /** Share of the requests that a node of the ring makes for its client. */
@@ -167,7 +167,7 @@ function withMachines(profile: Profile, places: number, events: number): Profile
 const PLACES = [1, 1, 1, 2, 3, 4]
 
 /** How many places each machine has in a seed when that is drawn: apart from everything else. */
-export function placesOf(seed: number): number {
+export function virtualNodesOf(seed: number): number {
   return new SimRandom(`${seed}/places`).pick(PLACES)
 }
 
@@ -252,7 +252,7 @@ function withBusyClients(usual: Profile, events: number, random: SimRandom): Pro
     thinkMs: random.magnitude(1, 33),
     keys: 1 + random.int(3),
     busy: {
-      patienceMs: random.magnitude(20, 1000),
+      timeoutMs: random.magnitude(20, 1000),
       toAll: random.pick([0, 0.1, 0.5]),
       throughNodes: random.pick([0.2, 0.5, 1])
     },

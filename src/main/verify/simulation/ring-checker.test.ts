@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { idealRing, brokenSafety, regimeOf } from '../../invariants/predicates'
-import { RingWatch } from './ring-checker'
+import { RingChecker } from './ring-checker'
 
 const IDS = Array.from({ length: 12 }, (_, i) => i.toString(16))
 const id = fc.constantFrom(...IDS)
@@ -14,7 +14,7 @@ const change = fc.oneof(
 test('says what the predicates say, after every change', () => {
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), fc.integer({ min: 2, max: 3 }), (changes, r) => {
-      const watch = new RingWatch(r)
+      const watch = new RingChecker(r)
       for (const [self, belief] of idealRing(IDS.slice(0, 6), r)) watch.set(self, belief)
       for (const { id: self, succ, pred } of changes) {
         if (succ === undefined) watch.remove(self)
@@ -28,7 +28,7 @@ test('says what the predicates say, after every change', () => {
   )
 })
 
-function idealFor(self: string, watch: RingWatch, r: number) {
+function idealFor(self: string, watch: RingChecker, r: number) {
   return idealRing([...watch.view.keys(), self].filter(unique), r).get(self)!
 }
 

@@ -19,7 +19,7 @@ interface Entry {
   skipped: readonly Id[]
 }
 
-export class RingWatch {
+export class RingChecker {
   readonly #r: number
   readonly #entries = new Map<Id, Entry>()
   /** Live ids, ascending. */

@@ -6,7 +6,7 @@ import { shortId } from '../../../shared/ids'
 import { ChordError } from '../../chord/errors'
 import { compareVersions, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
-import { FaultPlayer } from './nemesis'
+import { Nemesis } from './nemesis'
 import { layers } from './fault-budget'
 import { LivenessBound } from './liveness'
 import { type Broken, brokenSafety, notIdeal, PREDICATE_NAMES } from '../../invariants/predicates'
@@ -81,7 +81,7 @@ export interface RunOptions {
   /** Takes the place of the seed's own faults, when a failure is shrunk. */
   readonly faults?: readonly PlannedFault[]
   /** Puts every change of a pointer, verdict and transfer into the log as well. */
-  readonly tellsAll?: boolean
+  readonly logsAll?: boolean
   /** Lets more nodes fail than the theorem allows, to see that the predicates notice. */
   readonly unguarded?: boolean
 }
@@ -98,16 +98,16 @@ class Simulation {
   readonly #profile: Profile
   readonly #events: number
   readonly #world: World
-  readonly #player: FaultPlayer
+  readonly #player: Nemesis
   readonly #workload: Workload | BusyClients
   #failure: Failure | null = null
   #bound: LivenessBound | null = null
 
-  constructor(profile: Profile, { events, tellsAll = false, unguarded = false }: RunOptions) {
+  constructor(profile: Profile, { events, logsAll: logsAll = false, unguarded = false }: RunOptions) {
     this.#profile = profile
     this.#events = events
-    this.#world = new World(profile, { tellsAll, guarded: !unguarded })
-    this.#player = new FaultPlayer(this.#world, profile.faults)
+    this.#world = new World(profile, { logsAll, guarded: !unguarded })
+    this.#player = new Nemesis(this.#world, profile.faults)
     const { busy } = profile
     this.#workload = busy === undefined ? new Workload(this.#world) : new BusyClients(this.#world, busy)
   }
@@ -146,7 +146,7 @@ class Simulation {
       doubleOwners: world.data.doubleOwners,
       judgedReads: world.data.histories.reads(),
       failure: this.#failure,
-      log: world.log,
+      log: world.logLines,
       faults: this.#profile.faults
     }
   }
@@ -184,11 +184,11 @@ class Simulation {
     if (error !== undefined) return this.#fail('crash', 'node code', error)
     if (world.viewsChanged) {
       world.viewsChanged = false
-      world.data.lookAtOwners()
+      world.data.checkOwners()
     }
     const { fault } = world.data
     if (fault !== null) return this.#fail('safety', fault.predicate, fault.detail)
-    if (!world.look()) return
+    if (!world.check()) return
     const broken = this.#judge()[0]
     if (broken === undefined) return
     const { predicate, nodes } = broken

@@ -16,12 +16,12 @@ export interface Slot {
   /** What its process holds, or would find. */
   store: Store
   /** What services keep there. */
-  readonly cells: DurableState
+  readonly durableState: DurableState
   /** Null where none can fail. */
   disk: SimDisk | null
   node: ChordNode | null
   endpoint: Endpoint | null
-  lives: number
+  incarnations: number
   /** Leaves, so that it counts as gone for whoever decides what else may fail. */
   leaving: boolean
   /** Nodes that leave together with it. */
@@ -44,7 +44,7 @@ export function addressOf(index: number, life: number): string {
 }
 
 /** Wherever a process of the slot has listened. */
-export function addressesOf({ index, lives }: Slot): string[] {
+export function addressesOf({ index, incarnations: lives }: Slot): string[] {
   return Array.from({ length: lives + 1 }, (_, life) => addressOf(index, life))
 }
 

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import type { Profile } from './profile'
 import type { Slot } from './slot'
-import { ViewWatch } from './view-checker'
+import { ViewChecker } from './view-checker'
 
 const slotOf = (id: string, isUp: boolean, known = 0): Slot =>
   ({ id, node: isUp ? { life: id, epochAt: () => known } : null }) as unknown as Slot
 
 test('what a later view leaves of one whose majority is out of reach still waits for the host', () => {
   const [up, away] = [slotOf('80', true, 2), slotOf('c0', false)]
-  const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
+  const watch = new ViewChecker([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
   const view = (start: string, end: string, epoch: number, ...members: Slot[]) => ({
     ...{ start, end, epoch, forgottenMs: 0 },
     members: members.map(({ id }) => ({ id, life: id }))
@@ -25,7 +25,7 @@ test('what a later view leaves of one whose majority is out of reach still waits
 
 test('a view of which no living node has heard waits for a host that might have', () => {
   const [up, away] = [slotOf('80', true, 1), slotOf('c0', false)]
-  const watch = new ViewWatch([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
+  const watch = new ViewChecker([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
   watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '80', life: '80' }] }])
   expect([watch.isStuck((slot) => slot === away), watch.isStuck(() => false)]).toEqual([true, false])
 })
@@ -35,7 +35,7 @@ test.each([
   ['is right where nobody who lives has heard of the one before', 0, undefined]
 ])('who begins a view anew %s', (_, known, predicate) => {
   const slots = [slotOf('40', false), slotOf('80', true, 3), slotOf('c0', true, known)]
-  const watch = new ViewWatch(slots, { replicas: 3, successors: 2, faults: [] } as unknown as Profile)
+  const watch = new ViewChecker(slots, { replicas: 3, successors: 2, faults: [] } as unknown as Profile)
   const members = slots.map(({ id }) => ({ id, life: id }))
   watch.decided([{ start: '00', end: '40', epoch: 2, members, forgottenMs: 0 }])
   const begun = { start: '00', end: '40', epoch: 3, members: ['80'], lossy: true }

@@ -28,7 +28,7 @@ interface OpenView extends ViewName {
   readonly members: readonly Incarnation[]
 }
 
-export class ViewWatch {
+export class ViewChecker {
   readonly #slots: readonly Slot[]
   readonly #replicas: number
   readonly #successors: number

@@ -10,19 +10,19 @@ import { MemoryDurableState } from '../../chord/services/durable-state'
 import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryStore } from '../../store/memory-store'
-import { DataWatch } from './data-checker'
+import { DataChecker } from './data-checker'
 import { Disks } from './disks'
-import { Ledger } from './acked-writes'
+import { AckedWrites } from './acked-writes'
 import { Process } from '../../sim/process'
 import type { Profile } from './profile'
-import { RingWatch } from './ring-checker'
+import { RingChecker } from './ring-checker'
 import { SimClock } from '../../sim/clock'
 import { SimNetwork } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
 import { addressesOf, addressOf, name, type Slot } from './slot'
 import { TraceHash } from '../../sim/trace-hash'
-import { ViewWatch } from './view-checker'
+import { ViewChecker } from './view-checker'
 import { WatchedStore } from './watched-store'
 import { wireCheck } from '../../sim/wire-check'
 
@@ -41,15 +41,15 @@ export class World {
   readonly faults = new FaultTable(this.clock)
   readonly trace = new TraceHash()
   readonly network: SimNetwork
-  readonly watch: RingWatch
-  readonly ledger = new Ledger()
-  readonly data: DataWatch
-  readonly views: ViewWatch
+  readonly watch: RingChecker
+  readonly ledger = new AckedWrites()
+  readonly data: DataChecker
+  readonly views: ViewChecker
   readonly disks: Disks
   readonly slots: Slot[] = []
   readonly random: { faults: SimRandom; workload: SimRandom }
   /** What was done to the ring, in words, with the event it came at. */
-  readonly log: string[] = []
+  readonly logLines: string[] = []
   /** Bugs that nodes reported themselves. */
   readonly errors: string[] = []
   /** Processes that have ended. */
@@ -68,19 +68,19 @@ export class World {
 
   /** Whether failures keep within what the theorem allows. */
   readonly guarded: boolean
-  readonly #tellsAll: boolean
+  readonly #logsAll: boolean
 
-  /** `tellsAll` puts every change of a pointer, verdict and transfer into the log as well. */
-  constructor(profile: Profile, { tellsAll, guarded }: { tellsAll: boolean; guarded: boolean }) {
+  /** `logsAll` puts every change of a pointer, verdict and transfer into the log as well. */
+  constructor(profile: Profile, { logsAll, guarded }: { logsAll: boolean; guarded: boolean }) {
     this.profile = profile
     this.space = profile.space ?? SPACE_160
     this.guarded = guarded
-    this.#tellsAll = tellsAll
+    this.#logsAll = logsAll
     const { seed, conditions, successors } = profile
     this.network = new SimNetwork(this.clock, new SimRandom(`${seed}/network`), this.trace, this.faults, conditions)
-    this.watch = new RingWatch(successors)
-    this.data = new DataWatch(this)
-    this.views = new ViewWatch(this.slots, profile)
+    this.watch = new RingChecker(successors)
+    this.data = new DataChecker(this)
+    this.views = new ViewChecker(this.slots, profile)
     this.disks = new Disks(this)
     this.network.checkWire = wireCheck(this.space, ({ message }) => this.data.found('W1 the wire takes it', message))
     this.network.onViews = (views) => this.views.decided(views)
@@ -116,11 +116,11 @@ export class World {
       machine: this.profile.machines?.get(id),
       ref: { id, address: addressOf(index, 0) },
       store: new MemoryStore(),
-      cells: new MemoryDurableState(id),
+      durableState: new MemoryDurableState(id),
       disk: null,
       node: null,
       endpoint: null,
-      lives: 0,
+      incarnations: 0,
       leaving: false,
       together: [],
       hasStabilized: false,
@@ -140,9 +140,9 @@ export class World {
 
   /** Starts a process at `slot`, with what its disk holds; the node does nothing yet. */
   boot(slot: Slot): ChordNode {
-    slot.lives++
+    slot.incarnations++
     const { seed, successors, replicas, rpcTimeoutMs = RPC_TIMEOUT_MS } = this.profile
-    const random = new SimRandom(`${seed}/node/${slot.index}/${slot.lives}`)
+    const random = new SimRandom(`${seed}/node/${slot.index}/${slot.incarnations}`)
     slot.hasDisk = random.chance(this.disks.share)
     const { faults, clock } = this
     const process = new Process({ id: slot.id, clock, faults, onEvent: () => this.#traceEvent(slot.index) })
@@ -168,7 +168,7 @@ export class World {
         random,
         store: new WatchedStore(slot.store, (record) => this.data.dropping(slot, record)),
         hash: (text) => this.hash(text),
-        durableState: slot.cells,
+        durableState: slot.durableState,
         emit: (event) => {
           if (process.alive) this.#heard(slot, event)
         }
@@ -204,7 +204,7 @@ export class World {
     const attempt = (through: readonly Slot[]): void => {
       node.join(through.map((one) => one.ref)).catch((cause) => {
         if (slot.endpoint !== endpoint) return
-        this.say(`${name(slot)} could not join: ${cause instanceof Error ? cause.message : String(cause)}`)
+        this.log(`${name(slot)} could not join: ${cause instanceof Error ? cause.message : String(cause)}`)
         // Its contacts may be gone for good: whoever starts nodes then names others.
         endpoint?.process.deadline(STABILIZE_INTERVAL_MS, () => attempt(this.members().slice(0, 3)))
       })
@@ -255,9 +255,9 @@ export class World {
         if (slot.endpoint !== endpoint) return
         if (outcome.stays) {
           slot.leaving = false
-          return this.say(`${name(slot)} stays: ${outcome.reason}`)
+          return this.log(`${name(slot)} stays: ${outcome.reason}`)
         }
-        this.say(`${name(slot)} left${outcome.complete ? '' : `: ${outcome.reason}`}`)
+        this.log(`${name(slot)} left${outcome.complete ? '' : `: ${outcome.reason}`}`)
         this.data.left(slot)
         this.#end(slot, false)
         slot.ended = 'left'
@@ -267,7 +267,7 @@ export class World {
       },
       (cause) => {
         slot.leaving = false
-        this.say(`${name(slot)} stays: ${String(cause)}`)
+        this.log(`${name(slot)} stays: ${String(cause)}`)
       }
     )
   }
@@ -289,8 +289,8 @@ export class World {
     return this.slots.map((slot) => slot.store)
   }
 
-  say(text: string): void {
-    this.log.push(`event ${this.clock.ran}, ${this.clock.now().toFixed(1)} ms: ${text}`)
+  log(text: string): void {
+    this.logLines.push(`event ${this.clock.ran}, ${this.clock.now().toFixed(1)} ms: ${text}`)
   }
 
   #traceEvent(index: number): void {
@@ -299,7 +299,7 @@ export class World {
   }
 
   #heard(slot: Slot, event: NodeEvent): void {
-    if (this.#tellsAll) this.#tell(slot, event)
+    if (this.#logsAll) this.#tell(slot, event)
     switch (event.type) {
       case 'successors-changed':
       case 'predecessor-changed':
@@ -347,7 +347,7 @@ export class World {
     if (event.type === 'stabilized' || event.type === 'fingers-changed') return
     const { type, node: __, ...rest } = { node: '', ...event }
     const short = (_: string, value: unknown): unknown => (typeof value === 'string' ? this.#short(value) : value)
-    this.say(`${name(slot)} ${type} ${JSON.stringify(rest, short)}`)
+    this.log(`${name(slot)} ${type} ${JSON.stringify(rest, short)}`)
   }
 
   #short(text: string): string {
@@ -356,7 +356,7 @@ export class World {
   }
 
   /** Brings the observer's picture up to date after an event. Returns whether anything in it changed. */
-  look(): boolean {
+  check(): boolean {
     for (const slot of this.slots) if (slot.leaving) this.#dirty.add(slot)
     if (this.#dirty.size === 0) return this.watch.isDirty
     for (const slot of this.#dirty) {

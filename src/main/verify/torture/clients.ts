@@ -4,8 +4,8 @@ import type { NodeView } from '../../../shared/model'
 import type { Lab } from '../../lab/lab'
 import type { Operation, Value } from '../../invariants/linearizability'
 import type { SimRandom } from '../../sim/random'
-import { stageLabOf } from '../../lab/lab-client'
-import { DirectWrites, WayByPort } from './direct'
+import { labClient } from '../../lab/lab-client'
+import { DirectWrites, GrpcNodeAccess } from './direct'
 
 /** Mean pause of a client between two requests, ms. */
 const THINK_MS = 8
@@ -24,7 +24,7 @@ export interface Seen {
 export class Clients {
   readonly #lab: Lab
   readonly #random: SimRandom
-  readonly #way: WayByPort
+  readonly #way: GrpcNodeAccess
   readonly direct: DirectWrites
   readonly #running: Promise<void>[] = []
   #stopped = false
@@ -39,7 +39,7 @@ export class Clients {
   constructor(lab: Lab, random: SimRandom, keys: number) {
     this.#lab = lab
     this.#random = random
-    this.#way = new WayByPort(() => this.#nodes())
+    this.#way = new GrpcNodeAccess(() => this.#nodes())
     this.direct = new DirectWrites(this.#way, random)
     this.keys = new Map(
       Array.from({ length: keys }, (_, i) => [`torture:${i}`, { history: [], failingSinceMs: null, awayMs: 0 }])
@@ -82,7 +82,7 @@ export class Clients {
   /** Reads a key; undefined when there was no answer. */
   async read(key: string): Promise<Value | undefined> {
     const startMs = performance.now()
-    const reply = await stageLabOf(this.#lab).call('key.get', { ...this.#from(), key })
+    const reply = await labClient(this.#lab).call('key.get', { ...this.#from(), key })
     this.#ended(key, startMs, reply.ok)
     if (!reply.ok) return undefined
     const value = reply.value.value?.data ?? null
@@ -106,8 +106,8 @@ export class Clients {
     const at = { ...this.#from(), key }
     const reply =
       data === null
-        ? await stageLabOf(this.#lab).call('key.delete', at)
-        : await stageLabOf(this.#lab).call('key.put', { ...at, value: { encoding: 'utf8', data } })
+        ? await labClient(this.#lab).call('key.delete', at)
+        : await labClient(this.#lab).call('key.put', { ...at, value: { encoding: 'utf8', data } })
     return reply.ok
   }
 

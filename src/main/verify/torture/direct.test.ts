@@ -3,7 +3,7 @@ import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
 import { SimRandom } from '../../sim/random'
-import { DirectWrites, type Way } from './direct'
+import { DirectWrites, type NodeAccess } from './direct'
 
 const A: NodeRef = { id: 'a'.repeat(40), address: '127.0.0.1:1' }
 const B: NodeRef = { id: 'b'.repeat(40), address: '127.0.0.1:2' }
@@ -14,7 +14,7 @@ const WRITTEN: DataReply = { kind: 'written', version: VERSION, existed: false, 
 function nodesThat(...answers: (DataReply | ChordError)[]) {
   const asked: { to: string; request: WriteRequest }[] = []
   let nowMs = 1000
-  const way: Way = {
+  const way: NodeAccess = {
     nodes: () => [A],
     async call<M extends 'write' | 'lookup'>(to: NodeRef, method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
       if (method === 'lookup') return { owner: B } as ResponseOf<M>

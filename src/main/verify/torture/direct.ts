@@ -23,7 +23,7 @@ const UNHEARD = 0.2
 const LATE = 0.2
 
 /** How a client gets at the nodes, and at time. */
-export interface Way {
+export interface NodeAccess {
   /** Nodes that take requests now. */
   nodes(): readonly NodeRef[]
   call<M extends 'write' | 'lookup'>(
@@ -37,7 +37,7 @@ export interface Way {
 }
 
 export class DirectWrites {
-  readonly #way: Way
+  readonly #way: NodeAccess
   readonly #random: SimRandom
   #operations = 0
   /** Writes that were sent again although a node may have done them. */
@@ -45,7 +45,7 @@ export class DirectWrites {
   /** What nodes called wrong with a write that is right. */
   readonly errors: string[] = []
 
-  constructor(way: Way, random: SimRandom) {
+  constructor(way: NodeAccess, random: SimRandom) {
     this.#way = way
     this.#random = random
   }
@@ -125,11 +125,11 @@ export class DirectWrites {
 }
 
 /** The way over gRPC, to the port of each node. */
-export class WayByPort implements Way {
-  readonly nodes: Way['nodes']
+export class GrpcNodeAccess implements NodeAccess {
+  readonly nodes: NodeAccess['nodes']
   readonly #clients = new Map<string, RingClient>()
 
-  constructor(nodes: Way['nodes']) {
+  constructor(nodes: NodeAccess['nodes']) {
     this.nodes = nodes
   }
 

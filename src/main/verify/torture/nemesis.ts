@@ -5,7 +5,7 @@ import type { FaultInput } from '../../../shared/api/fault'
 import type { NodeView } from '../../../shared/model'
 import type { Lab } from '../../lab/lab'
 import type { SimRandom } from '../../sim/random'
-import { stageLabOf } from '../../lab/lab-client'
+import { labClient } from '../../lab/lab-client'
 
 export interface Rates {
   readonly kills: number
@@ -146,7 +146,7 @@ export class Churn {
 
   /** Null when something that happens at the same time stood in the way. */
   async #ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C] | null> {
-    const reply = await stageLabOf(this.#lab).call(command, request)
+    const reply = await labClient(this.#lab).call(command, request)
     if (reply.ok) return reply.value
     if (!isInTheWay(reply.error)) this.errors.push(`${command}: ${reply.error.message}`)
     return null
@@ -179,7 +179,7 @@ export class Churn {
 
   /** A start that fails is tried again: a port may be taken for a moment, and the ring may be in motion. */
   async #restart(node: string): Promise<void> {
-    const reply = await stageLabOf(this.#lab).call('node.restart', { node })
+    const reply = await labClient(this.#lab).call('node.restart', { node })
     if (reply.ok || reply.error.code === 'not-found' || reply.error.code === 'conflict') return
     if (reply.error.code !== 'unavailable' && reply.error.code !== 'timeout') this.errors.push(reply.error.message)
     else this.#later(1000, () => this.#restart(node))

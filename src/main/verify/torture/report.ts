@@ -16,7 +16,7 @@ export interface Rest {
   readonly missing: string | null
 }
 
-export interface Outcome {
+export interface TortureOutcome {
   readonly clients: Pick<Clients, 'keys' | 'tookMs' | 'answered' | 'failed' | 'acknowledged'> & {
     readonly direct: Pick<DirectWrites, 'retries' | 'errors'>
   }
@@ -29,7 +29,7 @@ export interface Outcome {
 }
 
 /** The lines to print, of which the last ones count, and whether a promise was broken. */
-export function report(outcome: Outcome): { lines: readonly string[]; failed: boolean } {
+export function report(outcome: TortureOutcome): { lines: readonly string[]; failed: boolean } {
   const { clients, churn, keys, rest } = outcome
   const count = (is: (one: KeyVerdict) => boolean): number => keys.filter(is).length
   const ends = (end: KeyVerdict['end']): number => count((one) => one.end === end)
@@ -56,7 +56,7 @@ export function report(outcome: Outcome): { lines: readonly string[]; failed: bo
   return { lines, failed: lost + broken + undecided + errors.length > 0 || rest.missing !== null }
 }
 
-function toldKeys({ keys, losses }: Outcome): string[] {
+function toldKeys({ keys, losses }: TortureOutcome): string[] {
   const told = keys.flatMap(({ detail, end, key }) => {
     const what = detail ?? (end === 'unanswered' ? `${key}: no answer` : null)
     return what === null ? [] : `${what}; the lab lost it: ${[...(losses.get(key) ?? ['never'])].join('; ')}`

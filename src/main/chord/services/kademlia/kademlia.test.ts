@@ -65,7 +65,7 @@ describe('a search', () => {
       expect(answer.nearest.map(({ node }) => node)).toEqual(nearest(ring.ids, target))
       expect(answer.nearest.every(({ node, distance }) => distance === xor(node, target))).toBe(true)
     }
-    ring.look()
+    ring.check()
     expect([...ring.broken]).toEqual([])
   })
 
@@ -82,7 +82,7 @@ describe('a search', () => {
         expect(answer.nearest.map(({ node }) => node)).toEqual(nearest(ring.ids, target))
       }
     }
-    ring.look()
+    ring.check()
     expect([...ring.broken]).toEqual([])
   })
 

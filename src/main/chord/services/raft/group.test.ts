@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import type { RaftAnswer } from '../../../../shared/services/raft'
-import { GroupWorld, type SimNode } from '../../../verify/simulation/raft/world'
+import { RaftWorld, type SimNode } from '../../../verify/simulation/raft/world'
 import { ChordError } from '../../errors'
 import type { GroupOrder } from './group'
 import type { ClientRequest } from './messages'
@@ -9,7 +9,7 @@ import type { ClientRequest } from './messages'
 const QUIET = { latencyMs: 1, loss: 0, duplicates: 0, writeMs: 0 }
 
 /** Orders something of a node: what it answers, or the sentence with which it does not; null until then. */
-function asked(world: GroupWorld, at: number, what: GroupOrder, timeoutMs = 5_000): { is: RaftAnswer | string | null } {
+function asked(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000): { is: RaftAnswer | string | null } {
   const answer: ReturnType<typeof asked> = { is: null }
   void world.nodes[at]?.service?.order(what, timeoutMs).then(
     (found) => (answer.is = found),
@@ -19,14 +19,14 @@ function asked(world: GroupWorld, at: number, what: GroupOrder, timeoutMs = 5_00
 }
 
 /** The same, once there is an answer. */
-async function order(world: GroupWorld, at: number, what: GroupOrder, timeoutMs = 5_000): Promise<RaftAnswer | string> {
+async function order(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000): Promise<RaftAnswer | string> {
   const answer = asked(world, at, what, timeoutMs)
   await world.clock.run(timeoutMs + 1_000, () => answer.is !== null)
   return answer.is ?? 'no answer'
 }
 
-async function formed(size: number, nodes = size, latencyMs = 1): Promise<GroupWorld> {
-  const world = new GroupWorld('group', nodes, { ...QUIET, latencyMs })
+async function formed(size: number, nodes = size, latencyMs = 1): Promise<RaftWorld> {
+  const world = new RaftWorld('group', nodes, { ...QUIET, latencyMs })
   const others = world.nodes.slice(1, size).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes: others })).toMatchObject({
     note: expect.stringContaining('decide')
@@ -34,7 +34,7 @@ async function formed(size: number, nodes = size, latencyMs = 1): Promise<GroupW
   return world
 }
 
-const view = (world: GroupWorld, at: number) => world.nodes[at]?.service?.view()
+const view = (world: RaftWorld, at: number) => world.nodes[at]?.service?.view()
 
 test('nodes form a group, and any of them takes and answers settings', async () => {
   const world = await formed(5)
@@ -48,7 +48,7 @@ test('nodes form a group, and any of them takes and answers settings', async () 
 })
 
 test('a group of an even number says what that costs', async () => {
-  const world = new GroupWorld('even', 4, QUIET)
+  const world = new RaftWorld('even', 4, QUIET)
   const nodes = world.nodes.slice(1).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes })).toMatchObject({
     note: '3 of 4 decide: it works on when 1 is gone, as 3 do, which need one answer less.'
@@ -159,7 +159,7 @@ test('a set whose entry went with the log is not done again, for that would undo
 })
 
 /** One request, which comes to a node whenever the result is called. */
-function repeatable(world: GroupWorld, wish: ClientRequest): (at: number) => Promise<unknown> {
+function repeatable(world: RaftWorld, wish: ClientRequest): (at: number) => Promise<unknown> {
   const request = { group: view(world, 0)?.group ?? '', wish, operation: 'one', since: view(world, 0)?.commit ?? 0 }
   return async (at) => {
     let answer: unknown = null
@@ -227,7 +227,7 @@ test('a member goes on from what it kept when entries did not name their orders'
   for (const node of world.nodes) {
     world.crash(node)
     const unnamed = (name: string, value: unknown): unknown => (name.startsWith('operation') ? undefined : value)
-    node.disk.kept = JSON.parse(JSON.stringify(node.disk.kept, unnamed))
+    node.disk.saved = JSON.parse(JSON.stringify(node.disk.saved, unnamed))
     world.start(node)
   }
   await world.clock.run(3_000, () => world.leader() !== undefined)
@@ -286,7 +286,7 @@ test('a node that an order names twice becomes one voter', async () => {
 })
 
 test('the only voter shows an entry as committed when its disk has it, and not before', async () => {
-  const world = new GroupWorld('alone', 3, { ...QUIET, writeMs: 50 })
+  const world = new RaftWorld('alone', 3, { ...QUIET, writeMs: 50 })
   const nodes = world.nodes.slice(1).map((one) => one.ref)
   await order(world, 0, { do: 'form', nodes })
   await order(world, 0, { do: 'remove', nodes })

@@ -10,6 +10,6 @@ test.each([...KADEMLIA_MUTANTS])('%s is caught', async (_name, { steps, breaks }
   ring.add(...Array.from({ length: 48 }, (_, i) => idOf(`node ${i}`)))
   await ring.settle()
   for (let i = 0; i < 100; i++) await ring.find(ring.ids[i % 48] as string, idOf(`key ${i}`))
-  ring.look()
+  ring.check()
   expect([...ring.broken]).toEqual([breaks])
 })

@@ -5,7 +5,7 @@
 import { ChordError } from '../../../chord/errors'
 import type { GroupOrder } from '../../../chord/services/raft/group'
 import { judge, type Operation } from '../../../invariants/linearizability'
-import { GroupWorld, type SimNode } from './world'
+import { RaftWorld, type SimNode } from './world'
 
 export interface GroupResult {
   readonly seed: number
@@ -39,7 +39,7 @@ export async function runGroup(seed: number): Promise<GroupResult> {
 
 class Run {
   readonly #seed: number
-  readonly #world: GroupWorld
+  readonly #world: RaftWorld
   readonly #histories = new Map<string, Operation[]>(NAMES.map((name) => [name, []]))
   readonly #changes = new Map<string, Changes>()
   #written = 0
@@ -59,7 +59,7 @@ class Run {
       duplicates: draw(5) * 0.1,
       writeMs: seed % 2 === 0 ? 0 : 5
     }
-    this.#world = new GroupWorld(`group ${seed}`, 5, weather)
+    this.#world = new RaftWorld(`group ${seed}`, 5, weather)
   }
 
   async run(): Promise<GroupResult> {
@@ -112,13 +112,13 @@ class Run {
     const world = this.#world
     const { random, nodes } = world
     const node = random.pick(nodes)
-    const down = nodes.filter((one) => one.service === null || one.frozen !== null).length
+    const down = nodes.filter((one) => one.service === null || one.paused !== null).length
     switch (random.int(9)) {
       case 0:
       case 1:
         return node.service === null ? world.start(node) : down < 2 ? world.crash(node) : undefined
       case 2:
-        return node.frozen === null && node.service !== null ? world.freeze(node) : world.thaw(node)
+        return node.paused === null && node.service !== null ? world.pause(node) : world.thaw(node)
       case 3:
         world.apart = new Set(nodes.filter(() => random.chance(0.4)).map((one) => one.ref.id))
         return

@@ -15,15 +15,15 @@ import { SimRandom } from '../../../sim/random'
 
 export interface SimNode {
   ref: NodeRef
-  disk: { readonly name: string; kept: PersistentState | null }
+  disk: { readonly name: string; saved: PersistentState | null }
   /** Null while it is down. */
   service: RaftGroup | null
   /** What waits for it to go on; null while it runs. */
-  frozen: (() => void)[] | null
+  paused: (() => void)[] | null
 }
 
 /** How bad the network and the disks of a run are. */
-export interface Weather {
+export interface NetworkConditions {
   readonly latencyMs: number
   readonly loss: number
   /** Requests that come twice. */
@@ -35,11 +35,11 @@ export interface Weather {
 /** The copy of a request leaves so long after it at most, ms. */
 const LATEST_MS = 3_000
 
-export class GroupWorld {
+export class RaftWorld {
   readonly clock = new SimClock()
   readonly random: SimRandom
   readonly nodes: readonly SimNode[]
-  readonly #weather: Weather
+  readonly #weather: NetworkConditions
   readonly #watch = new RaftInvariants()
   readonly #views = new Map<string, RaftView>()
   readonly broken: BrokenPredicate[] = []
@@ -51,12 +51,12 @@ export class GroupWorld {
   elections = 0
   #disks = 0
 
-  constructor(seed: string, size: number, weather: Weather) {
+  constructor(seed: string, size: number, weather: NetworkConditions) {
     this.random = new SimRandom(seed)
     this.#weather = weather
     this.nodes = Array.from({ length: size }, (_, i) => {
       const ref = { id: `${i}`.repeat(4), address: `n${i}` }
-      return { ref, disk: this.#emptyDisk(), service: null, frozen: null }
+      return { ref, disk: this.#emptyDisk(), service: null, paused: null }
     })
     for (const node of this.nodes) this.start(node)
   }
@@ -77,13 +77,13 @@ export class GroupWorld {
     node.disk = this.#emptyDisk()
   }
 
-  freeze(node: SimNode): void {
-    node.frozen ??= []
+  pause(node: SimNode): void {
+    node.paused ??= []
   }
 
   thaw(node: SimNode): void {
-    const waiting = node.frozen ?? []
-    node.frozen = null
+    const waiting = node.paused ?? []
+    node.paused = null
     for (const task of waiting) task()
   }
 
@@ -94,15 +94,15 @@ export class GroupWorld {
   }
 
   #emptyDisk(): SimNode['disk'] {
-    return { name: `disk${this.#disks++}`, kept: null }
+    return { name: `disk${this.#disks++}`, saved: null }
   }
 
   /** Runs a task of a node in this life of it, and not while it is frozen. */
   #in(node: SimNode, service: RaftGroup | null, task: () => void): () => void {
     return () => {
       if (node.service !== service) return
-      if (node.frozen === null) task()
-      else node.frozen.push(this.#in(node, service, task))
+      if (node.paused === null) task()
+      else node.paused.push(this.#in(node, service, task))
     }
   }
 
@@ -127,7 +127,7 @@ export class GroupWorld {
       space: SPACE_160,
       hash: (text) => text,
       keep: () => (work) => work(),
-      durable: { disk: disk.name, read: () => disk.kept, write: (state) => this.#write(node, disk, state) },
+      durable: { disk: disk.name, read: () => disk.saved, write: (state) => this.#write(node, disk, state) },
       peers: () => this.nodes.map((one) => one.ref),
       call: (to, method, request, timeoutMs) => this.#call(node, to, method, request, timeoutMs),
       emit: (what, facts) => {
@@ -148,7 +148,7 @@ export class GroupWorld {
   #write(node: SimNode, disk: SimNode['disk'], state: PersistentState): Promise<void> | null {
     const { writeMs } = this.#weather
     if (writeMs === 0) {
-      disk.kept = state
+      disk.saved = state
       return null
     }
     const { service } = node
@@ -156,7 +156,7 @@ export class GroupWorld {
       // In the order of the writes: each takes as long.
       this.clock.schedule(writeMs, () => {
         if (node.service !== service) return
-        disk.kept = state
+        disk.saved = state
         this.#in(node, service, resolve)()
       })
     })
