@@ -1,10 +1,10 @@
 // npm run build: makes out/ from the sources, whether or not they changed.
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
-import { runScript, say } from './lib/project.mjs'
+import { runScript, print } from './lib/project.mjs'
 
 await runScript(async () => {
   await ensureInstalled()
   await ensureBuilt({ force: true, quiet: false })
-  say('Built out/main, out/preload and out/renderer.')
+  print('Built out/main, out/preload and out/renderer.')
 })

@@ -1,6 +1,6 @@
 // npm run check: everything that must hold before a commit. `--no-tests` leaves the unit tests to somebody else.
 import { ensureInstalled } from './lib/install.mjs'
-import { complain, inRoot, run, runNpm, runScript, say } from './lib/project.mjs'
+import { complain, inRoot, run, runNpm, runScript, print } from './lib/project.mjs'
 
 const STEPS = [
   { name: 'format', tool: 'oxfmt/bin/oxfmt', args: ['--check', '.'], hint: 'npm run format mends it' },
@@ -32,11 +32,11 @@ const OUT_OF_REACH = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENET
 /** Whether the packages are the ones that their registry signed. Returns false when one is not. */
 async function checkSignatures() {
   const { code, output } = await runNpm(['audit', 'signatures', '--fetch-retries=0'], { quiet: true })
-  if (code === 0) say('ok     signatures of the packages')
-  else if (OUT_OF_REACH.test(output)) say('skip   signatures of the packages: their keys are out of reach here')
+  if (code === 0) print('ok     signatures of the packages')
+  else if (OUT_OF_REACH.test(output)) print('skip   signatures of the packages: their keys are out of reach here')
   else {
-    say('FAILED signatures of the packages')
-    say(output)
+    print('FAILED signatures of the packages')
+    print(output)
     return false
   }
   return true
@@ -53,11 +53,11 @@ async function main() {
       quiet: true
     })
     const took = `${((performance.now() - startedMs) / 1000).toFixed(1)} s`
-    say(`${code === 0 ? 'ok    ' : 'FAILED'} ${name} (${took})`)
+    print(`${code === 0 ? 'ok    ' : 'FAILED'} ${name} (${took})`)
     if (code === 0) continue
     failed.push(name)
-    say(output)
-    if (hint !== undefined) say(hint)
+    print(output)
+    if (hint !== undefined) print(hint)
   }
   if (!(await checkSignatures())) failed.push('signatures of the packages')
   if (failed.length > 0) complain(`check failed: ${failed.join(', ')}`)

@@ -2,7 +2,7 @@
 // platforms included. npm leaves out those that its registry did not serve when the lock was written; asked again for what
 // has no checksum, it writes them whole.
 import { readFileSync, writeFileSync } from 'node:fs'
-import { complain, inRoot, runNpm, say } from './lib/project.mjs'
+import { complain, inRoot, runNpm, print } from './lib/project.mjs'
 import { missingOptionals, withoutIntegrity } from './lib/lock.mjs'
 
 const path = inRoot('package-lock.json')
@@ -16,6 +16,6 @@ writeFileSync(path, `${JSON.stringify(lock, null, 2)}\n`)
 const { code } = await runNpm(['install', '--package-lock-only', '--ignore-scripts', '--no-audit', '--no-fund'])
 const { packages } = read()
 const lacking = [...missingOptionals(packages), ...withoutIntegrity(packages)]
-say(`${bare.length} packages had no checksum; ${lacking.length} have none now.`)
+print(`${bare.length} packages had no checksum; ${lacking.length} have none now.`)
 if (lacking.length > 0) complain(`registry did not serve: ${lacking.join(', ')}`)
 process.exitCode = code === 0 && lacking.length === 0 ? 0 : 1

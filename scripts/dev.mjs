@@ -2,7 +2,7 @@
 import { runApp } from './lib/child.mjs'
 import { findElectron, missingDisplay, needsNoSandbox } from './lib/electron.mjs'
 import { ensureInstalled } from './lib/install.mjs'
-import { ROOT, complain, inRoot, runScript, say } from './lib/project.mjs'
+import { ROOT, complain, inRoot, runScript, print } from './lib/project.mjs'
 
 await runScript(async () => {
   await ensureInstalled()
@@ -14,7 +14,7 @@ await runScript(async () => {
   }
   const flags = ['-w']
   if (needsNoSandbox()) {
-    say('Running as root: Electron starts without its sandbox (--no-sandbox).')
+    print('Running as root: Electron starts without its sandbox (--no-sandbox).')
     flags.push('--noSandbox')
   }
   const tool = inRoot('node_modules/electron-vite/bin/electron-vite.js')

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { iconFiles } from './lib/icons.mjs'
-import { complain, inRoot, say } from './lib/project.mjs'
+import { complain, inRoot, print } from './lib/project.mjs'
 
 const isCheck = process.argv.includes('--check')
 const files = iconFiles()
@@ -15,5 +15,5 @@ if (isCheck) {
     mkdirSync(dirname(inRoot(path)), { recursive: true })
     writeFileSync(inRoot(path), bytes)
   }
-  say(`${stale.length} of ${files.length} icon files drawn anew.`)
+  print(`${stale.length} of ${files.length} icon files drawn anew.`)
 }

@@ -1,7 +1,7 @@
 // npm run nightly: searches that look for what nobody thought of, for some hours. Each goes on when another found something.
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
-import { inRoot, run, runScript, say } from './lib/project.mjs'
+import { inRoot, run, runScript, print } from './lib/project.mjs'
 
 // Draws of its own; a test that fails by them names the seed.
 process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
@@ -32,11 +32,11 @@ await runScript(async () => {
   const failed = []
   for (const search of SEARCHES) {
     const name = search.join(' ').replace(inRoot(''), '')
-    say(`\n== ${name} ==`)
+    print(`\n== ${name} ==`)
     const { code } = await run(process.execPath, search)
     if (code !== 0) failed.push(name)
   }
-  say(`\n${SEARCHES.length - failed.length} passed, ${failed.length} failed (FUZZ_SEED=${process.env.FUZZ_SEED})`)
-  for (const name of failed) say(`failed: ${name}`)
+  print(`\n${SEARCHES.length - failed.length} passed, ${failed.length} failed (FUZZ_SEED=${process.env.FUZZ_SEED})`)
+  for (const name of failed) print(`failed: ${name}`)
   return failed.length === 0 ? 0 : 1
 })

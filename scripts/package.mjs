@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
-import { complain, inRoot, runScript, say } from './lib/project.mjs'
+import { complain, inRoot, runScript, print } from './lib/project.mjs'
 
 function readArgs(known) {
   const { values } = parseOnce({ options: { dir: { type: 'boolean' }, targets: { type: 'string' } } })
@@ -27,14 +27,14 @@ async function main() {
   const targets = readArgs(TARGETS[process.platform])
   await ensureBuilt()
   const electron = process.env.ELECTRON_OVERRIDE_DIST_PATH ?? null
-  say('Packing the program…')
+  print('Packing the program…')
   const folder = await packFolder(electron)
-  say(`${folder}, of which app.asar takes ${megabytes(asarFile())}`)
+  print(`${folder}, of which app.asar takes ${megabytes(asarFile())}`)
   let missing = 0
   for (const target of targets) {
-    say(`Making the ${target}, which may take minutes…`)
+    print(`Making the ${target}, which may take minutes…`)
     const { files = [], missing: reason } = await packTarget(target, electron)
-    for (const name of files) say(`${inRoot('dist', name)}, ${megabytes(join(inRoot('dist'), name))}`)
+    for (const name of files) print(`${inRoot('dist', name)}, ${megabytes(join(inRoot('dist'), name))}`)
     if (reason === undefined) continue
     missing++
     complain(`${target} is not built: ${reason}`)

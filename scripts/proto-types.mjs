@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ensureInstalled } from './lib/install.mjs'
-import { inRoot, runScript, runTool, say } from './lib/project.mjs'
+import { inRoot, runScript, runTool, print } from './lib/project.mjs'
 
 const OUT = inRoot('src/main/rpc/generated')
 /** The other files need no types: src/main/rpc writes their messages directly from the protocol's own objects. */
@@ -48,5 +48,5 @@ await runScript(async () => {
   if (process.argv.includes('--check')) return check()
   rmSync(OUT, { recursive: true, force: true })
   await generate(OUT)
-  say('Generated src/main/rpc/generated from proto/.')
+  print('Generated src/main/rpc/generated from proto/.')
 })

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
-import { inRoot, runScript, runTool, say } from './lib/project.mjs'
+import { inRoot, runScript, runTool, print } from './lib/project.mjs'
 import { setUpChromium } from './lib/setup.mjs'
 
 const SETS = {
@@ -40,5 +40,5 @@ async function shrink(folder) {
     writeFileSync(file, after)
     saved += before.length - after.length
   }
-  say(`Pictures are ${Math.round(saved / 1024)} KiB smaller.`)
+  print(`Pictures are ${Math.round(saved / 1024)} KiB smaller.`)
 }

@@ -7,7 +7,7 @@ import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
-import { complain, inRoot, requireNode, run, say } from './lib/project.mjs'
+import { complain, inRoot, requireNode, run, print } from './lib/project.mjs'
 import { addResults, noResults, playwrightResults, searchFailure, slowestFiles, vitestResults } from './lib/results.mjs'
 import { setUpChromium, setUpDisplay, setUpElectron, setUpShells } from './lib/setup.mjs'
 
@@ -34,7 +34,7 @@ async function unitSuite({ projects }, more) {
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
   const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
   const { code } = await run(process.execPath, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
-  say(`The slowest files: ${slowestFiles(report).join(', ')}`)
+  print(`The slowest files: ${slowestFiles(report).join(', ')}`)
   return settled(vitestResults(report), code)
 }
 
@@ -55,7 +55,7 @@ async function simulatorSuite(_part, more) {
     searches.map(async (search) => {
       const args = [inRoot('out/main/cli.cjs'), 'sim', ...search, '--seeds', `${seeds}`, '--minutes', '3', ...more]
       const { code, output } = await run(process.execPath, args, { quiet: true })
-      say(output)
+      print(output)
       return code === 0 ? { ...noResults(), passed: 1 } : { ...noResults(), failed: [searchFailure(output)] }
     })
   )
@@ -80,7 +80,7 @@ function settled(results, code) {
 
 /** A suite whose tools are missing: skipped with the reason, or in CI failed. */
 function withoutTools(suite, reason) {
-  say(`The ${suite} suite is ${isCi ? 'failed' : 'skipped'}: ${reason}.`)
+  print(`The ${suite} suite is ${isCi ? 'failed' : 'skipped'}: ${reason}.`)
   return isCi ? { ...noResults(), failed: [`${suite} suite: ${reason}`] } : { ...noResults(), skipped: 1 }
 }
 
@@ -109,8 +109,8 @@ const SUITES = {
     const startedMs = performance.now()
     const folder = await packFolder(electron.folder ?? inRoot('node_modules/electron/dist'))
     const { files: [deb] = [], missing } = await buildDeb(folder, { quick: true })
-    say(`Packed ${folder} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s.`)
-    if (missing !== undefined) say(`No deb, and no test of it: ${missing}.`)
+    print(`Packed ${folder} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s.`)
+    if (missing !== undefined) print(`No deb, and no test of it: ${missing}.`)
     const env = deb === undefined ? {} : { TORUS_LAB_DEB: inRoot('dist', deb) }
     return playwright('packaged', { wrap: display.wrap, env }, part, more)
   }
@@ -133,19 +133,19 @@ async function main() {
   mkdirSync(REPORTS, { recursive: true })
   let sum = noResults()
   for (const name of part.suites) {
-    say(`\n== ${name} ==`)
+    print(`\n== ${name} ==`)
     const startedMs = performance.now()
     const results = await SUITES[name](part, more)
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
-    say(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
+    print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
     sum = addResults(sum, results)
   }
   if (part === PARTS.first)
-    say('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
-  if (part === PARTS.first) say('`npm test -- --rest` runs them.')
-  say('')
-  for (const test of sum.failed) say(`failed: ${test}`)
-  say(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)
+    print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
+  if (part === PARTS.first) print('`npm test -- --rest` runs them.')
+  print('')
+  for (const test of sum.failed) print(`failed: ${test}`)
+  print(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)
   return sum.failed.length === 0 ? 0 : 1
 }
 

@@ -30,13 +30,13 @@ withPrometheus('three failures at once, the first ever', () => {
   it.each([
     {
       alertname: 'TorusTransfersFail',
-      fail: (metrics: Metrics) => metrics.counters.hear(FAILED_TRANSFER),
+      fail: (metrics: Metrics) => metrics.counters.onEvent(FAILED_TRANSFER),
       exp_labels: { severity: 'warning', cause: 'join' },
       exp_annotations: { summary: 'hand-offs fail, cause: join' }
     },
     {
       alertname: 'TorusRequestsFail',
-      fail: (metrics: Metrics) => metrics.counters.hear(FAILED_PUT),
+      fail: (metrics: Metrics) => metrics.counters.onEvent(FAILED_PUT),
       exp_labels: { severity: 'critical' },
       exp_annotations: { summary: 'requests that fail: 100%' }
     },

@@ -4,8 +4,8 @@ import type { CommandName, DoorStatus, LabDoor, Update } from '../../src/shared/
 import { MAX_UPDATES_AHEAD } from '../../src/shared/api/connection'
 
 /** One door, open to `lab`, as its own test file builds it. */
-export interface OpenDoor {
-  door: LabDoor
+export interface OpenConnection {
+  connection: LabDoor
   close(): Promise<void>
 }
 
@@ -22,9 +22,9 @@ export function record(door: LabDoor) {
 }
 
 /** What every door does, whatever its wire: run by the test file of each. */
-export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenDoor>): void {
+export function describeConnection(name: string, open: (lab: FakeLab) => Promise<OpenConnection>): void {
   describe(`${name} door`, () => {
-    let opened: OpenDoor | undefined
+    let opened: OpenConnection | undefined
     afterEach(async () => {
       await opened?.close()
       opened = undefined
@@ -32,10 +32,10 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
     async function setUp() {
       const lab = new FakeLab()
       opened = await open(lab)
-      const seen = record(opened.door)
+      const seen = record(opened.connection)
       await expect.poll(() => seen.statuses.at(-1)).toEqual({ state: 'open' })
       await expect.poll(seen.kinds).toContain('state')
-      return { lab, door: opened.door, seen }
+      return { lab, door: opened.connection, seen }
     }
 
     it('answers commands with what the lab says', async () => {
@@ -46,7 +46,7 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
         ok: false,
         error: { code: 'not-found', message: 'unknown node: {"node":"zz","confirm":false}' }
       })
-      expect(lab.asked.map(({ command }) => command)).toEqual(['clock.set', 'node.crash'])
+      expect(lab.requests.map(({ command }) => command)).toEqual(['clock.set', 'node.crash'])
     })
 
     it('refuses what is not in the contract, and does not ask the lab', async () => {
@@ -59,7 +59,7 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
         ok: false,
         error: { code: 'invalid', message: expect.stringContaining('1000000000') }
       })
-      expect(lab.asked).toEqual([])
+      expect(lab.requests).toEqual([])
     })
 
     it('pairs many commands at once with their answers', async () => {
@@ -72,7 +72,7 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
     it('delivers a state first and every batch after it, in order', async () => {
       const { lab, seen } = await setUp()
       for (let i = 0; i < 200; i++) {
-        lab.tell()
+        lab.emit()
         if (i % 20 === 0) await expect.poll(() => lastSeq(seen.updates)).toBe(lab.seq)
       }
       await expect.poll(() => lastSeq(seen.updates)).toBe(200)
@@ -89,12 +89,12 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
     it('gives a second listener a state first, and stops when told to', async () => {
       const { lab, door, seen } = await setUp()
       const second = record(door)
-      lab.tell()
+      lab.emit()
       await expect.poll(() => lastSeq(second.updates)).toBe(1)
       expect(second.kinds()[0]).toBe('state')
       second.stop()
       const before = second.updates.length
-      lab.tell()
+      lab.emit()
       await expect.poll(() => lastSeq(seen.updates)).toBe(2)
       expect(second.updates).toHaveLength(before)
     })
@@ -102,12 +102,12 @@ export function describeDoor(name: string, open: (lab: FakeLab) => Promise<OpenD
     it('never has more under way than the bound, and catches up with a state', async () => {
       const { lab, seen } = await setUp()
       // One turn of the event loop: the window cannot acknowledge anything in between.
-      for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.tell()
+      for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.emit()
       await expect.poll(() => lastSeq(seen.updates)).toBe(10 * MAX_UPDATES_AHEAD)
       expect(seen.updates.length).toBeLessThanOrEqual(2 * MAX_UPDATES_AHEAD)
       expect(seen.updates.at(-1)?.kind).toBe('state')
       expectNoGap(seen.updates)
-      lab.tell()
+      lab.emit()
       await expect.poll(() => lastSeq(seen.updates)).toBe(10 * MAX_UPDATES_AHEAD + 1)
     })
 

@@ -3,7 +3,7 @@ import { vi } from 'vitest'
 import type { FakeLab } from '../../src/main/api/test/fake-lab'
 import { OpenedFiles } from '../../src/main/desktop/opened-files'
 import type { LabDoor } from '../../src/shared/api/contract'
-import { describeDoor } from './contract'
+import { describeConnection } from './contract'
 
 // Electron's wire, played by Node: the same two ends as in the app, over Node's own message channel. Real Electron runs
 // through both ends in the end-to-end suite.
@@ -68,10 +68,13 @@ vi.mock('electron', () => ({
   contextBridge: { exposeInMainWorld: (_name: string, value: unknown) => (wire.exposed = value) }
 }))
 
-describeDoor('electron', async (lab: FakeLab) => {
+describeConnection('electron', async (lab: FakeLab) => {
   const { serveIpc } = await import('../../src/main/desktop/ipc')
   serveIpc(lab, new OpenedFiles(), (url) => url.startsWith('app://lab/'))
   vi.resetModules()
   await import('../../src/preload')
-  return { door: wire.exposed as LabDoor, close: async () => wire.ports.splice(0).forEach((port) => port.close()) }
+  return {
+    connection: wire.exposed as LabDoor,
+    close: async () => wire.ports.splice(0).forEach((port) => port.close())
+  }
 })

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { COMMANDS, parseRequest } from '../../src/shared/api/contract'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { errorBody } from '../../src/main/gateway/rest/schemas'
-import { ask, BEARER, type RestOfLab, restOf } from './rest-harness'
+import { httpRequest, BEARER, type RestOfLab, restOf } from './rest-harness'
 
 const RUNS = 1500
 const STATUSES = [200, 204, 400, 401, 403, 404, 409, 428, 429, 500, 501, 503, 504]
@@ -99,19 +99,19 @@ function send(how: string, where: string, more: Record<string, string>, what: st
 it('gets a status of the table and a body that says why', async () => {
   await fc.assert(
     fc.asyncProperty(method, path, query, mostlyAllowed, body, async (how, where, asked, more, what) => {
-      lab.asked.length = 0
+      lab.requests.length = 0
       const { status, text } = await send(how, where + asked, more as Record<string, string>, what)
       expect(STATUSES).toContain(status)
       // The lab is made of paper: whatever reached it had been found sound, and is a command of the table.
-      for (const { command, request: accepted } of lab.asked) expect(parseRequest(command, accepted).ok).toBe(true)
+      for (const { command, request: accepted } of lab.requests) expect(parseRequest(command, accepted).ok).toBe(true)
       if (status < 300 || how === 'HEAD') return
       expect(errorBody.safeParse(JSON.parse(text)).error).toBeUndefined()
-      if ([400, 401, 403, 501].includes(status) && how !== 'POST') expect(lab.asked).toEqual([])
-      if (status === 401 || status === 403) expect(lab.asked).toEqual([])
+      if ([400, 401, 403, 501].includes(status) && how !== 'POST') expect(lab.requests).toEqual([])
+      if (status === 401 || status === 403) expect(lab.requests).toEqual([])
     }),
     { numRuns: RUNS, seed: 20261127 }
   )
-  expect((await ask(door.port, 'GET', '/health')).status).toBe(200)
+  expect((await httpRequest(door.port, 'GET', '/health')).status).toBe(200)
 })
 
 it('survives bytes that are no HTTP, and requests that break off', async () => {
@@ -137,5 +137,5 @@ it('survives bytes that are no HTTP, and requests that break off', async () => {
     ),
     { numRuns: 100, seed: 20261127 }
   )
-  expect((await ask(door.port, 'GET', '/health')).status).toBe(200)
+  expect((await httpRequest(door.port, 'GET', '/health')).status).toBe(200)
 })

@@ -4,7 +4,7 @@ import { createLab } from '../../src/main/lab/create-lab'
 import type { Lab } from '../../src/main/lab/lab'
 import { PROTO_DIR } from '../../src/main/lab/test/testing'
 import type { ApiSettings } from '../../src/main/startup/api-options'
-import type { DoorLab } from '../../src/main/api/lab-api'
+import type { LabApi } from '../../src/main/api/lab-api'
 import { labRest, type LabRestOptions } from '../../src/main/gateway/rest/lab-rest'
 import type { Rest } from '../../src/main/gateway/rest/rest'
 import { InlineHost } from '../../src/main/host/inline-host'
@@ -21,17 +21,17 @@ export interface Answer {
   json: unknown
 }
 
-export interface Asked {
+export interface HttpRequest {
   headers?: Record<string, string>
   body?: string | Buffer
 }
 
 /** One request to a port of 127.0.0.1. */
-export function ask(
+export function httpRequest(
   port: number,
   method: string,
   path: string,
-  { headers = BEARER, body }: Asked = {}
+  { headers = BEARER, body }: HttpRequest = {}
 ): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const call = request({ host: '127.0.0.1', port, method, path, headers, agent: false }, (response) => {
@@ -80,7 +80,7 @@ export const NO_SETTINGS: ApiSettings = {
 }
 
 /** Opens the REST door of a lab on a free port. */
-export async function restOf(lab: DoorLab, settings: Partial<LabRestOptions> = {}): Promise<RestOfLab> {
+export async function restOf(lab: LabApi, settings: Partial<LabRestOptions> = {}): Promise<RestOfLab> {
   const rest = labRest(lab, { ...NO_SETTINGS, ...settings, host: '127.0.0.1', version: 'test' })
   return { rest, port: await rest.listen(0) }
 }

@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
-import { ask, BEARER, type RestOfLab, restOf, TOKEN } from './rest-harness'
+import { httpRequest, BEARER, type RestOfLab, restOf, TOKEN } from './rest-harness'
 
 let lab: FakeLab
 let door: RestOfLab
@@ -26,14 +26,14 @@ afterEach(async () => {
 /** Who listens to the lab beside the door itself. */
 const readers = (): number => lab.listeners.size - listening
 
-const run = (command: string, body: string) => ask(door.port, 'POST', `/api/lab/${command}`, { body })
+const run = (command: string, body: string) => httpRequest(door.port, 'POST', `/api/lab/${command}`, { body })
 
 describe('commands', () => {
   it('are those of the contract, with its schemas and its defaults', async () => {
     expect(await run('clock.set', '{"rate":0.5}')).toMatchObject({ status: 200, json: { rate: 0.5 } })
     expect(await run('lab.state', '')).toMatchObject({ status: 200, json: { version: '0' } })
     await run('node.crash', '{"node":"x"}')
-    expect(lab.asked.at(-1)).toEqual({ command: 'node.crash', request: { node: 'x', confirm: false } })
+    expect(lab.requests.at(-1)).toEqual({ command: 'node.crash', request: { node: 'x', confirm: false } })
   })
 
   it.each<[string, string, number, number, string | null, string]>([
@@ -53,7 +53,7 @@ describe('commands', () => {
     const details = reason === null ? [] : [expect.objectContaining({ reason, domain: 'torus-lab' })]
     expect(answer.json).toEqual({ code, message: expect.stringContaining(says), details })
     expect(answer.status).toBe(status)
-    if (status === 400 || status === 428 || status === 429) expect(lab.asked).toEqual([])
+    if (status === 400 || status === 428 || status === 429) expect(lab.requests).toEqual([])
   })
 
   it('need one host: two would be read by each reader in its own way', async () => {
@@ -73,9 +73,9 @@ describe('commands', () => {
   })
 
   it('need the token, and POST', async () => {
-    expect((await ask(door.port, 'POST', '/api/lab/clock.set', { headers: {}, body: '{}' })).status).toBe(401)
-    expect((await ask(door.port, 'GET', '/api/lab/lab.state')).status).toBe(501)
-    expect(lab.asked).toEqual([])
+    expect((await httpRequest(door.port, 'POST', '/api/lab/clock.set', { headers: {}, body: '{}' })).status).toBe(401)
+    expect((await httpRequest(door.port, 'GET', '/api/lab/lab.state')).status).toBe(501)
+    expect(lab.requests).toEqual([])
   })
 })
 
@@ -125,7 +125,7 @@ describe('the stream', () => {
     const told: { kind: string }[] = []
     socket().on('message', (data) => told.push(JSON.parse(String(data)) as { kind: string }))
     await vi.waitFor(() => expect(readers()).toBe(2))
-    lab.tell()
+    lab.emit()
     await vi.waitFor(() => {
       expect(sse.events.map(({ id, event, data }) => [id, event, data.kind])).toEqual([
         ['1', 'state', 'state'],
@@ -141,12 +141,12 @@ describe('the stream', () => {
     sse.response.pause()
     await vi.waitFor(
       () => {
-        lab.tell(1, HEAVY)
+        lab.emit(1, HEAVY)
         expect(readers()).toBe(0)
       },
       { interval: 1 }
     )
-    for (let i = 0; i < MANY; i++) lab.tell(1, HEAVY)
+    for (let i = 0; i < MANY; i++) lab.emit(1, HEAVY)
     sse.response.resume()
     await vi.waitFor(() => expect(readers()).toBe(1))
     await vi.waitFor(() =>
@@ -161,7 +161,7 @@ describe('the stream', () => {
     one.pause()
     await vi.waitFor(
       () => {
-        lab.tell(1, HEAVY)
+        lab.emit(1, HEAVY)
         expect(readers()).toBe(0)
       },
       { interval: 1 }
@@ -197,7 +197,7 @@ describe('the stream', () => {
 
   it('is open to so many readers and no more', async () => {
     for (let i = 0; i < 128; i++) expect((await events()).response.statusCode).toBe(200)
-    expect(await ask(door.port, 'GET', '/api/lab/stream')).toMatchObject({
+    expect(await httpRequest(door.port, 'GET', '/api/lab/stream')).toMatchObject({
       status: 429,
       json: { code: 8, message: 'too many streams at once: 129' }
     })

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { missingPrometheus, Prometheus, promtool } from './prometheus'
-import { ask, ring, type RestOfLab, restOf, TOKEN } from './rest-harness'
+import { httpRequest, ring, type RestOfLab, restOf, TOKEN } from './rest-harness'
 
 const FOLDER = new URL('../../resources/metrics/', import.meta.url)
 const ALERTS = new URL('alerts.yml', FOLDER).pathname
@@ -25,7 +25,7 @@ afterAll(async () => {
 
 /** The samples of a text of Prometheus: name with labels, and value. */
 async function scrape(): Promise<Map<string, number>> {
-  const { status, text, headers } = await ask(door.port, 'GET', '/metrics')
+  const { status, text, headers } = await httpRequest(door.port, 'GET', '/metrics')
   expect(status).toBe(200)
   expect(headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
@@ -76,8 +76,8 @@ describe('what is counted', () => {
   })
 
   it('is no secret, but not for everybody', async () => {
-    expect((await ask(door.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
-    expect((await ask(door.port, 'POST', '/metrics')).status).toBe(501)
+    expect((await httpRequest(door.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
+    expect((await httpRequest(door.port, 'POST', '/metrics')).status).toBe(501)
   })
 })
 
@@ -94,7 +94,7 @@ withPrometheus('Prometheus', () => {
   afterAll(() => prometheus.stop())
 
   it('finds text and rules well formed, and the rules as their own tests say', async () => {
-    const { text } = await ask(door.port, 'GET', '/metrics')
+    const { text } = await httpRequest(door.port, 'GET', '/metrics')
     // The client library's own names are not ours to mend.
     const said = promtool(['check', 'metrics'], withoutLibrary(text))
     expect(said).toBe('')

@@ -8,7 +8,7 @@ import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingServer } from '../../src/main/rpc/server/server'
 import { SPACE_160 } from '../../src/shared/ids'
 import type { NodeRef } from '../../src/shared/model'
-import { ask, BEARER, NO_SETTINGS } from './rest-harness'
+import { httpRequest, BEARER, NO_SETTINGS } from './rest-harness'
 
 interface Alone {
   self: NodeRef
@@ -49,9 +49,9 @@ it('tells of its own node, and of its neighbours as far as it knows them', async
     [second, first]
   ] as const)
     await vi.waitFor(async () => {
-      const info = await ask(one.port, 'GET', '/api/node/info')
+      const info = await httpRequest(one.port, 'GET', '/api/node/info')
       expect(info.json).toMatchObject({ node: { id: idOf(one.self.id), httpPort: one.port } })
-      const predecessor = await ask(one.port, 'GET', '/api/node/predecessor')
+      const predecessor = await httpRequest(one.port, 'GET', '/api/node/predecessor')
       expect(predecessor.json).toMatchObject({
         predecessor: {
           id: idOf(other.self.id),
@@ -60,7 +60,9 @@ it('tells of its own node, and of its neighbours as far as it knows them', async
           httpPort: 0
         }
       })
-      const { successors } = (await ask(one.port, 'GET', '/api/node/successors')).json as { successors: object[] }
+      const { successors } = (await httpRequest(one.port, 'GET', '/api/node/successors')).json as {
+        successors: object[]
+      }
       expect(successors[0]).toMatchObject({ id: idOf(other.self.id) })
     })
 })
@@ -68,37 +70,42 @@ it('tells of its own node, and of its neighbours as far as it knows them', async
 it('stores, reads, looks up and deletes by either door', async () => {
   for (let i = 0; i < 20; i++) {
     const put = { key: `k/${i}`, value: Buffer.from(`v${i}`).toString('base64'), ttl_seconds: 60 }
-    expect((await ask(first.port, 'POST', '/api/keys', { body: JSON.stringify(put) })).json).toEqual({ success: true })
-    expect((await ask(second.port, 'GET', `/api/keys/k/${i}`)).json).toEqual({ value: put.value, found: true })
+    expect((await httpRequest(first.port, 'POST', '/api/keys', { body: JSON.stringify(put) })).json).toEqual({
+      success: true
+    })
+    expect((await httpRequest(second.port, 'GET', `/api/keys/k/${i}`)).json).toEqual({ value: put.value, found: true })
   }
   const counts = await Promise.all(
     [first, second].map(async ({ port }) => {
-      const { json } = await ask(port, 'GET', '/api/node/info')
+      const { json } = await httpRequest(port, 'GET', '/api/node/info')
       return (json as { node: { keyCount: number } }).node.keyCount
     })
   )
   expect(counts.reduce((sum, count) => sum + count, 0)).toBeGreaterThanOrEqual(20)
-  const lookup = (await ask(second.port, 'GET', '/api/lookup/k/1')).json as { path: object[]; responsibleNode: object }
+  const lookup = (await httpRequest(second.port, 'GET', '/api/lookup/k/1')).json as {
+    path: object[]
+    responsibleNode: object
+  }
   expect(lookup.path[0]).toMatchObject({ id: idOf(second.self.id) })
-  expect((await ask(first.port, 'DELETE', '/api/keys/k/1')).json).toEqual({ success: true })
-  expect((await ask(second.port, 'GET', '/api/keys/k/1')).json).toEqual({ value: '', found: false })
+  expect((await httpRequest(first.port, 'DELETE', '/api/keys/k/1')).json).toEqual({ success: true })
+  expect((await httpRequest(second.port, 'GET', '/api/keys/k/1')).json).toEqual({ value: '', found: false })
 })
 
 it('has no commands of a lab, and answers for no other node', async () => {
-  expect((await ask(first.port, 'POST', '/api/lab/lab.state', { body: '{}' })).status).toBe(404)
-  expect((await ask(first.port, 'GET', '/api/lab/stream')).status).toBe(404)
-  expect(await ask(first.port, 'GET', `/api/node/info?node=${second.self.id}`)).toMatchObject({
+  expect((await httpRequest(first.port, 'POST', '/api/lab/lab.state', { body: '{}' })).status).toBe(404)
+  expect((await httpRequest(first.port, 'GET', '/api/lab/stream')).status).toBe(404)
+  expect(await httpRequest(first.port, 'GET', `/api/node/info?node=${second.self.id}`)).toMatchObject({
     status: 404,
     json: { code: 5 }
   })
-  expect((await ask(first.port, 'GET', '/api/node/info', { headers: {} })).status).toBe(401)
-  const { paths } = (await ask(first.port, 'GET', '/openapi.json')).json as { paths: object }
+  expect((await httpRequest(first.port, 'GET', '/api/node/info', { headers: {} })).status).toBe(401)
+  const { paths } = (await httpRequest(first.port, 'GET', '/openapi.json')).json as { paths: object }
   expect(Object.keys(paths).filter((path) => path.startsWith('/api/lab'))).toEqual([])
 })
 
 it('counts the calls that its node makes', async () => {
   await vi.waitFor(async () => {
-    const { text } = await ask(second.port, 'GET', '/metrics')
+    const { text } = await httpRequest(second.port, 'GET', '/metrics')
     expect(text).toMatch(/torus_rpc_duration_seconds_count\{method="neighbours",code="OK"\} [1-9]/)
     expect(text).toMatch(/torus_request_duration_seconds_count\{op="lookup",result="found"\} 1/)
     expect(text).toContain(`torus_node_up{node="${second.self.id}",address="${second.self.address}"} 1`)

@@ -9,8 +9,8 @@ import { COMMANDS } from '../../src/shared/api/contract'
 import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
-import type { DoorLab } from '../../src/main/api/lab-api'
-import { type Answer, ask, BEARER, ring, type RestOfLab, restOf } from './rest-harness'
+import type { LabApi } from '../../src/main/api/lab-api'
+import { type Answer, httpRequest, BEARER, ring, type RestOfLab, restOf } from './rest-harness'
 
 interface Operation {
   operationId: string
@@ -24,7 +24,7 @@ interface Document {
 }
 
 /** A ring that fails every request as it is told to. */
-class FailingLab implements DoorLab {
+class FailingLab implements LabApi {
   failure: FailureCode | 'throws' = 'conflict'
   readonly #paper = new FakeLab()
 
@@ -62,7 +62,7 @@ beforeAll(async () => {
   broken = await restOf(failing)
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
-  document = (await ask(door.port, 'GET', '/openapi.json')).json as Document
+  document = (await httpRequest(door.port, 'GET', '/openapi.json')).json as Document
   ajv.addSchema({ $id: 'doc', components: document.components })
 })
 afterAll(async () => {
@@ -111,7 +111,7 @@ it("fits the answers of Torus's routes", async () => {
       const isPost = method === 'POST'
       const good = isPost ? { body: '{"key":"user:0001","value":"YQ=="}' } : {}
       const to = (query: string, more = {}, port = door.port) =>
-        ask(port, method, fill(path) + query, { ...good, ...more })
+        httpRequest(port, method, fill(path) + query, { ...good, ...more })
       const node = lab.model.live()[0]?.id
       for (const answer of [
         await to(path === '/health' || !path.startsWith('/api') ? '' : `?node=${node}`),
@@ -136,7 +136,7 @@ it("fits the answers of Torus's routes", async () => {
 /** A life of a lab in which every command succeeds. */
 async function expectFitOfEveryCommand(): Promise<void> {
   const run = async (command: CommandName, request: object): Promise<unknown> => {
-    const answer = await ask(door.port, 'POST', `/api/lab/${command}`, { body: JSON.stringify(request) })
+    const answer = await httpRequest(door.port, 'POST', `/api/lab/${command}`, { body: JSON.stringify(request) })
     expect(answer.status, `${command} ${answer.text.slice(0, 300)}`).toBe(200)
     expectFit(`/api/lab/${command}`, 'POST', answer)
     return answer.json
@@ -234,7 +234,7 @@ it('fits the refusals of every command', async () => {
   // A request that every schema lets through to the lab, as its own schema describes it.
   for (const command of COMMANDS) {
     const path = `/api/lab/${command}`
-    const post = (port: number, body: string, more = {}) => ask(port, 'POST', path, { body, ...more })
+    const post = (port: number, body: string, more = {}) => httpRequest(port, 'POST', path, { body, ...more })
     // Asked to confirm first, or refused as it is.
     const isRefused = [400, 428].includes((await post(broken.port, '')).status)
     expect(document.paths[path]?.['post']?.requestBody?.required, command).toBe(isRefused)

@@ -5,7 +5,7 @@ import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { startRing } from '../../src/main/api/start-ring'
 import { TorusClient } from '../../src/main/interop/torus/client'
-import { ask, BEARER, ring, type RestOfLab, restOf, TOKEN } from './rest-harness'
+import { httpRequest, BEARER, ring, type RestOfLab, restOf, TOKEN } from './rest-harness'
 
 const torus = new TorusClient('')
 let lab: Lab
@@ -16,7 +16,7 @@ beforeAll(async () => {
   await settled(lab, 4)
   door = await restOf(lab, {
     nodePorts: true,
-    tellPorts: (ports) => void lab.setHttpPorts(ports),
+    onPorts: (ports) => void lab.setHttpPorts(ports),
     allowOrigins: ['http://pages.example'],
     trustOrigins: ['http://torus.example']
   })
@@ -27,7 +27,7 @@ afterAll(async () => {
   await lab.close()
 })
 
-const get = (path: string, port = door.port) => ask(port, 'GET', path)
+const get = (path: string, port = door.port) => httpRequest(port, 'GET', path)
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 const idOf = (hex: string): string => Buffer.from(hex.replace(/^(00)+/, ''), 'hex').toString('base64')
 
@@ -40,7 +40,7 @@ interface NodeJson {
   replicaCount: number
 }
 
-const set = (body: unknown) => ask(door.port, 'POST', '/api/keys', { body: JSON.stringify(body) })
+const set = (body: unknown) => httpRequest(door.port, 'POST', '/api/keys', { body: JSON.stringify(body) })
 
 it('a request that comes while the first ring is starting waits for it', async () => {
   const young = ring()
@@ -48,8 +48,8 @@ it('a request that comes while the first ring is starting waits for it', async (
   try {
     const started = startRing(young, { nodes: 3, sampleKeys: 0 })
     const [info, put] = await Promise.all([
-      ask(port, 'GET', '/api/node/info'),
-      ask(port, 'POST', '/api/keys', { body: '{"key":"early","value":"MQ=="}' })
+      httpRequest(port, 'GET', '/api/node/info'),
+      httpRequest(port, 'POST', '/api/keys', { body: '{"key":"early","value":"MQ=="}' })
     ])
     expect([info.status, put.status], `${info.text} ${put.text}`).toEqual([200, 200])
     expect(await started).toBe('3 nodes run and hold 0 sample keys.')
@@ -60,7 +60,7 @@ it('a request that comes while the first ring is starting waits for it', async (
   // Nobody waits for a ring that nobody starts.
   const empty = ring()
   const door = await restOf(empty)
-  expect(await ask(door.port, 'GET', '/api/node/info')).toMatchObject({ status: 503, json: { code: 14 } })
+  expect(await httpRequest(door.port, 'GET', '/api/node/info')).toMatchObject({ status: 503, json: { code: 14 } })
   await door.rest.close()
   await empty.close()
 })
@@ -146,8 +146,8 @@ describe('keys', () => {
     expect(lookup.hops).toBe(lookup.path.length - 1)
     const owner = (await ok(lab, 'key.lookup', { key: 'user:1' })).owner ?? ''
     expect(lookup.responsibleNode.id).toBe(idOf(owner))
-    expect((await ask(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
-    expect((await ask(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
+    expect((await httpRequest(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
+    expect((await httpRequest(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
     expect((await get('/api/keys/user:1')).json).toEqual({ value: '', found: false })
   })
 
@@ -156,7 +156,7 @@ describe('keys', () => {
     const path = encodeURIComponent(key)
     for (const form of [path, path.replaceAll('%2F', '/')])
       expect((await get(`/api/keys/${form}`)).json).toEqual({ value: base64(key), found: true })
-    await ask(door.port, 'DELETE', `/api/keys/${path}`)
+    await httpRequest(door.port, 'DELETE', `/api/keys/${path}`)
     expect((await get(`/api/keys/${path}`)).json).toEqual({ value: '', found: false })
   })
 
@@ -166,7 +166,7 @@ describe('keys', () => {
     expect((await get('/api/keys/bytes')).json).toEqual({ value: bytes.toString('base64'), found: true })
     const { rows } = await ok(lab, 'key.list', { search: 'bytes' })
     expect(rows[0]?.expiresAt).toBeGreaterThan(Date.now())
-    await ask(door.port, 'DELETE', '/api/keys/bytes')
+    await httpRequest(door.port, 'DELETE', '/api/keys/bytes')
   })
 })
 
@@ -204,7 +204,7 @@ describe('bad input', () => {
     ['GET', '/api/lookup/a?node=zz', undefined, 404, 5, 'unknown node: zz']
   ])('%s %s %s is %d', async (method, path, body, status, code, says) => {
     const before = await keysNow()
-    const answer = await ask(door.port, method, path, body === undefined ? {} : { body })
+    const answer = await httpRequest(door.port, method, path, body === undefined ? {} : { body })
     expect(answer.json).toEqual({ code, message: expect.stringContaining(says), details: [] })
     expect(answer.status).toBe(status)
     expect(await keysNow()).toEqual(before)
@@ -222,20 +222,25 @@ describe('bad input', () => {
 
 describe('the token', () => {
   it.each(['/api/node/info', '/api/keys/a', '/openapi.json', '/api/nothing'])('is needed for %s', async (path) => {
-    expect(await ask(door.port, 'GET', path, { headers: {} })).toMatchObject({ status: 401, json: { code: 16 } })
+    expect(await httpRequest(door.port, 'GET', path, { headers: {} })).toMatchObject({
+      status: 401,
+      json: { code: 16 }
+    })
     for (const [name, value] of [
       ['authorization', `Bearer ${TOKEN}x`],
       ['x-auth-token', 'wrong']
     ] as const)
-      expect(await ask(door.port, 'GET', path, { headers: { [name]: value } })).toMatchObject({
+      expect(await httpRequest(door.port, 'GET', path, { headers: { [name]: value } })).toMatchObject({
         status: 401,
         json: { code: 16, message: 'wrong token' }
       })
   })
 
   it("comes as Torus's own header too, and health needs none", async () => {
-    expect((await ask(door.port, 'GET', '/api/node/info', { headers: { 'x-auth-token': TOKEN } })).status).toBe(200)
-    expect(await ask(door.port, 'GET', '/health', { headers: {} })).toMatchObject({
+    expect((await httpRequest(door.port, 'GET', '/api/node/info', { headers: { 'x-auth-token': TOKEN } })).status).toBe(
+      200
+    )
+    expect(await httpRequest(door.port, 'GET', '/health', { headers: {} })).toMatchObject({
       status: 200,
       json: { status: 'ok' }
     })
@@ -244,13 +249,13 @@ describe('the token', () => {
   it('is no use at a foreign host or from a foreign page', async () => {
     for (const headers of [{ host: 'evil.example' }, { origin: 'http://evil.example' }, { origin: 'null' }])
       expect(
-        await ask(door.port, 'GET', '/api/node/info', { headers: { ...BEARER, ...(headers as object) } })
+        await httpRequest(door.port, 'GET', '/api/node/info', { headers: { ...BEARER, ...(headers as object) } })
       ).toMatchObject({ status: 403, json: { code: 7 } })
   })
 
   it("is needed by the pages that are allowed, and not on Torus's routes by those that are trusted", async () => {
     const asPage = (origin: string, path: string, more = {}) =>
-      ask(door.port, 'GET', path, { headers: { origin, ...more } })
+      httpRequest(door.port, 'GET', path, { headers: { origin, ...more } })
     expect((await asPage('http://pages.example', '/api/node/info')).status).toBe(401)
     const allowed = await asPage('http://pages.example', '/api/node/info', BEARER)
     expect(allowed).toMatchObject({
@@ -259,16 +264,16 @@ describe('the token', () => {
     })
     expect((await asPage('http://torus.example', '/api/node/info')).status).toBe(200)
     expect((await asPage('http://torus.example', '/openapi.json')).status).toBe(401)
-    const command = await ask(door.port, 'POST', '/api/lab/lab.state', {
+    const command = await httpRequest(door.port, 'POST', '/api/lab/lab.state', {
       headers: { origin: 'http://torus.example' },
       body: '{}'
     })
     expect(command.status).toBe(401)
-    const preflight = await ask(door.port, 'OPTIONS', '/api/keys', {
+    const preflight = await httpRequest(door.port, 'OPTIONS', '/api/keys', {
       headers: { origin: 'http://torus.example', 'access-control-request-method': 'POST' }
     })
     expect(preflight).toMatchObject({ status: 204, headers: { 'access-control-allow-origin': 'http://torus.example' } })
-    const foreign = await ask(door.port, 'OPTIONS', '/api/keys', { headers: { origin: 'http://evil.example' } })
+    const foreign = await httpRequest(door.port, 'OPTIONS', '/api/keys', { headers: { origin: 'http://evil.example' } })
     expect(foreign.status).toBe(403)
     expect(foreign.headers['access-control-allow-origin']).toBeUndefined()
   })

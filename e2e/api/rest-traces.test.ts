@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import type { Span } from '../../src/main/recorder/exports/otlp-types'
 import { traceIdOf } from '../../src/shared/recording/trace'
-import { ask, ring, type RestOfLab, restOf } from './rest-harness'
+import { httpRequest, ring, type RestOfLab, restOf } from './rest-harness'
 
 const strict = (properties: object, required: readonly string[]) => ({
   type: 'object',
@@ -95,7 +95,7 @@ it('are a span for each request with its hops, and for each hand-off; a collecto
   status = 503
   const before = Date.now()
   await ok(lab, 'node.add', {})
-  await ask(door.port, 'POST', '/api/keys', { body: '{"key":"traced","value":"YQ=="}' })
+  await httpRequest(door.port, 'POST', '/api/keys', { body: '{"key":"traced","value":"YQ=="}' })
   const lookup = await ok(lab, 'key.lookup', { key: 'traced' })
   await vi.waitFor(() => expect(requests).toBeGreaterThan(0))
   // Those of the ring's start may have gone before.
@@ -120,6 +120,6 @@ it('are a span for each request with its hops, and for each hand-off; a collecto
   expect(hops.every(({ traceId }) => traceId === root.traceId)).toBe(true)
   // The same trace as in the record, where all of its calls are.
   expect(root.traceId).toBe(traceIdOf(lookup.trace as number))
-  const { text: metrics } = await ask(door.port, 'GET', '/metrics')
+  const { text: metrics } = await httpRequest(door.port, 'GET', '/metrics')
   expect(metrics).toContain(`torus_spans_sent_total ${spans.length}`)
 })

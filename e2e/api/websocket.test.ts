@@ -7,7 +7,7 @@ import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { type Gateway, openGateway } from '../../src/main/gateway/server'
 import { browserDoor } from '../../src/renderer/connection/websocket'
 import { DOOR_SECRET_HEADER, doorProtocols, secretIn } from '../../src/shared/api/connection'
-import { describeDoor, lastSeq, record } from './contract'
+import { describeConnection, lastSeq, record } from './contract'
 
 // The browser's door runs in Node here, over the same wire.
 Object.assign(globalThis, { WebSocket: Socket })
@@ -56,10 +56,10 @@ function doorTo(gateway: Gateway, { cookie, secret }: Session) {
   })
 }
 
-describeDoor('browser', async (lab) => {
+describeConnection('browser', async (lab) => {
   const gateway = await gatewayTo(lab)
   const door = doorTo(gateway, await sessionOf(gateway))
-  return { door, close: async () => door.close() }
+  return { connection: door, close: async () => door.close() }
 })
 
 /** How the gateway turns a WebSocket away: its HTTP status and sentence. */
@@ -153,7 +153,7 @@ describe('bad frames', () => {
     socket.send(frame)
     expect(await end).toEqual([code, reason])
     await expect.poll(() => lab.listeners.size).toBe(0)
-    expect(lab.asked).toEqual([])
+    expect(lab.requests).toEqual([])
   })
 
   it('holds back a client that acknowledges but does not read, with bounded memory', async () => {
@@ -165,7 +165,7 @@ describe('bad frames', () => {
     // Acknowledged in advance: only the socket's buffer can stop the gateway now.
     for (let n = 1; n <= 60; n++) socket.send(JSON.stringify({ t: 'ack', n }))
     for (let i = 0; i < 60; i++) {
-      lab.tell(1, megabyte)
+      lab.emit(1, megabyte)
       await new Promise(setImmediate)
     }
     expect(lab.listeners.size).toBe(0)

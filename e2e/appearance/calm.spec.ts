@@ -63,6 +63,6 @@ test.describe('with copies', () => {
     await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
     await page.getByRole('button', { name: 'Heal', exact: true }).click()
     await expect(win.outcome).toContainText('The split is healed.')
-    expect((await lab.ask('lab.state', {})).faults).toEqual([])
+    expect((await lab.call('lab.state', {})).faults).toEqual([])
   })
 })

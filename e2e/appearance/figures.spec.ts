@@ -30,13 +30,13 @@ async function csvOf(win: LabWindow, name: string): Promise<string[][]> {
 
 test('every figure has a chart, a table and CSV', async ({ win, lab }) => {
   await win.showTab('Statistics')
-  for (let i = 1; i <= 5; i++) await lab.ask('key.get', { key: `user:000${i}` })
+  for (let i = 1; i <= 5; i++) await lab.call('key.get', { key: `user:000${i}` })
   for (const name of CARDS) await expect(card(win, name)).toBeVisible()
   for (const name of CARDS.slice(1)) await expect(card(win, name).getByRole('img')).toBeVisible()
   await win.page.getByRole('radio', { name: 'Tables' }).click()
   for (const name of CARDS.slice(1)) await expect(card(win, name).getByRole('table', { name })).toBeVisible()
 
-  const state = await lab.ask('lab.state', {})
+  const state = await lab.call('lab.state', {})
   const [heads, ...rows] = await csvOf(win, 'Keys per node')
   expect(heads).toEqual(['node', 'keys', 'expected'])
   // A spreadsheet would read this id as a number.

@@ -17,11 +17,11 @@ test('add, crash, restart, put, look up, export', async ({ win, lab }) => {
 
   await keyboard.press('Escape')
   await keyboard.press('ArrowDown')
-  const first = (await lab.ask('lab.state', {})).nodes.map(({ id }) => id).sort()[0] ?? ''
+  const first = (await lab.call('lab.state', {})).nodes.map(({ id }) => id).sort()[0] ?? ''
   await expect(win.row(first)).toHaveAttribute('aria-selected', 'true')
   await keyboard.press('x')
   await win.expectState(first, 'crashed')
-  await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind).toEqual([])
+  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
   await keyboard.press('r')
   await win.expectState(first, 'running')
 

@@ -1,7 +1,7 @@
 /** The picture: a ring drawn in place, lookups along their real path, who owns what after a join, the pace of the protocol. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import type { Hop, LookupView } from '../../src/shared/model'
-import type { LabClient } from '../window/client'
+import type { SocketClient } from '../window/client'
 import { turnOf } from '../window/lab-window'
 import { RING_16, RING_8, hashId, idOf, keysOf, ownerOf } from '../window/ring'
 import { type Call, expect, test } from '../window/test'
@@ -35,11 +35,11 @@ test('the ring is changed in place: what was drawn stays the same element', asyn
   const kept = RING_8.ids[3] ?? ''
   const element = await win.disc(kept).elementHandle()
   const ring = await win.ring.elementHandle()
-  await lab.ask('node.add', { id: idOf('7000') })
+  await lab.call('node.add', { id: idOf('7000') })
   await expect(win.disc(idOf('7000'))).toHaveAttribute('data-state', 'running')
-  await lab.ask('node.crash', { node: RING_8.ids[6] ?? '' })
+  await lab.call('node.crash', { node: RING_8.ids[6] ?? '' })
   await expect(win.disc(RING_8.ids[6] ?? '')).toHaveAttribute('data-state', 'crashed')
-  await lab.ask('key.put', { key: 'more', value: { encoding: 'utf8', data: '1' } })
+  await lab.call('key.put', { key: 'more', value: { encoding: 'utf8', data: '1' } })
   const same = await win.page.evaluate(
     ([node, svg, id]) => {
       const now = document.querySelector(`[data-testid="ring"] [data-node="${String(id)}"]`)
@@ -60,7 +60,7 @@ test('where keys lie shows as bars that grow', async ({ win, lab }) => {
     })
   await expect.poll(ink).toBeGreaterThan(100)
   const before = await ink()
-  await lab.ask('key.generate', { count: 600, prefix: 'dense:' })
+  await lab.call('key.generate', { count: 600, prefix: 'dense:' })
   await expect.poll(ink).toBeGreaterThan(before * 1.2)
 })
 
@@ -158,12 +158,12 @@ test.describe('lookups', () => {
     const after = [...RING_16.ids, joiner]
     const moved = keysOf({ ids: after, keys: RING_16.keys }, joiner).length
     expect(moved).toBeGreaterThan(0)
-    await lab.ask('node.add', { id: joiner })
+    await lab.call('node.add', { id: joiner })
     await expect(win.page.getByRole('main', { name: 'Ring' })).toContainText('Changes hands')
     await expect(win.outcome).toContainText(
       `4200 joined. ${moved} of 200 keys belong to it now; before, ${short(giver)} owned them.`
     )
-    expect((await lab.ask('node.detail', { node: joiner })).view.keys).toBe(moved)
+    expect((await lab.call('node.detail', { node: joiner })).view.keys).toBe(moved)
   })
 })
 
@@ -173,25 +173,25 @@ test('maintenance is paused, stepped round by round, and resumed', async ({ win,
     .getByRole('button', { name: 'Pause maintenance' })
     .click()
   await expect(win.button('Resume maintenance')).toHaveAttribute('aria-pressed', 'true')
-  expect((await lab.ask('lab.state', {})).clock.paused).toBe(true)
+  expect((await lab.call('lab.state', {})).clock.paused).toBe(true)
   const dead = RING_8.ids[3] ?? ''
-  await lab.ask('node.crash', { node: dead })
+  await lab.call('node.crash', { node: dead })
   await expect(win.row(dead)).toHaveAccessibleName(/crashed/)
-  expect((await lab.ask('key.get', { key: keysOf(RING_8, RING_8.ids[6] ?? '')[0] ?? '' })).ok).toBe(true)
+  expect((await lab.call('key.get', { key: keysOf(RING_8, RING_8.ids[6] ?? '')[0] ?? '' })).ok).toBe(true)
   await expect(async () => {
     await win.button('Step one round').click()
-    await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind.length, { timeout: 3000 }).toBe(0)
+    await expect.poll(async () => (await lab.call('lab.state', {})).health.behind.length, { timeout: 3000 }).toBe(0)
   }).toPass()
-  expect((await lab.ask('lab.state', {})).clock.paused).toBe(true)
+  expect((await lab.call('lab.state', {})).clock.paused).toBe(true)
   await win.button('Resume maintenance').click()
   await expect(win.button('Pause maintenance')).toBeVisible()
-  expect((await lab.ask('lab.state', {})).clock.paused).toBe(false)
+  expect((await lab.call('lab.state', {})).clock.paused).toBe(false)
 })
 
 test('the protocol clock is slowed down', async ({ win, lab }) => {
   await win.chooseFromMenuRadio('Speed 1×', '¼×')
   await expect(win.button('Speed ¼×')).toBeVisible()
-  expect((await lab.ask('lab.state', {})).clock).toEqual({ rate: 0.25, paused: false })
+  expect((await lab.call('lab.state', {})).clock).toEqual({ rate: 0.25, paused: false })
   await win.chooseFromMenuRadio('Speed ¼×', '1×')
   await expect(win.button('Speed 1×')).toBeVisible()
 })
@@ -218,15 +218,15 @@ test('injected latency holds messages back, on every link or on one', async ({ w
   await dialog.getByLabel('Delay, ms').fill('50')
   await dialog.getByRole('button', { name: 'Set' }).click()
   await expect(dialog.getByRole('listitem')).toHaveText(new RegExp(`${short(from)} → any node.*50\\.00 ms`))
-  const { faults } = await lab.ask('lab.state', {})
+  const { faults } = await lab.call('lab.state', {})
   expect(faults.map(({ what }) => what)).toEqual([steadyDelay(from, null, 50)])
 })
 
 /** A key of the ring whose lookup takes the most hops. */
-async function farKey(lab: LabClient, from: string): Promise<string> {
+async function farKey(lab: SocketClient, from: string): Promise<string> {
   let [best, most] = ['', 0]
   for (const key of Object.keys(RING_16.keys)) {
-    const hops = (await lab.ask('key.lookup', { from, key })).path.length
+    const hops = (await lab.call('key.lookup', { from, key })).path.length
     if (hops > most) [best, most] = [key, hops]
     if (most >= 3) break
   }

@@ -10,10 +10,10 @@ import type { Page } from '@playwright/test'
 import { steadyDelay } from '../../src/shared/api/fault'
 import type { LabState } from '../../src/shared/model'
 import { BROKEN, MEASURED, splitOf } from '../window/broken'
-import type { LabClient } from '../window/client'
+import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { NO_RING, RING_16, RING_8, type RingSeed, idOf, ownerOf, ringOf, sampleKeys, snapshotOf } from '../window/ring'
-import { type StillOptions, tellStill } from '../window/still'
+import { type StillOptions, fixFigures } from '../window/still'
 import { expect, test } from '../window/test'
 
 /** Letters without the machine's own hinting, colours without its profile. */
@@ -70,7 +70,7 @@ async function compare({ page }: LabWindow, name: string, point?: () => Promise<
 
 /** Loads the window anew on a stream that stands still. */
 async function still({ page }: LabWindow, options: StillOptions, callout = 7): Promise<void> {
-  await tellStill(page, options)
+  await fixFigures(page, options)
   await page.evaluate(
     (preferences) => localStorage.setItem('torus-lab.preferences', preferences),
     JSON.stringify({ callout })
@@ -82,8 +82,8 @@ async function still({ page }: LabWindow, options: StillOptions, callout = 7): P
 const USUAL: RingSeed = { ...RING_16, copies: 3 }
 
 /** What a lab tells that has this ring; it is read from a document, for servers would make the picture wait for the machine. */
-async function told(lab: LabClient, seed: RingSeed = USUAL): Promise<LabState> {
-  return (await lab.ask('snapshot.read', { text: JSON.stringify(snapshotOf(seed)) })).state
+async function told(lab: SocketClient, seed: RingSeed = USUAL): Promise<LabState> {
+  return (await lab.call('snapshot.read', { text: JSON.stringify(snapshotOf(seed)) })).state
 }
 
 const rings: [string, RingSeed][] = [
@@ -182,7 +182,7 @@ test.describe('on a real ring', () => {
 
   test('node, get, crash', async ({ win, lab }) => {
     const [origin = '', , victim = '', , , witness = ''] = RING_8.ids
-    await lab.ask('clock.set', { paused: true })
+    await lab.call('clock.set', { paused: true })
     // The lookup is explained by the ring as it was then, and the times that the picture shows are not the record's.
     const state = await told(lab, RING_8)
     await still(win, { ids: RING_8.ids, answers: { 'record.moment': { state, detail: 'whole', events: [] } } })
@@ -194,7 +194,7 @@ test.describe('on a real ring', () => {
     await expect(win.inspector.getByRole('region', { name: 'Why these hops' })).toBeVisible()
     await compare(win, 'get')
     await win.page.keyboard.press('Escape')
-    await lab.ask('node.crash', { node: victim })
+    await lab.call('node.crash', { node: victim })
     await expect(win.disc(victim)).toHaveAttribute('data-state', 'crashed')
     await win.select(witness)
     await expect(win.inspector.getByRole('row').filter({ hasText: 'crashed' }).first()).toBeVisible()
@@ -208,11 +208,11 @@ test.describe('on a real ring', () => {
       ids: [...RING_8.ids, joiner].sort(),
       holdAt: ({ transfers }) =>
         transfers.some(({ state, total, moved }) => state === 'moving' && total > 0 && moved === 0),
-      nobodyBehind: true
+      noneBehind: true
     })
     await expect(win.disc(giver)).toBeVisible()
-    await lab.ask('fault.set', { faults: [steadyDelay(giver, null, 120)] })
-    const joined = lab.ask('node.add', { id: joiner })
+    await lab.call('fault.set', { faults: [steadyDelay(giver, null, 120)] })
+    const joined = lab.call('node.add', { id: joiner })
     await expect(win.outcome).toContainText('is joining.')
     await joined
     await compare(win, 'join')
@@ -245,10 +245,10 @@ test.describe('on a real ring', () => {
 })
 
 /** A key whose lookup from the node takes the most hops; the first in order of names. */
-async function farKey(lab: LabClient, from: string): Promise<string> {
+async function farKey(lab: SocketClient, from: string): Promise<string> {
   const found: { key: string; hops: number }[] = []
   for (const key of Object.keys(RING_8.keys).slice(0, 30)) {
-    const { path } = await lab.ask('key.lookup', { from, key })
+    const { path } = await lab.call('key.lookup', { from, key })
     found.push({ key, hops: path.length })
   }
   const most = Math.max(...found.map(({ hops }) => hops))

@@ -24,15 +24,15 @@ test('above 400 messages a second flows are summed, and the window says how many
     seen.push({ drawn: Number(drawn.replaceAll(',', '')), happened: Number(happened.replaceAll(',', '')) })
     hasSummed ||= (seen.at(-1)?.happened ?? 0) > 2 * MOST_DRAWN
   }
-  let { task } = await lab.ask('key.generate', { count: 20_000, prefix: 'flood:' })
+  let { task } = await lab.call('key.generate', { count: 20_000, prefix: 'flood:' })
   await expect
     .poll(
       async () => {
         await look()
-        const { tasks } = await lab.ask('lab.state', {})
+        const { tasks } = await lab.call('lab.state', {})
         // A quick machine is through before the window has counted a whole second: it gets more to do.
         if (!hasSummed && tasks.find((one) => one.task === task.task)?.state === 'done')
-          task = (await lab.ask('key.generate', { count: 20_000, prefix: `flood${seen.length}:` })).task
+          task = (await lab.call('key.generate', { count: 20_000, prefix: `flood${seen.length}:` })).task
         return hasSummed
       },
       { timeout: 60_000 }
@@ -42,6 +42,6 @@ test('above 400 messages a second flows are summed, and the window says how many
     expect(drawn).toBeLessThanOrEqual(MOST_DRAWN * COUNTED_LATE)
     expect(happened).toBeGreaterThan(drawn)
   }
-  await lab.ask('task.cancel', { task: task.task }).catch(() => 'it was over')
+  await lab.call('task.cancel', { task: task.task }).catch(() => 'it was over')
   await expect(note, 'the note goes with what it tells of').toHaveCount(0)
 })

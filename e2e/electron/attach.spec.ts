@@ -15,10 +15,10 @@ test('a ring of processes is shown, asked, joined by a process of the app, and s
   const secret = `${outputDir}-secret`
   const ring = startProgram(process.execPath, [CLI, 'ring', '3', '--json', '--observers', secret])
   try {
-    const [, address = ''] = await ring.says(/"ring","nodes":3,"at":"([^"]+)"/)
+    const [, address = ''] = await ring.prints(/"ring","nodes":3,"at":"([^"]+)"/)
     const [, pid = ''] = /"pid":(\d+)/.exec(ring.output()) ?? []
     const asked = startProgram(process.execPath, [CLI, 'token', '--ring-secret', secret, '--role', 'admin'])
-    const [token] = await asked.says(/torus\.\S+/)
+    const [token] = await asked.prints(/torus\.\S+/)
     await win.command('Attach to a ring')
     const dialog = win.dialog('Attach to a ring')
     await dialog.getByLabel('Address').fill(address)

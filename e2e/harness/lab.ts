@@ -25,8 +25,8 @@ export async function serveLab(
 ): Promise<ServedLab> {
   const args = ['out/main/cli.cjs', 'serve', '--no-open', '--port=0', `--nodes=${nodes}`, `--sample-keys=${sampleKeys}`]
   const program = startProgram(process.execPath, [...args, ...more], env)
-  const [link = '', origin = '', port = ''] = await program.says(/(http:\/\/127\.0\.0\.1:(\d+))\/\?token=\S+/)
-  await program.says(/holds? \d+ sample keys?\.|The lab is empty|did not start/)
+  const [link = '', origin = '', port = ''] = await program.prints(/(http:\/\/127\.0\.0\.1:(\d+))\/\?token=\S+/)
+  await program.prints(/holds? \d+ sample keys?\.|The lab is empty|did not start/)
   let stopped: Promise<number | NodeJS.Signals> | undefined
   const stop = () => (stopped ??= stopProgram(program))
   return { origin, port: Number(port), link, program, stop }

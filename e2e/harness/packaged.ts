@@ -43,8 +43,8 @@ export async function launchPackaged(
     ...more
   ]
   const program = startProgram(PACKAGED.program, args, { TORUS_LAB_DOWNLOADS: downloads })
-  const [, endpoint = ''] = await program.says(/DevTools listening on (ws:\S+)/)
-  await program.says(/The window is open\./)
+  const [, endpoint = ''] = await program.prints(/DevTools listening on (ws:\S+)/)
+  await program.prints(/The window is open\./)
   // Electron has no browser contexts of its own: Playwright must not try to set up downloads in one.
   const browser = await chromium.connectOverCDP(endpoint, { noDefaults: true })
   const [context] = browser.contexts()

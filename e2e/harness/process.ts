@@ -14,7 +14,7 @@ export interface Running {
   readonly child: ChildProcess
   output(): string
   /** The first match in what it says; rejects with its output when it ends before. */
-  says(pattern: RegExp): Promise<RegExpExecArray>
+  prints(pattern: RegExp): Promise<RegExpExecArray>
   /** Its exit code when it has ended by itself, or the signal that ended it. */
   readonly ended: Promise<number | NodeJS.Signals>
 }
@@ -55,7 +55,7 @@ export function startProgram(command: string, args: string[], env: Record<string
         if (listeners.delete(look)) failed(new Error(`program ended (${how}) without saying ${pattern}:\n${output}`))
       })
     })
-  return { child, output: () => output, says, ended }
+  return { child, output: () => output, prints: says, ended }
 }
 
 /** Asks a program to stop by SIGTERM and waits for its end. */

@@ -19,12 +19,12 @@ const event = (win: LabWindow, text: string | RegExp) => win.rows('Events').filt
 
 test('joins, crashes, pointer changes, moves, lookups and actions are told', async ({ win, lab }) => {
   await win.showTab('Events')
-  await lab.ask('node.add', { id: JOINER })
+  await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
   await win.request('Get', 'user:0001')
   // Its way may lead by the node that crashes next.
   await expect(win.outcome).toContainText('found at')
-  await lab.ask('node.crash', { node: DEAD })
+  await lab.call('node.crash', { node: DEAD })
   await expect(win.row(DEAD)).toHaveAccessibleName(/crashed/)
 
   for (const [kind, text] of [
@@ -68,7 +68,7 @@ test('an error is an event', async ({ win, lab }) => {
 
 test('the newest stands first, and a search narrows the list', async ({ win, lab }) => {
   await win.showTab('Events')
-  await lab.ask('node.add', { id: JOINER })
+  await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
   // Asked at its owner, the joiner has no part in it.
   const from = ownerOf(RING_8.ids, hashId('newest'))
@@ -105,7 +105,7 @@ test('each stabilization round and each call is there when asked for', async ({ 
 
 test('an event tells what it changed', async ({ win, lab }) => {
   await win.showTab('Events')
-  await lab.ask('node.add', { id: JOINER })
+  await lab.call('node.add', { id: JOINER })
   await chooseKind(win, 'Pointers')
   await event(win, new RegExp(`predecessor .* → ${short(JOINER)}`)).click()
   const change = win.inspector.getByRole('table', { name: 'What it changed' })
@@ -117,8 +117,8 @@ test('the log is bounded', async ({ win, lab }) => {
   await win.showTab('Events')
   const rounds = 620
   for (let i = 0; i < rounds; i++)
-    await Promise.all(Array.from({ length: 5 }, (_, n) => lab.ask('fault.seed', { seed: n })))
-  const { events } = await lab.ask('events.page', { limit: 1 })
+    await Promise.all(Array.from({ length: 5 }, (_, n) => lab.call('fault.seed', { seed: n })))
+  const { events } = await lab.call('events.page', { limit: 1 })
   expect(events[0]?.seq).toBeGreaterThan(2 * rounds)
   await expect.poll(async () => Number(await win.grid('Events').getAttribute('aria-rowcount'))).toBeGreaterThan(1000)
   expect(Number(await win.grid('Events').getAttribute('aria-rowcount'))).toBeLessThanOrEqual(5_001)

@@ -15,10 +15,10 @@ test('a key tells its life; in the past it is where it was, with the value that 
     RING_8.ids.filter((id) => id !== owner),
     hashId(key)
   )
-  await lab.ask('key.put', { key, value: { encoding: 'utf8', data: 'blue' } })
-  const { atMs } = await lab.ask('lab.state', {})
-  await lab.ask('key.put', { key, value: { encoding: 'utf8', data: 'green' } })
-  await lab.ask('node.leave', { node: owner })
+  await lab.call('key.put', { key, value: { encoding: 'utf8', data: 'blue' } })
+  const { atMs } = await lab.call('lab.state', {})
+  await lab.call('key.put', { key, value: { encoding: 'utf8', data: 'green' } })
+  await lab.call('node.leave', { node: owner })
   await win.showTab('Keys')
   await win.page.getByLabel('Search keys').fill(key)
   await expect(win.rows('Keys')).toHaveCount(1)
@@ -37,7 +37,7 @@ test('a key tells its life; in the past it is where it was, with the value that 
   await expect(win.banner).toContainText('Viewing')
   await expect(win.rows('Keys').first()).toContainText(short(owner))
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('blue')
-  const then = await lab.ask('key.history', { key, atMs })
+  const then = await lab.call('key.history', { key, atMs })
   expect([then.value?.data, then.row?.holders]).toEqual(['blue', [owner]])
 })
 
@@ -46,14 +46,14 @@ test('a crash tells what it set off; a node since when it was wrong; a lookup wh
   lab
 }) => {
   await win.expectIdeal(8)
-  await lab.ask('clock.set', { paused: true })
-  await lab.ask('node.crash', { node: SECOND })
+  await lab.call('clock.set', { paused: true })
+  await lab.call('node.crash', { node: SECOND })
   await win.expectState(SECOND, 'crashed')
   await win.select(FIRST)
   const wrong = win.inspector.getByRole('list', { name: 'Wrong beliefs' })
   await expect(wrong).toContainText(`names ${short(SECOND)}, which crashed`)
   // What it names leads to the crash itself, and that to what it set off.
-  await lab.ask('clock.set', { paused: false })
+  await lab.call('clock.set', { paused: false })
   await win.acknowledgeLosses()
   await win.expectIdeal(7)
   await win.page.keyboard.press('Alt+4')

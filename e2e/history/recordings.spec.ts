@@ -34,10 +34,10 @@ test('a span opens as a file, with every moment in it, and is compared with the 
   calls
 }) => {
   await win.expectIdeal(8)
-  await lab.ask('node.crash', { node: FIRST })
+  await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
   const text = await exported(win, 'Snapshot with its record')
-  await lab.ask('node.restart', { node: FIRST })
+  await lab.call('node.restart', { node: FIRST })
   await win.expectState(FIRST, 'running')
 
   const chosen = win.page.waitForEvent('filechooser')

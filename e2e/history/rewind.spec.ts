@@ -10,8 +10,8 @@ const [FIRST = '', SECOND = ''] = RING_8.ids
 
 test('a drag along the lanes shows what the ring was; L returns to the present', async ({ win, lab }) => {
   await win.expectIdeal(8)
-  await lab.ask('node.crash', { node: FIRST })
-  await lab.ask('node.crash', { node: SECOND })
+  await lab.call('node.crash', { node: FIRST })
+  await lab.call('node.crash', { node: SECOND })
   await win.expectState(FIRST, 'crashed')
   const truth = await fingerprint(lab)
 
@@ -39,7 +39,7 @@ test('from event to event by keyboard: the window is as it was when that event h
   calls
 }) => {
   await win.expectIdeal(8)
-  await lab.ask('node.crash', { node: FIRST })
+  await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
   await win.page.keyboard.press('ArrowLeft')
   await expect(win.banner).toContainText('Viewing')
@@ -56,7 +56,7 @@ test('from event to event by keyboard: the window is as it was when that event h
 
 test('played forward, the past becomes the present', { tag: '@first' }, async ({ win, lab }) => {
   await win.expectIdeal(8)
-  await lab.ask('node.crash', { node: FIRST })
+  await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
   await win.page.keyboard.press('Shift+ArrowLeft')
   await win.page.keyboard.press('Shift+ArrowLeft')
@@ -72,7 +72,7 @@ test('a bookmark stands over the lanes and leads back, also after the window was
   await win.page.keyboard.press('b')
   await win.showTab('Timeline')
   await expect(win.page.getByRole('button', { name: 'mark 1' })).toBeVisible()
-  await lab.ask('node.crash', { node: FIRST })
+  await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
   await win.page.reload()
   await win.expectState(FIRST, 'crashed')
@@ -85,7 +85,7 @@ for (const colorScheme of ['dark', 'light'] as const)
   test(`axe finds nothing wrong, ${colorScheme}`, async ({ win, lab }) => {
     await win.page.emulateMedia({ colorScheme })
     await win.expectIdeal(8)
-    await lab.ask('node.crash', { node: FIRST })
+    await lab.call('node.crash', { node: FIRST })
     await win.expectState(FIRST, 'crashed')
     await win.page.keyboard.press('Shift+ArrowLeft')
     await expect(win.banner).toContainText('Viewing')

@@ -25,11 +25,11 @@ async function open(win: LabWindow, name: string, text: string): Promise<void> {
 
 test('the ring is exported as a document of the schema', { tag: '@first' }, async ({ win, lab }) => {
   const dead = RING_8.ids[2] ?? ''
-  await lab.ask('node.crash', { node: dead })
-  await lab.ask('key.put', { key: 'raw', value: { encoding: 'base64', data: '/wAB' }, ttlSeconds: 3600 })
-  await lab.ask('key.delete', { key: keysOf(RING_8, RING_8.ids[5] ?? '')[0] ?? '' })
-  await lab.ask('fault.set', { faults: [steadyDelay(null, null, 1)] })
-  await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind).toEqual([])
+  await lab.call('node.crash', { node: dead })
+  await lab.call('key.put', { key: 'raw', value: { encoding: 'base64', data: '/wAB' }, ttlSeconds: 3600 })
+  await lab.call('key.delete', { key: keysOf(RING_8, RING_8.ids[5] ?? '')[0] ?? '' })
+  await lab.call('fault.set', { faults: [steadyDelay(null, null, 1)] })
+  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
 
   const { download, bytes } = await exported(win, 'JSON snapshot')
   expect(download.suggestedFilename()).toMatch(/^torus-lab-\d{4}-\d\d-\d\d-\d{6}\.torus\.json$/)
@@ -46,7 +46,7 @@ test('the ring is exported as a document of the schema', { tag: '@first' }, asyn
       expect(node.fingers.map(({ to }) => to)).toContain(159)
     }
   const kept = snapshot.keys.filter(({ deleted }) => !deleted)
-  expect(kept).toHaveLength((await lab.ask('lab.state', {})).keys)
+  expect(kept).toHaveLength((await lab.call('lab.state', {})).keys)
   for (const { key, id, holders } of kept) {
     expect(id).toBe(hashId(key))
     expect(holders).toContain(ownerOf(live, id))
@@ -76,7 +76,7 @@ test('the picture is exported as SVG and PNG', async ({ win, lab }) => {
   }, svg.toString())
   expect(read).toMatchObject({ error: null, root: 'svg', foreign: 0, variables: false })
   for (const id of RING_8.ids) expect(read.texts.join(' ')).toContain(short(id))
-  expect(read.texts.join(' ')).toContain((await lab.ask('lab.state', {})).health.sentence)
+  expect(read.texts.join(' ')).toContain((await lab.call('lab.state', {})).health.sentence)
 
   const { bytes: png } = await exported(win, 'Picture as PNG')
   expect([...png.subarray(0, 8)]).toEqual([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a])
@@ -90,7 +90,7 @@ test('the picture is exported as SVG and PNG', async ({ win, lab }) => {
 
 test('the picture of a lookup is well-formed and drawn, whatever its key is made of', async ({ win, lab }) => {
   const key = 'a&<\u0001\u001b[31m\0"'
-  await lab.ask('key.put', { key, value: { encoding: 'utf8', data: 'v' } })
+  await lab.call('key.put', { key, value: { encoding: 'utf8', data: 'v' } })
   await win.showTab('Keys')
   await win.rows('Keys').filter({ hasText: '[31m' }).first().click()
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('v')
@@ -140,7 +140,7 @@ test.describe('files', () => {
     const question = win.page.getByRole('alertdialog', { name: 'Restore as live ring?' })
     await expect(question).toContainText('The living ring of 2 nodes and 6 keys stops')
     await question.getByRole('button', { name: 'Cancel' }).click()
-    expect((await lab.ask('lab.state', {})).nodes.map(({ id }) => id)).toEqual(RING_2.ids)
+    expect((await lab.call('lab.state', {})).nodes.map(({ id }) => id)).toEqual(RING_2.ids)
 
     await win.button('Restore as live ring').click()
     await question.getByRole('button', { name: 'Restore', exact: true }).click()
@@ -182,10 +182,10 @@ test.describe('files', () => {
 })
 
 test('what was exported comes back the same', async ({ win, lab }) => {
-  await lab.ask('node.add', { id: idOf('7000') })
+  await lab.call('node.add', { id: idOf('7000') })
   await win.expectIdeal(9)
   const { bytes } = await exported(win, 'JSON snapshot')
-  await lab.ask('lab.reset', { confirm: true })
+  await lab.call('lab.reset', { confirm: true })
   await expect(win.health).toContainText('No nodes running')
   await open(win, 'again.torus.json', bytes.toString())
   await expect(win.nodeList.getByRole('option')).toHaveCount(9)
@@ -193,9 +193,9 @@ test('what was exported comes back the same', async ({ win, lab }) => {
   await win.page.getByRole('alertdialog').getByRole('button', { name: 'Restore', exact: true }).click()
   await expect(win.banner).toBeHidden()
   await win.expectIdeal(9)
-  const { nodes, keys } = await lab.ask('lab.state', {})
+  const { nodes, keys } = await lab.call('lab.state', {})
   expect(nodes.map(({ id }) => id).sort()).toEqual([...RING_8.ids, idOf('7000')].sort())
   expect(keys).toBe(60)
   for (const key of Object.keys(RING_8.keys).slice(0, 5))
-    expect((await lab.ask('key.get', { key })).value?.data).toBe(RING_8.keys[key])
+    expect((await lab.call('key.get', { key })).value?.data).toBe(RING_8.keys[key])
 })

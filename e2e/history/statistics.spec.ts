@@ -14,11 +14,11 @@ const card = (win: LabWindow, name: string) => win.page.getByRole('region', { na
 
 test('bytes, requests and lateness are those of the lab', async ({ win, lab }) => {
   await win.showTab('Statistics')
-  const before = (await lab.ask('lab.state', {})).load
+  const before = (await lab.call('lab.state', {})).load
   const data = 'x'.repeat(20_000)
-  for (let i = 0; i < 10; i++) await lab.ask('key.put', { key: `big:${i}`, value: { encoding: 'utf8', data } })
-  await expect.poll(async () => (await lab.ask('lab.state', {})).load.requests).toBe(before.requests + 10)
-  await expect.poll(async () => (await lab.ask('lab.state', {})).load.bytes).toBeGreaterThan(before.bytes + 40_000)
+  for (let i = 0; i < 10; i++) await lab.call('key.put', { key: `big:${i}`, value: { encoding: 'utf8', data } })
+  await expect.poll(async () => (await lab.call('lab.state', {})).load.requests).toBe(before.requests + 10)
+  await expect.poll(async () => (await lab.call('lab.state', {})).load.bytes).toBeGreaterThan(before.bytes + 40_000)
   await expect(card(win, 'Now')).toContainText(/bytes moved since the start[\d.]+ (KiB|MiB)/)
   await expect(card(win, 'Now')).toContainText(/worst of the last second[\d.]+ (ms|s)/)
   await win.page.getByRole('radio', { name: 'Tables' }).click()
@@ -51,10 +51,10 @@ test('a host that cannot keep up is said to be, with a way forward', async ({ wi
     expect(await violationsOf(page)).toEqual([])
   }
   await win.banner.getByRole('button', { name: 'Run at ¼×' }).click()
-  await expect.poll(async () => (await lab.ask('lab.state', {})).clock.rate).toBe(0.25)
+  await expect.poll(async () => (await lab.call('lab.state', {})).clock.rate).toBe(0.25)
   await expect(win.banner.getByRole('button', { name: 'Pause maintenance' })).toBeVisible()
   isLate = false
-  await lab.ask('clock.set', { rate: 1 })
+  await lab.call('clock.set', { rate: 1 })
   await expect(win.banner).toBeHidden()
 })
 
@@ -79,5 +79,5 @@ test('messages hide no label of the ring', async ({ win, lab }) => {
     while ((await win.messages.getByRole('button', { name: 'Dismiss' }).count()) > 0)
       await win.messages.getByRole('button', { name: 'Dismiss' }).first().click()
   }
-  expect((await lab.ask('lab.state', {})).health.live).toBe(8)
+  expect((await lab.call('lab.state', {})).health.live).toBe(8)
 })

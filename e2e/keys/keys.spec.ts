@@ -10,7 +10,7 @@ test('a key is put, read and deleted from the node of one’s choice', { tag: '@
   const from = IDS[6] ?? ''
   await win.request('Put', 'colour', { value: 'a deep blue', from })
   await expect(win.outcome).toContainText(`colour was stored at ${ownerOfKey('colour')}.`)
-  expect((await lab.ask('key.get', { key: 'colour' })).value?.data).toBe('a deep blue')
+  expect((await lab.call('key.get', { key: 'colour' })).value?.data).toBe('a deep blue')
 
   await win.request('Get', 'colour')
   await expect(win.outcome).toContainText(`colour was found at ${ownerOfKey('colour')}.`)
@@ -34,7 +34,7 @@ test('a key may be any text', async ({ win, lab }) => {
   const key = 'größe/鍵 🔑'
   await win.request('Put', key, { value: 'ünïcode' })
   await expect(win.outcome).toContainText(`stored at ${ownerOfKey(key)}`)
-  expect((await lab.ask('key.get', { key })).value?.data).toBe('ünïcode')
+  expect((await lab.call('key.get', { key })).value?.data).toBe('ünïcode')
 })
 
 test('bytes are put as base64 and shown in hex', async ({ win }) => {
@@ -60,7 +60,7 @@ test('the bytes of a file are put as they are', async ({ win, lab }) => {
   await form.getByLabel('Key', { exact: true }).fill('of a file')
   await form.getByRole('button', { name: 'Put', exact: true }).last().click()
   await expect(win.outcome).toContainText('stored at')
-  const { value } = await lab.ask('key.get', { key: 'of a file' })
+  const { value } = await lab.call('key.get', { key: 'of a file' })
   expect(value).toMatchObject({ encoding: 'base64', data: buffer.toString('base64'), size: 8 })
 })
 
@@ -92,7 +92,7 @@ test('all keys are browsed with their owners', async ({ win, lab }) => {
   await win.showTab('Keys')
   await expect(win.page.getByTestId('key-count')).toHaveText('60 keys')
   await expect(win.grid('Keys')).toHaveAttribute('aria-rowcount', '61')
-  const { rows } = await lab.ask('key.list', { limit: 1000 })
+  const { rows } = await lab.call('key.list', { limit: 1000 })
   expect(rows).toHaveLength(60)
   for (const { key, owner, holders } of rows) {
     expect(owner).toBe(ownerOf(IDS, hashId(key)))
@@ -119,7 +119,7 @@ test('keys are searched by name, and one is inspected', async ({ win }) => {
 })
 
 test('what is not seen of a key is shown in quotes, by which it is found and asked for', async ({ win, lab }) => {
-  await lab.ask('key.put', { key: 'two\nlines ', value: { encoding: 'utf8', data: 'here' } })
+  await lab.call('key.put', { key: 'two\nlines ', value: { encoding: 'utf8', data: 'here' } })
   const shown = String.raw`"two\nlines "`
   await win.showTab('Keys')
   await win.page.getByRole('searchbox', { name: 'Search keys' }).fill(shown)

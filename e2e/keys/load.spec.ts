@@ -39,5 +39,5 @@ test('load is typed, started and stopped by keyboard, from the chosen nodes, and
     /Linearizable: one order explains the [\d,]+ operations on 7 keys/
   )
   expect(calls.find(({ command }) => command === 'load.start')?.request).toMatchObject({ keys: 7, from: [A, B] })
-  expect((await lab.ask('lab.state', {})).workload).toMatchObject({ state: 'stopped', failed: 0, staleReads: 0 })
+  expect((await lab.call('lab.state', {})).workload).toMatchObject({ state: 'stopped', failed: 0, staleReads: 0 })
 })

@@ -34,7 +34,7 @@ test('a request says how many copies it has to do with, and the window what that
 test('a copy that comes late is told of as late', async ({ win, lab }) => {
   const owner = ownerOf(RING_8.ids, hashId('colour'))
   const last = successorsOf(RING_8.ids, owner)[1] ?? ''
-  await lab.ask('fault.set', { faults: [steadyDelay(owner, last, 250)] })
+  await lab.call('fault.set', { faults: [steadyDelay(owner, last, 250)] })
   await win.request('Put', 'colour', { value: 'blue', from: owner })
   await expect(win.outcome).toContainText(
     /2 of 3 copies were there when it answered, and the last (\d{3} ms|\d\.\d s) later/
@@ -54,7 +54,7 @@ test('a person sees where the copies of a key are, and that they are restored af
   await expect(rows.filter({ hasText: 'owner' })).toContainText(owner.slice(0, 4))
   for (const other of others.slice(0, 2)) await expect(copies).toContainText(other.slice(0, 4))
 
-  await lab.ask('node.crash', { node: owner })
+  await lab.call('node.crash', { node: owner })
   await expect(rows.filter({ hasText: 'owner' })).toContainText((others[0] ?? '').slice(0, 4))
   await expect(copies).toContainText((others[2] ?? '').slice(0, 4))
   await expect(win.health).toContainText('7 nodes · ring ideal · 60 keys, 3 copies each')
@@ -71,12 +71,12 @@ test('a cut ring shows which side can write where, and what a node keeps for oth
   await win.chooseLayer('Copies of a node')
   await expect(win.page.getByTestId('ring-copies').locator('path')).toHaveCount(3)
 
-  await lab.ask('fault.preset', { preset: 'isolated', nodes: [first] })
+  await lab.call('fault.preset', { preset: 'isolated', nodes: [first] })
   await win.showTab('Faults')
   const sides = win.page.getByRole('list', { name: 'Sides of the cut' }).getByRole('listitem')
   await expect(sides).toHaveCount(2)
   await expect(sides.filter({ hasText: first.slice(0, 4) })).toContainText('alonecannot write')
   await expect(sides.filter({ hasText: second.slice(0, 4) })).toContainText('can write 60 of 60 keys')
-  await lab.ask('fault.clear', {})
+  await lab.call('fault.clear', {})
   await expect(sides).toHaveCount(0)
 })

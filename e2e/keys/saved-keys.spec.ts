@@ -1,6 +1,6 @@
 /** A lab that keeps its keys on disk loses none of them but on a person's word, which is asked for with their number. */
 import { expectClean } from '../window/axe'
-import type { LabClient } from '../window/client'
+import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { keysOf, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -12,10 +12,10 @@ const KEYS_OF_A = keysOf(RING_8, A).length
 const BRING_BACK = 'Bring it back'
 
 /** Nodes with the keys in their folders, and every key with its value. */
-async function ownRing(lab: LabClient) {
-  const { nodes } = await lab.ask('lab.state', {})
-  const { rows } = await lab.ask('key.list', { limit: 1000 })
-  const value = async (key: string) => [key, (await lab.ask('key.get', { key })).value?.data]
+async function ownRing(lab: SocketClient) {
+  const { nodes } = await lab.call('lab.state', {})
+  const { rows } = await lab.call('key.list', { limit: 1000 })
+  const value = async (key: string) => [key, (await lab.call('key.get', { key })).value?.data]
   return {
     nodes: nodes.map(({ id, kept }) => [id, kept]),
     keys: Object.fromEntries(await Promise.all(rows.map(({ key }) => value(key))))
@@ -23,7 +23,7 @@ async function ownRing(lab: LabClient) {
 }
 
 const SEEDED = { nodes: RING_8.ids.map((id) => [id, keysOf(RING_8, id).length]), keys: RING_8.keys }
-const expectSeeded = (lab: LabClient) => expect.poll(() => ownRing(lab)).toEqual(SEEDED)
+const expectSeeded = (lab: SocketClient) => expect.poll(() => ownRing(lab)).toEqual(SEEDED)
 
 async function beginLesson({ page }: LabWindow): Promise<void> {
   await page.keyboard.press('Shift+L')
@@ -40,7 +40,7 @@ test('a lesson leaves the ring on disk as it is, also when the page is loaded an
   const { page } = win
   await expectSeeded(lab)
   await beginLesson(win)
-  expect((await lab.ask('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
+  expect((await lab.call('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
   await expect(win.banner).toHaveCount(0)
   await win.button('Close the lesson').press('Enter')
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
@@ -75,9 +75,9 @@ test('a scenario has a ring in memory, and one’s own comes back when it has en
 
 test('where a program ran a scenario, the way back stands under the top bar', async ({ win, lab }) => {
   const { page } = win
-  await lab.ask('scenario.run', { text: SCENARIO, confirm: true })
+  await lab.call('scenario.run', { text: SCENARIO, confirm: true })
   await expect(win.banner).toContainText('yours with 8 nodes and 60 keys waits')
-  await expect.poll(async () => (await lab.ask('lab.state', {})).scenario?.state).toBe('passed')
+  await expect.poll(async () => (await lab.call('lab.state', {})).scenario?.state).toBe('passed')
   await expectClean(win, 'one’s own ring waits')
 
   await win.command('Reset the lab')
@@ -122,9 +122,9 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await forget.getByRole('button', { name: 'Forget' }).press('Enter')
   await expect(win.row(A)).toHaveCount(0)
   // At the same id again: what its folder held is gone.
-  await lab.ask('node.add', { id: A })
+  await lab.call('node.add', { id: A })
   await win.expectState(A, 'running')
-  expect((await lab.ask('lab.state', {})).keys).toBe(60 - KEYS_OF_A)
+  expect((await lab.call('lab.state', {})).keys).toBe(60 - KEYS_OF_A)
 
   await win.command('Reset the lab')
   await reset.getByRole('button', { name: 'Reset', exact: true }).press('Enter')

@@ -8,7 +8,7 @@ import { expect, test } from '../window/test'
 const before = (id: string): string => (BigInt(`0x${id}`) - 1n).toString(16).padStart(40, '0')
 
 test('somebody’s own node is shown as what it is, and what it does wrong while it does it', async ({ win, lab }) => {
-  const [contact] = (await lab.ask('lab.state', {})).nodes
+  const [contact] = (await lab.call('lab.state', {})).nodes
   const own = await startChanged([['pred = node\n', 'pred = before\n']], contact?.address)
   try {
     const id = hashId(own.address)
@@ -21,7 +21,7 @@ test('somebody’s own node is shown as what it is, and what it does wrong while
     await expect(win.inspector.getByRole('region', { name: 'Does not hold for its keys' })).toBeVisible()
     await expect(win.button('Crash')).toHaveCount(0)
     // Of its first predecessor it knew by itself; of this one it hears by Notify alone.
-    await lab.ask('node.add', { id: before(id) })
+    await lab.call('node.add', { id: before(id) })
     const flaws = win.inspector.getByRole('region', { name: 'What it does wrong' })
     // Five looks in a row have to find it, which takes a busy machine a while.
     const named = 'Notify: answers notify but never takes a predecessor'

@@ -3,8 +3,8 @@ import { expect, test } from '../window/test'
 
 test('machines are added, one place shows the others, and the machine stops as a whole', async ({ win, lab }) => {
   const { page } = win
-  await lab.ask('lab.reset', { confirm: true, replicas: 3 })
-  await lab.ask('lab.start', { count: 3, places: 3, sampleKeys: 60 })
+  await lab.call('lab.reset', { confirm: true, replicas: 3 })
+  await lab.call('lab.start', { count: 3, places: 3, sampleKeys: 60 })
   await expect(win.health).toContainText('9 nodes · ring ideal', { timeout: 30_000 })
   await page.keyboard.press('Shift+N')
   const dialog = win.dialog('Add many nodes')
@@ -17,7 +17,7 @@ test('machines are added, one place shows the others, and the machine stops as a
   await dialog.getByRole('button', { name: 'Add', exact: true }).click()
   await expect(win.health).toContainText('12 nodes · ring ideal', { timeout: 30_000 })
 
-  const { nodes } = await lab.ask('lab.state', {})
+  const { nodes } = await lab.call('lab.state', {})
   const places = nodes.filter(({ machine }) => machine === 'm2')
   expect(places).toHaveLength(3)
   await win.select(places[0]!.id)

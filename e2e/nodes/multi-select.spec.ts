@@ -44,7 +44,7 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
   await expect(question).toContainText('2 stand in a row; a successor list of 8 bears 7. 6 live nodes are left.')
   await expectClean(win, 'question about several nodes')
   await question.getByRole('button', { name: 'Cancel' }).click()
-  expect((await lab.ask('lab.state', {})).nodes.map(({ state }) => state)).toEqual(IDS.map(() => 'running'))
+  expect((await lab.call('lab.state', {})).nodes.map(({ state }) => state)).toEqual(IDS.map(() => 'running'))
   await page.keyboard.press('x')
   await question.getByRole('button', { name: 'Crash 2 nodes' }).click()
   await expect(win.messages).toContainText(`2 nodes crashed · ${lost} keys lost`)
@@ -60,7 +60,7 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
   await expect(win.health).toContainText('Split: 2 nodes cannot reach 6')
   await win.messages.getByRole('button', { name: 'Mend' }).click()
   await win.expectIdeal(8)
-  expect((await lab.ask('fault.list', {})).faults).toEqual([])
+  expect((await lab.call('fault.list', {})).faults).toEqual([])
   const acts = calls.filter(({ command }) => /^node\.(?!stake|detail)/.test(command))
   expect(acts.map(({ command, request }) => [command, (request as { act: string }).act])).toEqual([
     ['node.bulk', 'crash'],
@@ -92,7 +92,7 @@ test('by keyboard alone every third node is chosen, frozen and woken', async ({ 
   await expect(page.getByRole('alertdialog', { name: 'Freeze 3 nodes?' })).toContainText('out of reach until they wake')
   await page.getByRole('button', { name: 'Freeze 3 nodes' }).press('Enter')
   await expect(win.messages).toContainText('3 nodes are frozen')
-  const states = async () => (await lab.ask('lab.state', {})).nodes.filter(({ state }) => state === 'hung').length
+  const states = async () => (await lab.call('lab.state', {})).nodes.filter(({ state }) => state === 'hung').length
   expect(await states()).toBe(3)
   await page.keyboard.press('h')
   await page.getByRole('button', { name: 'Wake 3 nodes' }).press('Enter')

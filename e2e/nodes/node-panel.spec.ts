@@ -17,7 +17,7 @@ async function clickDisc(win: LabWindow, id: string): Promise<void> {
 
 test('a click on a node shows its id, address, state and range', async ({ win, lab }) => {
   await clickDisc(win, NODE)
-  const { view } = await lab.ask('node.detail', { node: NODE })
+  const { view } = await lab.call('node.detail', { node: NODE })
   const { inspector } = win
   await expect(inspector).toContainText('Running')
   const facts = inspector.getByRole('region', { name: 'Node' })
@@ -59,15 +59,15 @@ test('the whole finger table, equal neighbours folded together', async ({ win })
 })
 
 test('a belief that is out of date is struck through beside the truth', async ({ win, lab }) => {
-  await lab.ask('clock.set', { paused: true })
+  await lab.call('clock.set', { paused: true })
   const dead = successorsOf(ids, NODE)[2] ?? ''
   await win.select(NODE)
-  await lab.ask('node.crash', { node: dead })
+  await lab.call('node.crash', { node: dead })
   const row = win.inspector.getByRole('row').filter({ hasText: 'crashed' })
   await expect(row.first()).toBeVisible()
   await expect(row.first().locator('s')).toHaveText(short(dead))
   await expect(win.inspector).toContainText(/Running, .*behind/)
-  await lab.ask('clock.set', { paused: false })
+  await lab.call('clock.set', { paused: false })
   await expect(win.inspector.getByRole('row').filter({ hasText: 'crashed' })).toHaveCount(0)
 })
 

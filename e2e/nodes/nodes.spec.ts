@@ -23,7 +23,7 @@ test('a node is added by button, key and menu, each at the hash of its address',
   await expect(win.nodeList.getByRole('option')).toHaveCount(10)
   await win.chooseFromMenu('More ways to add nodes', /^One, at its hashed id/)
   await win.expectIdeal(11)
-  const added = (await lab.ask('lab.state', {})).nodes.filter(({ id }) => !IDS.includes(id))
+  const added = (await lab.call('lab.state', {})).nodes.filter(({ id }) => !IDS.includes(id))
   expect(added).toHaveLength(3)
   for (const node of added) {
     expect(node.id).toBe(hashId(node.address))
@@ -40,7 +40,7 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
   const place = pointOn(circle, turnOf('d500'))
   await win.page.mouse.click(place.x, place.y)
   await win.expectIdeal(9)
-  const added = (await lab.ask('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
+  const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
   expect(Math.abs(turnOf(added?.id ?? '') - turnOf('d500'))).toBeLessThan(0.004)
 })
 
@@ -50,7 +50,7 @@ test('the menu of a bare place on the ring adds a node there', async ({ win, lab
   await win.page.mouse.click(place.x, place.y, { button: 'right' })
   await win.page.getByRole('menuitem', { name: 'Add a node here' }).click()
   await win.expectIdeal(9)
-  const added = (await lab.ask('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
+  const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
   expect(Math.abs(turnOf(added?.id ?? '') - turnOf('7700'))).toBeLessThan(0.004)
 })
 
@@ -75,7 +75,7 @@ test('several nodes are added at once', { tag: '@first' }, async ({ win }) => {
 
 test('a crashed node stops answering at once, loses its keys, and the ring heals around it', async ({ win, lab }) => {
   const lost = keysOf(RING_8, B).length
-  const port = (await lab.ask('node.detail', { node: B })).view.port
+  const port = (await lab.call('node.detail', { node: B })).view.port
   expect(await answers(port)).toBe(true)
   await win.select(B)
   await win.inspector.getByRole('button', { name: 'Crash' }).click()
@@ -88,12 +88,12 @@ test('a crashed node stops answering at once, loses its keys, and the ring heals
   await expect(win.health).toContainText(new RegExp(`\\b${lost} (keys )?lost`))
   await expect
     .poll(async () => {
-      const { nodes, health } = await lab.ask('lab.state', {})
+      const { nodes, health } = await lab.call('lab.state', {})
       const live = nodes.filter(({ state }) => state === 'running')
       return { named: live.filter(({ successors }) => successors.includes(B)).length, behind: health.behind.length }
     })
     .toEqual({ named: 0, behind: 0 })
-  expect((await lab.ask('lab.state', {})).keys).toBe(60 - lost)
+  expect((await lab.call('lab.state', {})).keys).toBe(60 - lost)
 })
 
 test('crash by key and by menu', { tag: '@first' }, async ({ win }) => {
@@ -111,7 +111,7 @@ test('crash by key and by menu', { tag: '@first' }, async ({ win }) => {
 
 test('a loss is told, explained, acknowledged, and then no more than a count', async ({ win, lab }) => {
   const keys = keysOf(RING_8, B)
-  await lab.ask('node.crash', { node: B })
+  await lab.call('node.crash', { node: B })
   await expect(win.health).toContainText(new RegExp(`\\b${keys.length} (keys lost: all copies crashed|lost)`))
   await win.showTab('Events')
   await win.page.getByRole('searchbox', { name: 'Filter events by text or node' }).fill(`lost with ${B.slice(0, 4)}`)
@@ -149,7 +149,7 @@ test('a loss is told, explained, acknowledged, and then no more than a count', a
 })
 
 test('a hung node keeps its beliefs, and says what the ring did about it', async ({ win, lab }) => {
-  await lab.ask('node.hang', { node: B })
+  await lab.call('node.hang', { node: B })
   await win.select(B)
   await expect(win.page.getByTestId('ring-answer')).toHaveText(
     'The ring: No successor list names it any more; its range waits for it.'
@@ -170,7 +170,7 @@ test('a node that leaves hands its keys over first', async ({ win, lab }) => {
   await expect(win.health).toContainText('60 keys')
   const heir = successorsOf(IDS, C)[0] ?? ''
   for (const key of keysOf(RING_8, C)) {
-    const { owner, value } = await lab.ask('key.get', { key })
+    const { owner, value } = await lab.call('key.get', { key })
     expect({ owner, data: value?.data }).toEqual({ owner: heir, data: RING_8.keys[key] })
   }
 })
@@ -185,22 +185,22 @@ test('leave and restart from the menu of a node', async ({ win }) => {
 })
 
 test('a crashed node is restarted on its port and gets its range back', async ({ win, lab }) => {
-  const before = (await lab.ask('node.detail', { node: B })).view
+  const before = (await lab.call('node.detail', { node: B })).view
   await win.select(B)
   await win.page.keyboard.press('x')
   await win.expectState(B, 'crashed')
   await win.inspector.getByRole('button', { name: 'Restart' }).click()
   await win.expectState(B, 'running')
-  await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind).toEqual([])
-  const after = (await lab.ask('node.detail', { node: B })).view
+  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
+  const after = (await lab.call('node.detail', { node: B })).view
   expect({ id: after.id, port: after.port, state: after.state }).toEqual({ id: B, port: before.port, state: 'running' })
   expect(await answers(after.port)).toBe(true)
-  const { predecessor } = (await lab.ask('node.detail', { node: B })).truth
+  const { predecessor } = (await lab.call('node.detail', { node: B })).truth
   expect(after.servedFrom).toBe(predecessor)
 })
 
 test('the list tells id, port, state, keys, successor and predecessor of each node', async ({ win, lab }) => {
-  const { nodes } = await lab.ask('lab.state', {})
+  const { nodes } = await lab.call('lab.state', {})
   const short = (id: string) => id.slice(0, 4)
   for (const { id, port, keys, successors, predecessor } of nodes) {
     expect(successors).toEqual(successorsOf(IDS, id).slice(0, successors.length))
@@ -230,11 +230,11 @@ test('the table is filtered by id, port or state, pinned beside the ring, and fo
   await filter.fill(A.slice(0, 4))
   await expect(win.rows('Nodes')).toHaveCount(1)
   await expect(page.getByTestId('node-count')).toHaveText('1 of 8')
-  await filter.fill(String((await lab.ask('node.detail', { node: A })).view.port))
+  await filter.fill(String((await lab.call('node.detail', { node: A })).view.port))
   await expect(win.rows('Nodes')).toHaveText([new RegExp(`^${A.slice(0, 4)}`)])
   await filter.fill('crashed')
   await expect(page.getByText('No node matches crashed.')).toBeVisible()
-  await lab.ask('node.crash', { node: B })
+  await lab.call('node.crash', { node: B })
   await expect(win.rows('Nodes')).toHaveCount(1)
   await filter.fill('')
   await win.button('Pin the table beside the ring').click()

@@ -10,7 +10,7 @@ test('a node gets a process of its own, which is shown, stopped, killed from out
 }) => {
   await win.chooseFromMenu('More ways to add nodes', 'One, in a process of its own')
   await win.expectIdeal(9)
-  const node = (await lab.ask('lab.state', {})).nodes.find(({ process }) => process !== undefined)
+  const node = (await lab.call('lab.state', {})).nodes.find(({ process }) => process !== undefined)
   const [id, pid] = [node?.id ?? '', node?.process?.pid ?? 0]
   await win.select(id)
   const facts = win.page.locator('.facts').last()
@@ -21,7 +21,7 @@ test('a node gets a process of its own, which is shown, stopped, killed from out
   await win.page.keyboard.press('h')
   await win.expectState(id, 'running')
   // Its id falls at random: there may be no key in its range.
-  const held = (await lab.ask('lab.state', {})).nodes.find((one) => one.id === id)?.keys ?? 0
+  const held = (await lab.call('lab.state', {})).nodes.find((one) => one.id === id)?.keys ?? 0
   process.kill(pid, 'SIGKILL')
   await win.expectState(id, 'crashed')
   if (held > 0) await win.acknowledgeLosses()
@@ -37,7 +37,7 @@ test.describe('a ring of other processes', () => {
   }) => {
     const node = async (...args: string[]) => {
       const program = startProgram(process.execPath, ['out/main/cli.cjs', 'node', '--json', ...args])
-      const [, id = '', address = ''] = await program.says(/"running","id":"(\w+)","address":"([^"]+)"/)
+      const [, id = '', address = ''] = await program.prints(/"running","id":"(\w+)","address":"([^"]+)"/)
       return { program, id, address }
     }
     const secret = `${outputDir}-secret`
@@ -51,7 +51,7 @@ test.describe('a ring of other processes', () => {
       '--role',
       'admin'
     ])
-    const [token] = await asked.says(/torus\.\S+/)
+    const [token] = await asked.prints(/torus\.\S+/)
     try {
       await win.command('Attach to a ring')
       const dialog = win.dialog('Attach to a ring')

@@ -1,7 +1,7 @@
 /** What the ring could not finish: a leave that nobody takes over, and a write of which nobody knows. By the keyboard. */
 import type { Page } from '@playwright/test'
 import type { Reply } from '../../src/shared/api/contract'
-import type { LabClient } from '../window/client'
+import type { SocketClient } from '../window/client'
 import { expectClean } from '../window/axe'
 import { RING_8, keysOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -26,8 +26,8 @@ async function answerInstead(page: Page, command: string, times: number, reply: 
   await page.reload()
 }
 
-async function leaveUnfinished(page: Page, lab: LabClient, times: number): Promise<void> {
-  const { view } = await lab.ask('node.detail', { node: LEAVER })
+async function leaveUnfinished(page: Page, lab: SocketClient, times: number): Promise<void> {
+  const { view } = await lab.call('node.detail', { node: LEAVER })
   const unfinished = { reason: REASON, keys }
   await answerInstead(page, 'node.leave', times, { ok: true, value: { node: view, keysHandedOver: 0, unfinished } })
 }

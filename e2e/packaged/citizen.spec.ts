@@ -19,8 +19,8 @@ const logText = () => {
 
 test('when the process of the page is killed, the page is loaded anew', async () => {
   const program = start('--nodes=2')
-  await program.says(/2 nodes run/)
-  await program.says(/The window is open\./)
+  await program.prints(/2 nodes run/)
+  await program.prints(/The window is open\./)
   const renderer = () => processesMentioning('--type=renderer').find((line) => line.includes(profile))
   await expect.poll(renderer).toBeDefined()
   process.kill(Number(renderer()?.split(' ')[0]), 'SIGKILL')
@@ -32,8 +32,8 @@ test('when the process of the page is killed, the page is loaded anew', async ()
 test('it calls nobody: every address it asks for is its own or of this machine', async () => {
   const netLog = join(profile, 'net-log.json')
   const program = start('--nodes=4', `--log-net-log=${netLog}`)
-  await program.says(/4 nodes run/)
-  await program.says(/The window is open\./)
+  await program.prints(/4 nodes run/)
+  await program.prints(/The window is open\./)
   expect(await stopProgram(program)).toBe(0)
   const urls = [...readFileSync(netLog, 'utf8').matchAll(/"(?:url|host|hostname)":"([^"]+)"/g)].map(([, url]) => url)
   expect(
@@ -66,8 +66,8 @@ test('window and ring come up', async () => {
   const took = () => (performance.now() - startedMs).toFixed(0)
   const program = start()
   const [window, ring] = await Promise.all([
-    program.says(/The window is open\./).then(took),
-    program.says(/16 nodes run and hold 200 sample keys\.|did not start/).then(took)
+    program.prints(/The window is open\./).then(took),
+    program.prints(/16 nodes run and hold 200 sample keys\.|did not start/).then(took)
   ])
   expect(program.output()).not.toContain('did not start')
   console.log(`window painted after ${window} ms, 16 nodes and 200 keys after ${ring} ms`)

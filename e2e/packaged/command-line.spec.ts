@@ -40,10 +40,10 @@ for (const [args, message] of [
 
 test('serve serves the lab to a browser, and SIGTERM ends it with exit code 0', async () => {
   const program = run('serve', '--nodes=2', '--sample-keys=3', '--no-open')
-  const [, link = ''] = await program.says(/Torus Lab is at (\S+)/)
+  const [, link = ''] = await program.prints(/Torus Lab is at (\S+)/)
   const answer = await fetch(link, { redirect: 'manual' })
   expect([answer.status, answer.headers.get('set-cookie')]).toEqual([303, expect.stringContaining('HttpOnly')])
-  await program.says(/2 nodes run and hold 3 sample keys\./)
+  await program.prints(/2 nodes run and hold 3 sample keys\./)
   expect(await stopProgram(program)).toBe(0)
 })
 

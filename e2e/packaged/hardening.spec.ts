@@ -63,7 +63,7 @@ test('NODE_OPTIONS and --inspect reach nothing', async () => {
   writeFileSync(script, `require('fs').writeFileSync(${JSON.stringify(marker)}, '')`)
   const args = [...ROOT_FLAGS, `--user-data-dir=${folder}`, '--nodes=0', '--inspect=0']
   const program = startProgram(PACKAGED.program, args, { NODE_OPTIONS: `--require=${script}` })
-  await program.says(/The window is open\./)
+  await program.prints(/The window is open\./)
   program.child.kill('SIGTERM')
   expect(await program.ended).toBe(0)
   expect(program.output()).not.toContain('Debugger listening')

@@ -32,8 +32,8 @@ test('the page runs in the sandbox, and the lab works around it', async () => {
   try {
     const args = [...asArgs, PACKAGED.program, `--user-data-dir=${join(home, 'profile')}`, '--nodes=3']
     const program = startProgram(as, args, { HOME: home, XDG_RUNTIME_DIR: home, TMPDIR: home, ...displayKey(home) })
-    await program.says(/3 nodes run/)
-    await program.says(/The window is open\./)
+    await program.prints(/3 nodes run/)
+    await program.prints(/The window is open\./)
     const running = processesMentioning(home)
     const renderer = running.find((line) => line.includes('--type=renderer'))
     expect(renderer).toBeDefined()

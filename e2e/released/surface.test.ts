@@ -12,7 +12,7 @@ import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { lessonSchema } from '../../src/shared/formats/lesson'
 import { scenarioSchema } from '../../src/shared/formats/scenario'
-import { ask, type RestOfLab, restOf, ring } from '../api/rest-harness'
+import { httpRequest, type RestOfLab, restOf, ring } from '../api/rest-harness'
 import { flagFacts, formatFacts, type JsonSchema, metricFacts, type OpenApi, openApiFacts, protoFacts } from './surface'
 
 const newRelease = process.env['TORUS_LAB_PIN']
@@ -39,10 +39,10 @@ const inputSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { io: 'input' 
 
 const surfaces: Record<string, (pinned: string[] | null) => Promise<string[]> | string[]> = {
   openapi: async (pinned) => {
-    const { json } = await ask(api.port, 'GET', '/openapi.json')
+    const { json } = await httpRequest(api.port, 'GET', '/openapi.json')
     return openApiFacts(json as OpenApi, (name) => pinned?.includes(`schema ${name}`) ?? true)
   },
-  metrics: async () => metricFacts((await ask(api.port, 'GET', '/metrics')).text),
+  metrics: async () => metricFacts((await httpRequest(api.port, 'GET', '/metrics')).text),
   scenario: () => formatFacts('scenario', inputSchema(scenarioSchema)),
   lesson: () => formatFacts('lesson', inputSchema(lessonSchema)),
   proto: protoFacts,

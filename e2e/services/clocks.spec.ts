@@ -6,7 +6,7 @@ const row = (id: string) => new RegExp(`^${id.slice(0, 4)}`)
 
 test('a clock that was turned is put right when all follow another one', async ({ win, lab }, info) => {
   const [first = '', second = ''] = RING_8.ids
-  await lab.ask('fault.set', { faults: [{ kind: 'clock', nodes: second, offsetMs: 90_000 }] })
+  await lab.call('fault.set', { faults: [{ kind: 'clock', nodes: second, offsetMs: 90_000 }] })
   await win.chooseFromMenu('View', 'Clocks')
   const panel = win.inspector.getByRole('table', { name: 'Clocks' })
   await expect(panel.getByRole('row', { name: row(second) })).toContainText('+90.0 s')

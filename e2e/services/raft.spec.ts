@@ -31,7 +31,7 @@ test('five nodes keep one log, and elect another leader when theirs crashes', as
   await expect(win.inspector).toContainText(/leads term \d+; 1 member down/)
   await win.page.screenshot({ path: info.outputPath('elected.png') })
 
-  const { nodes } = await lab.ask('lab.state', {})
+  const { nodes } = await lab.call('lab.state', {})
   const follower = nodes.find(({ services }) => services?.raft?.role === 'follower')
   await win.button(`Time out ${short(follower?.id)}`).click()
   await expect(win.inspector).toContainText(`${short(follower?.id)} leads term`)
@@ -42,9 +42,9 @@ test('the others count down when their leader is cut off', async ({ win, lab }) 
   await win.chooseFromMenu('View', 'Group')
   await win.button('Form a group of 5').click()
   await expect(win.inspector).toContainText('3 of 5 decide')
-  await lab.ask('clock.set', { paused: true })
-  const leader = leaderOf((await lab.ask('lab.state', {})).nodes) as string
+  await lab.call('clock.set', { paused: true })
+  const leader = leaderOf((await lab.call('lab.state', {})).nodes) as string
   const others = RING_8.ids.filter((id) => id !== leader)
-  await lab.ask('fault.set', { faults: presetFaults('split-brain', [leader], others) })
+  await lab.call('fault.set', { faults: presetFaults('split-brain', [leader], others) })
   await expect(win.page.getByTestId('ring-group').locator('.waits')).toHaveCount(4)
 })

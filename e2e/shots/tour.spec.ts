@@ -1,7 +1,7 @@
 /** The pictures of README.md and docs/tour.md, taken of a real lab on a ring with chosen ids: `npm run shots`. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LabClient } from '../window/client'
+import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { stepBackToRunning } from '../window/step-back'
 import { NO_RING, RING_16, hashId, idOf, ownerOf } from '../window/ring'
@@ -24,10 +24,10 @@ async function picture({ page }: LabWindow, name: string): Promise<void> {
 }
 
 /** Of all keys, the one whose lookup from a node takes the most hops. */
-async function farthestKey(lab: LabClient, from: string): Promise<string> {
+async function farthestKey(lab: SocketClient, from: string): Promise<string> {
   let [best, most] = ['', 0]
   for (const key of Object.keys(RING_16.keys)) {
-    const { path } = await lab.ask('key.lookup', { from, key })
+    const { path } = await lab.call('key.lookup', { from, key })
     if (path.length > most) [best, most] = [key, path.length]
     if (most >= 4) break
   }
@@ -56,33 +56,33 @@ test('rest, live', async ({ win }) => {
 
 test('join', async ({ win, lab }) => {
   // Real keys move in a few milliseconds: latency on the giver's messages leaves time to look.
-  await lab.ask('settings.set', { rpcTimeoutMs: 5000 })
-  await lab.ask('fault.set', { faults: [steadyDelay(ownerOf(RING_16.ids, joiner), null, 1000)] })
-  const joined = lab.ask('node.add', { id: joiner })
+  await lab.call('settings.set', { rpcTimeoutMs: 5000 })
+  await lab.call('fault.set', { faults: [steadyDelay(ownerOf(RING_16.ids, joiner), null, 1000)] })
+  const joined = lab.call('node.add', { id: joiner })
   await expect(win.outcome).toContainText('still answers for them')
   await picture(win, 'join')
-  await lab.ask('fault.clear', {})
+  await lab.call('fault.clear', {})
   await joined
 })
 
 test('lookup', async ({ win, lab }) => {
   const key = await farthestKey(lab, origin)
-  await lab.ask('fault.set', { faults: [steadyDelay(null, null, 20)] })
+  await lab.call('fault.set', { faults: [steadyDelay(null, null, 20)] })
   await win.request('Get', key, { from: origin })
   await expect(win.outcome).toContainText(`found at ${ownerOf(RING_16.ids, hashId(key)).slice(0, 4)}`)
-  await lab.ask('fault.clear', {})
+  await lab.call('fault.clear', {})
   await expect(win.inspector.getByRole('region', { name: 'Copies asked' })).toBeVisible()
   await picture(win, 'lookup')
 })
 
 test('crash, past, fork', async ({ win, lab, calls }) => {
-  await lab.ask('clock.set', { paused: true })
+  await lab.call('clock.set', { paused: true })
   await win.select(idOf('a2c8'))
-  await lab.ask('node.crash', { node: victim })
+  await lab.call('node.crash', { node: victim })
   await expect(win.inspector.getByRole('row').filter({ hasText: 'crashed' }).first()).toBeVisible()
   await expect(win.disc(victim)).toHaveAttribute('data-state', 'crashed')
   await picture(win, 'crash')
-  await lab.ask('clock.set', { paused: false })
+  await lab.call('clock.set', { paused: false })
   await win.expectIdeal(15)
   await win.page.keyboard.press('Escape')
   await win.showTab('Timeline')
@@ -113,8 +113,8 @@ test('messages', async ({ win, lab }) => {
   const other = lab.reply('key.get', { key: 'user:0042', from: victim })
   await expect(win.page.getByRole('region', { name: 'Held messages' }).getByRole('listitem')).toHaveCount(2)
   await picture(win, 'messages')
-  await lab.ask('fault.clear', {})
-  await lab.ask('held.decide', { decision: 'deliver' })
+  await lab.call('fault.clear', {})
+  await lab.call('held.decide', { decision: 'deliver' })
   await other
 })
 
@@ -142,7 +142,7 @@ test('statistics', async ({ win, lab }) => {
   await page.reload()
   await win.showTab('Statistics')
   for (const key of Object.keys(RING_16.keys)) {
-    await lab.ask('key.get', { key })
+    await lab.call('key.get', { key })
     // Rates over time need some of it.
     await sleep(60)
   }
@@ -166,9 +166,9 @@ test('lesson', async ({ win }) => {
 })
 
 test('snapshot', async ({ win, lab }) => {
-  await lab.ask('node.crash', { node: victim })
-  await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind).toEqual([])
-  const snapshot = await lab.ask('snapshot.export', {})
+  await lab.call('node.crash', { node: victim })
+  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
+  const snapshot = await lab.call('snapshot.export', {})
   const chosen = win.page.waitForEvent('filechooser')
   await win.page.keyboard.press('Control+o')
   const buffer = Buffer.from(JSON.stringify(snapshot))

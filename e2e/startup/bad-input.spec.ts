@@ -25,7 +25,7 @@ test('a duplicate id and a port in use are named', async ({ win, lab }) => {
   await addAt(win, A, '')
   await expect(win.messages).toHaveText(`Duplicate id: ${short(A)}`)
   await dismiss(win)
-  const { port } = (await lab.ask('node.detail', { node: B })).view
+  const { port } = (await lab.call('node.detail', { node: B })).view
   await addAt(win, '70', String(port))
   await expect(win.messages).toContainText(`Port in use by ${short(B)}: ${port}`)
   await dismiss(win)
@@ -39,7 +39,7 @@ test('a port that another program has is named', async ({ win, lab }) => {
   )
   await addAt(win, '70', String(port))
   await expect(win.messages).toContainText(new RegExp(`port in use: .*${port}`, 'i'))
-  const live = (await lab.ask('lab.state', {})).nodes.filter(({ state }) => state === 'running')
+  const live = (await lab.call('lab.state', {})).nodes.filter(({ state }) => state === 'running')
   expect(live.map(({ id }) => id)).toEqual(RING_8.ids)
   await win.expectIdeal(8)
   await new Promise((resolve) => server.close(resolve))
@@ -101,7 +101,7 @@ test('keys, values and times that cannot be are named', async ({ win, lab }) => 
 })
 
 test('the last node is asked about first', async ({ win, lab }) => {
-  for (const id of RING_8.ids.slice(1)) await lab.ask('node.leave', { node: id })
+  for (const id of RING_8.ids.slice(1)) await lab.call('node.leave', { node: id })
   await expect(win.health).toContainText('1 node ')
   await win.select(A)
   await win.page.keyboard.press('x')
@@ -109,7 +109,7 @@ test('the last node is asked about first', async ({ win, lab }) => {
   await expect(question).toContainText(`${short(A)} is the only live node. Its 60 keys are lost`)
   await question.getByRole('button', { name: 'Cancel' }).click()
   await expect(question).toBeHidden()
-  expect((await lab.ask('node.detail', { node: A })).view).toMatchObject({ state: 'running', keys: 60 })
+  expect((await lab.call('node.detail', { node: A })).view).toMatchObject({ state: 'running', keys: 60 })
   expect(await lab.reply('node.crash', { node: A })).toMatchObject({
     ok: false,
     error: { code: 'confirm', message: expect.stringContaining(`last live node: ${A}`) }
@@ -117,11 +117,11 @@ test('the last node is asked about first', async ({ win, lab }) => {
   await win.inspector.getByRole('button', { name: 'Crash' }).click()
   await question.getByRole('button', { name: 'Crash' }).click()
   await win.expectState(A, 'crashed')
-  expect((await lab.ask('lab.state', {})).health.live).toBe(0)
+  expect((await lab.call('lab.state', {})).health.live).toBe(0)
 })
 
 test('a dead node takes no commands', async ({ win, lab }) => {
-  await lab.ask('node.crash', { node: B })
+  await lab.call('node.crash', { node: B })
   await win.expectState(B, 'crashed')
   await win.select(B)
   await win.page.keyboard.press('v')
@@ -137,8 +137,8 @@ test('a dead node takes no commands', async ({ win, lab }) => {
 })
 
 test('commands that cannot be are refused by name at the door', async ({ lab }) => {
-  await lab.ask('node.crash', { node: B })
-  await expect.poll(async () => (await lab.ask('lab.state', {})).health.behind).toEqual([])
+  await lab.call('node.crash', { node: B })
+  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
   const before = await fingerprint(lab)
   const refused = async <C extends CommandName>(command: C, request: Request<C>, code: string, message: string) =>
     expect(await lab.reply(command, request), `${command} ${message}`).toMatchObject({

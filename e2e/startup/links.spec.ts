@@ -37,7 +37,7 @@ test('a link to a node opens in this window and in a new one', async ({ win, con
 })
 
 test('keys, lookups and events have links too', async ({ win, lab }) => {
-  await lab.ask('key.put', { key: 'a/b #1 ü', value: { encoding: 'utf8', data: 'x' } })
+  await lab.call('key.put', { key: 'a/b #1 ü', value: { encoding: 'utf8', data: 'x' } })
   await win.request('Get', 'a/b #1 ü')
   await expect(win.outcome).toContainText('found at')
   await expect(heading(win, /a\/b #1 ü/)).toBeVisible()
@@ -49,7 +49,7 @@ test('keys, lookups and events have links too', async ({ win, lab }) => {
   const key = await copied(win)
   expect(key).toMatch(/#\/key\/a%2Fb%20%231%20%C3%BC$/)
 
-  await lab.ask('node.crash', { node: B })
+  await lab.call('node.crash', { node: B })
   await win.showTab('Events')
   await win.rows('Events').filter({ hasText: 'crash' }).first().click()
   const event = await copied(win)

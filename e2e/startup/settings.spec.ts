@@ -86,7 +86,7 @@ test('what the lab keeps is validated, kept by the lab, and holds for the living
       `Nodes is not a whole number from 0 to 1,024: ${bad}`.trim()
     )
   }
-  expect((await lab.ask('settings.get', {})).kept).toEqual(DEFAULTS)
+  expect((await lab.call('settings.get', {})).kept).toEqual(DEFAULTS)
   await field('Nodes').fill('3')
   await sheet(win.page).getByRole('checkbox', { name: 'Keep nodes and keys on disk' }).click()
   await field('Sample keys').fill('7')
@@ -99,11 +99,11 @@ test('what the lab keeps is validated, kept by the lab, and holds for the living
   await field('RPC timeout').fill('800')
   await field('RPC timeout').press('Enter')
   const wanted = { ...DEFAULTS, nodes: 3, sampleKeys: 7, keepData: true, stabilizeIntervalMs: 500, rpcTimeoutMs: 800 }
-  await expect.poll(async () => (await lab.ask('settings.get', {})).kept).toEqual(wanted)
-  const livingPeriodMs = async () => (await lab.ask('lab.state', {})).settings.stabilizeIntervalMs
+  await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual(wanted)
+  const livingPeriodMs = async () => (await lab.call('lab.state', {})).settings.stabilizeIntervalMs
   await expect.poll(livingPeriodMs).toBe(500)
   await sheet(page).getByRole('button', { name: 'Reset all' }).click()
-  await expect.poll(async () => (await lab.ask('settings.get', {})).kept).toEqual(DEFAULTS)
+  await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual(DEFAULTS)
   await expect.poll(livingPeriodMs).toBe(2000)
 })
 
@@ -130,20 +130,20 @@ test('a lab starts as its settings say, the command line comes first, a bad file
     })
   try {
     const empty = serve('--nodes=0')
-    await empty.says(/The lab is empty/)
+    await empty.prints(/The lab is empty/)
     expect(await stopProgram(empty)).toBe(0)
     expect(() => readFileSync(file)).toThrow('ENOENT')
     mkdirSync(join(folder, 'torus-lab'))
     writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":2,"sampleKeys":3}')
     const kept = serve()
-    await kept.says(/2 nodes run and hold 3 sample keys\./)
+    await kept.prints(/2 nodes run and hold 3 sample keys\./)
     expect(await stopProgram(kept)).toBe(0)
     const told = serve('--nodes=1')
-    await told.says(/1 node runs and holds 3 sample keys\./)
+    await told.prints(/1 node runs and holds 3 sample keys\./)
     expect(await stopProgram(told)).toBe(0)
     writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":"two"}')
     const bad = serve('--nodes=0')
-    await bad.says(/Settings file set aside as .*settings\.bad\.json: line 1, column \d+: nodes: .*The lab is empty/)
+    await bad.prints(/Settings file set aside as .*settings\.bad\.json: line 1, column \d+: nodes: .*The lab is empty/)
     expect(await stopProgram(bad)).toBe(0)
   } finally {
     rmSync(folder, { recursive: true, force: true })

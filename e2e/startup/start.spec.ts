@@ -13,9 +13,9 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const)
       DISPLAY: undefined,
       WAYLAND_DISPLAY: undefined
     })
-    await program.says(/No window: there is no display\. The same lab opens in the browser instead\./)
-    const [, link = ''] = await program.says(/(http:\/\/127\.0\.0\.1:\d+\/\?token=\S+)/)
-    await program.says(/2 nodes run and hold 7 sample keys\./)
+    await program.prints(/No window: there is no display\. The same lab opens in the browser instead\./)
+    const [, link = ''] = await program.prints(/(http:\/\/127\.0\.0\.1:\d+\/\?token=\S+)/)
+    await program.prints(/2 nodes run and hold 7 sample keys\./)
     expect((await fetch(link, { redirect: 'manual' })).status).toBe(303)
     expect(processesMentioning(folder)).not.toEqual([])
     program.child.kill(signal)

@@ -12,7 +12,7 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   await page.keyboard.press('Shift+L')
   const panel = page.getByRole('complementary', { name: 'Lessons' })
   await panel.getByLabel('Who learns').fill('Ada')
-  const { lessons } = await lab.ask('lesson.list', {})
+  const { lessons } = await lab.call('lesson.list', {})
   await expect(panel.getByRole('list', { name: 'Lessons' }).getByRole('listitem')).toHaveCount(lessons.length)
   await expectClean(win, 'list of lessons')
   await panel.getByRole('button', { name: 'Start: Hashing on a circle' }).click()
@@ -27,7 +27,7 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   await expect(page.getByTestId('live-region')).not.toContainText('stored')
 
   // A place: 2bd8, a little off.
-  const [first = '', , , , fifth = ''] = (await lab.ask('lab.state', {})).nodes.map(({ id }) => id)
+  const [first = '', , , , fifth = ''] = (await lab.call('lab.state', {})).nodes.map(({ id }) => id)
   const circle = await win.circle(first, fifth)
   const place = pointOn(circle, turnOf('2f80'))
   await page.mouse.click(place.x, place.y)
@@ -60,8 +60,8 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   await lesson.getByRole('button', { name: 'Close', exact: true }).click()
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
   await win.expectIdeal(8)
-  expect((await lab.ask('lab.state', {})).nodes.map(({ id }) => id)).toEqual(IDS)
-  expect((await lab.ask('lab.state', {})).keys).toBe(60)
+  expect((await lab.call('lab.state', {})).nodes.map(({ id }) => id)).toEqual(IDS)
+  expect((await lab.call('lab.state', {})).keys).toBe(60)
 
   await panel.getByRole('button', { name: /^done Hashing on a circle/ }).click()
   await expect(panel.getByRole('button', { name: 'Repeat: Hashing on a circle' })).toBeVisible()

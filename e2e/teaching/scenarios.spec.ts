@@ -34,12 +34,12 @@ test('a scenario is edited with its flaws at their places, run to its verdict, a
   await expect(run).toContainText('step 2 of 2')
   // One's own ring is back, and the scenario's is in the record.
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
-  expect((await lab.ask('lab.state', {})).health.live).toBe(8)
+  expect((await lab.call('lab.state', {})).health.live).toBe(8)
   await expectClean(win, 'a scenario that passed')
 
   await tools.getByRole('button', { name: 'Record by hand' }).click()
   await expect(tools.getByRole('button', { name: 'End recording' })).toBeVisible()
-  await lab.ask('key.put', { key: 'by hand', value: { encoding: 'utf8', data: 'yes' } })
+  await lab.call('key.put', { key: 'by hand', value: { encoding: 'utf8', data: 'yes' } })
   await tools.getByRole('button', { name: 'End recording' }).click()
   await expect(text).toHaveValue(/by hand/)
   await expect(side).toContainText('No flaw found.')

@@ -21,7 +21,7 @@ export async function enterLab(link: string, origin: string): Promise<LabSession
 }
 
 /** Asks a lab over its WebSocket, as any window does. */
-export class LabClient {
+export class SocketClient {
   readonly #socket: WebSocket
   readonly #waiting = new Map<number, (reply: Reply) => void>()
   #last = 0
@@ -36,12 +36,12 @@ export class LabClient {
     })
   }
 
-  static open(origin: string, { cookie, secret }: LabSession): Promise<LabClient> {
+  static open(origin: string, { cookie, secret }: LabSession): Promise<SocketClient> {
     const headers = { cookie: `${cookie.name}=${cookie.value}` }
     const url = `${origin.replace('http', 'ws')}/door`
     const socket = new WebSocket(url, doorProtocols(secret), { origin, headers })
     return new Promise((resolve, reject) => {
-      socket.once('open', () => resolve(new LabClient(socket)))
+      socket.once('open', () => resolve(new SocketClient(socket)))
       socket.once('error', reject)
     })
   }
@@ -54,7 +54,7 @@ export class LabClient {
   }
 
   /** What the lab answers; throws when it refuses. */
-  async ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
+  async call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
     const reply = await this.reply(command, request)
     if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)
     return reply.value

@@ -17,7 +17,7 @@ export interface StillOptions {
   /** The stream ends with the first batch for which this holds. */
   holdAt?: (batch: Batch) => boolean
   /** Nobody is told to be behind: how far repair is at that moment depends on the machine. */
-  nobodyBehind?: boolean
+  noneBehind?: boolean
   /** A ring to tell of instead of the lab's own: one too large for the machine to run beside others. */
   instead?: LabState
   /** What commands are answered with, instead of by the lab. */
@@ -25,9 +25,9 @@ export interface StillOptions {
 }
 
 /** From the next load on, the window is told fixed figures. */
-export async function tellStill(
+export async function fixFigures(
   page: Page,
-  { ids, holdAt, nobodyBehind, instead, answers = {} }: StillOptions
+  { ids, holdAt, noneBehind, instead, answers = {} }: StillOptions
 ): Promise<void> {
   const steady = new Steady(ids)
   let held = false
@@ -47,7 +47,7 @@ export async function tellStill(
         const update = instead === undefined ? frame.update : inPlaceOf(frame.update, instead)
         held = update.kind === 'batch' && holdAt?.(update) === true
         const told = steady.update(update)
-        socket.send(JSON.stringify({ ...frame, update: nobodyBehind === true ? withoutBehind(told) : told }))
+        socket.send(JSON.stringify({ ...frame, update: noneBehind === true ? withoutBehind(told) : told }))
       } else socket.send(JSON.stringify(steady.reply(frame)))
     })
   })

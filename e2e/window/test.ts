@@ -9,14 +9,14 @@ import { join } from 'node:path'
 import type { Reply } from '../../src/shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import { type ServedLab, serveLab } from '../harness/lab'
-import { LabClient, type LabSession, enterLab } from './client'
+import { SocketClient, type LabSession, enterLab } from './client'
 import { LabWindow } from './lab-window'
 import { RING_8, type RingSeed, snapshotOf } from './ring'
 
 /** Workers of another `labOf` have another lab: for tests that count what happened since a lab began. */
 interface SharedLab {
   served: ServedLab
-  client: LabClient
+  client: SocketClient
   session: LabSession
 }
 
@@ -31,7 +31,7 @@ interface Fixtures {
   /** The ring that the test begins with. */
   seed: RingSeed
   /** Asks the lab beside the window. */
-  lab: LabClient
+  lab: SocketClient
   /** Commands that the window sent so far and that were answered. */
   calls: Call[]
   /** Whether the window shows the first steps, as it does to a new person. */
@@ -55,7 +55,7 @@ export const test = base.extend<Fixtures, Workers>({
       const folder = keeps ? mkdtempSync(join(tmpdir(), 'torus-lab-data-')) : null
       const served = await serveLab({ nodes: 0, sampleKeys: 0 }, folder === null ? [] : [`--data=${folder}`])
       const session = await enterLab(served.link, served.origin)
-      const client = await LabClient.open(served.origin, session)
+      const client = await SocketClient.open(served.origin, session)
       await use({ served, client, session })
       client.close()
       expect(await served.stop(), 'exit code of the lab').toBe(0)
@@ -67,7 +67,7 @@ export const test = base.extend<Fixtures, Workers>({
   firstRun: [false, { option: true }],
   lab: async ({ shared, seed }, use) => {
     // What another test typed into the settings stays there.
-    await shared.client.ask('settings.reset', {})
+    await shared.client.call('settings.reset', {})
     await seedLab(shared.client, seed)
     await use(shared.client)
   },
@@ -114,14 +114,14 @@ const startOfHealth = (nodes: number): string =>
   nodes === 0 ? 'No nodes running' : nodes === 1 ? '1 node' : `${nodes} nodes`
 
 /** Replaces the ring of a lab by the seed's, and waits until all of it is right. */
-export async function seedLab(client: LabClient, seed: RingSeed): Promise<void> {
+export async function seedLab(client: SocketClient, seed: RingSeed): Promise<void> {
   if (seed.ids.length === 0) {
-    await client.ask('lab.reset', { confirm: true, replicas: seed.copies ?? 1 })
+    await client.call('lab.reset', { confirm: true, replicas: seed.copies ?? 1 })
     return
   }
-  await client.ask('snapshot.restore', { text: JSON.stringify(snapshotOf(seed)), confirm: true })
+  await client.call('snapshot.restore', { text: JSON.stringify(snapshotOf(seed)), confirm: true })
   await expect
-    .poll(async () => (await client.ask('lab.state', {})).health, {
+    .poll(async () => (await client.call('lab.state', {})).health, {
       message: 'the seeded ring, its fingers included',
       // 256 nodes need a while where others compute too.
       timeout: 120_000,
@@ -132,9 +132,9 @@ export async function seedLab(client: LabClient, seed: RingSeed): Promise<void> 
 }
 
 /** What must stay as it is when something is refused. */
-export async function fingerprint(client: LabClient): Promise<object> {
-  const { nodes, keys, clock, faults, settings } = await client.ask('lab.state', {})
-  const { rows } = await client.ask('key.list', { limit: 1000 })
+export async function fingerprint(client: SocketClient): Promise<object> {
+  const { nodes, keys, clock, faults, settings } = await client.call('lab.state', {})
+  const { rows } = await client.call('key.list', { limit: 1000 })
   return {
     nodes: nodes.map(({ id, port, state }) => ({ id, port, state })),
     keys,

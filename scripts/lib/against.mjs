@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseOnce } from './options.mjs'
-import { ROOT, inRoot, run, runTool, say } from './project.mjs'
+import { ROOT, inRoot, run, runTool, print } from './project.mjs'
 
 const OPTIONS = { against: { type: 'string' }, pairs: { type: 'string', default: '3' }, only: { type: 'string' } }
 
@@ -42,16 +42,16 @@ export async function compare(args, ownBench, { wrap, env }) {
     }
     const ratios = new Map()
     for (let pair = 1; pair <= Number(pairs); pair++) {
-      say(row(`pair ${pair} of ${pairs}`, 'this build', against.slice(0, 10), 'ratio'))
+      print(row(`pair ${pair} of ${pairs}`, 'this build', against.slice(0, 10), 'ratio'))
       const [own, other] = [await measure(ownBench), await measure(otherBench)]
       for (const name of [...own.keys()].filter((key) => other.has(key))) {
         const ratio = own.get(name) / other.get(name)
         ratios.set(name, [...(ratios.get(name) ?? []), ratio])
-        say(row(name, own.get(name), other.get(name), ratio.toFixed(2)))
+        print(row(name, own.get(name), other.get(name), ratio.toFixed(2)))
       }
     }
-    say(row('median', 'ratio'))
-    for (const [name, found] of ratios) say(row(name, median(found).toFixed(2)))
+    print(row('median', 'ratio'))
+    for (const [name, found] of ratios) print(row(name, median(found).toFixed(2)))
   })
 }
 

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { buildDeb } from './deb.mjs'
 import { licenceText } from './licenses.mjs'
 import { makeWhole } from './make-whole.mjs'
-import { inRoot, run, runTool, say } from './project.mjs'
+import { inRoot, run, runTool, print } from './project.mjs'
 
 export { buildDeb }
 
@@ -49,7 +49,7 @@ async function electronBuilder(args, electronFolder) {
   const base = ['--config', 'electron-builder.config.cjs', '--publish', 'never']
   const env = builderEnv(electronFolder)
   // Packing takes minutes: what it is at stands in lines with a bullet.
-  const onLine = (line) => /^\s*•/.test(line) && say(line.trimEnd())
+  const onLine = (line) => /^\s*•/.test(line) && print(line.trimEnd())
   return runTool('electron-builder/cli.js', [...args, ...base], { quiet: true, env, onLine })
 }
 

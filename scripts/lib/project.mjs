@@ -17,7 +17,7 @@ export function inRoot(...parts) {
 }
 
 /** Tells a person what is going on. */
-export function say(sentence) {
+export function print(sentence) {
   process.stdout.write(`${sentence}\n`)
 }
 

@@ -1,7 +1,7 @@
 /** What the end-to-end tests need of the machine: a Chromium, a display, an Electron. Says why where one is missing. */
 import { existsSync } from 'node:fs'
 import { findElectron } from './electron.mjs'
-import { inRoot, run, say } from './project.mjs'
+import { inRoot, run, print } from './project.mjs'
 
 const isDebianRoot = () => process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/apt-get')
 
@@ -10,7 +10,7 @@ async function isOnPath(program) {
 }
 
 async function aptInstall(packages) {
-  say(`Installing ${packages.join(', ')}…`)
+  print(`Installing ${packages.join(', ')}…`)
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
   const options = { quiet: true, env }
   const update = await run('apt-get', ['update', '-qq'], options)
@@ -71,7 +71,7 @@ export async function setUpElectron() {
       const { code, output } = await run(script, [], { quiet: true })
       const folder = output.trim().split('\n').at(-1)
       if (code === 0 && folder && existsSync(folder)) return { folder }
-      say(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
+      print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
     }
   }
   const { missing } = await findElectron()

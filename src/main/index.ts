@@ -34,7 +34,7 @@ runProgram({
       ...settings,
       host: '127.0.0.1',
       version,
-      tellPorts: (ports) => void made?.setHttpPorts(ports)
+      onPorts: (ports) => void made?.setHttpPorts(ports)
     })
     return { port: await rest.listen(port), close: () => rest.close() }
   },

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { answer } from './dispatch'
+import { dispatch } from './dispatch'
 import { contentSecurityPolicy, readAsset } from './assets'
 import { FakeLab } from './test/fake-lab'
 import { parseFrame } from './messages'
@@ -11,8 +11,8 @@ import { ringOptions, wholeNumber } from '../startup/options'
 describe('answer', () => {
   it('hands a valid request to the lab with its defaults filled in', async () => {
     const lab = new FakeLab()
-    await answer(lab, 'node.crash', { node: '4f2a' })
-    expect(lab.asked).toEqual([{ command: 'node.crash', request: { node: '4f2a', confirm: false } }])
+    await dispatch(lab, 'node.crash', { node: '4f2a' })
+    expect(lab.requests).toEqual([{ command: 'node.crash', request: { node: '4f2a', confirm: false } }])
   })
 
   it.each([
@@ -25,13 +25,13 @@ describe('answer', () => {
     ['node.crash', undefined, 'node.crash']
   ])('refuses %j with %j and does not ask the lab', async (command, request, message) => {
     const lab = new FakeLab()
-    const reply = await answer(lab, command, request)
+    const reply = await dispatch(lab, command, request)
     expect(reply).toMatchObject({ ok: false, error: { code: 'invalid', message: expect.stringContaining(message) } })
-    expect(lab.asked).toEqual([])
+    expect(lab.requests).toEqual([])
   })
 
   it('makes a failure of what the lab throws', async () => {
-    expect(await answer(new FakeLab(), 'lab.reset', { confirm: true })).toEqual({
+    expect(await dispatch(new FakeLab(), 'lab.reset', { confirm: true })).toEqual({
       ok: false,
       error: { code: 'internal', message: 'lab.reset failed: lab is made of paper' }
     })

@@ -2,10 +2,10 @@ import { type Reply, isCommand, parseRequest } from '../../shared/api/contract'
 import { refused } from '../../shared/api/connection'
 import { MAX_QUOTED_CHARS } from '../../shared/limits'
 import { quoted } from '../../shared/util/text'
-import type { DoorLab } from './lab-api'
+import type { LabApi } from './lab-api'
 
 /** Answers one command as it comes in from a window: validated here, whichever door it came through; never throws. */
-export async function answer(lab: DoorLab, command: unknown, request: unknown): Promise<Reply> {
+export async function dispatch(lab: LabApi, command: unknown, request: unknown): Promise<Reply> {
   if (!isCommand(command))
     return refused(
       'invalid',

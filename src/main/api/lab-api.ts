@@ -2,7 +2,7 @@ import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Accepted, CommandName, Reply, Update } from '../../shared/api/contract'
 
 /** The lab as a door needs it. The cluster's lab is one. */
-export interface DoorLab {
+export interface LabApi {
   handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>>
   /** Calls `listener` with a `state` first, then with batches, until the returned function is called. */
   subscribe(listener: (update: Update) => void): () => void

@@ -1,24 +1,24 @@
-import type { DoorLab } from './lab-api'
+import type { LabApi } from './lab-api'
 import type { RingOptions } from '../startup/options'
 
 type Ring = Pick<RingOptions, 'nodes' | 'sampleKeys' | 'places'>
 
 /** What labs begin with, while it is on its way. */
-const starting = new WeakMap<DoorLab, Promise<unknown>>()
+const starting = new WeakMap<LabApi, Promise<unknown>>()
 
 /** Settles when the ring that the lab begins with is there, or is not to be had; null when none is on its way. */
-export function ringToCome(lab: DoorLab): Promise<unknown> | null {
+export function ringToCome(lab: LabApi): Promise<unknown> | null {
   return starting.get(lab) ?? null
 }
 
 /** Starts the ring that the command line asked for, or else the one of the settings; the sentence says what came of it. */
-export function startRing(lab: DoorLab, options: Ring): Promise<string> {
+export function startRing(lab: LabApi, options: Ring): Promise<string> {
   const started = begin(lab, options).finally(() => starting.delete(lab))
   starting.set(lab, started)
   return started
 }
 
-async function begin(lab: DoorLab, options: Ring): Promise<string> {
+async function begin(lab: LabApi, options: Ring): Promise<string> {
   const settings = await lab.handle('settings.get', {})
   if (!settings.ok) return `The ring did not start: ${settings.error.message}`
   const { kept, problem } = settings.value

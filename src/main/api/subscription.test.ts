@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { MAX_UPDATES_AHEAD, type NumberedUpdate } from '../../shared/api/connection'
 import { FakeLab } from './test/fake-lab'
-import { Feed } from './subscription'
+import { Subscription } from './subscription'
 
 function setUp() {
   const lab = new FakeLab()
   const sent: NumberedUpdate[] = []
   const sink = { congested: false }
-  const feed = new Feed(lab, { send: (message) => sent.push(message), isCongested: () => sink.congested })
+  const feed = new Subscription(lab, { send: (message) => sent.push(message), isCongested: () => sink.congested })
   feed.restart()
   return { lab, sent, sink, feed }
 }
@@ -15,7 +15,7 @@ function setUp() {
 describe('feed', () => {
   it('begins with a state and goes on with batches, numbered', () => {
     const { lab, sent } = setUp()
-    lab.tell()
+    lab.emit()
     expect(sent.map(({ n, update }) => [n, update.kind])).toEqual([
       [1, 'state'],
       [2, 'batch']
@@ -24,7 +24,7 @@ describe('feed', () => {
 
   it('stops sending to a window that acknowledges nothing, and begins again with a state when it has caught up', () => {
     const { lab, sent, feed } = setUp()
-    for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.tell()
+    for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.emit()
     expect(sent).toHaveLength(MAX_UPDATES_AHEAD)
     expect(feed.isBehind).toBe(true)
     expect(lab.listeners.size).toBe(0)
@@ -39,8 +39,8 @@ describe('feed', () => {
   it('holds back while the sink is congested', () => {
     const { lab, sent, sink, feed } = setUp()
     sink.congested = true
-    lab.tell()
-    lab.tell()
+    lab.emit()
+    lab.emit()
     expect(sent).toHaveLength(1)
     sink.congested = false
     feed.drained()
@@ -49,7 +49,7 @@ describe('feed', () => {
 
   it('ignores acknowledgements of what was never sent, and old ones', () => {
     const { lab, sent, feed } = setUp()
-    for (let i = 0; i < MAX_UPDATES_AHEAD; i++) lab.tell()
+    for (let i = 0; i < MAX_UPDATES_AHEAD; i++) lab.emit()
     for (const n of [0, -1, 1.5, Number.NaN, MAX_UPDATES_AHEAD + 1]) feed.acknowledge(n)
     expect(feed.isBehind).toBe(true)
     expect(sent).toHaveLength(MAX_UPDATES_AHEAD)
@@ -58,7 +58,7 @@ describe('feed', () => {
   it('sends nothing after stop', () => {
     const { lab, sent, feed } = setUp()
     feed.stop()
-    lab.tell()
+    lab.emit()
     feed.restart()
     feed.drained()
     expect(sent).toHaveLength(1)

@@ -1,6 +1,6 @@
 import type { Update } from '../../shared/api/contract'
 import { MAX_UPDATES_AHEAD, type NumberedUpdate } from '../../shared/api/connection'
-import type { DoorLab } from './lab-api'
+import type { LabApi } from './lab-api'
 
 /** Where a feed sends to. */
 export interface FeedSink {
@@ -13,15 +13,15 @@ export interface FeedSink {
  * One window's updates, with bounded memory: while the window is behind (it owes too many acknowledgements, or the
  * sink is congested) the feed lets go of the lab, and when the window has caught up it begins again with a `state`.
  */
-export class Feed {
-  readonly #lab: DoorLab
+export class Subscription {
+  readonly #lab: LabApi
   readonly #sink: FeedSink
   #unsubscribe: (() => void) | null = null
   #sent = 0
   #acknowledged = 0
   #isStopped = false
 
-  constructor(lab: DoorLab, sink: FeedSink) {
+  constructor(lab: LabApi, sink: FeedSink) {
     this.#lab = lab
     this.#sink = sink
   }

@@ -17,7 +17,7 @@ export function withApi(command: Command): Command {
   const { 'node-ports': _, ...options } = API_OPTIONS
   command.option('--http <address>', 'serve REST, WebSocket and metrics at host:port, or at a port of 127.0.0.1')
   for (const [name, option] of Object.entries(options))
-    command.option(`--${name} <${option.value.toLowerCase()}${'multiple' in option ? '...' : ''}>`, option.says)
+    command.option(`--${name} <${option.value.toLowerCase()}${'multiple' in option ? '...' : ''}>`, option.description)
   return command
 }
 

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { EXIT } from '../startup/exit-codes'
 import { WINDOW_OPTIONS } from '../startup/lab-options'
 import { usageOf as explain } from '../startup/options'
-import { tell } from '../startup/pipes'
+import { print } from '../startup/pipes'
 import { addCertCommand } from './commands/cert'
 import { addCheckNodeCommand } from './verify/check-node'
 import { addCompletionCommand } from './commands/completion'
@@ -104,7 +104,7 @@ function addOwnReader(program: Command, finish: Finish, { name, description, loa
   const start = async (args: string[]): Promise<number> => {
     const { USAGE, run } = await load()
     if (!args.includes('--help') && !args.includes('-h')) return run(args)
-    tell(USAGE)
+    print(USAGE)
     return EXIT.done
   }
   program

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { untilAskedToStop } from './stop'
+import { untilStopRequested } from './stop'
 
 let nowMs = 0
 let said = ''
@@ -28,7 +28,7 @@ afterEach(() => {
 const press = () => process.emit('SIGINT', 'SIGINT')
 
 test('one press of Ctrl+C that comes twice, as npm passes it on, only asks to stop', async () => {
-  const asked = untilAskedToStop(() => '42 keys not handed over')
+  const asked = untilStopRequested(() => '42 keys not handed over')
   press()
   nowMs += 300
   press()
@@ -40,7 +40,7 @@ test('one press of Ctrl+C that comes twice, as npm passes it on, only asks to st
 })
 
 test('a wish to stop that is none of Ctrl+C never ends the process at once', async () => {
-  const asked = untilAskedToStop()
+  const asked = untilStopRequested()
   process.emit('SIGTERM', 'SIGTERM')
   nowMs += 2000
   process.emit('SIGTERM', 'SIGTERM')

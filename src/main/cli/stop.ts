@@ -13,7 +13,7 @@ const LOOK_MS = 1000
  * Resolves when somebody asks this process to stop: Ctrl+C, SIGTERM, a closed terminal or pipe, or the end of the process that
  * started it. A second press of Ctrl+C ends the process at once; `leaves` says what becomes then of what it did not put away.
  */
-export function untilAskedToStop(leaves: () => string = () => 'not all was put away'): Promise<void> {
+export function untilStopRequested(leaves: () => string = () => 'not all was put away'): Promise<void> {
   return new Promise((resolve) => {
     let pressedMs: number | null = null
     const press = () => {

@@ -75,13 +75,13 @@ export function table(heads: readonly string[], rows: readonly (readonly (string
 let endStanding: (() => void) | null = null
 
 /** A sentence on standard output. */
-export function say(text: string): void {
+export function printLine(text: string): void {
   endStanding?.()
   process.stdout.write(`${text}\n`)
 }
 
 /** A value for programs, as one line of JSON. */
-export function sayJson(value: unknown): void {
+export function printJson(value: unknown): void {
   endStanding?.()
   process.stdout.write(`${JSON.stringify(value)}\n`)
 }

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { type BrowserWindow, app, session } from 'electron'
 import { LINK_SCHEME } from '../../shared/limits'
-import { apiSentence } from '../startup/api-options'
+import { apiAnnouncement } from '../startup/api-options'
 import type { ApiStart, WindowStart } from '../startup/command-line'
-import type { DoorLab } from '../api/lab-api'
+import type { LabApi } from '../api/lab-api'
 import type { LabStart } from '../startup/lab-options'
 import { BUNDLE } from '../startup/paths'
 import { startRing } from '../api/start-ring'
@@ -20,7 +20,7 @@ import { quitInOrder } from './quit'
 import { openWindow, watchWindow } from './window'
 
 /** The lab as the desktop app owns it. */
-export interface DesktopLab extends DoorLab {
+export interface DesktopLab extends LabApi {
   close(): Promise<void>
 }
 
@@ -31,7 +31,7 @@ const APP_ID = 'lab.torus.desktop'
 export interface DesktopParts {
   createLab(settingsFolder: string, asked: LabStart): DesktopLab
   /** Opens the HTTP door of a lab. Rejects with a sentence when the port cannot be had. */
-  openApi(lab: DoorLab, api: ApiStart): Promise<{ port: number; close(): Promise<void> }>
+  openApi(lab: LabApi, api: ApiStart): Promise<{ port: number; close(): Promise<void> }>
 }
 
 /**
@@ -83,7 +83,7 @@ function openDoor<T extends { port: number }>(
 ): Promise<T | null> {
   return opening.then(
     (door) => {
-      process.stdout.write(`${apiSentence('127.0.0.1', door.port, settings)}\n`)
+      process.stdout.write(`${apiAnnouncement('127.0.0.1', door.port, settings)}\n`)
       log.info(`HTTP door at port ${door.port}`)
       return door
     },
@@ -108,8 +108,8 @@ function whenReady(log: Log, devServer: string | undefined, onShown: () => void)
     handleDownloads(session.defaultSession)
     serveAppScheme(BUNDLE.rendererDir)
     installMenu(log)
-    const placeFile = join(app.getPath('userData'), 'window.json')
-    const window = openWindow({ preload: BUNDLE.preload, iconFile: BUNDLE.iconFile, devServer, placeFile })
+    const boundsFile = join(app.getPath('userData'), 'window.json')
+    const window = openWindow({ preload: BUNDLE.preload, iconFile: BUNDLE.iconFile, devServer, boundsFile })
     watchWindow(window, log)
     window.once('show', () => {
       process.stdout.write('The window is open.\n')
@@ -152,7 +152,7 @@ function claimLinks(): void {
     app.setAsDefaultProtocolClient(scheme)
 }
 
-function startLab(lab: DoorLab, { ring }: WindowStart, log: Log): void {
+function startLab(lab: LabApi, { ring }: WindowStart, log: Log): void {
   startRing(lab, ring).then(
     (sentence) => {
       process.stdout.write(`${sentence}\n`)

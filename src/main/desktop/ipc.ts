@@ -10,15 +10,15 @@ import {
 } from 'electron'
 import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../../shared/api/channels'
 import { refused } from '../../shared/api/connection'
-import { answer } from '../api/dispatch'
-import { Feed } from '../api/subscription'
-import type { DoorLab } from '../api/lab-api'
+import { dispatch } from '../api/dispatch'
+import { Subscription } from '../api/subscription'
+import type { LabApi } from '../api/lab-api'
 import { parseFromWindow } from '../api/messages'
 import { LongReplies } from './long-replies'
 import type { OpenedFiles } from './opened-files'
 
 /** Serves the lab to the pages for which `isOwnPage` holds, in their main frame only. */
-export function serveIpc(lab: DoorLab, files: OpenedFiles, isOwnPage: (url: string) => boolean): void {
+export function serveIpc(lab: LabApi, files: OpenedFiles, isOwnPage: (url: string) => boolean): void {
   const isTrusted = (event: IpcMainEvent | IpcMainInvokeEvent) => {
     const frame = frameOf(event)
     return frame !== null && frame === event.sender.mainFrame && isOwnPage(frame.url)
@@ -29,7 +29,7 @@ export function serveIpc(lab: DoorLab, files: OpenedFiles, isOwnPage: (url: stri
 
   ipcMain.handle(CALL_CHANNEL, async (event, command: unknown, request: unknown) => {
     if (!isTrusted(event)) return refused('invalid', `sender not allowed: ${frameOf(event)?.url ?? 'none'}`)
-    const reply = await answer(lab, command, request)
+    const reply = await dispatch(lab, command, request)
     return long.get(event.sender)?.of(command, reply) ?? reply
   })
 
@@ -58,8 +58,8 @@ function frameOf(event: IpcMainEvent | IpcMainInvokeEvent): WebFrameMain | null 
 }
 
 /** Sends the lab's updates over a port until its other end is gone. Sent by clone: transfers are lost on these ports. */
-function feedPort(port: MessagePortMain, lab: DoorLab): void {
-  const feed = new Feed(lab, { send: (message) => port.postMessage(message), isCongested: () => false })
+function feedPort(port: MessagePortMain, lab: LabApi): void {
+  const feed = new Subscription(lab, { send: (message) => port.postMessage(message), isCongested: () => false })
   port.on('message', ({ data }) => {
     const message = parseFromWindow(data)
     if (message?.t === 'ack') feed.acknowledge(message.n)

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import log from 'electron-log/node'
-import type { DoorLab } from '../api/lab-api'
+import type { LabApi } from '../api/lab-api'
 
 /** At this size the file becomes `torus-lab.old.log` and a new one begins. */
 const ROTATE_AT_BYTES = 1024 * 1024
@@ -32,7 +32,7 @@ export function openLog(folder: string): Log {
 }
 
 /** Writes down what a person did in the lab and what went wrong there. */
-export function logLab(lab: DoorLab, { info, error }: Log): void {
+export function logLab(lab: LabApi, { info, error }: Log): void {
   lab.subscribe((update) => {
     if (update.kind !== 'batch') return
     for (const event of update.events)

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { broughtOn, keepPlace, readPlace } from './window-bounds'
+import { broughtOn, saveBounds, readBounds } from './window-bounds'
 
 const PLACE = { x: 10, y: 20, width: 1000, height: 700, maximized: false }
 const SCREEN = { x: 0, y: 0, width: 1920, height: 1080 }
@@ -11,14 +11,14 @@ const SCREEN = { x: 0, y: 0, width: 1920, height: 1080 }
 test('a place is read as it was kept; anything else is none', () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
   const file = join(folder, 'window.json')
-  expect(readPlace(file)).toBeNull()
-  expect(keepPlace(file, PLACE)).toBeNull()
-  expect(readPlace(file)).toEqual(PLACE)
+  expect(readBounds(file)).toBeNull()
+  expect(saveBounds(file, PLACE)).toBeNull()
+  expect(readBounds(file)).toEqual(PLACE)
   writeFileSync(file, '{"x":10,"width":"wide"}')
-  expect(readPlace(file)).toBeNull()
+  expect(readBounds(file)).toBeNull()
   rmSync(folder, { recursive: true })
   writeFileSync(folder, '')
-  expect(keepPlace(file, PLACE)).toContain('place of the window not kept')
+  expect(saveBounds(file, PLACE)).toContain('place of the window not kept')
   rmSync(folder)
 })
 
@@ -52,15 +52,15 @@ test.runIf(process.platform !== 'win32')('a place that is a pipe, no text, or tw
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
   const file = join(folder, 'window.json')
   execFileSync('mkfifo', [file])
-  expect(readPlace(file)).toBeNull()
-  expect(keepPlace(file, PLACE)).toBeNull()
-  expect(readPlace(file)).toEqual(PLACE)
+  expect(readBounds(file)).toBeNull()
+  expect(saveBounds(file, PLACE)).toBeNull()
+  expect(readBounds(file)).toEqual(PLACE)
   const text = JSON.stringify(PLACE)
   writeFileSync(file, Buffer.from([0xff, ...Buffer.from(text)]))
-  expect(readPlace(file)).toBeNull()
+  expect(readBounds(file)).toBeNull()
   writeFileSync(file, text.replace('{', '{"x":1,'))
-  expect(readPlace(file)).toBeNull()
+  expect(readBounds(file)).toBeNull()
   writeFileSync(file, `\ufeff${text}`)
-  expect(readPlace(file)).toEqual(PLACE)
+  expect(readBounds(file)).toEqual(PLACE)
   rmSync(folder, { recursive: true })
 })

@@ -14,7 +14,7 @@ const placeSchema = z.object({
 })
 
 /** The window's size and place when it is neither maximized nor full screen, and whether it is. */
-export type WindowPlace = z.infer<typeof placeSchema>
+export type WindowBounds = z.infer<typeof placeSchema>
 
 export interface Area {
   x: number
@@ -27,7 +27,7 @@ export interface Area {
 const VISIBLE_PX = 100
 
 /** The place kept in `file`; null when there is none, or none that can be understood. */
-export function readPlace(file: string): WindowPlace | null {
+export function readBounds(file: string): WindowBounds | null {
   try {
     return placeSchema.parse(readJson(readTextFileSync(file, MAX_SETTINGS_BYTES)).value)
   } catch {
@@ -36,7 +36,7 @@ export function readPlace(file: string): WindowPlace | null {
 }
 
 /** Keeps a place. A profile that cannot be written costs the place and nothing else. */
-export function keepPlace(file: string, place: WindowPlace): string | null {
+export function saveBounds(file: string, place: WindowBounds): string | null {
   try {
     writeWhole(file, `${JSON.stringify(place)}\n`)
     return null

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { BrowserWindow, app, nativeTheme, screen } from 'electron'
 import type { Log } from './log'
 import { APP_ORIGIN } from './protocol'
-import { type WindowPlace, broughtOn, keepPlace, readPlace } from './window-bounds'
+import { type WindowBounds, broughtOn, saveBounds, readBounds } from './window-bounds'
 
 const SMALLEST = { width: 880, height: 600 }
 const WANTED = { width: 1440, height: 900 }
@@ -14,15 +14,15 @@ export interface WindowOptions {
   iconFile: string
   devServer: string | undefined
   /** Where size and place are kept. */
-  placeFile: string
+  boundsFile: string
 }
 
 /** A page that dies more often than this is left dead. */
 const MAX_RELOADS = 3
 
 /** Opens the lab's window where it was; it shows itself with its first frame. */
-export function openWindow({ preload, iconFile, devServer, placeFile }: WindowOptions): BrowserWindow {
-  const place = keptPlace(placeFile)
+export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowOptions): BrowserWindow {
+  const place = keptPlace(boundsFile)
   const window = new BrowserWindow({
     ...(place ?? defaultSize()),
     minWidth: SMALLEST.width,
@@ -45,14 +45,14 @@ export function openWindow({ preload, iconFile, devServer, placeFile }: WindowOp
   if (place?.maximized) window.maximize()
   window.once('ready-to-show', () => window.show())
   window.on('close', () => {
-    keepPlace(placeFile, { ...window.getNormalBounds(), maximized: window.isMaximized() })
+    saveBounds(boundsFile, { ...window.getNormalBounds(), maximized: window.isMaximized() })
   })
   void window.loadURL(devServer ?? `${APP_ORIGIN}/`)
   return window
 }
 
-function keptPlace(file: string): WindowPlace | null {
-  const place = readPlace(file)
+function keptPlace(file: string): WindowBounds | null {
+  const place = readBounds(file)
   const screens = [screen.getPrimaryDisplay(), ...screen.getAllDisplays()].map(({ workArea }) => workArea)
   return place === null ? null : broughtOn(place, screens)
 }

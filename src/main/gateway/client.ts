@@ -5,9 +5,9 @@ import type { CallFrame, SocketToWindow } from '../../shared/api/connection'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { Turns } from '../../shared/util/semaphore'
 import { Unread } from '../../shared/util/backpressure'
-import { answer } from '../api/dispatch'
-import { Feed } from '../api/subscription'
-import type { DoorLab } from '../api/lab-api'
+import { dispatch } from '../api/dispatch'
+import { Subscription } from '../api/subscription'
+import type { LabApi } from '../api/lab-api'
 import { parseFrame } from '../api/messages'
 import { Pace } from '../util/pace'
 
@@ -40,7 +40,7 @@ const INTERNAL_ERROR = 1011
 
 /** What a window's connection shares with the others of its gateway. */
 export interface ClientContext {
-  lab: DoorLab
+  lab: LabApi
   /** Turns for large replies, over all windows. */
   turns: Turns
   /** Told what should not have happened; the window is let go of. */
@@ -58,7 +58,7 @@ export function serveClient(socket: WebSocket, context: ClientContext): void {
 class Client {
   readonly #socket: WebSocket
   readonly #context: ClientContext
-  readonly #feed: Feed
+  readonly #feed: Subscription
   /** This window's turn for a large reply. */
   readonly #ownTurn = new Turns(1)
   readonly #waitingForRoom: (() => void)[] = []
@@ -72,7 +72,10 @@ class Client {
     this.#socket = socket
     this.#context = context
     this.#unread = new Unread(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
-    this.#feed = new Feed(context.lab, { send: (message) => void this.#send(message), isCongested: () => this.#isFull })
+    this.#feed = new Subscription(context.lab, {
+      send: (message) => void this.#send(message),
+      isCongested: () => this.#isFull
+    })
   }
 
   start(): void {
@@ -124,7 +127,7 @@ class Client {
 
   /** A window that does not read gets no further answers: the next one waits for room. */
   async #answer({ id, command, request }: CallFrame): Promise<void> {
-    const reply = await answer(this.#context.lab, command, request)
+    const reply = await dispatch(this.#context.lab, command, request)
     while (this.#isFull && this.#isOpen) await this.#room()
     void (LONG.has(command) ? this.#sendLong({ t: 'reply', id, reply }) : this.#send({ t: 'reply', id, reply }))
   }
@@ -135,7 +138,7 @@ class Client {
     const end = this.#isOpen ? await this.#context.turns.take() : () => {}
     try {
       if (this.#isOpen)
-        await this.#sendLong({ t: 'reply', id, reply: await answer(this.#context.lab, command, request) })
+        await this.#sendLong({ t: 'reply', id, reply: await dispatch(this.#context.lab, command, request) })
     } finally {
       end()
       endOwn()

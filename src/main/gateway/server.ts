@@ -3,7 +3,7 @@ import { WebSocketServer } from 'ws'
 import { MAX_FRAME_BYTES } from '../../shared/api/connection'
 import { MAX_DOCUMENTS_AT_ONCE, MAX_WINDOWS } from '../../shared/limits'
 import { Turns } from '../../shared/util/semaphore'
-import type { DoorLab } from '../api/lab-api'
+import type { LabApi } from '../api/lab-api'
 import { type ClientContext, serveClient } from './client'
 import { type Refusal, checkUpgrade, echo } from './guard'
 import { boundedServer, complain, listen, refuseSocket } from './listen'
@@ -15,7 +15,7 @@ const CLOSE_GRACE_MS = 500
 const GOING_AWAY = 1001
 
 export interface GatewayOptions {
-  lab: DoorLab
+  lab: LabApi
   /** The built renderer, an absolute path. */
   rendererDir: string
   /** 0 picks a free one. */

@@ -1,7 +1,7 @@
 import { steadyDelay } from '../../shared/api/fault'
 import { afterEach, expect, test, vi } from 'vitest'
 import type { LabDoor } from '../../shared/api/contract'
-import type { DoorLab } from '../api/lab-api'
+import type { LabApi } from '../api/lab-api'
 import type { Lab } from './lab'
 import type { NodeView } from '../../shared/model'
 import { inlineLab, keysSettled, Listener, nodeOf, ok, send, settled } from './test/testing'
@@ -31,7 +31,7 @@ async function expectAllFound(from: string): Promise<void> {
 
 test('a lab is what a door needs', () => {
   lab = inlineLab()
-  const door: DoorLab = lab
+  const door: LabApi = lab
   expect(door).toBe(lab)
   const call: LabDoor['call'] = (command, request) => send(lab, command, request)
   expect(call).toBeTypeOf('function')

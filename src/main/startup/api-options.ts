@@ -51,7 +51,7 @@ export function apiSettings(values: Values, env: NodeJS.ProcessEnv = process.env
 }
 
 /** Where programs ask and with what, in a sentence. */
-export function apiSentence(host: string, port: number, { token, tokenFrom }: ApiSettings): string {
+export function apiAnnouncement(host: string, port: number, { token, tokenFrom }: ApiSettings): string {
   const name = host.includes(':') ? `[${host}]` : host
   return `Programs ask http://${name}:${port}/api with the token ${tokenFrom === null ? token : `of ${tokenFrom}`}`
 }

@@ -27,7 +27,7 @@ const RING = {
 
 const ENDS = {
   version: flag('print the version and end'),
-  help: { type: 'boolean', short: 'h', says: 'print this and end' }
+  help: { type: 'boolean', short: 'h', description: 'print this and end' }
 } as const satisfies Options
 
 /** What `torus-lab serve` takes. */

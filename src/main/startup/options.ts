@@ -19,16 +19,16 @@ export interface Option {
   readonly short?: string
   /** The word that stands for its value. */
   readonly value?: string
-  readonly says?: string
+  readonly description?: string
 }
 
 export type Options = Readonly<Record<string, Option>>
 
 /** An option that takes a value; `value` is the word that stands for it. */
-export const valued = (value: string, says: string) => ({ type: 'string', value, says }) as const
+export const valued = (value: string, description: string) => ({ type: 'string', value, description }) as const
 
 /** An option that takes none. */
-export const flag = (says: string) => ({ type: 'boolean', says }) as const
+export const flag = (description: string) => ({ type: 'boolean', description }) as const
 
 /** What was given for each option. */
 export type Values<T extends Options> = ReturnType<typeof parseArgs<{ options: T }>>['values']
@@ -71,9 +71,9 @@ const EXPLAINED_FROM = 25
 /** What the help says of the options, a line or more for each. */
 export function usageOf(options: Options): string {
   return Object.entries(options)
-    .map(([name, { value, says = '' }]) => {
+    .map(([name, { value, description = '' }]) => {
       const head = `  --${name}${value === undefined ? '' : ` ${value}`}`
-      return head.length < EXPLAINED_FROM ? head.padEnd(EXPLAINED_FROM) + says : `${head}  ${says}`
+      return head.length < EXPLAINED_FROM ? head.padEnd(EXPLAINED_FROM) + description : `${head}  ${description}`
     })
     .join('\n')
 }

@@ -6,7 +6,7 @@ export class ClosedPipe extends Error {
 }
 
 /** Writes to the standard output. Throws ClosedPipe when nobody reads it: the rest need not be worked out. */
-export function tell(text: string): void {
+export function print(text: string): void {
   process.stdout.write(text)
   if (process.stdout.errored !== null) throw new ClosedPipe(process.stdout.errored.message)
 }

@@ -90,13 +90,13 @@ async function leave(id: Id, confirm: boolean): Promise<void> {
 
 /** Nobody took what the node holds: it may stay, try again, or go all the same. */
 function askAboutUnfinished(id: Id, { reason, keys }: UnfinishedLeave, confirm: boolean): void {
-  const atStake = plural(keys, 'key')
+  const describeKeysAtRisk = plural(keys, 'key')
   confirmFirst({
     title: `${shortId(id)} cannot leave`,
-    text: `Nobody took over what it holds: ${reason}. It runs and serves as before; if it goes all the same, ${atStake} ${keys === 1 ? 'is' : 'are'} lost.`,
+    text: `Nobody took over what it holds: ${reason}. It runs and serves as before; if it goes all the same, ${describeKeysAtRisk} ${keys === 1 ? 'is' : 'are'} lost.`,
     close: 'Stay',
     other: { verb: 'Try again', run: () => void leave(id, confirm) },
-    verb: keys === 0 ? 'Go' : `Go and lose ${atStake}`,
+    verb: keys === 0 ? 'Go' : `Go and lose ${describeKeysAtRisk}`,
     run: () => void crash(id, true)
   })
 }

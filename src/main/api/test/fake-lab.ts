@@ -1,16 +1,16 @@
 import type { Accepted, Batch, CommandName, Reply, Update } from '../../../shared/api/contract'
 import { refused } from '../../../shared/api/connection'
 import type { LabState } from '../../../shared/model'
-import type { DoorLab } from '../lab-api'
+import type { LabApi } from '../lab-api'
 
 /** A lab without a ring, for tests of the doors: it counts, remembers what it was asked, and tells what it is told to. */
-export class FakeLab implements DoorLab {
-  readonly asked: { command: CommandName; request: unknown }[] = []
+export class FakeLab implements LabApi {
+  readonly requests: { command: CommandName; request: unknown }[] = []
   readonly listeners = new Set<(update: Update) => void>()
   seq = 0
 
   async handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>> {
-    this.asked.push({ command, request })
+    this.requests.push({ command, request })
     if (command === 'lab.state') return { ok: true, value: this.#state() } as Reply<C>
     if (command === 'clock.set') return { ok: true, value: request } as unknown as Reply<C>
     if (command === 'lab.reset') throw new Error('lab is made of paper')
@@ -26,7 +26,7 @@ export class FakeLab implements DoorLab {
   }
 
   /** Tells every listener one batch of `events` events; `padding` makes it as heavy as a test needs. */
-  tell(events = 1, padding = ''): void {
+  emit(events = 1, padding = ''): void {
     const batch: Batch = {
       kind: 'batch',
       firstSeq: this.seq + 1,

@@ -7,7 +7,7 @@ import { SERVE_OPTIONS } from '../../startup/lab-options'
 import { OptionError, readOptions, usageOf, valued } from '../../startup/options'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
-import { askedOf, serveLab } from './serve'
+import { serveOptionsOf, serveLab } from './serve'
 
 const { port, 'no-open': noOpen, help } = SERVE_OPTIONS
 const OWN = {
@@ -32,7 +32,7 @@ export async function run(args: string[]): Promise<number> {
   const address = addressOf(parseAddress('address', at))
   const tls = values.tls === undefined ? '' : resolve(values.tls)
   const token = process.env['TORUS_LAB_RING_TOKEN'] ?? ''
-  return serveLab(askedOf(values), (lab) => attached(lab, { address, token, tls }))
+  return serveLab(serveOptionsOf(values), (lab) => attached(lab, { address, token, tls }))
 }
 
 async function attached(lab: Lab, request: Accepted<'ring.attach'>): Promise<string> {

@@ -5,7 +5,7 @@ import { ROLES } from '../../rpc/security/roles'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress, parseDuration } from '../address'
 import { EXIT } from '../../startup/exit-codes'
-import { say, sayJson } from '../terminal'
+import { printLine, printJson } from '../terminal'
 
 const MAX_CERTIFICATE_MS = 3650 * 86_400_000
 
@@ -49,14 +49,14 @@ async function cert(flags: CertFlags): Promise<number> {
   if (authority === null) throw new OptionError(`no authority, only a certificate, in folder: ${tls}`)
   if (revoked !== undefined) {
     revoke(tls, revoked)
-    if (flags.json === true) sayJson({ revoked })
-    else say(`revoked ${revoked}: nodes with this folder turn it away within seconds`)
+    if (flags.json === true) printJson({ revoked })
+    else printLine(`revoked ${revoked}: nodes with this folder turn it away within seconds`)
     return EXIT.done
   }
   const own = await issue(authority, { role, address }, forMs)
   writeCertificate(out as string, authority.certificate, own)
   const serial = serialOf(own.certificate)
-  if (flags.json === true) sayJson({ serial, role, address, folder: out, expiresAt: Date.now() + forMs })
-  else say(`certificate ${serial} (${role}) is in ${out}`)
+  if (flags.json === true) printJson({ serial, role, address, folder: out, expiresAt: Date.now() + forMs })
+  else printLine(`certificate ${serial} (${role}) is in ${out}`)
   return EXIT.done
 }

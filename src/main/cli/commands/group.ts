@@ -17,7 +17,7 @@ import { OptionError } from '../../startup/options'
 import { parseDuration } from '../address'
 import type { LabTarget } from '../target/lab-target'
 import { onLab, type TargetFlags, withTarget } from '../target/open'
-import { oneLine, remark, say, sayJson, table } from '../terminal'
+import { oneLine, remark, printLine, printJson, table } from '../terminal'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -46,12 +46,12 @@ export function addGroupCommands(program: Command, finish: Finish): void {
 async function form(first: string, nodes: string[], flags: TargetFlags): Promise<number> {
   const asked = checked({ do: 'form', nodes })
   const answer = await onLab(flags, (lab) => ask(lab, first, asked))
-  return told(answer, flags, () => say(answer.note))
+  return told(answer, flags, () => printLine(answer.note))
 }
 
 async function status(flags: TargetFlags): Promise<number> {
   const members = await onLab(flags, membersOf)
-  if (flags.json === true) sayJson(members.map(({ id, services }) => ({ node: id, ...services?.raft })))
+  if (flags.json === true) printJson(members.map(({ id, services }) => ({ node: id, ...services?.raft })))
   else if (members.length === 0) remark('no node is in a group')
   else {
     const rows = members.map(({ id, services }) => {
@@ -66,8 +66,9 @@ async function status(flags: TargetFlags): Promise<number> {
 async function get(name: string, flags: TargetFlags): Promise<number> {
   const answer = await atMember(flags, { do: 'get', name })
   const isMany = name.endsWith('/')
-  for (const one of answer.found) if (flags.json !== true) say(isMany ? `${one.name} ${oneLine(one.value)}` : one.value)
-  if (flags.json === true) sayJson(answer.found)
+  for (const one of answer.found)
+    if (flags.json !== true) printLine(isMany ? `${one.name} ${oneLine(one.value)}` : one.value)
+  if (flags.json === true) printJson(answer.found)
   else if (answer.found.length === 0) remark(`no such setting: ${name}`)
   return answer.found.length === 0 ? EXIT.failed : EXIT.done
 }
@@ -79,7 +80,7 @@ async function set(name: string, value: string, flags: TargetFlags & { ttl?: str
 }
 
 function told(answer: RaftAnswer, flags: TargetFlags, tell: () => void): number {
-  if (flags.json === true) sayJson(answer)
+  if (flags.json === true) printJson(answer)
   else tell()
   return EXIT.done
 }

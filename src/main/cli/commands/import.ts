@@ -9,10 +9,10 @@ import { readTextFile, whyUnread } from '../../util/regular-file'
 import { failureOf } from '../../host/failure'
 import { EXIT } from '../../startup/exit-codes'
 import { readInput } from '../input'
-import { untilAskedToStop } from '../stop'
+import { untilStopRequested } from '../stop'
 import { type TargetFlags, onTarget, withTarget } from '../target/open'
 import type { Import } from '../target/target'
-import { oneLine, Progress, remark, say, sayJson } from '../terminal'
+import { oneLine, Progress, remark, printLine, printJson } from '../terminal'
 
 interface ImportFlags extends TargetFlags {
   yes?: boolean
@@ -33,7 +33,7 @@ async function importKeys(file: string, flags: ImportFlags): Promise<number> {
     throw new OptionError(`keys cannot be read: ${whyUnread(name, cause)}`)
   })
   const stop = new AbortController()
-  void untilAskedToStop(() => 'what is stored by now stays').then(() => stop.abort())
+  void untilStopRequested(() => 'what is stored by now stays').then(() => stop.abort())
   const progress = new Progress()
   let stake: Parameters<Import['agree']>[0] = { keys: 0, replaced: 0, notes: [] }
   const task = await onTarget(flags, (target) =>
@@ -41,7 +41,7 @@ async function importKeys(file: string, flags: ImportFlags): Promise<number> {
       format: keyFormat(file, text),
       text,
       stop: stop.signal,
-      tell: ({ title, done, total }) => progress.show(`${title}: ${done} of ${total}`),
+      onProgress: ({ title, done, total }) => progress.show(`${title}: ${done} of ${total}`),
       agree(told) {
         stake = told
         for (const note of told.notes) remark(`${name}: ${oneLine(note)}`)
@@ -59,8 +59,8 @@ async function importKeys(file: string, flags: ImportFlags): Promise<number> {
     })
     .finally(() => progress.end())
   const { state, done, total, reason } = task
-  if (flags.json === true) sayJson({ ...stake, stored: done, state, reason })
-  else if (state === 'done') say(`stored ${plural(done, 'key')}`)
+  if (flags.json === true) printJson({ ...stake, stored: done, state, reason })
+  else if (state === 'done') printLine(`stored ${plural(done, 'key')}`)
   else remark(`import ${state}${reason === undefined ? '' : `: ${oneLine(reason)}`} · ${done} of ${total} keys stored`)
   return state === 'done' ? EXIT.done : state === 'cancelled' ? EXIT.interrupted : EXIT.failed
 }

@@ -11,8 +11,8 @@ import { readFileBytes, whyUnread } from '../../util/regular-file'
 import { parseDuration } from '../address'
 import { readInput } from '../input'
 import { type TargetFlags, onTarget, withTarget } from '../target/open'
-import type { Way } from '../target/target'
-import { oneLine, remark, say, sayJson, table, visible } from '../terminal'
+import type { RequestRoute } from '../target/target'
+import { oneLine, remark, printLine, printJson, table, visible } from '../terminal'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -97,9 +97,9 @@ async function get(key: string, flags: KeyFlags): Promise<number> {
   const { value, expiresAtMs, ...way } = found
   if (flags.json === true) {
     const base64 = value === null ? null : Buffer.from(value).toString('base64')
-    sayJson({ key, found: value !== null, value: base64, expiresAt: expiresAtMs, ...way })
+    printJson({ key, found: value !== null, value: base64, expiresAt: expiresAtMs, ...way })
   } else if (value === null) remark(`no such key: ${oneLine(keyText(key))}`)
-  else if (process.stdout.isTTY) say(visible(new TextDecoder().decode(value)))
+  else if (process.stdout.isTTY) printLine(visible(new TextDecoder().decode(value)))
   // Into a file or a pipe the value goes as it is, to the byte.
   else process.stdout.write(value)
   return value === null ? EXIT.failed : EXIT.done
@@ -124,9 +124,9 @@ async function lookup(key: string | undefined, flags: LookupFlags): Promise<numb
     throw new OptionError(`--id is not hexadecimal: ${wanted}`)
   const what = wanted === undefined ? { key: key as string } : { id: wanted.toLowerCase() }
   const { id, ...way } = await onTarget(flags, (target) => target.lookup(what))
-  if (flags.json === true) sayJson({ key: key ?? null, id, hops: hopsOf(way), ...way })
+  if (flags.json === true) printJson({ key: key ?? null, id, hops: hopsOf(way), ...way })
   else {
-    say(`${id} is owned by ${way.owner?.id ?? 'nobody'}`)
+    printLine(`${id} is owned by ${way.owner?.id ?? 'nobody'}`)
     const rows = way.path.map(({ id: node, address }, i) => [i === 0 ? 'asked' : `hop ${i}`, node, address])
     const last: string[][] = way.owner === null ? [] : [['owner', way.owner.id, way.owner.address]]
     process.stdout.write(table(['step', 'node', 'address'], [...rows, ...last]))
@@ -134,18 +134,18 @@ async function lookup(key: string | undefined, flags: LookupFlags): Promise<numb
   return EXIT.done
 }
 
-function tellWay(flags: TargetFlags, what: string, data: object, way: Way): void {
-  if (flags.json === true) return sayJson({ ...data, ...way })
+function tellWay(flags: TargetFlags, what: string, data: object, way: RequestRoute): void {
+  if (flags.json === true) return printJson({ ...data, ...way })
   const hops = hopsOf(way)
   const said = [
     `${what} at ${where(way.owner)}`,
     ...(hops === null ? [] : [`${hops} hops`]),
     `${way.tookMs.toFixed(1)} ms`
   ]
-  say(said.join(' · '))
+  printLine(said.join(' · '))
 }
 
 /** Null where the node that was asked did not say its way, as somebody's own need not. */
-const hopsOf = ({ path }: Way): number | null => (path.length === 0 ? null : path.length - 1)
+const hopsOf = ({ path }: RequestRoute): number | null => (path.length === 0 ? null : path.length - 1)
 
 const where = (owner: NodeRef | null): string => (owner === null ? 'an unknown node' : `${owner.id} (${owner.address})`)

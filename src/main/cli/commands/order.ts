@@ -5,7 +5,7 @@ import { describeIssue } from '../../../shared/api/contract'
 import { EXIT } from '../../startup/exit-codes'
 import { OptionError } from '../../startup/options'
 import { onLab, type TargetFlags, withTarget } from '../target/open'
-import { say, sayJson } from '../terminal'
+import { printLine, printJson } from '../terminal'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -36,7 +36,7 @@ export function orderOf(service: string, what: string, more: readonly string[]):
 
 async function order(node: string, asked: Order, flags: TargetFlags): Promise<number> {
   const { node: view, answer } = await onLab(flags, (lab) => lab.call('node.order', { node, order: asked }))
-  if (flags.json === true) sayJson({ node: view.id, answer, services: view.services ?? {} })
-  else for (const [name, value] of Object.entries(answer)) say(`${name} ${JSON.stringify(value)}`)
+  if (flags.json === true) printJson({ node: view.id, answer, services: view.services ?? {} })
+  else for (const [name, value] of Object.entries(answer)) printLine(`${name} ${JSON.stringify(value)}`)
   return EXIT.done
 }

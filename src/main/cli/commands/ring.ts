@@ -8,9 +8,9 @@ import { OptionError } from '../../startup/options'
 import { readTextFile, whyUnread } from '../../util/regular-file'
 import { writeNamed } from '../../util/write-whole'
 import { EXIT } from '../../startup/exit-codes'
-import { untilAskedToStop } from '../stop'
+import { untilStopRequested } from '../stop'
 import { type TargetFlags, onTarget, withTarget } from '../target/open'
-import { coloured, oneLine, Progress, say, sayJson, table } from '../terminal'
+import { coloured, oneLine, Progress, printLine, printJson, table } from '../terminal'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -45,9 +45,9 @@ export function addRingCommands(program: Command, finish: Finish): void {
 
 async function status(flags: TargetFlags): Promise<number> {
   const { sentence, ok, nodes } = await onTarget(flags, (target) => target.status())
-  if (flags.json === true) sayJson({ ok, sentence, nodes })
+  if (flags.json === true) printJson({ ok, sentence, nodes })
   else {
-    say(coloured(oneLine(sentence), ok ? 'green' : 'red'))
+    printLine(coloured(oneLine(sentence), ok ? 'green' : 'red'))
     const short = (id: string | null): string => id?.slice(0, 8) ?? '–'
     const knowsKeys = nodes.some(({ keys }) => keys !== null)
     const rows = nodes.map((node) => [
@@ -67,9 +67,9 @@ async function status(flags: TargetFlags): Promise<number> {
 
 async function watch(flags: TargetFlags): Promise<number> {
   const end = new AbortController()
-  void untilAskedToStop().then(() => end.abort())
+  void untilStopRequested().then(() => end.abort())
   await onTarget(flags, (target) =>
-    target.watch(({ text, data }) => (flags.json === true ? sayJson(data) : say(oneLine(text))), end.signal)
+    target.watch(({ text, data }) => (flags.json === true ? printJson(data) : printLine(oneLine(text))), end.signal)
   )
   return EXIT.done
 }
@@ -83,8 +83,8 @@ async function exportSnapshot(file: string | undefined, flags: ExportFlags): Pro
   if (file === undefined) process.stdout.write(text)
   else {
     writeNamed(file, text)
-    if (flags.json === true) sayJson({ file, bytes: Buffer.byteLength(text) })
-    else say(`written: ${file}`)
+    if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text) })
+    else printLine(`written: ${file}`)
   }
   return EXIT.done
 }
@@ -99,13 +99,13 @@ async function checkSnapshot(file: string, flags: { json?: boolean }): Promise<n
     const counts = { nodes: nodes.length, keys: keys.length, events: events.length, exportedAt }
     const flaws = [...(warning === undefined ? [] : [warning]), ...(record?.flaws ?? [])]
     for (const flaw of flaws) process.stderr.write(`${oneLine(flaw)}\n`)
-    if (flags.json === true) sayJson({ ok: true, ...counts, flaws })
-    else say(`${counts.nodes} nodes, ${counts.keys} keys, ${counts.events} events, exported ${exportedAt}`)
+    if (flags.json === true) printJson({ ok: true, ...counts, flaws })
+    else printLine(`${counts.nodes} nodes, ${counts.keys} keys, ${counts.events} events, exported ${exportedAt}`)
     return EXIT.done
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    if (flags.json === true) sayJson({ ok: false, reason })
-    else say(coloured(`no snapshot: ${oneLine(reason)}`, 'red'))
+    if (flags.json === true) printJson({ ok: false, reason })
+    else printLine(coloured(`no snapshot: ${oneLine(reason)}`, 'red'))
     return EXIT.failed
   }
 }
@@ -116,10 +116,10 @@ async function compareTwo(one: string, other: string, flags: { json?: boolean })
   })
   const { firstMs, differences, comparedMs, more } = comparison
   for (const flaw of flaws) process.stderr.write(`${oneLine(flaw)}\n`)
-  if (flags.json === true) sayJson({ ...comparison, flaws })
-  else if (firstMs === null) say(`no difference within ${inSeconds(comparedMs)}`)
+  if (flags.json === true) printJson({ ...comparison, flaws })
+  else if (firstMs === null) printLine(`no difference within ${inSeconds(comparedMs)}`)
   else {
-    say(`${more ? 'more than ' : ''}${differences.length} differences within ${inSeconds(comparedMs)}`)
+    printLine(`${more ? 'more than ' : ''}${differences.length} differences within ${inSeconds(comparedMs)}`)
     const rows = differences.map(({ node, field, a, b, sinceMs, untilMs }) => [
       ...[inSeconds(sinceMs), untilMs === null ? 'the end' : inSeconds(untilMs), node?.slice(0, 8) ?? 'ring', field],
       ...[a, b].map((value) =>

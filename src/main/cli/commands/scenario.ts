@@ -15,8 +15,8 @@ import { htmlOf, junitOf, type RunReport, textOf } from '../../scenario/report'
 import { playOnLab, playSimulated, withFilm } from './scenario-run'
 import { shrunk } from './scenario-shrink'
 import { EXIT } from '../../startup/exit-codes'
-import { untilAskedToStop } from '../stop'
-import { remark, say, shown } from '../terminal'
+import { untilStopRequested } from '../stop'
+import { remark, printLine, shown } from '../terminal'
 
 const OPTIONS = {
   sim: flag('on simulated nodes, network and time'),
@@ -62,7 +62,7 @@ export async function run(args: string[], most = Infinity): Promise<number> {
   const [passed, failed] = [countOf('passed'), countOf('failed')]
   // Those that never began were stopped as well.
   const stopped = seeded.length - passed - failed
-  say(`${passed} passed, ${failed} failed${stopped === 0 ? '' : `, ${stopped} stopped`}`)
+  printLine(`${passed} passed, ${failed} failed${stopped === 0 ? '' : `, ${stopped} stopped`}`)
   const isReported = [keepReport(junit, () => junitOf(runs)), keepReport(html, () => htmlOf(runs))].every(Boolean)
   if (stopped > 0) return EXIT.interrupted
   return failed > 0 ? EXIT.failed : isReported ? EXIT.done : EXIT.badInput
@@ -74,7 +74,7 @@ async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promis
   for (const { file, scenario } of scenarios) {
     const run = await shrunk(await playSimulated(scenario, basename(file)), scenario)
     runs.push(hasFilm ? await withFilm(run, scenario) : run)
-    tellRun(run)
+    printRun(run)
   }
   return runs
 }
@@ -83,17 +83,17 @@ async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promis
 async function playAll(scenarios: readonly Read[]): Promise<RunReport[]> {
   const runs: RunReport[] = []
   const stop = new AbortController()
-  void untilAskedToStop(() => 'no report is written').then(() => stop.abort())
+  void untilStopRequested(() => 'no report is written').then(() => stop.abort())
   for (const { file, scenario } of scenarios) {
     if (stop.signal.aborted) break
     const run = await playReal(scenario, file, stop.signal)
     runs.push(run)
-    tellRun(run)
+    printRun(run)
   }
   return runs
 }
 
-const tellRun = (run: RunReport): void => textOf([run]).forEach((line) => say(shown(line)))
+const printRun = (run: RunReport): void => textOf([run]).forEach((line) => printLine(shown(line)))
 
 /** Writes a report that was asked for; false when it cannot be written, which has nothing to do with the verdict. */
 function keepReport(file: string | undefined, report: () => string): boolean {

@@ -6,7 +6,7 @@ import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
 import { MAX_FORK_TOOK_MS } from '../../../shared/limits'
 import { threadedReader } from '../../lab/import/reader'
-import { apiSentence, type ApiSettings, apiSettings } from '../../startup/api-options'
+import { apiAnnouncement, type ApiSettings, apiSettings } from '../../startup/api-options'
 import { EXIT } from '../../startup/exit-codes'
 import { type LabStart, labStart, SERVE_OPTIONS } from '../../startup/lab-options'
 import { OptionError, parseOptions, usageOf, type Values, wholeNumber } from '../../startup/options'
@@ -20,8 +20,8 @@ import { foreign } from '../../host/data/data-folder'
 import { foreignFilesIn } from '../../host/data/unlisted-nodes'
 import { threadedHost } from '../../host/thread/worker-host'
 import { openInBrowser } from '../open-browser'
-import { untilAskedToStop } from '../stop'
-import { say } from '../terminal'
+import { untilStopRequested } from '../stop'
+import { printLine } from '../terminal'
 
 export const USAGE = `usage: torus-lab serve [options]
 
@@ -31,13 +31,13 @@ ${usageOf(SERVE_OPTIONS)}
 /** `serve`: the lab behind the browser's door, until a signal ends it. Returns the exit code. Throws OptionError. */
 export async function run(args: string[]): Promise<number> {
   const values = parseOptions(args, SERVE_OPTIONS)
-  if (values.version !== true) return serveLab(askedOf(values))
-  say(`torus-lab ${version}`)
+  if (values.version !== true) return serveLab(serveOptionsOf(values))
+  printLine(`torus-lab ${version}`)
   return EXIT.done
 }
 
 /** What the options of `serve` ask for. Throws OptionError. */
-export function askedOf(values: Values<typeof SERVE_OPTIONS>): ServeOptions {
+export function serveOptionsOf(values: Values<typeof SERVE_OPTIONS>): ServeOptions {
   return {
     ...labStart(values),
     port: wholeNumber('port', values.port, { least: 0, most: 65_535, fallback: 0 }),
@@ -64,7 +64,7 @@ export interface ServeOptions extends LabStart {
 export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Promise<string>): Promise<number> {
   if (options.data !== undefined) checkPlace(options.data)
   const isAttached = begin !== undefined
-  const asked = untilAskedToStop(() => (isAttached ? 'the ring goes on' : 'the nodes did not leave')).then(
+  const asked = untilStopRequested(() => (isAttached ? 'the ring goes on' : 'the nodes did not leave')).then(
     () => `Stopping: ${isAttached ? 'the lab closes, and the ring goes on' : 'every node leaves and the lab closes'}.`
   )
   const lab = createLab({
@@ -95,7 +95,7 @@ async function openToBrowsers(
   begun?: string
 ): Promise<number> {
   const { port, host, ring, opens, api } = options
-  const rest = labRest(lab, { ...api, host, version, tellPorts: (ports) => void lab.setHttpPorts(ports) })
+  const rest = labRest(lab, { ...api, host, version, onPorts: (ports) => void lab.setHttpPorts(ports) })
   // The window is at 127.0.0.1 whatever the host: an address of another kind is for programs.
   const isOfBoth = host === '0.0.0.0' || host === '127.0.0.1'
   const gateway = await openGateway({
@@ -111,17 +111,17 @@ async function openToBrowsers(
   if (!isOfBoth) await listenToo(rest, gateway)
   const started = begun === undefined ? startRing(lab, ring) : Promise.resolve(begun)
   const link = gateway.newLink()
-  say(`Torus Lab is at ${link}`)
+  printLine(`Torus Lab is at ${link}`)
   const another = process.stdin.isTTY ? '; press Enter for another' : ''
-  say(`The link lets one browser in, once${another}. Ctrl+C stops the lab.`)
-  say(apiSentence(isOfBoth ? '127.0.0.1' : host, gateway.port, api))
+  printLine(`The link lets one browser in, once${another}. Ctrl+C stops the lab.`)
+  printLine(apiAnnouncement(isOfBoth ? '127.0.0.1' : host, gateway.port, api))
   if (opens) openInBrowser(link)
-  const stopListening = onEnter(() => say(`Torus Lab is at ${gateway.newLink()}`))
+  const stopListening = onEnter(() => printLine(`Torus Lab is at ${gateway.newLink()}`))
   try {
     const first = await Promise.race([started, asked])
-    say(first)
+    printLine(first)
     const last = await asked
-    if (last !== first) say(last)
+    if (last !== first) printLine(last)
   } finally {
     stopListening()
     await gateway.close()

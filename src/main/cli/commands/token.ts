@@ -10,7 +10,7 @@ import { mintToken, ringName } from '../../rpc/security/ring-token'
 import { ROLES } from '../../rpc/security/roles'
 import { parseDuration } from '../address'
 import { EXIT } from '../../startup/exit-codes'
-import { say, sayJson } from '../terminal'
+import { printLine, printJson } from '../terminal'
 
 const MAX_TOKEN_MS = 10 * 365 * 86_400_000
 
@@ -70,7 +70,7 @@ function makeToken(flags: TokenFlags): number {
   const expiresAt = expires === undefined ? null : Date.now() + parseDuration('--expires', expires, MAX_TOKEN_MS)
   const secret = fileToken(flags.ringSecret, 'secret')
   const token = mintToken(secret, role, expiresAt)
-  if (flags.json === true) sayJson({ token, role, ring: ringName(secret), expiresAt })
-  else say(token)
+  if (flags.json === true) printJson({ token, role, ring: ringName(secret), expiresAt })
+  else printLine(token)
   return EXIT.done
 }

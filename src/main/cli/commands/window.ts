@@ -7,7 +7,7 @@ import { readCommandLine, type WindowStart } from '../../startup/command-line'
 import { BUNDLE } from '../../startup/paths'
 import { EXIT } from '../../startup/exit-codes'
 import { serveLab } from './serve'
-import { remark, say } from '../terminal'
+import { remark, printLine } from '../terminal'
 
 /** Chromium talks to itself about the machine's buses and GPUs; that is nothing for the terminal. */
 const CHROMIUM_CHATTER = /^\[\d+:\d+\/\d+|^\s*$|^\(.*\): (Gtk|GLib|dconf)/
@@ -35,7 +35,7 @@ async function inWindow(args: readonly string[]): Promise<number | string> {
   if (path === undefined) return missing ?? 'there is no Electron'
   const flags = needsNoSandbox() ? ['--no-sandbox'] : []
   if (flags.length > 0) remark('Running as root: Electron starts without its sandbox (--no-sandbox).')
-  say('Opening the window…')
+  printLine('Opening the window…')
   let isOpen = false
   const { code, wasAsked, lines } = await runApp(path, [BUNDLE.app, ...flags, ...args], {
     onLine: (line) => (isOpen ||= line === 'The window is open.'),

@@ -5,7 +5,7 @@ import { DEFAULT_REPLICAS, MAX_PERIOD_MS, MIN_PERIOD_MS } from '../../../shared/
 import type { NodeRef } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { ChordError } from '../../chord/errors'
-import { apiSentence } from '../../startup/api-options'
+import { apiAnnouncement } from '../../startup/api-options'
 import { copiesIn, OptionError, wholeNumber } from '../../startup/options'
 import { Enrollment } from '../../host/remote/enrollment'
 import { LabFailure } from '../../host/failure'
@@ -24,10 +24,10 @@ import { type ApiFlags, readApi, withApi } from '../api-flags'
 import { parseAddress, parseDuration, parseListen } from '../address'
 import { findContacts } from './contacts'
 import { secretIn, torusTokenOf } from '../../startup/secret-file'
-import { untilAskedToStop } from '../stop'
-import { NodeProcess, type Told } from './process'
+import { untilStopRequested } from '../stop'
+import { NodeProcess, type NodeNotice } from './process'
 import { readObservers } from './observers'
-import { coloured, remark, say, sayJson } from '../terminal'
+import { coloured, remark, printLine, printJson } from '../terminal'
 import { enrollOf, type RingFlags, ringCredentials } from '../commands/token'
 
 const MAX_LEAVE_MS = 3_600_000
@@ -104,7 +104,7 @@ async function runNode(flags: Flags): Promise<number> {
   const { torusToken } = options
   const told = flags.observers === undefined ? undefined : await readObservers(flags.observers)
   const running: { node?: NodeProcess } = {}
-  const asked = untilAskedToStop(() => running.node?.atStake ?? 'the node was not on a ring yet')
+  const asked = untilStopRequested(() => running.node?.describeKeysAtRisk ?? 'the node was not on a ring yet')
   const server = await listen(options, told?.ring)
   const { credentials } = server
   const observers = told?.observers ?? credentials
@@ -124,7 +124,7 @@ async function runNode(flags: Flags): Promise<number> {
     await store?.end()
     throw cause
   }
-  const tell = flags.json === true ? sayJson : sayPlainly
+  const tell = flags.json === true ? printJson : sayPlainly
   const process = new NodeProcess(
     server,
     self,
@@ -217,7 +217,7 @@ async function openRest(
   const bound = await rest.listen(port).catch((cause: Error) => {
     throw new OptionError(`cannot serve HTTP: ${cause.message}`)
   })
-  remark(apiSentence(host, bound, settings))
+  remark(apiAnnouncement(host, bound, settings))
   return bound
 }
 
@@ -269,20 +269,20 @@ function idOf(space: IdSpace, text: string): Id {
   }
 }
 
-function sayPlainly(told: Told): void {
+function sayPlainly(told: NodeNotice): void {
   if (told.event === 'running') {
-    say(`Node ${told.id} ${told.joined ? 'has joined the ring' : 'begins a ring'}: ${told.address}`)
-    say('Ctrl+C hands its keys over and stops it.')
+    printLine(`Node ${told.id} ${told.joined ? 'has joined the ring' : 'begins a ring'}: ${told.address}`)
+    printLine('Ctrl+C hands its keys over and stops it.')
   } else if (told.event === 'listening') {
-    say(`Observers find node ${told.id} at ${told.address}`)
+    printLine(`Observers find node ${told.id} at ${told.address}`)
   } else if (told.event === 'stopped') {
-    say(`Handed over ${plural(told.handedOver, 'key')}.`)
-    if (told.kept > 0) say(`Kept ${plural(told.kept, 'key')} on disk: ${told.reason}`)
+    printLine(`Handed over ${plural(told.handedOver, 'key')}.`)
+    if (told.kept > 0) printLine(`Kept ${plural(told.kept, 'key')} on disk: ${told.reason}`)
     if (told.lost > 0)
       remark(coloured(`${plural(told.lost, 'key')} could not be handed over: ${told.reason}`, 'red', process.stderr))
-  } else if (told.event === 'peer-dead') say(`${told.peer} does not answer (${told.evidence})`)
+  } else if (told.event === 'peer-dead') printLine(`${told.peer} does not answer (${told.evidence})`)
   else if (told.event === 'refused') {
     const times = told.count === 1 ? '' : ` (${told.count} times)`
-    say(`refused ${told.method === '' ? 'a connection' : told.method} from ${told.from}: ${told.reason}${times}`)
-  } else say(`${told.event} ${told.now}`)
+    printLine(`refused ${told.method === '' ? 'a connection' : told.method} from ${told.from}: ${told.reason}${times}`)
+  } else printLine(`${told.event} ${told.now}`)
 }

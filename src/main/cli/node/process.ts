@@ -50,7 +50,7 @@ export interface NodeProcessOptions {
 }
 
 /** What the node says of itself while it runs. */
-export type Told =
+export type NodeNotice =
   /** Observers may come from now on. */
   | { event: 'listening'; id: Id; address: string }
   | { event: 'running'; id: Id; address: string; joined: boolean }
@@ -72,14 +72,14 @@ export class NodeProcess {
   readonly #isOnDisk: boolean
   readonly #progress = new Progress()
   readonly #waitsMs: number
-  readonly #tell: (told: Told) => void
+  readonly #tell: (told: NodeNotice) => void
   #successor: Id
   #gone: Promise<void> | null = null
   #end: (how: 'crashed' | 'left') => void = () => undefined
   /** Keys that a leave which an observer asked for gave away. */
   #handedOver = 0
 
-  constructor(server: RingServer, self: NodeRef, options: NodeProcessOptions, tell: (told: Told) => void) {
+  constructor(server: RingServer, self: NodeRef, options: NodeProcessOptions, tell: (told: NodeNotice) => void) {
     const { space, store, credentials, hashedIds, observers, torusToken } = options
     this.#isOnDisk = store !== undefined
     this.#waitsMs = options.waitsMs ?? WAITS_MS
@@ -122,7 +122,7 @@ export class NodeProcess {
   }
 
   /** What becomes of its keys if the process ends as it stands. */
-  get atStake(): string {
+  get describeKeysAtRisk(): string {
     const held = this.#host.heldBy(this.#running.node.self.id)
     if (held === 0) return 'no key was left to hand over'
     return `${plural(held, 'key')} ${this.#isOnDisk ? 'stay on disk' : 'not handed over'}`

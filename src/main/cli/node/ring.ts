@@ -11,8 +11,8 @@ import { inParallel } from '../../util/parallel'
 import { type Listening, NodeChild } from '../../host/remote/child-process'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
-import { untilAskedToStop } from '../stop'
-import { say, sayJson } from '../terminal'
+import { untilStopRequested } from '../stop'
+import { printLine, printJson } from '../terminal'
 
 /** Processes that start at once: each takes a processor for itself at first. */
 const AT_ONCE = 4
@@ -51,10 +51,10 @@ async function runRing(text: string, flags: Flags): Promise<number> {
   const port = wholeNumber('listen', flags.listen, { least: 0, most: 65_536 - count, fallback: 0 })
   const secret = flags.observers === undefined ? undefined : fileToken(flags.observers, 'secret')
   if (flags.keep === true) return keepRing(count, port, flags)
-  const asked = untilAskedToStop()
+  const asked = untilStopRequested()
   const children: NodeChild[] = []
   const tell = (event: string, about: object, sentence: string): void =>
-    flags.json === true ? sayJson({ event, ...about }) : say(sentence)
+    flags.json === true ? printJson({ event, ...about }) : printLine(sentence)
   const start = async (i: number, join: readonly string[]): Promise<Listening> => {
     const child = new NodeChild(nodeProgram(), argsOf(port === 0 ? 0 : port + i, join, flags), secret)
     children.push(child)
@@ -122,8 +122,8 @@ async function keepRing(count: number, port: number, flags: Flags): Promise<numb
     })
     await Promise.race([untilAnswering(address), ended])
     child.unref()
-    if (flags.json === true) sayJson({ event: 'running', address, pid: child.pid })
-    else say(`${address}  process ${child.pid}`)
+    if (flags.json === true) printJson({ event: 'running', address, pid: child.pid })
+    else printLine(`${address}  process ${child.pid}`)
   }
   await start(0)
   await inParallel(Array(count).keys(), AT_ONCE, (i) => (i === 0 ? Promise.resolve() : start(i)))

@@ -6,7 +6,7 @@ import type { Recorded } from '../../../shared/events'
 import type { LookupView, NodeView, TaskView } from '../../../shared/model'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
-import type { Found, Happening, Import, RingStatus, Target, Way } from './target'
+import type { Found, Happening, Import, RingStatus, Target, RequestRoute } from './target'
 
 const POLL_MS = 250
 const PAGE = 2000
@@ -67,7 +67,7 @@ export class LabTarget implements Target {
     }
   }
 
-  async put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<Way> {
+  async put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute> {
     const data = Buffer.from(value).toString('base64')
     const ttl = ttlMs === 0 ? {} : { ttlSeconds: ttlMs / 1000 }
     return this.#way(await this.call('key.put', { key, value: { encoding: 'base64', data }, ...ttl, consistency }))
@@ -79,17 +79,17 @@ export class LabTarget implements Target {
     return { ...(await this.#way(lookup)), value: bytes, expiresAtMs: value?.expiresAt ?? null }
   }
 
-  async delete(key: string, consistency?: Consistency): Promise<Way> {
+  async delete(key: string, consistency?: Consistency): Promise<RequestRoute> {
     return this.#way(await this.call('key.delete', { key, consistency }))
   }
 
-  async lookup(what: { key: string } | { id: string }): Promise<Way & { id: string }> {
+  async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: string }> {
     const lookup = await this.call('key.lookup', what)
     return { id: lookup.target, ...(await this.#way(lookup)) }
   }
 
   /** The path in the words of a node's answer: who handled the request, the owner not counted. */
-  async #way(lookup: LookupView): Promise<Way> {
+  async #way(lookup: LookupView): Promise<RequestRoute> {
     if (!lookup.ok) throw new ChordError('unavailable', lookup.result)
     const { nodes } = await this.call('lab.state', {})
     const addresses = new Map(nodes.map((node) => [node.id, node.address]))
@@ -99,7 +99,7 @@ export class LabTarget implements Target {
     return { owner, path: [ref(lookup.origin), ...handled], tookMs: lookup.tookMs }
   }
 
-  async import({ format, text, agree, tell, stop }: Import): Promise<TaskView> {
+  async import({ format, text, agree, onProgress: tell, stop }: Import): Promise<TaskView> {
     agree(await this.call('key.stake', { format, text }))
     let { task } = await this.call('key.import', { format, text })
     while (task.state === 'running') {

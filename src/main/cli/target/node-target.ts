@@ -18,7 +18,7 @@ import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import { noNode } from '../no-node'
-import type { Found, Happening, Import, NodeStatus, RingStatus, Target, Way } from './target'
+import type { Found, Happening, Import, NodeStatus, RingStatus, Target, RequestRoute } from './target'
 
 /** Nodes asked at once while a ring is walked. */
 const AT_ONCE = 16
@@ -66,7 +66,7 @@ export class NodeTarget implements Target {
     this.#space = space
   }
 
-  put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<Way> {
+  put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute> {
     return timed(() => this.#client.put(key, value, ttlMs, consistency))
   }
 
@@ -75,16 +75,16 @@ export class NodeTarget implements Target {
     return { ...way, value: found ? value : null, expiresAtMs: found && expiresAtMs > 0 ? expiresAtMs : null }
   }
 
-  delete(key: string, consistency?: Consistency): Promise<Way> {
+  delete(key: string, consistency?: Consistency): Promise<RequestRoute> {
     return timed(() => this.#client.delete(key, consistency))
   }
 
-  async lookup(what: { key: string } | { id: string }): Promise<Way & { id: Id }> {
+  async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }> {
     const id = 'key' in what ? hashId(this.#space, what.key) : parseId(this.#space, what.id)
     return { id, ...(await timed(() => this.#client.lookup(id))) }
   }
 
-  async import({ format, text, agree, tell, stop }: Import): Promise<TaskView> {
+  async import({ format, text, agree, onProgress: tell, stop }: Import): Promise<TaskView> {
     const { entries, notes } = await inlineReader.read('entries', { format, text })
     const each = async (title: string, put: BulkDeps['put']): Promise<TaskView> => {
       const tasks = new BulkTasks({

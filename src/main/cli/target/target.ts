@@ -5,14 +5,14 @@ import type { Responses } from '../../../shared/api/contract'
 import type { NodeRef, TaskView } from '../../../shared/model'
 
 /** How a request went through the ring. */
-export interface Way {
+export interface RequestRoute {
   readonly owner: NodeRef | null
   /** The nodes that handled the request, the asked one first, the owner not counted. */
   readonly path: readonly NodeRef[]
   readonly tookMs: number
 }
 
-export interface Found extends Way {
+export interface Found extends RequestRoute {
   /** Null when there is no such key. */
   readonly value: Uint8Array | null
   /** Milliseconds since 1970; null for never. */
@@ -51,18 +51,18 @@ export interface Import {
   readonly text: string
   /** Hears what would be done, before anything is; throws to have nothing done. */
   readonly agree: (stake: Responses['key.stake']) => void
-  readonly tell: (task: TaskView) => void
+  readonly onProgress: (task: TaskView) => void
   readonly stop: AbortSignal
 }
 
 /** Calls end with an answer or with a ChordError. */
 export interface Target {
   /** Without a consistency the lab's own holds; where a node is asked, `quorum`. */
-  put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<Way>
+  put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute>
   get(key: string, consistency?: Consistency): Promise<Found>
-  delete(key: string, consistency?: Consistency): Promise<Way>
+  delete(key: string, consistency?: Consistency): Promise<RequestRoute>
   /** The owner of a key, or of an id given as hex digits. */
-  lookup(what: { key: string } | { id: string }): Promise<Way & { id: Id }>
+  lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }>
   /** Resolves to how it ended. Rejects with an error of code `invalid`, nothing being stored, when the text is malformed. */
   import(keys: Import): Promise<TaskView>
   status(): Promise<RingStatus>

@@ -9,7 +9,7 @@ import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'
 import { openOrRecover } from '../../store/recovery'
 import { clear, fill, SmallDisks } from '../../store/test/small-disks-testing'
-import { NodeProcess, type Told } from '../node/process'
+import { NodeProcess, type NodeNotice } from '../node/process'
 import { ran } from './testing'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-node-'))
@@ -25,7 +25,7 @@ async function nodeOf(data = folder, id = ID, replicas = 1, contacts: readonly N
   const { store, node } = await openOrRecover(data, id, { onError: (text) => complaints.push(text) })
   expect(node).toBe(id)
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
-  const told: Told[] = []
+  const told: NodeNotice[] = []
   const self = { id, address: server.address }
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, rpcTimeoutMs: 3000, replicas, store }
   const process = new NodeProcess(server, self, options, (one) => told.push(one))

@@ -7,7 +7,7 @@ import { RingClient } from '../../rpc/client/client'
 import { parseAddress } from '../address'
 import { EXIT } from '../../startup/exit-codes'
 import { noNode } from '../no-node'
-import { coloured, oneLine, Progress, say, sayJson } from '../terminal'
+import { coloured, oneLine, Progress, printLine, printJson } from '../terminal'
 import { ConformanceSession } from '../../interop/conformance/session'
 import { runChecks } from '../../interop/conformance/run-checks'
 
@@ -38,14 +38,14 @@ async function checkNode(text: string, isJson: boolean): Promise<number> {
     session.close()
   }
   const { violations: flaws, done, node } = session
-  if (isJson) sayJson({ ok: flaws.length === 0, node, checked: done, flaws })
+  if (isJson) printJson({ ok: flaws.length === 0, node, checked: done, flaws })
   else {
     for (const { says, method, field, expected, got } of flaws) {
-      say(`${coloured('wrong', 'red')}  ${method}: ${oneLine(says)}`)
-      say(`       ${field}: expected ${oneLine(expected)}, got ${oneLine(got)}`)
+      printLine(`${coloured('wrong', 'red')}  ${method}: ${oneLine(says)}`)
+      printLine(`       ${field}: expected ${oneLine(expected)}, got ${oneLine(got)}`)
     }
     const sum = flaws.length === 0 ? coloured('right', 'green') : coloured(`${flaws.length} wrong`, 'red')
-    say(`${sum}  ${node.address} · checked: ${done.join(', ')}`)
+    printLine(`${sum}  ${node.address} · checked: ${done.join(', ')}`)
   }
   return flaws.length === 0 ? EXIT.done : EXIT.failed
 }

@@ -6,7 +6,7 @@ import { SPACE_160 } from '../../../shared/ids'
 import { flag, OptionError, parseOptions, usageOf } from '../../startup/options'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
-import { remark, say } from '../terminal'
+import { remark, printLine } from '../terminal'
 import { end, type Machine, machine, makeHosts, setCable, start } from '../../verify/netns/hosts'
 import { Writers } from '../../verify/netns/writers'
 
@@ -93,8 +93,8 @@ async function play(short: boolean): Promise<number> {
   await writers.stop()
   const lost = await writers.lost(READ_WITHIN_MS)
   writers.close()
-  for (const one of lost.slice(0, 10)) say(`lost  ${one}`)
-  say(`${writers.acknowledged} writes acknowledged, ${writers.failed} failed, ${lost.length} keys lost`)
+  for (const one of lost.slice(0, 10)) printLine(`lost  ${one}`)
+  printLine(`${writers.acknowledged} writes acknowledged, ${writers.failed} failed, ${lost.length} keys lost`)
   return lost.length === 0 && writers.acknowledged > 0 ? EXIT.done : EXIT.failed
 }
 
@@ -153,7 +153,7 @@ class Ring {
     for (const node of nodes) {
       const code = await end(node, 'SIGTERM')
       // What it could not hand over has copies elsewhere: the keys say in the end whether that was enough.
-      if (code !== EXIT.done) say(`${node.address} went before all was handed over: ${node.lines.at(-1)}`)
+      if (code !== EXIT.done) printLine(`${node.address} went before all was handed over: ${node.lines.at(-1)}`)
       await this.#start(node)
       await this.#wait(node.address)
     }
@@ -169,7 +169,7 @@ class Ring {
 
   async #ideal(what: string, sinceMs: number): Promise<void> {
     await this.#wait(what)
-    say(`${what}: ring ideal after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
+    printLine(`${what}: ring ideal after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
   }
 
   /** Resolves when each node within reach names those that are next to it among them, and no others. */

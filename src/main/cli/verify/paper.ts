@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { SPACE_160 } from '../../../shared/ids'
 import { EXIT } from '../../startup/exit-codes'
 import { flag, parseOptions, usageOf, valued, wholeNumber } from '../../startup/options'
-import { tell } from '../../startup/pipes'
+import { print } from '../../startup/pipes'
 import { writeNamed } from '../../util/write-whole'
 import { hashId } from '../../rpc/wire/hash'
 import { FULL, QUICK } from '../../verify/paper/figures'
@@ -41,12 +41,12 @@ export async function run(argv: string[]): Promise<number> {
     (text) => process.stderr.write(`${elapsed().padStart(8)}  ${text}\n`)
   )
   const checks = checksOf(results)
-  for (const { name, ok, text } of checks) tell(`${ok ? 'ok ' : 'OUT'}  ${name.padEnd(36)} ${text}\n`)
+  for (const { name, ok, text } of checks) print(`${ok ? 'ok ' : 'OUT'}  ${name.padEnd(36)} ${text}\n`)
   const bad = checks.filter((check) => !check.ok).length
-  tell(`${checks.length - bad} of ${checks.length} figures within bounds, in ${elapsed()}\n`)
+  print(`${checks.length - bad} of ${checks.length} figures within bounds, in ${elapsed()}\n`)
   if (out !== null) {
     for (const { path, text } of pageOf(results)) writeNamed(join(out, path), text, { makesFolder: true })
-    tell(`written: ${join(out, 'paper.md')}\n`)
+    print(`written: ${join(out, 'paper.md')}\n`)
   }
   return bad === 0 ? EXIT.done : EXIT.failed
 }

@@ -43,7 +43,7 @@ Exit code: 0 clean, 1 safety broken, 2 bad option, 3 the ring did not heal, 4 th
 
 const DEFAULT_SEEDS = 100
 const DEFAULT_EVENTS = 5000
-export const MAX_PLACES = 8
+export const MAX_VIRTUAL_NODES = 8
 const MAX_SEED = 2 ** 31
 export const MAX_EVENTS = 10_000_000
 
@@ -89,7 +89,7 @@ export function readOptions(argv: string[]): Options {
     single,
     events: wholeNumber('events', values.events, { least: 1, most: MAX_EVENTS, fallback: DEFAULT_EVENTS }),
     replicas: drawnOr('replicas', MAX_REPLICAS),
-    places: drawnOr('places', MAX_PLACES),
+    places: drawnOr('places', MAX_VIRTUAL_NODES),
     clients: oneOf('clients', values.clients ?? DEFAULT_CLIENTS, CLIENTS),
     deadlineMs: wholeNumber('deadline', values.deadline, {
       least: MIN_RPC_TIMEOUT_MS,

@@ -2,7 +2,7 @@
 import { EXIT } from '../../startup/exit-codes'
 import { runGroup } from '../../verify/simulation/raft/run'
 import type { Options } from './sim-options'
-import { say } from './sim-report'
+import { printLine } from './sim-report'
 
 /** Runs the seeds, tells each that failed, and returns the exit code. */
 export async function runGroups({ first, count, limitMs, json }: Options): Promise<number> {
@@ -17,15 +17,15 @@ export async function runGroups({ first, count, limitMs, json }: Options): Promi
     sum.answered += answered
     if (failure === null) continue
     failures.push({ seed, failure })
-    if (!json) say(`FAILED ${failure}\n  replay: npm run sim -- --group --seed ${seed}`)
+    if (!json) printLine(`FAILED ${failure}\n  replay: npm run sim -- --group --seed ${seed}`)
   }
   const seconds = Math.round((performance.now() - startedMs) / 1000)
-  if (json) say(JSON.stringify({ ...sum, seconds, failures }, null, 2))
+  if (json) printLine(JSON.stringify({ ...sum, seconds, failures }, null, 2))
   else {
-    say(`${sum.seeds} seeds from ${first} in ${seconds} s: ${sum.elections} leaders elected`)
-    say(`${sum.answered} of ${sum.asked} requests answered, all judged`)
-    if (sum.seeds < count) say(`out of time: ${count - sum.seeds} seeds not run`)
-    say(`${failures.length} failed`)
+    printLine(`${sum.seeds} seeds from ${first} in ${seconds} s: ${sum.elections} leaders elected`)
+    printLine(`${sum.answered} of ${sum.asked} requests answered, all judged`)
+    if (sum.seeds < count) printLine(`out of time: ${count - sum.seeds} seeds not run`)
+    printLine(`${failures.length} failed`)
   }
   return failures.length === 0 ? EXIT.done : EXIT.failed
 }

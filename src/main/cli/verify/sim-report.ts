@@ -1,6 +1,6 @@
 /** What `sim` tells of its runs: one run in full, each failure with all that it takes to see it again, and the sum. */
 import { execFileSync } from 'node:child_process'
-import { tell } from '../../startup/pipes'
+import { print } from '../../startup/pipes'
 import type { FailureKind, RunResult } from '../../verify/simulation/simulation'
 
 export interface FailureReport {
@@ -70,39 +70,39 @@ export function summaryOf(runs: readonly RunResult[], seconds: number): Summary 
   }
 }
 
-export function tellRun(run: RunResult, log: boolean): void {
-  if (log) for (const line of run.log) say(line)
+export function printRun(run: RunResult, log: boolean): void {
+  if (log) for (const line of run.log) printLine(line)
   const regime = run.clean ? "the theorem's assumptions hold" : 'anything may fail'
-  say(`seed ${run.seed}: ${regime}; ${run.events} events, ${run.faultsPlayed} faults, ${run.requests} requests`)
-  say(`ideal after ${run.rounds} of ${run.roundsAllowed} rounds allowed, ${Math.round(run.healMs)} ms`)
-  say(`trace ${run.trace}`)
+  printLine(`seed ${run.seed}: ${regime}; ${run.events} events, ${run.faultsPlayed} faults, ${run.requests} requests`)
+  printLine(`ideal after ${run.rounds} of ${run.roundsAllowed} rounds allowed, ${Math.round(run.healMs)} ms`)
+  printLine(`trace ${run.trace}`)
 }
 
-export function tellFailure(report: FailureReport): void {
-  say(`FAILED ${report.kind}: ${report.predicate}`)
-  say(`  seed ${report.seed}, commit ${report.commit}, event ${report.event}, ${report.atMs.toFixed(1)} ms`)
-  say(`  ${report.detail}`)
-  say(`  replay: ${report.replay}`)
-  say('  faults that are enough:')
-  for (const line of report.faults) say(`    ${line}`)
+export function printFailure(report: FailureReport): void {
+  printLine(`FAILED ${report.kind}: ${report.predicate}`)
+  printLine(`  seed ${report.seed}, commit ${report.commit}, event ${report.event}, ${report.atMs.toFixed(1)} ms`)
+  printLine(`  ${report.detail}`)
+  printLine(`  replay: ${report.replay}`)
+  printLine('  faults that are enough:')
+  for (const line of report.faults) printLine(`    ${line}`)
 }
 
-export function tellSummary(summary: Summary, asked: { first: number; count: number }, failed: number): void {
+export function printSummary(summary: Summary, asked: { first: number; count: number }, failed: number): void {
   const { seeds, events, seconds, eventsPerSecond } = summary
-  say(`${seeds} seeds from ${asked.first}: ${events} events in ${seconds} s, ${eventsPerSecond} a second`)
-  say(
+  printLine(`${seeds} seeds from ${asked.first}: ${events} events in ${seconds} s, ${eventsPerSecond} a second`)
+  printLine(
     `${summary.cleanSeeds} seeds under the theorem's assumptions, ${summary.faults} faults, ` +
       `${summary.acknowledgedWrites} acknowledged writes, ${summary.judgedReads} reads judged, ` +
       `${summary.doubleOwners} moments with two owners`
   )
-  say(
+  printLine(
     `slowest to heal: ${summary.mostRounds} rounds (${Math.round(summary.mostRoundsShare * 100)} % of the bound at most), ` +
       `${summary.slowestHealMs} ms`
   )
-  if (seeds < asked.count) say(`out of time: ${asked.count - seeds} seeds not run`)
-  say(failed === 0 ? '0 failed' : `${failed} failed`)
+  if (seeds < asked.count) printLine(`out of time: ${asked.count - seeds} seeds not run`)
+  printLine(failed === 0 ? '0 failed' : `${failed} failed`)
 }
 
-export function say(line: string): void {
-  tell(`${line}\n`)
+export function printLine(line: string): void {
+  print(`${line}\n`)
 }

@@ -10,7 +10,7 @@ import { readTextFileSync, whyUnread } from '../../util/regular-file'
 import { writeNamed } from '../../util/write-whole'
 import { CLIENTS, PLANNED_KINDS } from '../../verify/simulation/profile'
 import type { RunResult } from '../../verify/simulation/simulation'
-import { MAX_EVENTS, MAX_PLACES } from './sim-options'
+import { MAX_EVENTS, MAX_VIRTUAL_NODES } from './sim-options'
 
 const FORMAT = 'torus-lab-trace'
 const VERSION = 2
@@ -24,7 +24,7 @@ const traceSchema = z.object({
   seed: z.number().int().nonnegative(),
   events: z.number().int().positive().max(MAX_EVENTS),
   replicas: z.number().int().min(1).max(MAX_REPLICAS).default(1),
-  places: z.number().int().min(1).max(MAX_PLACES).default(1),
+  places: z.number().int().min(1).max(MAX_VIRTUAL_NODES).default(1),
   clients: z.enum(CLIENTS).default('usual'),
   /** Deadline of one call, ms. */
   rpcTimeoutMs: z.number().int().min(MIN_RPC_TIMEOUT_MS).max(MAX_RPC_TIMEOUT_MS).optional(),

@@ -5,7 +5,7 @@ import { shrink } from '../../verify/simulation/shrink'
 import { type RunOptions, type RunResult, simulate } from '../../verify/simulation/simulation'
 import { type Options, readOptions } from './sim-options'
 import { runGroups } from './sim-raft'
-import { type FailureReport, reportOf, say, summaryOf, tellFailure, tellRun, tellSummary } from './sim-report'
+import { type FailureReport, reportOf, printLine, summaryOf, printFailure, printRun, printSummary } from './sim-report'
 import { loadTrace, saveTrace } from './sim-trace'
 
 export { USAGE } from './sim-options'
@@ -32,19 +32,19 @@ async function runSeeds(options: Options): Promise<number> {
     const asked = { events, replicas, clients, places, rpcTimeoutMs: deadlineMs }
     const result = await simulate(seed, { ...asked, logsAll: options.log })
     runs.push(result)
-    if (options.single && !options.json) tellRun(result, options.log)
+    if (options.single && !options.json) printRun(result, options.log)
     const shrinks = result.failure !== null && failures.length < MAX_SHRUNK
     const smallest = shrinks ? await shrink(result, asked) : result
     if (options.save !== null) saveTrace(options.save, smallest, asked)
     if (result.failure === null) continue
     const report = reportOf(result, smallest, commandOf(seed, asked))
     failures.push(report)
-    if (!options.json) tellFailure(report)
+    if (!options.json) printFailure(report)
   }
   const summary = summaryOf(runs, (performance.now() - startedMs) / 1000)
   if (options.json)
-    say(JSON.stringify({ ...summary, trace: options.single ? runs[0]?.trace : undefined, failures }, null, 2))
-  else if (!options.single) tellSummary(summary, options, failures.length)
+    printLine(JSON.stringify({ ...summary, trace: options.single ? runs[0]?.trace : undefined, failures }, null, 2))
+  else if (!options.single) printSummary(summary, options, failures.length)
   const [first] = failures
   return first === undefined ? EXIT.done : EXIT_OF[first.kind]
 }
@@ -64,13 +64,13 @@ async function replayTrace(path: string, options: Options): Promise<number> {
   const result = await simulate(seed, { ...asked, logsAll: options.log })
   const same = result.trace === trace
   const failure = result.failure && reportOf(result, result, `npm run sim -- --replay ${path}`)
-  if (options.json) say(JSON.stringify({ seed, events, trace: result.trace, same, failure }, null, 2))
+  if (options.json) printLine(JSON.stringify({ seed, events, trace: result.trace, same, failure }, null, 2))
   else {
-    tellRun(result, options.log)
-    say(
+    printRun(result, options.log)
+    printLine(
       same ? 'the same run as in the file' : `another run than in the file, which has trace ${trace}: the code changed`
     )
-    if (failure !== null) tellFailure(failure)
+    if (failure !== null) printFailure(failure)
   }
   return failure === null ? EXIT.done : EXIT_OF[failure.kind]
 }

@@ -9,7 +9,7 @@ import { BUNDLE } from '../../startup/paths'
 import { hashId } from '../../rpc/wire/hash'
 import { threadedHost } from '../../host/thread/worker-host'
 import { SimRandom } from '../../sim/random'
-import { say } from '../terminal'
+import { printLine } from '../terminal'
 import { labClient } from '../../lab/lab-client'
 import { Churn } from '../../verify/torture/nemesis'
 import { Clients } from '../../verify/torture/clients'
@@ -31,7 +31,7 @@ export async function run(args: string[]): Promise<number> {
   const lab = createLab({ connect: threadedHost(BUNDLE.hostEntry), protoDir: BUNDLE.protoDir, settings })
   try {
     const { lines, failed } = await torture(lab, options)
-    for (const line of lines) say(line)
+    for (const line of lines) printLine(line)
     return failed ? EXIT.failed : EXIT.done
   } finally {
     await lab.close()

@@ -1,6 +1,6 @@
 /** Exhaustive checks one after the other, each with what may happen in it, as the command line tells of them. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
-import { tell } from '../../startup/pipes'
+import { print } from '../../startup/pipes'
 import type { Exploration } from '../../model-check/explore'
 
 interface Runs<Run, Report extends { readonly outcome: string }> {
@@ -8,13 +8,13 @@ interface Runs<Run, Report extends { readonly outcome: string }> {
   readonly codes: Readonly<Record<Report['outcome'], number>>
   check(run: Run): Report
   /** What `--json` says of it, beside the time that it took. */
-  plain(run: Run, report: Report): object
+  toJson(run: Run, report: Report): object
   describe(run: Run, report: Report, tookMs: number): readonly string[]
 }
 
 /** Runs them until one is not clean, prints their figures, and returns the exit code. */
 export function verifyRuns<Run, Report extends { readonly outcome: string }>(
-  { runs, codes, check, plain, describe }: Runs<Run, Report>,
+  { runs, codes, check, toJson: plain, describe }: Runs<Run, Report>,
   json: boolean
 ): number {
   const reports: object[] = []
@@ -24,11 +24,11 @@ export function verifyRuns<Run, Report extends { readonly outcome: string }>(
     const report = check(run)
     const tookMs = Math.round(performance.now() - began)
     reports.push({ ...plain(run, report), tookMs })
-    if (!json) tell(`${describe(run, report, tookMs).join('\n  ')}\n\n`)
+    if (!json) print(`${describe(run, report, tookMs).join('\n  ')}\n\n`)
     code = codes[report.outcome as Report['outcome']]
     if (code !== EXIT.done) break
   }
-  if (json) tell(`${JSON.stringify(reports, null, 2)}\n`)
+  if (json) print(`${JSON.stringify(reports, null, 2)}\n`)
   return code
 }
 
@@ -60,7 +60,10 @@ export function verifyAll<Budget extends object, Report extends Exploration>(
     ]
   }
   const codes = { ...EXIT_OF, undecided: EXIT.done }
-  return verifyRuns({ runs: budgets, codes, check, plain: (budget, report) => ({ budget, ...report }), describe }, json)
+  return verifyRuns(
+    { runs: budgets, codes, check, toJson: (budget, report) => ({ budget, ...report }), describe },
+    json
+  )
 }
 
 /** What may happen, by name and number; what may not is left out. */

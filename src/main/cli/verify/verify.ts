@@ -10,7 +10,7 @@ import {
   type Values,
   wholeNumber
 } from '../../startup/options'
-import { tell } from '../../startup/pipes'
+import { print } from '../../startup/pipes'
 import { check, type CheckReport, defaultStart, type CheckOutcome } from '../../model-check/check'
 import { verifyGroup } from './verify-raft'
 import { count, verifyRuns } from './verify-runs'
@@ -63,7 +63,7 @@ export async function run(argv: string[]): Promise<number> {
   if (values.views === true) return verifyViews({ copies: 3, nightly, json })
   if (values.group === true) return verifyGroup({ nightly, json })
   if (values.mutants === true) {
-    tell(mutantList())
+    print(mutantList())
     return EXIT.done
   }
   const runs = runsOf(values)
@@ -75,7 +75,7 @@ export async function run(argv: string[]): Promise<number> {
       runs,
       codes: EXIT_CODES,
       check: (run) => check({ ...run, ...rules }),
-      plain: (run, report) => ({
+      toJson: (run, report) => ({
         ...run,
         mutant: mutant ?? null,
         expectedStates: known(run) ?? null,

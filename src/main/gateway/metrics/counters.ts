@@ -108,11 +108,11 @@ export class Counters {
   }
 
   /** So many events were not told because there were too many. */
-  notTold(events: number): void {
+  countDropped(events: number): void {
     if (events > 0) this.#untold.add({}, events)
   }
 
-  hear(event: LabEvent): void {
+  onEvent(event: LabEvent): void {
     switch (event.type) {
       case 'lookup': {
         const { op, ok, result, hops, timeouts, tookMs } = event.lookup

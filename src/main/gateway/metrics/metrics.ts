@@ -1,6 +1,6 @@
 /** Metrics for Prometheus: counters fed as things happen, gauges read when it asks. */
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client'
-import type { DoorLab } from '../../api/lab-api'
+import type { LabApi } from '../../api/lab-api'
 import type { LabSource, RestSource } from '../rest/source'
 import { Counters } from './counters'
 import { labGauges, nodeGauges } from './gauges'
@@ -33,7 +33,7 @@ export class Metrics {
 }
 
 /** Metrics of a lab, from its one stream. `stop` ends the counting. */
-export function labMetrics(lab: DoorLab, source: LabSource): { metrics: Metrics; stop: () => void } {
+export function labMetrics(lab: LabApi, source: LabSource): { metrics: Metrics; stop: () => void } {
   const metrics = new Metrics([...nodeGauges(() => source.nodes()), ...labGauges(() => source.state())])
   const { counters } = metrics
   const ends = [follow(source, counters), lab.listenCalls?.((calls) => counters.calls(calls))]
@@ -57,7 +57,7 @@ export function nodeMetrics(source: RestSource): { metrics: Metrics; stop: () =>
 /** Counts what a source tells, until the returned function is called. */
 function follow(source: RestSource, counters: Counters): () => void {
   return source.listen((events, _changed, untold) => {
-    for (const event of events) counters.hear(event)
-    counters.notTold(untold)
+    for (const event of events) counters.onEvent(event)
+    counters.countDropped(untold)
   })
 }

@@ -6,7 +6,7 @@ import { describeIssue } from '../../../shared/api/contract'
 import type { Id } from '../../../shared/ids'
 import { READ_TIMEOUT_MS } from '../../../shared/limits'
 import { quoted } from '../../../shared/util/text'
-import type { DoorLab } from '../../api/lab-api'
+import type { LabApi } from '../../api/lab-api'
 import { targetOf } from '../guard'
 import { refuseSocket } from '../listen'
 import { Access, type AccessOptions, PREFLIGHT_HEADERS } from './access'
@@ -35,7 +35,7 @@ const SOCKET_PATH = '/api/ws'
 export interface ApiOptions {
   source: RestSource
   /** The whole lab, where there is one: its commands and its stream. */
-  lab?: DoorLab
+  lab?: LabApi
   access: AccessOptions
   /** Text in Prometheus's format, where metrics are kept. */
   metrics?: { contentType: string; text(): Promise<string> }
@@ -162,7 +162,7 @@ export class Api {
   #openStream(request: IncomingMessage, response: ServerResponse, headers: Record<string, string>): void {
     this.#access.checkToken(request, 'token', shownToken(request))
     this.#checkRoom()
-    const end = streamEvents(response, headers, this.#options.lab as DoorLab, this.#readMs)
+    const end = streamEvents(response, headers, this.#options.lab as LabApi, this.#readMs)
     this.#streams.add(end)
     response.on('close', () => this.#streams.delete(end))
   }

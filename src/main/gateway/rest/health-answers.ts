@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { BehindView, HealthView, PredicateView } from '../../../shared/model'
 import { SERVICES } from '../../../shared/services'
-import { strangerView } from './node-answers'
+import { foreignNodeView } from './node-answers'
 import { count, id, ids, ms } from './schemas'
 
 const predicateView: z.ZodType<PredicateView> = z.strictObject({
@@ -39,7 +39,7 @@ export const healthView: z.ZodType<HealthView> = z.strictObject({
   lostBy: z.partialRecord(lossCause, count).optional(),
   sentence: z.string(),
   short: z.string(),
-  strangers: z.array(strangerView).optional(),
+  strangers: z.array(foreignNodeView).optional(),
   sides: z.array(z.strictObject({ nodes: ids, writes: count.optional() })).optional(),
   services: z
     .array(

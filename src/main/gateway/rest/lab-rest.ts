@@ -1,23 +1,23 @@
 /** The REST door of a whole lab: Torus's routes for its nodes, the commands of the contract, and its stream. */
 import type { ApiSettings } from '../../startup/api-options'
-import type { DoorLab } from '../../api/lab-api'
+import type { LabApi } from '../../api/lab-api'
 import { labMetrics } from '../metrics/metrics'
 import { sendTraces } from '../traces/traces'
 import { Rest, type RestOptions } from './rest'
 import { LabSource } from './source'
 
-export interface LabRestOptions extends ApiSettings, Pick<RestOptions, 'tellPorts'> {
+export interface LabRestOptions extends ApiSettings, Pick<RestOptions, 'onPorts'> {
   /** The address to listen on. */
   host: string
   version: string
 }
 
 /** Makes the REST door of `lab`. It is reached once somebody listens, or says at which port they do. */
-export function labRest(lab: DoorLab, { host, version, nodePorts, otlp, tellPorts, ...access }: LabRestOptions): Rest {
+export function labRest(lab: LabApi, { host, version, nodePorts, otlp, onPorts, ...access }: LabRestOptions): Rest {
   const source = new LabSource(lab)
   const { metrics, stop } = labMetrics(lab, source)
   const traces = otlp === null ? null : sendTraces(source, otlp, version)
   if (traces !== null) metrics.add(traces.families)
   const onClose = [stop, () => traces?.close(), () => source.close()]
-  return new Rest({ source, lab, access, metrics, version, nodePorts, host, tellPorts, onClose })
+  return new Rest({ source, lab, access, metrics, version, nodePorts, host, onPorts, onClose })
 }

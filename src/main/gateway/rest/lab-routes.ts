@@ -3,8 +3,8 @@ import { z } from 'zod'
 import { isCommand } from '../../../shared/api/contract'
 import { MAX_FRAME_BYTES } from '../../../shared/api/connection'
 import { quoted } from '../../../shared/util/text'
-import { answer } from '../../api/dispatch'
-import type { DoorLab } from '../../api/lab-api'
+import { dispatch } from '../../api/dispatch'
+import type { LabApi } from '../../api/lab-api'
 import { commandError, refuse } from './errors'
 import type { Route } from './route'
 import { noQuery } from './schemas'
@@ -14,7 +14,7 @@ const WITH_FILES: ReadonlySet<string> = new Set(['key.import', 'key.stake', 'sna
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024
 
 /** The route of all commands. */
-export function labRoutes(lab: DoorLab): Route[] {
+export function labRoutes(lab: LabApi): Route[] {
   return [
     {
       method: 'POST',
@@ -26,7 +26,7 @@ export function labRoutes(lab: DoorLab): Route[] {
       answer: z.unknown(),
       async run({ parameter, body }) {
         if (!isCommand(parameter)) throw refuse.notFound(`unknown command: ${quoted(parameter)}`)
-        const reply = await answer(lab, parameter, body)
+        const reply = await dispatch(lab, parameter, body)
         if (!reply.ok) throw commandError(reply.error)
         return reply.value
       }

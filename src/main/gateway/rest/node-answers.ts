@@ -46,7 +46,7 @@ export const nodeView: z.ZodType<NodeView> = z.strictObject({
 })
 
 /** A member of the ring that is no node of ours. */
-export const strangerView: z.ZodType<StrangerView> = z.strictObject({
+export const foreignNodeView: z.ZodType<StrangerView> = z.strictObject({
   id,
   address: z.string(),
   kind: strangerKind,

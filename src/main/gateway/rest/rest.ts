@@ -12,7 +12,7 @@ export interface RestOptions extends Omit<ApiOptions, 'httpPortOf'> {
   /** The address to listen on. */
   host: string
   /** Told where the nodes are reached: all of them, and those with a port of their own. */
-  tellPorts?: ((ports: { all: number; own: [node: Id, port: number][] }) => void) | undefined
+  onPorts?: ((ports: { all: number; own: [node: Id, port: number][] }) => void) | undefined
   /** What else ends with the door. */
   onClose: readonly (() => void | Promise<void> | undefined)[]
 }
@@ -43,7 +43,7 @@ export class Rest {
   /** The door of all is reached at this port. From now on the nodes get theirs. */
   listening(port: number): void {
     this.#port = port
-    this.#tellPorts()
+    this.#onPorts()
     if (!this.#options.nodePorts || this.#unlisten !== null) return
     this.#unlisten = this.#options.source.listen((_events, changed) => changed && this.#followNodes())
     this.#followNodes()
@@ -77,13 +77,13 @@ export class Rest {
     if (this.#closed || this.#servers.get(node) !== server) server.close()
     else if (node !== null) {
       this.#ports.set(node, port)
-      this.#tellPorts()
+      this.#onPorts()
     }
     return port
   }
 
-  #tellPorts(): void {
-    this.#options.tellPorts?.({ all: this.#port, own: [...this.#ports] })
+  #onPorts(): void {
+    this.#options.onPorts?.({ all: this.#port, own: [...this.#ports] })
   }
 
   #shut(node: Id | null): Promise<void> {

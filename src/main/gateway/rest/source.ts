@@ -4,7 +4,7 @@ import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState, NodeView } from '../../../shared/model'
-import type { DoorLab } from '../../api/lab-api'
+import type { LabApi } from '../../api/lab-api'
 import { ringToCome } from '../../api/start-ring'
 
 /** The contract's commands on single keys: all that Torus's routes ask of a ring. */
@@ -38,7 +38,7 @@ type Listener = Parameters<RestSource['listen']>[0]
 
 /** A lab as a source, following its stream from the first time that somebody needs it. */
 export class LabSource implements RestSource {
-  readonly #lab: DoorLab
+  readonly #lab: LabApi
   readonly #listeners = new Set<Listener>()
   #held: LabState | null = null
   /** What came after `held`. */
@@ -46,7 +46,7 @@ export class LabSource implements RestSource {
   #byId: Map<Id, NodeView> | null = null
   #unsubscribe: (() => void) | null = null
 
-  constructor(lab: DoorLab) {
+  constructor(lab: LabApi) {
     this.#lab = lab
   }
 

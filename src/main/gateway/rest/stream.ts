@@ -4,8 +4,8 @@ import type { WebSocket } from 'ws'
 import type { NumberedUpdate } from '../../../shared/api/connection'
 import { MAX_DOOR_BUFFER_BYTES } from '../../../shared/limits'
 import { Unread } from '../../../shared/util/backpressure'
-import { Feed } from '../../api/subscription'
-import type { DoorLab } from '../../api/lab-api'
+import { Subscription } from '../../api/subscription'
+import type { LabApi } from '../../api/lab-api'
 
 /** Comments between events keep a silent stream open through whatever lies between, ms. */
 const KEEP_ALIVE_MS = 15_000
@@ -22,9 +22,9 @@ interface Reader {
  * Feeds a reader until the returned function is called. What has left this process counts as taken in, so a reader that
  * does not keep up misses updates and begins again with a whole state; one that reads nothing is let go of.
  */
-function feedTo(lab: DoorLab, reader: Reader): () => void {
+function feedTo(lab: LabApi, reader: Reader): () => void {
   const unread = new Unread(reader.readMs, () => reader.letGo())
-  const feed: Feed = new Feed(lab, {
+  const feed: Subscription = new Subscription(lab, {
     send: (message) => {
       unread.sent()
       reader.write(message, () => {
@@ -45,7 +45,7 @@ function feedTo(lab: DoorLab, reader: Reader): () => void {
 export function streamEvents(
   response: ServerResponse,
   headers: Record<string, string>,
-  lab: DoorLab,
+  lab: LabApi,
   readMs: number
 ): () => void {
   response.writeHead(200, {
@@ -74,7 +74,7 @@ export function streamEvents(
 }
 
 /** Sends the lab's stream over an open WebSocket, one update a message, until it closes. What the reader says is not read. */
-export function streamToSocket(socket: WebSocket, lab: DoorLab, readMs: number): void {
+export function streamToSocket(socket: WebSocket, lab: LabApi, readMs: number): void {
   const stop = feedTo(lab, {
     readMs,
     write: ({ update }, gone) => {

@@ -140,7 +140,7 @@ function statusOf(gateway: Gateway, cookie: string, secret: string): Promise<num
 describe('a window that asks and never reads', () => {
   class HeavyLab extends FakeLab {
     override async handle(command: never, request: never): Promise<never> {
-      this.asked.push({ command, request })
+      this.requests.push({ command, request })
       return { ok: true, value: { text: 'x'.repeat(2 * 1024 * 1024) } } as never
     }
   }
@@ -173,8 +173,8 @@ describe('a window that asks and never reads', () => {
       for (let id = 1; id <= 40; id++) socket.send(call(id, command))
       // Small answers are worked out, and wait; large ones are not even asked for.
       if (command !== 'clock.step') {
-        await expect.poll(() => lab.asked.length).toBeGreaterThan(0)
-        expect(lab.asked.length * 2 * 1024 * 1024).toBeLessThan(2 * MAX_DOOR_BUFFER_BYTES)
+        await expect.poll(() => lab.requests.length).toBeGreaterThan(0)
+        expect(lab.requests.length * 2 * 1024 * 1024).toBeLessThan(2 * MAX_DOOR_BUFFER_BYTES)
       }
       socket.resume()
       await expect.poll(() => ids.length).toBe(40)
@@ -197,7 +197,7 @@ describe('a window that asks and never reads', () => {
     })
     for (const [id, command] of ['record.export', 'snapshot.export', 'record.export', 'clock.step'].entries())
       socket.send(JSON.stringify({ t: 'call', id, command, request: id % 2 === 0 ? { format: 'csv' } : {} }))
-    const telling = setInterval(() => lab.tell(), 1)
+    const telling = setInterval(() => lab.emit(), 1)
     await expect.poll(() => [...got].sort()).toEqual([0, 1, 2, 3].map((id) => `${id}: 2097152`))
     clearInterval(telling)
   })
