@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Browser, type CDPSession, chromium, type Page } from '@playwright/test'
 import { WebSocket } from 'ws'
-import { doorProtocols } from '../src/shared/api/connection'
+import { socketProtocols } from '../src/shared/api/connection'
 import type { LabState } from '../src/shared/model'
 import { median, quantile, type Report } from './figures'
 import { COUNT_FRAMES } from './count-frames'
@@ -101,7 +101,7 @@ class Client {
 
   static async open(origin: string, { cookie, secret }: Session): Promise<Client> {
     const url = `${origin.replace('http', 'ws')}/door`
-    const socket = new WebSocket(url, doorProtocols(secret), { origin, headers: { cookie } })
+    const socket = new WebSocket(url, socketProtocols(secret), { origin, headers: { cookie } })
     await new Promise((resolve, reject) => socket.once('open', resolve).once('error', reject))
     return new Client(socket)
   }

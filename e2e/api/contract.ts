@@ -1,18 +1,18 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
-import type { CommandName, DoorStatus, LabDoor, Update } from '../../src/shared/api/contract'
+import type { CommandName, ConnectionStatus, LabConnection, Update } from '../../src/shared/api/contract'
 import { MAX_UPDATES_AHEAD } from '../../src/shared/api/connection'
 
 /** One door, open to `lab`, as its own test file builds it. */
 export interface OpenConnection {
-  connection: LabDoor
+  connection: LabConnection
   close(): Promise<void>
 }
 
 /** Keeps what a subscription delivers, and waits for more of it. */
-export function record(door: LabDoor) {
+export function record(door: LabConnection) {
   const updates: Update[] = []
-  const statuses: DoorStatus[] = []
+  const statuses: ConnectionStatus[] = []
   const stop = door.subscribe(
     (update) => updates.push(update),
     (status) => statuses.push(status)

@@ -2,7 +2,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { vi } from 'vitest'
 import type { FakeLab } from '../../src/main/api/test/fake-lab'
 import { OpenedFiles } from '../../src/main/desktop/opened-files'
-import type { LabDoor } from '../../src/shared/api/contract'
+import type { LabConnection } from '../../src/shared/api/contract'
 import { describeConnection } from './contract'
 
 // Electron's wire, played by Node: the same two ends as in the app, over Node's own message channel. Real Electron runs
@@ -74,7 +74,7 @@ describeConnection('electron', async (lab: FakeLab) => {
   vi.resetModules()
   await import('../../src/preload')
   return {
-    connection: wire.exposed as LabDoor,
+    connection: wire.exposed as LabConnection,
     close: async () => wire.ports.splice(0).forEach((port) => port.close())
   }
 })

@@ -6,7 +6,7 @@ import { WebSocket as Socket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { type Gateway, openGateway } from '../../src/main/gateway/server'
 import { browserDoor } from '../../src/renderer/connection/websocket'
-import { DOOR_SECRET_HEADER, doorProtocols, secretIn } from '../../src/shared/api/connection'
+import { SECRET_HEADER, socketProtocols, secretIn } from '../../src/shared/api/connection'
 import { describeConnection, lastSeq, record } from './contract'
 
 // The browser's door runs in Node here, over the same wire.
@@ -41,7 +41,7 @@ async function sessionOf(gateway: Gateway): Promise<Session> {
 }
 
 function dial(port: number, headers: Record<string, string>, secret = ''): Socket {
-  return new Socket(`ws://127.0.0.1:${port}/door`, doorProtocols(secret), { headers })
+  return new Socket(`ws://127.0.0.1:${port}/door`, socketProtocols(secret), { headers })
 }
 
 function doorTo(gateway: Gateway, { cookie, secret }: Session) {
@@ -49,7 +49,7 @@ function doorTo(gateway: Gateway, { cookie, secret }: Session) {
   return browserDoor({
     connect: () => dial(port, { cookie, origin: `http://127.0.0.1:${port}` }, secret) as unknown as WebSocket,
     checkSession: async () => {
-      const headers = { cookie, [DOOR_SECRET_HEADER]: secret }
+      const headers = { cookie, [SECRET_HEADER]: secret }
       const response = await fetch(`http://127.0.0.1:${port}/session`, { headers }).catch(() => null)
       return response === null ? 'away' : response.status === 401 ? 'gone' : 'valid'
     }

@@ -1,5 +1,5 @@
 /** A ring that somebody breaks on purpose, as a lab would tell of it at one moment, for pictures. */
-import { type Fault, faultWords, type CellView, type FaultView } from '../../src/shared/api/fault'
+import { type Fault, faultWords, type LinkView, type FaultView } from '../../src/shared/api/fault'
 import type { HeldView } from '../../src/shared/api/held-messages'
 import type { LabState } from '../../src/shared/model'
 import { RING_8 } from './ring'
@@ -83,7 +83,7 @@ export function splitOf({ nodes, health }: LabState): Pick<LabState, 'faults' | 
 }
 
 /** Round trips of every pair, the farther apart the longer. */
-export const MEASURED: CellView[] = RING_8.ids.flatMap((from, i) =>
+export const MEASURED: LinkView[] = RING_8.ids.flatMap((from, i) =>
   RING_8.ids.flatMap((to, j) =>
     i === j ? [] : [{ from, to, roundTripMs: 0.2 * 2 ** Math.abs(i - j), loss: 0, calls: 20, atMs: 89_000 }]
   )

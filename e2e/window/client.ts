@@ -1,7 +1,7 @@
 /** A second way into a lab, beside the window under test: to seed it, and to ask what is true. */
 import { WebSocket } from 'ws'
 import type { CommandName, Reply, Request, Responses } from '../../src/shared/api/contract'
-import { type SocketToWindow, doorProtocols, secretIn } from '../../src/shared/api/connection'
+import { type SocketToWindow, socketProtocols, secretIn } from '../../src/shared/api/connection'
 
 /** What lets a window in: the cookie as a browser context takes it, and the secret that the page keeps. */
 export interface LabSession {
@@ -39,7 +39,7 @@ export class SocketClient {
   static open(origin: string, { cookie, secret }: LabSession): Promise<SocketClient> {
     const headers = { cookie: `${cookie.name}=${cookie.value}` }
     const url = `${origin.replace('http', 'ws')}/door`
-    const socket = new WebSocket(url, doorProtocols(secret), { origin, headers })
+    const socket = new WebSocket(url, socketProtocols(secret), { origin, headers })
     return new Promise((resolve, reject) => {
       socket.once('open', () => resolve(new SocketClient(socket)))
       socket.once('error', reject)

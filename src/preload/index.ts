@@ -2,11 +2,11 @@
 import { contextBridge, ipcRenderer } from 'electron'
 import type { OpenedFile, OpenedLink, Reply } from '../shared/api/contract'
 import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/api/channels'
-import { type NumberedUpdate, createDoor, refused } from '../shared/api/connection'
+import { type NumberedUpdate, createConnection, refused } from '../shared/api/connection'
 import { type LongReply, wholeReply } from '../shared/api/long-reply'
 import { type PageGlobals, keepPage } from './keep-page'
 
-const door = createDoor((events) => {
+const door = createConnection((events) => {
   let port: MessagePort | null = null
   ipcRenderer.on(PORT_CHANNEL, (event) => {
     port = event.ports[0] ?? null

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { captionOf } from './caption'
 import type { Recorded } from './events'
-import { NO_STORIES, type Stories, storiesAfter } from './narrative'
+import { NO_NARRATIVES, type Narratives, narrativesAfter } from './narrative'
 
 /** What rings of eight real nodes with 50 keys told, in one copy and in three; ids are cut to 8 digits. */
 const RECORDED = readFileSync(new URL('test/narrative.recorded.jsonl', import.meta.url), 'utf8')
@@ -13,8 +13,8 @@ const RECORDED = readFileSync(new URL('test/narrative.recorded.jsonl', import.me
 const eventsOf = (story: string): Recorded[] => RECORDED.filter((event) => event.story === story)
 
 /** The last caption after these events, as a person reads it. */
-function said(events: readonly Recorded[], before: Stories = NO_STORIES): string {
-  const last = storiesAfter(before, events).all.at(-1)
+function said(events: readonly Recorded[], before: Narratives = NO_NARRATIVES): string {
+  const last = narrativesAfter(before, events).all.at(-1)
   if (last === undefined) return ''
   const { what, why, follows } = captionOf(last)
   return [what, why, follows].filter((part) => part !== '').join(' ')
@@ -51,7 +51,7 @@ test.each([
 })
 
 test('a split heals, and ends when all are one ring', () => {
-  const parted = storiesAfter(NO_STORIES, eventsOf('split 3'))
+  const parted = narrativesAfter(NO_NARRATIVES, eventsOf('split 3'))
   const healing = eventsOf('heal 3')
   const first = healing.findIndex(({ type }) => type === 'health-changed')
   expect(said(healing.slice(0, first + 1), parted)).toBe(
@@ -72,8 +72,8 @@ test('while a node joins its keys still belong to another one', () => {
 
 test('stories come out the same whether their events come one by one or together, and say nothing twice', () => {
   const events = [...eventsOf('join 3'), ...eventsOf('crash 3'), ...eventsOf('leave 3'), ...eventsOf('put 3')]
-  const together = storiesAfter(NO_STORIES, events)
-  expect(events.reduce((stories, event) => storiesAfter(stories, [event]), NO_STORIES)).toEqual(together)
+  const together = narrativesAfter(NO_NARRATIVES, events)
+  expect(events.reduce((stories, event) => narrativesAfter(stories, [event]), NO_NARRATIVES)).toEqual(together)
   expect(together.all.map(({ kind }) => kind)).toEqual(['join', 'crashed', 'leaving', 'request'])
   const { seq, atMs } = eventsOf('crash 3')[0] as Recorded
   expect(captionOf(together.all[1]!)).toMatchObject({ seq, atMs })
@@ -93,9 +93,9 @@ test('keys that were put at once are told with where they lie, and another ring 
 
 test('nodes that join at once share a caption, and a frozen node is told of until it is back', () => {
   const joining = ['aaaa', 'bbbb', 'cccc'].map((node, i) => state(node, 'starting', 'joining', i + 1))
-  const started = storiesAfter(NO_STORIES, [...joining, state('aaaa', 'joining', 'running', 4)])
+  const started = narrativesAfter(NO_NARRATIVES, [...joining, state('aaaa', 'joining', 'running', 4)])
   expect(said([], started)).toBe('3 nodes are joining. 1 of 3 have their place.')
-  const frozen = storiesAfter(NO_STORIES, [state('aaaa', 'running', 'hung', 1)])
+  const frozen = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1)])
   expect(said([], frozen)).toBe('aaaa froze. It takes calls and never answers; nobody has noticed yet.')
   const loss = { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 34, sample: [], seq: 2, atMs: 1000 } as Recorded
   expect(said([loss], frozen)).toContain('aaaa froze. 34 keys are out of reach until it is back. It takes calls')
@@ -104,13 +104,13 @@ test('nodes that join at once share a caption, and a frozen node is told of unti
 
 test('a split that heals and a node that wakes are news, whatever was told since', () => {
   const [request] = eventsOf('get 3').filter(({ type }) => type === 'lookup')
-  const parted = storiesAfter(NO_STORIES, [...eventsOf('split 3'), request!])
+  const parted = narrativesAfter(NO_NARRATIVES, [...eventsOf('split 3'), request!])
   expect(said([], parted)).toContain('stopped at')
-  const healed = storiesAfter(parted, eventsOf('heal 3'))
+  const healed = narrativesAfter(parted, eventsOf('heal 3'))
   expect(said([], healed)).toContain('The split is healed. It lasted 9.6 s.')
   const healing = eventsOf('heal 3').find(({ type }) => type === 'health-changed')!
   expect(captionOf(healed.all.at(-1)!)).toMatchObject({ seq: healing.seq, atMs: healing.atMs })
-  const frozen = storiesAfter(NO_STORIES, [state('aaaa', 'running', 'hung', 1), request!])
+  const frozen = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1), request!])
   expect(said([state('aaaa', 'hung', 'running', 9)], frozen)).toContain('aaaa answers again.')
 })
 
@@ -120,6 +120,6 @@ test('what runs beside the ring is told once for many nodes', () => {
     ...{ node: node.repeat(40), seq, atMs: seq }
   })
   const events = [step('a', 1), step('b', 2)] as unknown as Recorded[]
-  const { what, why } = captionOf(storiesAfter(NO_STORIES, events).all.at(-1)!)
+  const { what, why } = captionOf(narrativesAfter(NO_NARRATIVES, events).all.at(-1)!)
   expect([what, why]).toEqual(['bbbb put its clock back by 90.0 s.', 'So did 1 other node.'])
 })

@@ -1,13 +1,13 @@
 /**
  * The caption under the ring: what just happened, and why, in a plain sentence or two. A window folds the events that it gets
- * into stories (`storiesAfter`, batch by batch, or once over the events of a moment that it went back to) and shows the
+ * into stories (`narrativesAfter`, batch by batch, or once over the events of a moment that it went back to) and shows the
  * caption of the last one; `[` and `]` walk through all. `seq` and `atMs` are the moment that its time links to. Where it is too
  * long, `follows` goes first, then `why`. Nothing here looks at the ring: who tells a story again tells the same.
  */
 import { type Id, shortId } from './ids'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
-import type { Newcomer, Story } from './narrative'
+import type { Newcomer, Narrative } from './narrative'
 import { plural, seconds, shortTime } from './util/words'
 
 export interface Caption {
@@ -23,16 +23,16 @@ export interface Caption {
   nodes: Id[]
 }
 
-type StoryOf<K extends Story['kind']> = Extract<Story, { kind: K }>
+type NarrativeOf<K extends Narrative['kind']> = Extract<Narrative, { kind: K }>
 type Words = Omit<Caption, 'seq' | 'atMs'>
 
 /** A story in words. */
-export function captionOf(story: Story): Caption {
+export function captionOf(story: Narrative): Caption {
   const { seq, atMs } = story
   return { seq, atMs, ...wordsOf(story) }
 }
 
-function wordsOf(story: Story): Words {
+function wordsOf(story: Narrative): Words {
   switch (story.kind) {
     case 'join': {
       const [first, ...others] = story.newcomers
@@ -55,9 +55,9 @@ function wordsOf(story: Story): Words {
   }
 }
 
-function service({ nodes, told }: StoryOf<'service'>): Words {
+function service({ nodes, event: told }: NarrativeOf<'service'>): Words {
   const { node, service: name, what, facts } = told
-  const said = SERVICE_WORDS[name].say(what, facts, shortId)
+  const said = SERVICE_WORDS[name].describe(what, facts, shortId)
   const others = nodes.length === 1 ? '' : `So did ${plural(nodes.length - 1, 'other node')}.`
   return { what: `${shortId(node)} ${said}.`, why: others, follows: '', nodes: [...nodes] }
 }
@@ -100,7 +100,7 @@ function joins(newcomers: readonly Newcomer[]): Words {
   return { what: `${plural(count('in'), 'node')} joined.`, why, follows: failed, nodes }
 }
 
-type Gone = StoryOf<'crashed' | 'hung' | 'leaving'>
+type Gone = NarrativeOf<'crashed' | 'hung' | 'leaving'>
 type Said = Omit<Words, 'nodes'>
 
 function crash({ node, atMs, keys, noticedAtMs, heir, lost }: Gone): Said {
@@ -162,7 +162,7 @@ export function splitWords(sides: readonly (readonly Id[])[]): string {
   return `${plural(first.length, 'node')} cannot reach ${second.length}`
 }
 
-function split({ sides, sinceMs, healedAtMs, wholeAtMs }: StoryOf<'split'>): Words {
+function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>): Words {
   const nodes = sides.flat()
   if (healedAtMs === null) {
     const follows = 'A key can be written where its owner, or most of its copies, can be reached.'
@@ -176,7 +176,7 @@ function split({ sides, sinceMs, healedAtMs, wholeAtMs }: StoryOf<'split'>): Wor
   return { what: 'The split is healed.', why, follows, nodes }
 }
 
-function keysPut({ keys, copies }: StoryOf<'keys'>): Said {
+function keysPut({ keys, copies }: NarrativeOf<'keys'>): Said {
   const what = `${plural(keys, 'key')} ${keys === 1 ? 'was' : 'were'} put.`
   const next = copies === 2 ? 'next one' : `next ${(NUMBERS[copies - 1] ?? String(copies - 1)).toLowerCase()}`
   const why =
@@ -190,7 +190,7 @@ const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'E
 /** Characters of a key in a sentence. */
 const MOST_KEY = 32
 
-function request({ lookup, writtenAtMs }: StoryOf<'request'>): Words {
+function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
   const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
   const name = key === null ? shortId(target) : key.length > MOST_KEY ? `${key.slice(0, MOST_KEY)}…` : key
   const nodes = [...new Set([origin, ...path.map(({ to }) => to)])]

@@ -5,7 +5,7 @@
  */
 import type { FaultKind } from './api/fault'
 import type { Id } from './ids'
-import type { Facts, ServiceName } from './services'
+import type { EventFields, ServiceName } from './services'
 import type { Cause, TraceKind } from './recording/trace'
 import type {
   FingerSpan,
@@ -74,7 +74,7 @@ export type NodeEvent =
   /** Calls were turned away for what they showed, the last of them `from` this address; `method` is empty for a connection. */
   | { type: 'call-refused'; node: Id; from: string; method: string; reason: string; count: number }
   /** A protocol beside the ring did something; `facts` say more. */
-  | { type: 'service'; node: Id; service: ServiceName; what: string; facts: Facts }
+  | { type: 'service'; node: Id; service: ServiceName; what: string; facts: EventFields }
   /** A bug: maintenance met an error that no peer and no network explains. The node goes on. */
   | { type: 'node-error'; node: Id; text: string }
   /**

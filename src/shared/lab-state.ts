@@ -8,8 +8,8 @@ import { foldHeld } from './api/held-messages'
 import type { LabState, NodeView, TaskView, TransferView } from './model'
 
 /** Ended transfers and ended tasks that stay in the state; those under way always do. */
-export const KEPT_TRANSFERS = 50
-export const KEPT_TASKS = 20
+export const MAX_ENDED_TRANSFERS = 50
+export const MAX_ENDED_TASKS = 20
 
 /** The state after `batch`. Pure; parts that the batch leaves alone stay the same objects. */
 export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
@@ -58,7 +58,7 @@ export function foldTransfers(old: TransferView[], changed: readonly TransferVie
     changed,
     (one) => one.transfer,
     (one) => one.state !== 'moving',
-    KEPT_TRANSFERS
+    MAX_ENDED_TRANSFERS
   )
 }
 
@@ -69,7 +69,7 @@ export function foldTasks(old: TaskView[], changed: readonly TaskView[]): TaskVi
     changed,
     (one) => one.task,
     (one) => one.state !== 'running',
-    KEPT_TASKS
+    MAX_ENDED_TASKS
   )
 }
 

@@ -44,7 +44,7 @@ export const ROUTINE_INTERVAL_MS = 250
 export const CALM_INTERVAL_MS = 1_000
 export const CALM_AFTER_MS = 10_000
 /** Pulses (traffic events) in one batch; what is over is counted as dropped. */
-export const MAX_PULSES_PER_BATCH = 400
+export const MAX_TRAFFIC_PER_BATCH = 400
 /** The ring that a lab starts with when nobody says otherwise. */
 export const DEFAULT_NODES = 16
 export const DEFAULT_SAMPLE_KEYS = 200
@@ -103,7 +103,7 @@ export const MAX_TRACE_BYTES = 64 * 1024 * 1024
 /** Records that came with files or from disk, and are at hand at once. */
 export const OPENED_RECORDS = 2
 /** Records of all runs on disk together, bytes: what is older makes room. */
-export const MAX_KEPT_RECORD_BYTES = 160 * 1024 * 1024
+export const MAX_SAVED_RECORDING_BYTES = 160 * 1024 * 1024
 /** How long the reading of a text may take, ms, and the memory of the thread that reads it. */
 export const MAX_READ_MS = 60_000
 export const MAX_READER_MEMORY_MB = 2000
@@ -118,13 +118,13 @@ export const REQUEST_TIMEOUT_MS = 60_000
 export const READ_TIMEOUT_MS = 30_000
 
 /** Connections to the browser's door, windows included. */
-export const MAX_DOOR_CONNECTIONS = 512
+export const MAX_GATEWAY_CONNECTIONS = 512
 /** Windows that are open at the browser's door at once. */
 export const MAX_WINDOWS = 32
 /** The headers of one request: a browser keeps 180 cookies of 4 KiB for a host, whichever of its ports set them. */
 export const MAX_HEADER_BYTES = 1024 * 1024
 /** Bytes that may wait in a window's socket before its updates and answers are held back. */
-export const MAX_DOOR_BUFFER_BYTES = 4 * 1024 * 1024
+export const MAX_SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
 /** Commands of one window that may be under way at once. */
 export const MAX_CALLS_PER_WINDOW = 256
 /** Large replies (pages, values, whole rings) that are on their way to windows at once; one of each window. */

@@ -1,6 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { idSpace } from './ids'
-import { dealPlaces, drawPlaces, machineNumber, mostInARow, newMachines, type Place } from './machines'
+import {
+  assignVirtualNodes,
+  drawVirtualNodes,
+  machineNumber,
+  mostInARow,
+  newMachines,
+  type VirtualNode
+} from './machines'
 
 const space = idSpace(32)
 const numbers = (): (() => number) => {
@@ -9,7 +16,7 @@ const numbers = (): (() => number) => {
 }
 
 /** The longest row of places of one machine around the circle. */
-function longestRow(places: readonly Place[]): number {
+function longestRow(places: readonly VirtualNode[]): number {
   const order = [...places].sort((a, b) => (a.id < b.id ? -1 : 1)).map(({ machine }) => machine)
   let [longest, row] = [0, 0]
   for (const [i, machine] of [...order, ...order].entries()) {
@@ -21,23 +28,23 @@ function longestRow(places: readonly Place[]): number {
 
 describe('places of machines', () => {
   test('leave room in successor lists for others, whoever is there already', () => {
-    const ring = drawPlaces(newMachines([], 5, 20), [], { space, successors: 8, random: numbers() })
+    const ring = drawVirtualNodes(newMachines([], 5, 20), [], { space, successors: 8, random: numbers() })
     expect(new Set(ring.map(({ id }) => id)).size).toBe(100)
     expect(longestRow(ring)).toBeLessThanOrEqual(mostInARow(8))
-    const more = drawPlaces(newMachines(['m5'], 1, 20), ring, { space, successors: 8, random: numbers() })
+    const more = drawVirtualNodes(newMachines(['m5'], 1, 20), ring, { space, successors: 8, random: numbers() })
     expect(more.every(({ machine }) => machine === 'm6')).toBe(true)
     expect(longestRow([...ring, ...more])).toBeLessThanOrEqual(mostInARow(8))
   })
 
   test('are found also where nothing can keep them apart', () => {
     expect(
-      drawPlaces(newMachines([], 1, 12), [], { space: idSpace(4), successors: 8, random: numbers() })
+      drawVirtualNodes(newMachines([], 1, 12), [], { space: idSpace(4), successors: 8, random: numbers() })
     ).toHaveLength(12)
   })
 
   test('are dealt to nodes that have their ids', () => {
     const ids = Array.from({ length: 16 }, (_, i) => i.toString(16).padStart(2, '0'))
-    const dealt = dealPlaces(ids, 4, 4, numbers())
+    const dealt = assignVirtualNodes(ids, 4, 4, numbers())
     expect(dealt.map(({ id }) => id)).toEqual(ids)
     expect(dealt.filter(({ machine }) => machine === 'm2')).toHaveLength(4)
     expect(longestRow(dealt)).toBe(1)

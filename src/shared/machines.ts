@@ -5,7 +5,7 @@
 import { firstAbove, type Id, type IdSpace, toId } from './ids'
 
 /** A node and its machine; left out where it is the only one there. */
-export interface Place {
+export interface VirtualNode {
   readonly id: Id
   readonly machine?: string | undefined
 }
@@ -17,7 +17,7 @@ const TRIES = 100
 export const mostInARow = (successors: number): number => Math.max(1, Math.ceil(successors / 2) - 1)
 
 /** How many places of the machine at `at` lie beside each other there, in a list in the order of the circle. */
-function rowAt(places: readonly Place[], at: number): number {
+function rowAt(places: readonly VirtualNode[], at: number): number {
   const { length } = places
   const machine = places[at]?.machine
   if (machine === undefined) return 1
@@ -34,11 +34,11 @@ function rowAt(places: readonly Place[], at: number): number {
  * Ids for new places, one for each name of a machine, in a ring that has `taken`; drawn again while a machine would have too
  * many in a row.
  */
-export function drawPlaces(
+export function drawVirtualNodes(
   machines: readonly string[],
-  taken: readonly Place[],
+  taken: readonly VirtualNode[],
   { space, successors, random }: { space: IdSpace; successors: number; random: () => number }
-): Place[] {
+): VirtualNode[] {
   const order = [...taken].sort((a, b) => (a.id < b.id ? -1 : 1))
   return machines.map((machine) => {
     for (let tried = 1; ; tried++) {
@@ -53,11 +53,16 @@ export function drawPlaces(
 }
 
 /** Gives places that are there already, in the order of the circle, to machines with so many each, by chance. */
-export function dealPlaces(ids: readonly Id[], places: number, successors: number, random: () => number): Place[] {
+export function assignVirtualNodes(
+  ids: readonly Id[],
+  places: number,
+  successors: number,
+  random: () => number
+): VirtualNode[] {
   const machines = Array.from({ length: ids.length }, (_, i) => machineName(1 + Math.floor(i / places)))
   for (let tried = 1; ; tried++) {
     const left = [...machines]
-    const dealt = ids.map((id): Place => ({ id, machine: left.splice(Math.floor(random() * left.length), 1)[0] }))
+    const dealt = ids.map((id): VirtualNode => ({ id, machine: left.splice(Math.floor(random() * left.length), 1)[0] }))
     if (tried >= TRIES || dealt.every((_, at) => rowAt(dealt, at) <= mostInARow(successors))) return dealt
   }
 }

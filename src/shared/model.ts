@@ -2,13 +2,13 @@
  * What the lab looks like from outside: the plain data that the main process sends and the window draws.
  * Times are milliseconds since the lab started (`atMs`) unless a name says otherwise.
  */
-import type { AskedView, StopView } from './request-path'
+import type { ContactedView, StopView } from './request-path'
 import type { FaultView, LatencyRule } from './api/fault'
 import type { BreakView, HeldView } from './api/held-messages'
 import type { Id } from './ids'
 import type { WorkloadView } from './api/load'
 import type { ScenarioView } from './formats/scenario'
-import type { ServiceFlaw, ServicesView } from './services'
+import type { ServiceViolation, ServicesView } from './services'
 
 /** A node as others refer to it. `address` is `host:port`. */
 export interface NodeRef {
@@ -70,27 +70,27 @@ export interface NodeView {
   /** Seen from outside: its neighbours are known, its keys, fingers and calls are not. */
   outside?: true
   /** Its neighbours that it has found to be no nodes of ours; left out when there are none. */
-  strangers?: StrangerRef[]
+  strangers?: ForeignNodeRef[]
   /** What the protocols show that it runs beside the ring, or last showed before it went; left out where there were none. */
   services?: ServicesView
 }
 
 /** A member of the ring that is no node of ours: of Torus, or somebody's `own` one (docs/own-node.md). */
-export interface StrangerRef extends NodeRef {
+export interface ForeignNodeRef extends NodeRef {
   kind: 'torus' | 'own'
 }
 
 /** A stranger as the lab sees it, by asking it now and then. */
-export interface StrangerView extends StrangerRef {
+export interface ForeignNodeView extends ForeignNodeRef {
   /** By its own word; null while it has not answered. */
   predecessor: Id | null
   successors: Id[]
   /** What it does wrong again and again. */
-  flaws: Flaw[]
+  flaws: RuleViolation[]
 }
 
 /** Something that somebody's node does wrong. */
-export interface Flaw {
+export interface RuleViolation {
   /** As the proto names it. */
   method: string
   field: string
@@ -176,7 +176,7 @@ export interface LookupView {
   /** The copies that held a write when it was acknowledged, of all that it is to have; left out where that is one. */
   copies?: { held: number; of: number }
   /** Everybody who was asked, in order; `record.lookup` adds the copies a moment later. Left out by older writers. */
-  asked?: AskedView[]
+  asked?: ContactedView[]
   /** Why it got no further; left out where it did not fail, and by older writers. */
   stopped?: StopView
 }
@@ -243,11 +243,11 @@ export interface HealthView {
   sentence: string
   short: string
   /** Members of the ring that are no nodes of ours: what ours promise does not hold for their keys. Left out when there are none. */
-  strangers?: StrangerView[]
+  strangers?: ForeignNodeView[]
   /** The sides of a split, the largest first; left out while no cut parts the live nodes. */
   sides?: SideView[]
   /** Promises of services that do not hold; left out when there are none. */
-  services?: ServiceFlaw[]
+  services?: ServiceViolation[]
 }
 
 export interface BehindView {

@@ -30,7 +30,7 @@ export interface Newcomer {
   readonly copies: number
 }
 
-export type Story =
+export type Narrative =
   | (Begun & { readonly kind: 'join'; readonly newcomers: readonly Newcomer[] })
   /** A node that crashed, froze or leaves, and what the others made of it. */
   | (Begun & {
@@ -71,21 +71,21 @@ export type Story =
   | (Begun & {
       readonly kind: 'service'
       readonly nodes: readonly Id[]
-      readonly told: Omit<EventOf<'service'>, keyof Begun>
+      readonly event: Omit<EventOf<'service'>, keyof Begun>
     })
 
-type StoryOf<K extends Story['kind']> = Extract<Story, { kind: K }>
+type NarrativeOf<K extends Narrative['kind']> = Extract<Narrative, { kind: K }>
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
 
 /** What is known after some events. */
-export interface Stories {
+export interface Narratives {
   /** Oldest first. */
-  readonly all: readonly Story[]
+  readonly all: readonly Narrative[]
   /** Copies written in the last moments: most are there before anybody tells of the request. */
   readonly writes: readonly EventOf<'record-written'>[]
 }
 
-export const NO_STORIES: Stories = { all: [], writes: [] }
+export const NO_NARRATIVES: Narratives = { all: [], writes: [] }
 
 /** Stories and writes that are remembered. */
 const MOST = 200
@@ -94,11 +94,11 @@ const MOST_WRITES = 64
 const TOGETHER_MS = 500
 
 /** The stories after these events, which follow those before. What they leave alone stays the same object. */
-export function storiesAfter(before: Stories, events: readonly Recorded[]): Stories {
+export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
   return events.reduce(after, before)
 }
 
-function after(before: Stories, event: Recorded): Stories {
+function after(before: Narratives, event: Recorded): Narratives {
   if (event.type === 'record-written') return event.cause === 'copy' ? withWrite(before, event) : before
   const all = changed(before, event)
   return all === before.all ? before : { ...before, all: all.slice(-MOST) }
@@ -107,7 +107,7 @@ function after(before: Stories, event: Recorded): Stories {
 /** Another ring begins: what happened to the one before is no news of it. */
 const RENEWALS: ReadonlySet<string> = new Set(['lab.reset', 'snapshot.restore'])
 
-function changed({ all, writes }: Stories, event: Recorded): readonly Story[] {
+function changed({ all, writes }: Narratives, event: Recorded): readonly Narrative[] {
   switch (event.type) {
     case 'node-state':
       return withState(all, event)
@@ -134,9 +134,9 @@ function changed({ all, writes }: Stories, event: Recorded): readonly Story[] {
       if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
       const last = all.at(-1)
       // All do the same at once, as when many follow one clock.
-      const isSame = last?.kind === 'service' && last.told.what === told.what && atMs - last.atMs < TOGETHER_MS
+      const isSame = last?.kind === 'service' && last.event.what === told.what && atMs - last.atMs < TOGETHER_MS
       const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
-      return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, told }]
+      return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: told }]
     }
     case 'user':
       return RENEWALS.has(event.action) ? [] : all
@@ -151,22 +151,22 @@ function isHeir(node: Id, { node: heir, after: from }: EventOf<'served-changed'>
 }
 
 /** The stories with the newest one that is of these kinds and `fits` changed. */
-function replaced<K extends Story['kind']>(
-  all: readonly Story[],
+function replaced<K extends Narrative['kind']>(
+  all: readonly Narrative[],
   kinds: readonly K[],
-  fits: (story: StoryOf<K>) => boolean,
-  change: (story: StoryOf<K>) => Story
-): readonly Story[] {
+  fits: (story: NarrativeOf<K>) => boolean,
+  change: (story: NarrativeOf<K>) => Narrative
+): readonly Narrative[] {
   let at = all.length - 1
-  while (at >= 0 && !(kinds.includes(all[at]?.kind as K) && fits(all[at] as StoryOf<K>))) at--
-  return at < 0 ? all : [...all.slice(0, at), change(all[at] as StoryOf<K>), ...all.slice(at + 1)]
+  while (at >= 0 && !(kinds.includes(all[at]?.kind as K) && fits(all[at] as NarrativeOf<K>))) at--
+  return at < 0 ? all : [...all.slice(0, at), change(all[at] as NarrativeOf<K>), ...all.slice(at + 1)]
 }
 
 const GONE = ['crashed', 'hung', 'leaving'] as const
-type Gone = StoryOf<(typeof GONE)[number]>
+type Gone = NarrativeOf<(typeof GONE)[number]>
 
 /** The newest story of a node that went, with these facts. */
-function gone(all: readonly Story[], fits: (story: Gone) => boolean, facts: Partial<Gone>): readonly Story[] {
+function gone(all: readonly Narrative[], fits: (story: Gone) => boolean, facts: Partial<Gone>): readonly Narrative[] {
   return replaced(
     all,
     GONE,
@@ -176,10 +176,14 @@ function gone(all: readonly Story[], fits: (story: Gone) => boolean, facts: Part
 }
 
 /** The stories with this one as the newest: what it tells now is news, whatever happened since it began. */
-const retold = (all: readonly Story[], story: Story | undefined, facts: Partial<Story>): readonly Story[] =>
-  story === undefined ? all : [...all.filter((one) => one !== story), { ...story, ...facts } as Story]
+const retold = (
+  all: readonly Narrative[],
+  story: Narrative | undefined,
+  facts: Partial<Narrative>
+): readonly Narrative[] =>
+  story === undefined ? all : [...all.filter((one) => one !== story), { ...story, ...facts } as Narrative]
 
-function withLoss(all: readonly Story[], node: Id, keys: number): readonly Story[] {
+function withLoss(all: readonly Narrative[], node: Id, keys: number): readonly Narrative[] {
   return replaced(
     all,
     GONE,
@@ -188,7 +192,7 @@ function withLoss(all: readonly Story[], node: Id, keys: number): readonly Story
   )
 }
 
-function withState(all: readonly Story[], event: EventOf<'node-state'>): readonly Story[] {
+function withState(all: readonly Narrative[], event: EventOf<'node-state'>): readonly Narrative[] {
   const { node, before, after: state, reason, seq, atMs, keys = null } = event
   const isMine = (one: Gone): boolean => one.node === node
   if (before === 'hung' && (state === 'running' || state === 'joining'))
@@ -210,7 +214,7 @@ function withState(all: readonly Story[], event: EventOf<'node-state'>): readonl
       return withDown()
   }
 
-  function withDown(): readonly Story[] {
+  function withDown(): readonly Narrative[] {
     if (state !== 'crashed' && state !== 'hung' && state !== 'leaving') return all
     return [
       ...all,
@@ -220,7 +224,7 @@ function withState(all: readonly Story[], event: EventOf<'node-state'>): readonl
 }
 
 /** The node joins, in the story of those that are joining already if there are any. */
-function withNewcomer(all: readonly Story[], { seq, atMs, node }: EventOf<'node-state'>): readonly Story[] {
+function withNewcomer(all: readonly Narrative[], { seq, atMs, node }: EventOf<'node-state'>): readonly Narrative[] {
   const last = all.findIndex(isOpen)
   const open = all[last]
   const one: Newcomer = { node, state: 'joining', owned: null, copies: 0 }
@@ -229,15 +233,15 @@ function withNewcomer(all: readonly Story[], { seq, atMs, node }: EventOf<'node-
   return replaced(all, ['join'], isOpen, (story) => ({ ...story, newcomers: [...story.newcomers, one] }))
 }
 
-const isOpen = (story: Story): boolean =>
+const isOpen = (story: Narrative): boolean =>
   story.kind === 'join' && story.newcomers.some(({ state }) => state === 'joining')
 
 /** The newest story in which this node joins, with these facts of it. */
 function newcomer(
-  all: readonly Story[],
+  all: readonly Narrative[],
   node: Id,
   facts: Partial<Newcomer> | ((one: Newcomer) => Partial<Newcomer>)
-): readonly Story[] {
+): readonly Narrative[] {
   const changed = (one: Newcomer): Newcomer =>
     one.node === node ? { ...one, ...(typeof facts === 'function' ? facts(one) : facts) } : one
   return replaced(
@@ -248,7 +252,7 @@ function newcomer(
   )
 }
 
-function withTransfer(all: readonly Story[], event: EventOf<'transfer'>): readonly Story[] {
+function withTransfer(all: readonly Narrative[], event: EventOf<'transfer'>): readonly Narrative[] {
   // Older writers, who did not say what it brings, told of joins alone by this cause.
   const { phase, cause, from, to, moved, total, ringKeys, brings = cause === 'join' ? 'ownership' : 'copies' } = event
   if (brings === 'copies') {
@@ -261,11 +265,11 @@ function withTransfer(all: readonly Story[], event: EventOf<'transfer'>): readon
   return newcomer(all, to, ({ state }) => (state === 'joining' ? { owned: { from, moved, total, ...ring } } : {}))
 }
 
-function withHealth(all: readonly Story[], event: EventOf<'health-changed'>): readonly Story[] {
+function withHealth(all: readonly Narrative[], event: EventOf<'health-changed'>): readonly Narrative[] {
   const { sides, level, seq, atMs } = event
-  const isCut = (story: StoryOf<'split'>): boolean => story.healedAtMs === null
+  const isCut = (story: NarrativeOf<'split'>): boolean => story.healedAtMs === null
   if (sides !== undefined) {
-    const open = all.find((one): one is StoryOf<'split'> => one.kind === 'split' && isCut(one))
+    const open = all.find((one): one is NarrativeOf<'split'> => one.kind === 'split' && isCut(one))
     if (open === undefined)
       return [...all, { kind: 'split', seq, atMs, sides, sinceMs: atMs, healedAtMs: null, wholeAtMs: null }]
     return sameSides(open.sides, sides) ? all : replaced(all, ['split'], isCut, (story) => ({ ...story, sides }))
@@ -288,18 +292,18 @@ const sameSides = (a: readonly (readonly Id[])[], b: readonly (readonly Id[])[])
   a.map((side) => side.join()).join(' ') === b.map((side) => side.join()).join(' ')
 
 function withRequest(
-  all: readonly Story[],
+  all: readonly Narrative[],
   { seq, atMs, lookup }: EventOf<'lookup'>,
-  writes: Stories['writes']
-): readonly Story[] {
+  writes: Narratives['writes']
+): readonly Narrative[] {
   const mine = writes.filter((one) => one.key === lookup.key && one.atMs >= lookup.atMs)
   const writtenAtMs = lookup.op === 'put' || lookup.op === 'delete' ? mine.map((one) => one.atMs) : []
   return [...all, { kind: 'request', seq, atMs, lookup, writtenAtMs }]
 }
 
 /** A copy was written, of a request that was told already or will be told soon. */
-function withWrite({ all, writes }: Stories, event: EventOf<'record-written'>): Stories {
-  const isLate = ({ lookup }: StoryOf<'request'>): boolean =>
+function withWrite({ all, writes }: Narratives, event: EventOf<'record-written'>): Narratives {
+  const isLate = ({ lookup }: NarrativeOf<'request'>): boolean =>
     lookup.key === event.key && (lookup.copies?.of ?? 0) > 1 && lookup.op !== 'get'
   return {
     all: replaced(all, ['request'], isLate, (story) => ({

@@ -11,7 +11,7 @@ import { raftOrder, raftView, raftWords } from './services/raft'
 import { timeOrder, timeView, timeWords } from './services/time'
 
 /** What a service tells of something that happened: plain values, for the log, files and conditions. */
-export type Facts = Readonly<Record<string, string | number | boolean | readonly string[]>>
+export type EventFields = Readonly<Record<string, string | number | boolean | readonly string[]>>
 
 export interface ServiceWords {
   readonly title: string
@@ -20,7 +20,7 @@ export interface ServiceWords {
   /** What nodes do all by themselves, which is for the log and for nobody's attention. */
   readonly quiet?: readonly string[]
   /** What a node did, as it goes on after the node's name. */
-  say(what: string, facts: Facts, short: (node: Id) => string): string
+  describe(what: string, facts: EventFields, short: (node: Id) => string): string
 }
 
 const ORDERS = { time: timeOrder, kademlia: kademliaOrder, raft: raftOrder } as const
@@ -93,7 +93,7 @@ export function placed<N>(
 export const SERVICE_PREDICATES = Object.values(SERVICE_WORDS).flatMap(({ predicates }) => Object.keys(predicates))
 
 /** A promise of a service that does not hold; those that hold are not told. */
-export interface ServiceFlaw {
+export interface ServiceViolation {
   service: ServiceName
   predicate: string
   level: 'healing' | 'broken'

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './limits'
-import { keyFlaw, valueFlaw } from './values'
+import { keyError, valueError } from './values'
 
 test('a key is refused exactly when its bytes are too many, or are none', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 10 }), fc.nat(400), (piece, times) => {
       const key = piece.repeat(times)
       const bytes = Buffer.byteLength(key)
-      expect(keyFlaw(key) === null).toBe(bytes > 0 && bytes <= MAX_KEY_BYTES)
-      if (bytes > MAX_KEY_BYTES) expect(keyFlaw(key)).toContain(`key too long: ${bytes} bytes (limit 1024)`)
+      expect(keyError(key) === null).toBe(bytes > 0 && bytes <= MAX_KEY_BYTES)
+      if (bytes > MAX_KEY_BYTES) expect(keyError(key)).toContain(`key too long: ${bytes} bytes (limit 1024)`)
     })
   )
 })
@@ -22,10 +22,10 @@ test('a value is bounded by its bytes, however it is written', () => {
     [MAX_VALUE_BYTES + 2, false]
   ] as const) {
     const flaw = fits ? null : `value too large: ${bytes} bytes (limit ${MAX_VALUE_BYTES})`
-    expect(valueFlaw({ encoding: 'utf8', data: 'v'.repeat(bytes) })).toBe(flaw)
-    expect(valueFlaw({ encoding: 'base64', data: Buffer.alloc(bytes).toString('base64') })).toBe(flaw)
+    expect(valueError({ encoding: 'utf8', data: 'v'.repeat(bytes) })).toBe(flaw)
+    expect(valueError({ encoding: 'base64', data: Buffer.alloc(bytes).toString('base64') })).toBe(flaw)
   }
-  expect(valueFlaw({ encoding: 'utf8', data: 'я'.repeat(MAX_VALUE_BYTES / 2) })).toBeNull()
-  expect(valueFlaw({ encoding: 'utf8', data: '\ud83d' })).toBe('value is not valid Unicode: "\\ud83d"')
-  expect(valueFlaw({ encoding: 'base64', data: 'A===' })).toBe('value is not base64: "A==="')
+  expect(valueError({ encoding: 'utf8', data: 'я'.repeat(MAX_VALUE_BYTES / 2) })).toBeNull()
+  expect(valueError({ encoding: 'utf8', data: '\ud83d' })).toBe('value is not valid Unicode: "\\ud83d"')
+  expect(valueError({ encoding: 'base64', data: 'A===' })).toBe('value is not base64: "A==="')
 })

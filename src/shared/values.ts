@@ -5,7 +5,7 @@ import { isWellFormed, quoted } from './util/text'
 const KEY_CHARS_QUOTED = 60
 
 /** What is wrong with a key, or null. */
-export function keyFlaw(key: string): string | null {
+export function keyError(key: string): string | null {
   if (key === '') return 'key is empty: ""'
   if (!isWellFormed(key)) return `key is not valid Unicode: ${quoted(key, KEY_CHARS_QUOTED)}`
   if (fits(key, MAX_KEY_BYTES)) return null
@@ -13,7 +13,7 @@ export function keyFlaw(key: string): string | null {
 }
 
 /** What is wrong with a value as text or base64, or null. */
-export function valueFlaw({ encoding, data }: { encoding: 'utf8' | 'base64'; data: string }): string | null {
+export function valueError({ encoding, data }: { encoding: 'utf8' | 'base64'; data: string }): string | null {
   if (encoding === 'base64') {
     if (!isBase64(data)) return `value is not base64: ${quoted(data, KEY_CHARS_QUOTED)}`
     const bytes = (data.length / 4) * 3 - (data.endsWith('==') ? 2 : data.endsWith('=') ? 1 : 0)

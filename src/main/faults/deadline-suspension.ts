@@ -1,5 +1,5 @@
 /** How long messages of each trace were held while those who wait for them were to wait on. */
-import { Newest } from '../../shared/util/bounded-map'
+import { BoundedMap } from '../../shared/util/bounded-map'
 
 /** Traces that are remembered: more than there are requests under way. */
 const REMEMBERED = 1024
@@ -14,7 +14,7 @@ interface Held {
 
 export class DeadlineSuspension {
   readonly #now: () => number
-  readonly #traces = new Newest<number, Held>(REMEMBERED)
+  readonly #traces = new BoundedMap<number, Held>(REMEMBERED)
 
   constructor(now: () => number) {
     this.#now = now

@@ -3,7 +3,7 @@
  * back. It keeps the list of all that are on or waiting, and tells it whenever it changed.
  */
 import { type Condition, isMessage } from '../../shared/formats/condition'
-import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, placeOf } from '../../shared/api/fault'
+import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, targetOf } from '../../shared/api/fault'
 import type { Cancel, Clock } from '../chord/ports'
 import { type RingFacts, holds } from './conditions'
 
@@ -57,7 +57,7 @@ export class FaultSchedule {
   /** Sets faults, which take the places of those that say the same of the same ends. Resolves when those that begin now have begun. */
   async set(order: FaultOrder): Promise<FaultView[]> {
     const group = `g${++this.#groups}`
-    const places = new Set(order.faults.map(placeOf))
+    const places = new Set(order.faults.map(targetOf))
     const replaced = [...this.#entries.values()].filter(({ place }) => places.has(place))
     // Their effects go on without a gap: what takes their place has the same.
     for (const entry of replaced) this.#drop(entry, 'cleared')
@@ -149,7 +149,7 @@ export class FaultSchedule {
       when,
       flap
     }
-    const entry: Entry = { view, place: placeOf(what), afterMs, forMs, cancel: () => undefined, isActing: false }
+    const entry: Entry = { view, place: targetOf(what), afterMs, forMs, cancel: () => undefined, isActing: false }
     this.#entries.set(fault, entry)
     this.#deps.onPhase('set', view)
     return entry
@@ -191,7 +191,7 @@ export class FaultSchedule {
 
 /** Whether a fault that begins now does to its nodes what one that is taken back did. */
 function sameAct(begun: FaultView, before: FaultView): boolean {
-  return begun.state === 'on' && placeOf(begun.what) === placeOf(before.what)
+  return begun.state === 'on' && targetOf(begun.what) === targetOf(before.what)
 }
 
 /** The fault without some of its nodes; null when an end has none left. */

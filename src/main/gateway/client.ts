@@ -1,10 +1,10 @@
 import type { RawData, WebSocket } from 'ws'
-import { MAX_CALLS_PER_WINDOW, MAX_DOOR_BUFFER_BYTES, READ_TIMEOUT_MS } from '../../shared/limits'
+import { MAX_CALLS_PER_WINDOW, MAX_SOCKET_BUFFER_BYTES, READ_TIMEOUT_MS } from '../../shared/limits'
 import type { CommandName } from '../../shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../shared/api/connection'
 import { jsonParts } from '../../shared/formats/json-parts'
-import { Turns } from '../../shared/util/semaphore'
-import { Unread } from '../../shared/util/backpressure'
+import { Semaphore } from '../../shared/util/semaphore'
+import { Backpressure } from '../../shared/util/backpressure'
 import { dispatch } from '../api/dispatch'
 import { Subscription } from '../api/subscription'
 import type { LabApi } from '../api/lab-api'
@@ -42,7 +42,7 @@ const INTERNAL_ERROR = 1011
 export interface ClientContext {
   lab: LabApi
   /** Turns for large replies, over all windows. */
-  turns: Turns
+  turns: Semaphore
   /** Told what should not have happened; the window is let go of. */
   onFault(fault: string): void
   /** How long a window may leave unread what was sent; READ_TIMEOUT_MS. */
@@ -60,18 +60,18 @@ class Client {
   readonly #context: ClientContext
   readonly #feed: Subscription
   /** This window's turn for a large reply. */
-  readonly #ownTurn = new Turns(1)
+  readonly #ownTurn = new Semaphore(1)
   readonly #waitingForRoom: (() => void)[] = []
   #calls = 0
   /** A message in several frames is on its way: no other may come between them. */
   #isInside = false
   /** A window that has read nothing for so long is let go of. */
-  readonly #unread: Unread
+  readonly #unread: Backpressure
 
   constructor(socket: WebSocket, context: ClientContext) {
     this.#socket = socket
     this.#context = context
-    this.#unread = new Unread(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
+    this.#unread = new Backpressure(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
     this.#feed = new Subscription(context.lab, {
       send: (message) => void this.#send(message),
       isCongested: () => this.#isFull
@@ -98,7 +98,7 @@ class Client {
   }
 
   get #isFull(): boolean {
-    return this.#isInside || this.#socket.bufferedAmount > MAX_DOOR_BUFFER_BYTES
+    return this.#isInside || this.#socket.bufferedAmount > MAX_SOCKET_BUFFER_BYTES
   }
 
   get #isOpen(): boolean {

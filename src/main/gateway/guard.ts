@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { DOOR_SECRET_HEADER, secretOf } from '../../shared/api/connection'
+import { SECRET_HEADER, secretOf } from '../../shared/api/connection'
 import type { Sessions } from './sessions'
 
 /** Why a request is turned away. */
@@ -83,7 +83,7 @@ export function checkUpgrade(request: IncomingMessage, port: number, sessions: S
 
 /** Whether a request of the page, which can set headers, brings session and secret. */
 export function checkSecret(request: IncomingMessage, port: number, sessions: Sessions): Refusal | null {
-  const secret = request.headers[DOOR_SECRET_HEADER]
+  const secret = request.headers[SECRET_HEADER]
   return sessions.admit(sessionsOf(request, port), typeof secret === 'string' ? secret : null) ? null : NO_SECRET
 }
 

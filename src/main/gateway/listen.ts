@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import {
   HALF_MESSAGE_TIMEOUT_MS,
-  MAX_DOOR_CONNECTIONS,
+  MAX_GATEWAY_CONNECTIONS,
   MAX_HEADER_BYTES,
   READ_TIMEOUT_MS,
   REQUEST_TIMEOUT_MS
@@ -20,7 +20,7 @@ export function boundedServer(listener?: RequestListener): Server {
     connectionsCheckingInterval: HALF_MESSAGE_TIMEOUT_MS / 2
   }
   const server = createServer(limits, listener)
-  server.maxConnections = MAX_DOOR_CONNECTIONS
+  server.maxConnections = MAX_GATEWAY_CONNECTIONS
   // Nothing went either way for so long. WebSockets are taken out, and have timers of their own.
   server.setTimeout(READ_TIMEOUT_MS)
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => {

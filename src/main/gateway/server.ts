@@ -2,7 +2,7 @@ import type { Server } from 'node:http'
 import { WebSocketServer } from 'ws'
 import { MAX_FRAME_BYTES } from '../../shared/api/connection'
 import { MAX_DOCUMENTS_AT_ONCE, MAX_WINDOWS } from '../../shared/limits'
-import { Turns } from '../../shared/util/semaphore'
+import { Semaphore } from '../../shared/util/semaphore'
 import type { LabApi } from '../api/lab-api'
 import { type ClientContext, serveClient } from './client'
 import { type Refusal, checkUpgrade, echo } from './guard'
@@ -50,7 +50,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_FRAME_BYTES, perMessageDeflate: false })
   const context: ClientContext = {
     lab,
-    turns: new Turns(MAX_DOCUMENTS_AT_ONCE),
+    turns: new Semaphore(MAX_DOCUMENTS_AT_ONCE),
     onFault,
     ...(readTimeoutMs ? { readTimeoutMs } : {})
   }

@@ -4,7 +4,7 @@ import {
   BATCH_INTERVAL_MS,
   CALM_AFTER_MS,
   CALM_INTERVAL_MS,
-  MAX_PULSES_PER_BATCH,
+  MAX_TRAFFIC_PER_BATCH,
   ROUTINE_INTERVAL_MS
 } from '../../shared/limits'
 import { Batcher } from './batcher'
@@ -76,24 +76,24 @@ test('after a while in which nothing else happened, maintenance is told once a s
 })
 
 test('pulses over the cap are counted, the rest always arrives, and every RPC is counted', () => {
-  for (let i = 0; i < MAX_PULSES_PER_BATCH + 100; i++) {
+  for (let i = 0; i < MAX_TRAFFIC_PER_BATCH + 100; i++) {
     outbox.countRpc()
     outbox.emitTraffic(pulse())
     if (i % 10 === 0) outbox.emit(state())
   }
   outbox.flush()
   const { events, droppedPulses, rpcs } = sent[0]!
-  expect(events.filter((event) => event.type === 'rpc')).toHaveLength(MAX_PULSES_PER_BATCH)
-  expect(events.filter((event) => event.type === 'peer-dead')).toHaveLength((MAX_PULSES_PER_BATCH + 100) / 10)
-  expect({ droppedPulses, rpcs }).toEqual({ droppedPulses: 100, rpcs: MAX_PULSES_PER_BATCH + 100 })
+  expect(events.filter((event) => event.type === 'rpc')).toHaveLength(MAX_TRAFFIC_PER_BATCH)
+  expect(events.filter((event) => event.type === 'peer-dead')).toHaveLength((MAX_TRAFFIC_PER_BATCH + 100) / 10)
+  expect({ droppedPulses, rpcs }).toEqual({ droppedPulses: 100, rpcs: MAX_TRAFFIC_PER_BATCH + 100 })
 })
 
 test('a flood is sampled more thinly while it lasts', () => {
-  for (const count of [3, 3, 1, 1].map((times) => times * MAX_PULSES_PER_BATCH)) {
+  for (const count of [3, 3, 1, 1].map((times) => times * MAX_TRAFFIC_PER_BATCH)) {
     for (let i = 0; i < count; i++) outbox.emitTraffic(pulse())
     outbox.flush()
   }
-  expect(sent.map(({ events }) => events.length / MAX_PULSES_PER_BATCH)).toEqual([1, 1 / 4, 1 / 4, 1])
+  expect(sent.map(({ events }) => events.length / MAX_TRAFFIC_PER_BATCH)).toEqual([1, 1 / 4, 1 / 4, 1])
 })
 
 test('a side that takes nothing in is waited for, and then gets everything in one batch', () => {

@@ -8,7 +8,7 @@ import {
   BATCH_INTERVAL_MS,
   CALM_AFTER_MS,
   CALM_INTERVAL_MS,
-  MAX_PULSES_PER_BATCH,
+  MAX_TRAFFIC_PER_BATCH,
   ROUTINE_INTERVAL_MS
 } from '../../shared/limits'
 import type { HostBatch, Timed } from './protocol'
@@ -29,7 +29,7 @@ const FLOOD_SHARE = 1 / 4
 export class Batcher {
   readonly #options: BatcherOptions
   /** Traffic events in one batch; threads of one ring have the room for them together. */
-  maxTraffic = MAX_PULSES_PER_BATCH
+  maxTraffic = MAX_TRAFFIC_PER_BATCH
   /** How much of that room the next batch gets. */
   #share = 1
   #events: Timed[] = []

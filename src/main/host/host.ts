@@ -4,7 +4,7 @@
  */
 import type { NodeEvent } from '../../shared/events'
 import { type Id, idSpace } from '../../shared/ids'
-import { MAX_PULSES_PER_BATCH } from '../../shared/limits'
+import { MAX_TRAFFIC_PER_BATCH } from '../../shared/limits'
 import { LabFailure, failureOf } from './failure'
 import { keyAnswers } from './keys/queries'
 import { KeyIndex } from './keys/key-index'
@@ -238,7 +238,7 @@ export class Host {
       found: async (request) => ({ founders: await this.#lifecycle.starts.found(request) }),
       feed: ({ threads }) => {
         this.#lifecycle.starts.threads = threads
-        this.#reporter.outbox.maxTraffic = Math.ceil(MAX_PULSES_PER_BATCH / threads)
+        this.#reporter.outbox.maxTraffic = Math.ceil(MAX_TRAFFIC_PER_BATCH / threads)
         if (threads === 1) index.feed = null
         else if (index.feed === null) index.publishTo(new ChangeFeed(atMs))
         return {}

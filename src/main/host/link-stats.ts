@@ -1,6 +1,6 @@
 /** Round trips and losses between pairs of nodes, as the calls went lately. Bounded: the pairs that talked last are kept. */
 import type { LabEvent } from '../../shared/events'
-import type { CellView } from '../../shared/api/fault'
+import type { LinkView } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { MAX_MEASURED_PAIRS } from '../../shared/limits'
 
@@ -36,8 +36,8 @@ export class LinkStats {
   }
 
   /** The pairs that talked since `sinceMs`. */
-  pairs(sinceMs: number): CellView[] {
-    const found: CellView[] = []
+  pairs(sinceMs: number): LinkView[] {
+    const found: LinkView[] = []
     for (const rows of [this.#old, this.#rows])
       for (const [from, row] of rows)
         for (const [to, cell] of row) if (cell.atMs >= sinceMs) found.push({ from, to, ...cell })

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { RpcRow } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
-import type { FingerSpan, NodeRef, NodeState, NodeView, RangeView, StrangerRef } from '../../shared/model'
+import type { FingerSpan, NodeRef, NodeState, NodeView, RangeView, ForeignNodeRef } from '../../shared/model'
 import type { ServicesView } from '../../shared/services'
 import { MemoryDurableState } from '../chord/services/durable-state'
 import type { DeadNode } from './protocol'
@@ -38,7 +38,7 @@ export class NodeEntry {
   /** Its machine, where that has other places. */
   machine: string | undefined
   #beliefs: Beliefs
-  #strangers: StrangerRef[] = []
+  #strangers: ForeignNodeRef[] = []
   #services: ServicesView | undefined
   /** What it coordinates, where there are copies. */
   #views: RangeView[] | null = null

@@ -7,10 +7,10 @@ import type { FailureCode } from '../../shared/api/contract'
 import type { KeyHistoryView, KeyRow, LossRow, ProcessUse, RpcRow, UnfinishedLeave } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
-import type { CellView, PingView } from '../../shared/api/fault'
+import type { LinkView, PingView } from '../../shared/api/fault'
 import type { Decision, HeldChange } from '../../shared/api/held-messages'
 import type { MessageCondition } from '../../shared/formats/condition'
-import type { KeyStretch } from '../../shared/recording/key-span'
+import type { KeySpan } from '../../shared/recording/key-span'
 import type { ViewMember } from '../chord/replication/view'
 import type { ActiveFault } from '../faults/rules'
 import type { TlsMaterial } from '../rpc/security/ring-tls'
@@ -221,7 +221,7 @@ export interface HostOps {
   losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
   records: { request: { past?: PastTime }; response: { records: SnapshotRecord[] } }
   /** Who held which copy in a stretch of time. */
-  keyStretch: { request: SpanQuery; response: KeyStretch }
+  keyStretch: { request: SpanQuery; response: KeySpan }
   /** One key: its newest record, who holds it, and the last changes of its copies until then. */
   keyHistory: { request: { key: string; past: PastTime; limit: number }; response: KeyHistoryView }
 
@@ -231,7 +231,7 @@ export interface HostOps {
   faults: { request: FaultsRequest; response: Record<string, never> }
   /** Decides over held messages, in this order; over all when none is named. */
   decide: { request: { held: string[] | null; decision: Decision; ms: number }; response: { decided: number } }
-  measured: { request: { sinceMs: number }; response: { atMs: number; cells: CellView[] } }
+  measured: { request: { sinceMs: number }; response: { atMs: number; cells: LinkView[] } }
   /** The node asks another one whether it is there, through whatever is on between them. */
   ping: { request: { node: Id; to: NodeRef; timeoutMs: number }; response: PingView }
   /** Asks a node for something that a protocol beside the ring does. */

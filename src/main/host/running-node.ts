@@ -3,7 +3,7 @@ import type { NodeEvent } from '../../shared/events'
 import type { PingView } from '../../shared/api/fault'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import type { Id, IdSpace } from '../../shared/ids'
-import type { LabSettings, NodeRef, StrangerRef } from '../../shared/model'
+import type { LabSettings, NodeRef, ForeignNodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
@@ -160,9 +160,9 @@ export class RunningNode {
   }
 
   /** Those of `ids` that are no nodes of ours. */
-  foreignAmong(ids: readonly Id[]): StrangerRef[] {
-    const own = this.#links.customPeers.all().map((node): StrangerRef => ({ ...node, kind: 'own' }))
-    const torus = this.#torus.detection.all().map((node): StrangerRef => ({ ...node, kind: 'torus' }))
+  foreignAmong(ids: readonly Id[]): ForeignNodeRef[] {
+    const own = this.#links.customPeers.all().map((node): ForeignNodeRef => ({ ...node, kind: 'own' }))
+    const torus = this.#torus.detection.all().map((node): ForeignNodeRef => ({ ...node, kind: 'torus' }))
     return [...own, ...torus].filter(({ id }) => ids.includes(id))
   }
 

@@ -1,6 +1,6 @@
 import { steadyDelay } from '../../shared/api/fault'
 import { afterEach, expect, test, vi } from 'vitest'
-import type { LabDoor } from '../../shared/api/contract'
+import type { LabConnection } from '../../shared/api/contract'
 import type { LabApi } from '../api/lab-api'
 import type { Lab } from './lab'
 import type { NodeView } from '../../shared/model'
@@ -33,7 +33,7 @@ test('a lab is what a door needs', () => {
   lab = inlineLab()
   const door: LabApi = lab
   expect(door).toBe(lab)
-  const call: LabDoor['call'] = (command, request) => send(lab, command, request)
+  const call: LabConnection['call'] = (command, request) => send(lab, command, request)
   expect(call).toBeTypeOf('function')
 })
 

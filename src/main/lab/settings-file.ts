@@ -3,7 +3,12 @@ import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { MAX_SETTINGS_BYTES } from '../../shared/limits'
-import { DEFAULT_KEPT, type KeptSettings, settingsFields, type SettingsView } from '../../shared/api/settings'
+import {
+  DEFAULT_SAVED_SETTINGS,
+  type SavedSettings,
+  settingsFields,
+  type SettingsView
+} from '../../shared/api/settings'
 import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
@@ -24,12 +29,12 @@ const fileSchema = z.object({
 export interface SettingsFile {
   view(): SettingsView
   /** Keeps them first, and only then holds them to be true. Throws LabFailure. */
-  keep(settings: KeptSettings): void
+  keep(settings: SavedSettings): void
 }
 
 /** Settings that end with the lab. */
 export function forgetfulSettings(): SettingsFile {
-  return new JsonSettingsFile(DEFAULT_KEPT, null, null)
+  return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, null, null)
 }
 
 /** The settings of a folder. What cannot be understood in their place is set aside, and the view says so. */
@@ -39,7 +44,7 @@ export function openSettings(folder: string): SettingsFile {
     return new JsonSettingsFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    return new JsonSettingsFile(DEFAULT_KEPT, file, isMissing ? null : parkRing(file, reasonOf(cause)))
+    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : parkRing(file, reasonOf(cause)))
   }
 }
 
@@ -59,11 +64,11 @@ export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
 }
 
 class JsonSettingsFile implements SettingsFile {
-  #kept: KeptSettings
+  #kept: SavedSettings
   readonly #file: string | null
   #problem: string | null
 
-  constructor(kept: KeptSettings, file: string | null, problem: string | null) {
+  constructor(kept: SavedSettings, file: string | null, problem: string | null) {
     this.#kept = kept
     this.#file = file
     this.#problem = problem
@@ -73,20 +78,20 @@ class JsonSettingsFile implements SettingsFile {
     const kept = this.#kept
     const file = this.#file
     const problem = this.#problem
-    return { kept, defaults: DEFAULT_KEPT, file, problem }
+    return { kept, defaults: DEFAULT_SAVED_SETTINGS, file, problem }
   }
 
-  keep(settings: KeptSettings): void {
+  keep(settings: SavedSettings): void {
     if (this.#file !== null) write(this.#file, { format: FORMAT, version: VERSION, ...settings })
     this.#kept = settings
     this.#problem = null
   }
 }
 
-function parse(text: string): KeptSettings {
+function parse(text: string): SavedSettings {
   const { format: _format, version: _version, ...found } = readBySchema(fileSchema, text)
   const said = Object.entries(found).filter(([, value]) => value !== undefined)
-  return { ...DEFAULT_KEPT, ...Object.fromEntries(said) }
+  return { ...DEFAULT_SAVED_SETTINGS, ...Object.fromEntries(said) }
 }
 
 /** Moves a bad file out of the way without losing it; says where it is now. */

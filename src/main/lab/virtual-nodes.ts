@@ -1,6 +1,6 @@
 /** Machines that are about to come: how many places each has, and where these go. */
 import { type Id, idSpace } from '../../shared/ids'
-import { drawPlaces, newMachines, type Place } from '../../shared/machines'
+import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
 import type { HostRequest } from '../host/protocol'
 import { SecureRandom } from '../host/secure-random'
@@ -37,9 +37,9 @@ export function startOf(lab: LabContext, machines: NewMachines, ids: readonly Id
   if (places === 1) return { count: machines.count, ids: [...ids] }
   const there = [...nodes.values()]
   const names = newMachines(Object.values(machinesOf(there)), machines.count, places)
-  const chosen = ids.map((id, i): Place => ({ id, machine: names[i] }))
+  const chosen = ids.map((id, i): VirtualNode => ({ id, machine: names[i] }))
   const random = new SecureRandom()
-  const drawn = drawPlaces(names.slice(ids.length), [...there, ...chosen], {
+  const drawn = drawVirtualNodes(names.slice(ids.length), [...there, ...chosen], {
     space: idSpace(settings.bits),
     successors: settings.successors,
     random: () => random.next()
@@ -49,6 +49,6 @@ export function startOf(lab: LabContext, machines: NewMachines, ids: readonly Id
 }
 
 /** Which machine each node is a place of, by its id. */
-export function machinesOf(nodes: readonly Place[]): Record<Id, string> {
+export function machinesOf(nodes: readonly VirtualNode[]): Record<Id, string> {
   return Object.fromEntries(nodes.flatMap(({ id, machine }) => (machine === undefined ? [] : [[id, machine]])))
 }

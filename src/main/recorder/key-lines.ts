@@ -1,7 +1,7 @@
 /** The keys of a record as lines of text, each with a checksum of its own, beside those of its blocks (recording-lines.ts). */
 import { createHash, type Hash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
-import { type KeyStretch, keyStretchSchema } from '../../shared/recording/key-span'
+import { type KeySpan, keySpanSchema } from '../../shared/recording/key-span'
 import { Pace } from '../util/pace'
 import { addPiece, inPieces, type Piece } from '../util/pieces'
 import { packNow, packParts, unpack, unpackLater } from './compression'
@@ -18,7 +18,7 @@ interface Line {
 const BODY_BYTES = 3 * 128 * 1024
 
 /** The line of a stretch in parts, without its end. */
-export async function keysLineOf(stretch: KeyStretch): Promise<string[]> {
+export async function keysLineOf(stretch: KeySpan): Promise<string[]> {
   const { fromMs, toMs } = stretch
   const keys = { version: VERSION, fromMs, toMs }
   const packed = await packParts(jsonParts(stretch))
@@ -69,7 +69,7 @@ export function packedKeysOf(text: string): PackedKeys {
 
 /** Whoever wrote a file may have written anything: what numbers stand for must be there. */
 function check(stretch: unknown): void {
-  const parsed = keyStretchSchema.safeParse(stretch)
+  const parsed = keySpanSchema.safeParse(stretch)
   if (!parsed.success) throw new Error(`keys are malformed: ${parsed.error.issues[0]?.path.join('.') ?? ''}`)
   const { nodes, records, held, changes } = parsed.data
   const isKnown = (node: number, record: number): boolean => node < nodes.length && record < records.length
@@ -78,10 +78,10 @@ function check(stretch: unknown): void {
 }
 
 /** The stretch that was packed, and found whole when it was read. */
-export async function spanIn([first, ...pieces]: PackedKeys): Promise<KeyStretch> {
+export async function spanIn([first, ...pieces]: PackedKeys): Promise<KeySpan> {
   const read = async (packed: Uint8Array | undefined): Promise<unknown> =>
     JSON.parse((await unpackLater(packed ?? new Uint8Array())).toString('utf8'))
   const stretch = await read(first)
   for (const piece of pieces) addPiece(stretch, (await read(piece)) as Piece)
-  return stretch as KeyStretch
+  return stretch as KeySpan
 }

@@ -9,7 +9,7 @@ import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
-import type { Moment, RecordInfo, RecordStretch, Tape } from '../../shared/recording/types'
+import type { Moment, RecordingInfo, RecordingSpan, Tape } from '../../shared/recording/types'
 import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'
@@ -170,7 +170,7 @@ export class Recording {
     return this.#written.tape(events)
   }
 
-  get info(): RecordInfo {
+  get info(): RecordingInfo {
     const state = this.#state
     const writer = this.#writer
     const stretches = this.#stretches
@@ -181,8 +181,8 @@ export class Recording {
   }
 
   /** What is kept of each stretch, oldest first; neighbours with the same detail are one. */
-  get #stretches(): RecordStretch[] {
-    const all: RecordStretch[] = []
+  get #stretches(): RecordingSpan[] {
+    const all: RecordingSpan[] = []
     for (const { bounds, detail } of this.#pieces) {
       const { fromMs, toMs } = bounds
       const last = all.at(-1)

@@ -7,7 +7,7 @@ import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Batch } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
-import type { KeptRunInfo } from '../../shared/recording/types'
+import type { SavedRunInfo } from '../../shared/recording/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
@@ -225,8 +225,8 @@ export const isRun = (name: string): boolean => RUN.test(name)
 const startOf = (run: string): number => Date.parse(run.replace(RUN, '$1$2:$3:$4'))
 
 /** The runs of a folder, newest first. */
-export async function savedRuns(parent: string): Promise<KeptRunInfo[]> {
-  const runs = new Map<string, KeptRunInfo>()
+export async function savedRuns(parent: string): Promise<SavedRunInfo[]> {
+  const runs = new Map<string, SavedRunInfo>()
   for (const { run, name, bytes, atMs } of await filesIn(parent)) {
     const before = runs.get(run) ?? { run, startedAt: startOf(run), endedAt: 0, bytes: 0, isOpen: false }
     const isOpen = before.isOpen || OPEN.test(name)

@@ -5,7 +5,7 @@ import type { Condition } from '../../shared/formats/condition'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/api/load'
 import type { Id } from '../../shared/ids'
-import type { Place } from '../../shared/machines'
+import type { VirtualNode } from '../../shared/machines'
 import type { NodeState } from '../../shared/model'
 import type { Fault } from '../../shared/api/fault'
 import type { Order, OrderAnswer } from '../../shared/services'
@@ -24,7 +24,7 @@ export interface ScenarioDriver {
   /** Monotonic time in which the scenario's times are reckoned, ms. */
   nowMs(): number
   /** Begins with a ring of these nodes; resolves when it stands. */
-  start(scenario: Scenario, nodes: readonly Place[]): Promise<void>
+  start(scenario: Scenario, nodes: readonly VirtualNode[]): Promise<void>
   nodes(): readonly StagedNode[]
   /** What every node believes now. */
   picture(): readonly NodePicture[]

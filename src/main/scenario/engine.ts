@@ -4,7 +4,7 @@ import { FLAPPING, presetFaults, renamedFault } from '../../shared/api/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ids'
 import { type Order, partsOf, placed as withNodes } from '../../shared/services'
 import type { RaftAnswer } from '../../shared/services/raft'
-import { dealPlaces, machineNumber, type Place } from '../../shared/machines'
+import { assignVirtualNodes, machineNumber, type VirtualNode } from '../../shared/machines'
 import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { holds } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
@@ -307,9 +307,9 @@ export function startIds(scenario: Scenario, random = randomOf(scenario)): Id[] 
 }
 
 /** The nodes that a scenario begins with, on their machines. */
-function placed({ places = 1, settings }: Scenario, ids: readonly Id[], random: SeededRandom): readonly Place[] {
+function placed({ places = 1, settings }: Scenario, ids: readonly Id[], random: SeededRandom): readonly VirtualNode[] {
   if (places === 1) return ids.map((id) => ({ id }))
-  return dealPlaces(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => random.next())
+  return assignVirtualNodes(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => random.next())
 }
 
 /** A stage on which nothing more happens when `isOn` says so: what was under way there ends at its next act. */

@@ -2,12 +2,12 @@
 import { performance } from 'node:perf_hooks'
 import type { Consistency } from '../../shared/consistency'
 import type { Accepted, CommandName, Reply, Request, Responses, Update } from '../../shared/api/contract'
-import { type Fault, placeOf } from '../../shared/api/fault'
+import { type Fault, targetOf } from '../../shared/api/fault'
 import { heldThatFit } from '../../shared/api/held-messages'
 import { type Id, idSpace } from '../../shared/ids'
 import { foldBatch } from '../../shared/lab-state'
 import type { WorkloadView } from '../../shared/api/load'
-import type { Place } from '../../shared/machines'
+import type { VirtualNode } from '../../shared/machines'
 import type { LabState } from '../../shared/model'
 import type { Order, OrderAnswer, ServicesView } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
@@ -69,7 +69,7 @@ export class LabDriver implements ScenarioDriver {
     return performance.now()
   }
 
-  async start(scenario: Scenario, nodes: readonly Place[]): Promise<void> {
+  async start(scenario: Scenario, nodes: readonly VirtualNode[]): Promise<void> {
     const { rpcTimeoutMs, consistency = 'quorum' } = scenario.settings
     this.#consistency = consistency
     await this.#ask('snapshot.restore', { text: JSON.stringify(ringOf(scenario, nodes)), confirm: true, aside: true })
@@ -208,8 +208,8 @@ export class LabDriver implements ScenarioDriver {
 
   async clearFaults(which?: readonly Fault[]): Promise<void> {
     if (which !== undefined) {
-      const places = which.map(placeOf)
-      const meant = this.#state.faults.filter(({ what }) => places.includes(placeOf(what)))
+      const places = which.map(targetOf)
+      const meant = this.#state.faults.filter(({ what }) => places.includes(targetOf(what)))
       if (meant.length > 0) await this.#ask('fault.clear', { faults: meant.map(({ fault }) => fault) })
       return
     }
@@ -246,9 +246,9 @@ const START_LIMIT_MS = 30_000
 const DEFAULT_SETTINGS = { bits: DEFAULT_BITS, successors: DEFAULT_SUCCESSORS, stabilizeIntervalMs: 2000, replicas: 1 }
 
 /** The ring that a scenario begins with, as a snapshot without keys. */
-function ringOf({ settings, name }: Scenario, nodes: readonly Place[]): Snapshot {
+function ringOf({ settings, name }: Scenario, nodes: readonly VirtualNode[]): Snapshot {
   const { bits, successors, stabilizeIntervalMs, replicas } = { ...DEFAULT_SETTINGS, ...defined(settings) }
-  const node = ({ id, machine }: Place): Snapshot['nodes'][number] => ({
+  const node = ({ id, machine }: VirtualNode): Snapshot['nodes'][number] => ({
     id,
     ...(machine === undefined ? {} : { machine }),
     address: '127.0.0.1:0',

@@ -1,6 +1,6 @@
 /** Reads scenario files, with every flaw named at its line and column. */
-import { conditionFlaw, innerOf, type Condition } from '../../shared/formats/condition'
-import { faultsFlaw, nodesOf } from '../../shared/api/fault'
+import { conditionError, innerOf, type Condition } from '../../shared/formats/condition'
+import { faultsError, nodesOf } from '../../shared/api/fault'
 import { idSpace, isId, parseId } from '../../shared/ids'
 import { MAX_NODES } from '../../shared/limits'
 import {
@@ -126,12 +126,12 @@ function checkHeld(held: ScenarioStep['held'], at: Place, report: Report): void 
 }
 
 function checkFaults(step: ScenarioStep, at: Place, report: Report): void {
-  const flaw = step.faults === undefined ? null : faultsFlaw(step.faults)
+  const flaw = step.faults === undefined ? null : faultsError(step.faults)
   if (flaw !== null) report([...at, 'faults'], flaw)
   const hasNone = step.faults === undefined && step.preset === undefined
   if (hasNone && step.forMs !== undefined) report([...at, 'forMs'], `no fault that could last: ${step.forMs}`)
   if (hasNone && step.flap !== undefined) report([...at, 'flap'], 'no fault that could flap')
-  const whenFlaw = step.when === undefined ? null : conditionFlaw(step.when)
+  const whenFlaw = step.when === undefined ? null : conditionError(step.when)
   if (whenFlaw !== null) report([...at, 'when'], whenFlaw)
   if (step.when !== undefined && 'message' in step.when && step.faults === undefined)
     report([...at, 'when'], `a step cannot wait for a message, only its faults can: ${step.when.message}`)

@@ -1,12 +1,12 @@
 /** The stage of the simulator: the same nodes over simulated time and network, under the same table of faults. */
 import { type Condition, innerOf } from '../../shared/formats/condition'
 import type { Consistency } from '../../shared/consistency'
-import { type Fault, type FaultView, placeOf } from '../../shared/api/fault'
+import { type Fault, type FaultView, targetOf } from '../../shared/api/fault'
 import { heldThatFit } from '../../shared/api/held-messages'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/api/load'
 import { type Id, idSpace } from '../../shared/ids'
-import { drawPlaces, newMachines, type Place } from '../../shared/machines'
+import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/machines'
 import type { PredicateView } from '../../shared/model'
 import { type Order, type OrderAnswer, partsOf, placed, type ServiceOrder } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
@@ -51,7 +51,7 @@ export class SimDriver implements ScenarioDriver {
     return this.#world === undefined ? 0 : this.#world.clock.now()
   }
 
-  async start({ seed, settings }: Scenario, nodes: readonly Place[]): Promise<void> {
+  async start({ seed, settings }: Scenario, nodes: readonly VirtualNode[]): Promise<void> {
     const ids = nodes.map(({ id }) => id)
     const profile = {
       seed,
@@ -158,7 +158,7 @@ export class SimDriver implements ScenarioDriver {
     const { space, profile } = this.#world
     const names = newMachines(this.#machines.values(), count, places)
     const random = (): number => this.#random.next()
-    const drawn = drawPlaces(names, this.#world.slots, { space, successors: profile.successors, random })
+    const drawn = drawVirtualNodes(names, this.#world.slots, { space, successors: profile.successors, random })
     for (const { id, machine } of drawn) this.#machines.set(id, machine as string)
     await Promise.all(drawn.map(({ id }) => this.add(id)))
     return drawn.map(({ id }) => id)
@@ -265,8 +265,8 @@ export class SimDriver implements ScenarioDriver {
 
   async clearFaults(which?: readonly Fault[]): Promise<void> {
     if (this.#world === undefined) return
-    const places = which?.map(placeOf)
-    const isMeant = ({ what }: FaultView): boolean => places === undefined || places.includes(placeOf(what))
+    const places = which?.map(targetOf)
+    const isMeant = ({ what }: FaultView): boolean => places === undefined || places.includes(targetOf(what))
     await this.#finished('taking faults back', this.#faults.clear(isMeant))
     if (which === undefined) this.#world.faults.heldMessages.releaseAll()
   }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { LabDoor, Reply } from '../../shared/api/contract'
+import type { LabConnection, Reply } from '../../shared/api/contract'
 import { FixtureDoor } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { connect } from '../state/session'
@@ -25,7 +25,7 @@ beforeEach(async () => {
       Object.assign(answer.value, { flaws: ['line 2: block is damaged'], ...(warning === '' ? {} : { warning }) })
     return answer
   }
-  disconnect = connect(Object.assign(door, { call: flawed as LabDoor['call'] }))
+  disconnect = connect(Object.assign(door, { call: flawed as LabConnection['call'] }))
 })
 afterEach(() => {
   disconnect()

@@ -1,5 +1,5 @@
 /** Scenarios: edited in the window, run in the lab, recorded by hand. */
-import type { ScenarioFlaw, ShippedScenario } from '../../shared/formats/scenario'
+import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
 import { fileName } from '../text/format'
 import { setAsideWords } from '../text/parked-ring'
@@ -16,7 +16,7 @@ interface Bench {
   text: string
   /** The scenario of the lab that it began as, or a file's name. */
   file: string | null
-  flaws: readonly ScenarioFlaw[]
+  flaws: readonly ScenarioIssue[]
   /** The name that the text gives itself, when it can run. */
   name: string | null
   isRecording: boolean

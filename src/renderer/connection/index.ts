@@ -1,14 +1,14 @@
-import type { LabDoor } from '../../shared/api/contract'
+import type { LabConnection } from '../../shared/api/contract'
 import { browserDoor } from './websocket'
 
 declare global {
   interface Window {
     /** Put there by the desktop app's preload; absent in a browser. */
-    torusLab?: LabDoor
+    torusLab?: LabConnection
   }
 }
 
 /** The way to the lab that this page has: the desktop app's, or else the browser's. Call it once. */
-export function openDoor(): LabDoor {
+export function openDoor(): LabConnection {
   return window.torusLab ?? browserDoor()
 }

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import type { LabDoor, Update } from '../../shared/api/contract'
+import type { LabConnection, Update } from '../../shared/api/contract'
 import { PACE_MS, pacedDoor } from './throttled'
 
 let tell: (update: Update) => void
 let close: () => void
-const door: LabDoor = {
+const door: LabConnection = {
   kind: 'browser',
   resync: () => {},
   call: () => Promise.resolve({ ok: true, value: {} } as never),
@@ -16,7 +16,7 @@ const door: LabDoor = {
 }
 const update = (seq: number) => ({ kind: 'batch', firstSeq: seq, lastSeq: seq }) as unknown as Update
 let heard: unknown[]
-let paced: LabDoor
+let paced: LabConnection
 let stop: () => void
 
 beforeEach(() => {

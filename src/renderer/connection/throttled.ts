@@ -1,4 +1,4 @@
-import type { LabDoor, Update } from '../../shared/api/contract'
+import type { LabConnection, Update } from '../../shared/api/contract'
 
 /** Faster than this nobody sees updates one by one, ms. */
 export const PACE_MS = 50
@@ -12,7 +12,7 @@ const SHARE = 6
  * and come back to back; drawing after each would keep everything else waiting, and React gives up on a page that never
  * gets to its other work. An answer still finds all that came before it handed on.
  */
-export function pacedDoor(door: LabDoor): LabDoor {
+export function pacedDoor(door: LabConnection): LabConnection {
   const flushes = new Set<() => void>()
   return {
     kind: door.kind,

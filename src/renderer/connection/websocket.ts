@@ -1,12 +1,12 @@
-import type { LabDoor, Reply } from '../../shared/api/contract'
+import type { LabConnection, Reply } from '../../shared/api/contract'
 import {
-  DOOR_SECRET_HEADER,
+  SECRET_HEADER,
   MAX_FRAME_BYTES,
   type SocketFromWindow,
   type SocketToWindow,
   type WireEvents,
-  createDoor,
-  doorProtocols,
+  createConnection,
+  socketProtocols,
   refused
 } from '../../shared/api/connection'
 import { keptSecrets, takeSecret } from './secret'
@@ -26,10 +26,10 @@ export interface BrowserDoorOptions {
 function here(): BrowserDoorOptions {
   const secret = takeSecret(location, history, keptSecrets())
   return {
-    connect: () => new WebSocket(`ws://${location.host}/door`, doorProtocols(secret)),
+    connect: () => new WebSocket(`ws://${location.host}/door`, socketProtocols(secret)),
     checkSession: async () => {
       try {
-        const response = await fetch('/session', { cache: 'no-store', headers: { [DOOR_SECRET_HEADER]: secret } })
+        const response = await fetch('/session', { cache: 'no-store', headers: { [SECRET_HEADER]: secret } })
         return response.status === 401 ? 'gone' : 'valid'
       } catch {
         return 'away'
@@ -39,9 +39,9 @@ function here(): BrowserDoorOptions {
 }
 
 /** The lab over a WebSocket, which opens again by itself when it was lost. */
-export function browserDoor(options: BrowserDoorOptions = here()): LabDoor & { close(): void } {
+export function browserDoor(options: BrowserDoorOptions = here()): LabConnection & { close(): void } {
   let close = () => {}
-  const door = createDoor((events) => {
+  const door = createConnection((events) => {
     const socket = new DoorSocket(options, events)
     close = () => socket.close()
     return {

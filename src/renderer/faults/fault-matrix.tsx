@@ -1,5 +1,5 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react'
-import type { CellView } from '../../shared/api/fault'
+import type { LinkView } from '../../shared/api/fault'
 import { shortId, type Id } from '../../shared/ids'
 import { shallowEqual, useLab } from '../state/lab'
 import type { Token } from '../ring/figure/shape'
@@ -94,7 +94,7 @@ function reveal(box: HTMLDivElement | null, { ids, cell, head }: Grid, { from, t
 
 function MatrixCanvas(props: {
   grid: Grid
-  measured: ReadonlyMap<string, CellView>
+  measured: ReadonlyMap<string, LinkView>
   spot: Spot
   onClick: (event: MouseEvent<HTMLCanvasElement>) => void
 }) {
@@ -194,7 +194,7 @@ function drawHeads(
 }
 
 /** The cell in words, for everybody: what is on there, and what was measured. */
-function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: ReadonlyMap<string, CellView> }) {
+function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: ReadonlyMap<string, LinkView> }) {
   const faults = useLab((lab) => lab.faults)
   const on = faults.filter(({ state }) => state === 'on').map(({ what }) => what)
   const way = `${from === null ? 'any' : shortId(from)} → ${to === null ? 'any' : shortId(to)}`

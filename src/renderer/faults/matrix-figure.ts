@@ -1,5 +1,5 @@
 /** The fault matrix as a drawing: rows are senders, columns receivers. Geometry apart from the canvas, so that it can be tested. */
-import type { CellView, Fault } from '../../shared/api/fault'
+import type { LinkView, Fault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { cellLetter, faultsBetween, faultsOfNode } from '../text/faults'
 
@@ -47,7 +47,7 @@ const LEAST_MS = 0.1
 const DECADES = 4
 
 /** Every cell that has something to show. */
-export function cellsOf(grid: Grid, faults: readonly Fault[], measured: ReadonlyMap<string, CellView>): Cell[] {
+export function cellsOf(grid: Grid, faults: readonly Fault[], measured: ReadonlyMap<string, LinkView>): Cell[] {
   const cells: Cell[] = []
   for (const [row, from] of grid.ids.entries())
     for (const [column, to] of grid.ids.entries()) {
@@ -69,7 +69,7 @@ export function cellsOf(grid: Grid, faults: readonly Fault[], measured: Readonly
   return cells
 }
 
-function heatOf({ roundTripMs }: CellView): number {
+function heatOf({ roundTripMs }: LinkView): number {
   if (roundTripMs === null) return 1
   return Math.min(1, Math.max(0, Math.log10(Math.max(roundTripMs, LEAST_MS) / LEAST_MS) / DECADES))
 }

@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'react'
-import type { CellView } from '../../shared/api/fault'
+import type { LinkView } from '../../shared/api/fault'
 import { ask } from '../state/session'
 import { isPast, useWindow } from '../state/lab'
 
 const EVERY_MS = 1000
 
 /** What was measured between pairs of nodes, by "from to"; asked for once a second while somebody looks. */
-export function useMeasured(): ReadonlyMap<string, CellView> {
-  const [cells, setCells] = useState<ReadonlyMap<string, CellView>>(new Map())
+export function useMeasured(): ReadonlyMap<string, LinkView> {
+  const [cells, setCells] = useState<ReadonlyMap<string, LinkView>>(new Map())
   const past = useWindow(isPast)
   useEffect(() => {
     if (past) return setCells(new Map())

@@ -1,4 +1,4 @@
-import type { StrangerView } from '../../shared/model'
+import type { ForeignNodeView } from '../../shared/model'
 import { arcShare, idSpace, shortId } from '../../shared/ids'
 import { LOOK_TONE, NodeGlyph } from '../glyphs/node-glyph'
 import { useLab } from '../state/lab'
@@ -10,7 +10,7 @@ import { NodeLink } from './node-link'
 import { ScrollRegion } from './scroll-region'
 
 /** A member of the ring that is no node of ours: what it says of itself, does wrong and cannot do. */
-export function StrangerInspector({ stranger }: { stranger: StrangerView }) {
+export function StrangerInspector({ stranger }: { stranger: ForeignNodeView }) {
   const { id, address, kind, flaws } = stranger
   const look = flaws.length > 0 ? 'flawed' : 'stranger'
   const { cannot, broken } = STRANGERS[kind]
@@ -44,7 +44,7 @@ export function StrangerInspector({ stranger }: { stranger: StrangerView }) {
 }
 
 /** By its own word. */
-function Neighbours({ stranger: { id, predecessor, successors } }: { stranger: StrangerView }) {
+function Neighbours({ stranger: { id, predecessor, successors } }: { stranger: ForeignNodeView }) {
   const bits = useLab((lab) => lab.settings.bits)
   if (predecessor === null) return <Fact name="Place">it has not answered yet</Fact>
   const [next] = successors
@@ -62,7 +62,7 @@ function Neighbours({ stranger: { id, predecessor, successors } }: { stranger: S
   )
 }
 
-function Flaws({ flaws }: Pick<StrangerView, 'flaws'>) {
+function Flaws({ flaws }: Pick<ForeignNodeView, 'flaws'>) {
   if (flaws.length === 0) return null
   return (
     <section className="section points" aria-label="What it does wrong">

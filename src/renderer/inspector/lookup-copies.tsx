@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'react'
-import type { AskedView } from '../../shared/request-path'
+import type { ContactedView } from '../../shared/request-path'
 import type { LookupView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import { recordedLookup } from '../state/recorded'
 import { NodeLink } from './node-link'
 
-const ANSWERS: Record<AskedView['answer'], readonly [words: string, tone: string]> = {
+const ANSWERS: Record<ContactedView['answer'], readonly [words: string, tone: string]> = {
   answered: ['answered', 'tone-ok'],
   refused: ['refused', 'tone-warn'],
   late: ['no answer in time', 'tone-bad'],
@@ -17,7 +17,7 @@ const ANSWERS: Record<AskedView['answer'], readonly [words: string, tone: string
 const LATER_MS = 600
 
 /** Everybody who was asked: the lookup says who stood on the way, the record a moment later who holds the copies. */
-export function useAsked(lookup: LookupView): readonly AskedView[] {
+export function useAsked(lookup: LookupView): readonly ContactedView[] {
   const [later, setLater] = useState<LookupView | null>(null)
   const copies = useLab((lab) => lab.settings.replicas ?? 1)
   const mayHaveMore = copies > 1 && lookup.op !== 'lookup' && lookup.stopped === undefined
@@ -30,7 +30,7 @@ export function useAsked(lookup: LookupView): readonly AskedView[] {
 }
 
 /** Who was asked for the copies of a key, and what came of it; nothing where the owner alone has to do with it. */
-export function LookupCopies({ lookup, asked: everybody }: { lookup: LookupView; asked: readonly AskedView[] }) {
+export function LookupCopies({ lookup, asked: everybody }: { lookup: LookupView; asked: readonly ContactedView[] }) {
   const asked = everybody.filter(({ role }) => role !== 'way')
   if (lookup.stopped !== undefined || asked.length < 2) return null
   return (

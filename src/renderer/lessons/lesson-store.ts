@@ -79,7 +79,7 @@ let working: Promise<void> = Promise.resolve()
 
 /** The lab as one lesson asks it: what is left to do when that is over must not meet the ring that comes next. */
 const ioOf = (mine: number): LessonIo => ({
-  ask: async (command, request) =>
+  call: async (command, request) =>
     mine === turn ? ask(command, request) : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 })

@@ -2,7 +2,7 @@ import * as Ariakit from '@ariakit/react'
 import { Copy, Crosshair, Plus, Search } from 'lucide-react'
 import { useEffect } from 'react'
 import { inArc, shortId, type Id } from '../../shared/ids'
-import { LIVE_STATES, type StrangerView } from '../../shared/model'
+import { LIVE_STATES, type ForeignNodeView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { copyText } from '../controls/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../controls/menu'
@@ -116,7 +116,7 @@ function NodeItems({ id }: { id: Id }) {
 }
 
 /** Nothing can be done to a stranger from here. */
-const StrangerItems = ({ stranger: { id, address } }: { stranger: StrangerView }) => (
+const StrangerItems = ({ stranger: { id, address } }: { stranger: ForeignNodeView }) => (
   <>
     <MenuTitle>{`${shortId(id)} · ${address}`}</MenuTitle>
     <MenuItem icon={<Crosshair size={14} />} onRun={() => selectNode(id)}>

@@ -11,7 +11,7 @@ import {
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
 } from '../../shared/limits'
-import type { KeptSettings } from '../../shared/api/settings'
+import type { SavedSettings } from '../../shared/api/settings'
 import { ConsistencyField, ConsistencyPromise } from '../controls/consistency'
 import { Dialog } from '../controls/dialog'
 import { Segmented, type Choice } from '../controls/segmented'
@@ -147,7 +147,7 @@ function AtStart() {
 }
 
 /** How many copies there are of each record, and how many of them a request has to do with. */
-function Copies({ kept, usual }: { kept: KeptSettings; usual: number }) {
+function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
   const now = useLab((lab) => lab.settings.replicas ?? 1)
   const live = useLab((lab) => lab.health.live)
   const later =

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react'
-import type { KeptRecords } from '../../shared/recording/types'
+import type { SavedRuns } from '../../shared/recording/types'
 import { Dialog } from '../controls/dialog'
 import { Select } from '../controls/select'
 import { Tasks } from '../drawer/tasks'
@@ -104,7 +104,7 @@ function Export() {
 
 /** Records of earlier runs on disk. */
 function Kept() {
-  const [kept, setKept] = useState<KeptRecords | null>(null)
+  const [kept, setKept] = useState<SavedRuns | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const isOn = useWindow((state) => state.settings?.kept.keepRecord === true)
   useEffect(() => {

@@ -1,5 +1,5 @@
 import type { Caption as Sentences } from '../../shared/caption'
-import type { Story } from '../../shared/narrative'
+import type { Narrative } from '../../shared/narrative'
 import { useWaitedMs } from '../frame/use-now'
 import { MomentLink } from '../inspector/moment-link'
 import { useIsAsked } from '../lessons/lesson-store'
@@ -58,7 +58,7 @@ function useWaiting(): string | null {
 }
 
 /** What became of a request that nothing was recorded of: it never left the window, or nobody can say. */
-function refusalOf({ outcome, request }: WindowState, story: Story | null) {
+function refusalOf({ outcome, request }: WindowState, story: Narrative | null) {
   if (outcome.state !== 'failed') return null
   if (story === null || outcome.isInDoubt === true) return outcome
   const isTold = story.kind === 'request' && !story.lookup.ok && story.lookup.key === request.key
@@ -82,7 +82,7 @@ function Words({ caption, room }: { caption: Sentences; room: number }) {
 }
 
 /** One cell a key while a node takes over what it will own. */
-function Cells({ story }: { story: Story }) {
+function Cells({ story }: { story: Narrative }) {
   const [newcomer, ...others] = story.kind === 'join' ? story.newcomers : []
   const owned = newcomer?.state === 'joining' && others.length === 0 ? newcomer.owned : null
   if (owned === null || owned.total === 0) return null

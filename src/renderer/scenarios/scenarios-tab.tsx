@@ -1,6 +1,6 @@
 import { Check, Circle, CircleStop, Play, X } from 'lucide-react'
 import { useEffect, useRef, useState, type RefObject } from 'react'
-import type { ScenarioFlaw, ScenarioView, ShippedScenario } from '../../shared/formats/scenario'
+import type { ScenarioIssue, ScenarioView, ShippedScenario } from '../../shared/formats/scenario'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import {
   editScenario,
@@ -145,8 +145,8 @@ function Side({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
   )
 }
 
-function Flaws({ flaws, editor }: { flaws: readonly ScenarioFlaw[]; editor: RefObject<HTMLTextAreaElement | null> }) {
-  const go = ({ line, column }: ScenarioFlaw) => {
+function Flaws({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: RefObject<HTMLTextAreaElement | null> }) {
+  const go = ({ line, column }: ScenarioIssue) => {
     const box = editor.current
     if (box === null) return
     const start = box.value

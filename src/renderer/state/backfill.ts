@@ -1,5 +1,5 @@
 /** Reads back what the lab recorded before this window listened, page by page, newest first. */
-import type { LabDoor } from '../../shared/api/contract'
+import type { LabConnection } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 
 const PAGE = 2_000
@@ -10,7 +10,7 @@ const MOST_PAGES = 10
  * one, at the bound, or when `wanted` says that nobody waits any more.
  */
 export async function readBack(
-  door: LabDoor,
+  door: LabConnection,
   range: { afterSeq: number; beforeSeq: number },
   onPage: (events: readonly Recorded[]) => void,
   wanted: () => boolean

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { LabDoor, Request } from '../../shared/api/contract'
+import type { LabConnection, Request } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { LookupView } from '../../shared/model'
 import { connect } from './session'
@@ -68,7 +68,7 @@ describe('while a file with a record is open, a link', () => {
   }
   let disconnect: () => void
   beforeEach(() => {
-    disconnect = connect(door as unknown as LabDoor)
+    disconnect = connect(door as unknown as LabConnection)
     const snapshot = { lab: { ...EMPTY_LAB, ...lab, atMs: 220_100 }, record: { of: 'opened-1', toMs: 220_100 } }
     windowStore.update(() => ({ ...initialWindow(), snapshot }) as unknown as WindowState)
   })

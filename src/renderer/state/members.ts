@@ -1,5 +1,5 @@
 /** All members of the ring that is shown: the lab's own nodes, and strangers by their own word. Pure. */
-import type { NodeState, NodeView, StrangerView } from '../../shared/model'
+import type { NodeState, NodeView, ForeignNodeView } from '../../shared/model'
 import type { LabView } from './lab-view'
 
 /** `flawed` is a stranger that does something wrong. */
@@ -33,7 +33,7 @@ export const isStranger = (state: MemberState): state is 'stranger' | 'flawed' =
   state === 'stranger' || state === 'flawed'
 
 /** What nobody knows of a stranger is nothing here. */
-function memberOf({ id, address, predecessor, successors, flaws }: StrangerView): Member {
+function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): Member {
   return {
     id,
     address,

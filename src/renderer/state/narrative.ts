@@ -2,7 +2,7 @@
 import { useEffect, useMemo } from 'react'
 import { type Caption, captionOf } from '../../shared/caption'
 import type { Recorded } from '../../shared/events'
-import { NO_STORIES, type Stories, storiesAfter, type Story } from '../../shared/narrative'
+import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../shared/narrative'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
 import { subscribePulses } from './traffic'
@@ -12,10 +12,10 @@ interface Told {
   /** Which ring, and which moment of it. */
   source: string
   lastSeq: number
-  stories: Stories
+  stories: Narratives
 }
 
-const NOTHING: Told = { source: '', lastSeq: 0, stories: NO_STORIES }
+const NOTHING: Told = { source: '', lastSeq: 0, stories: NO_NARRATIVES }
 const told = createStore<Told>(NOTHING)
 
 /** Of a ring that is met anew, so many of the newest events are read. */
@@ -29,7 +29,7 @@ export function useStories(): void {
 }
 
 /** The newest story, and its caption; null where nothing has happened yet. */
-export function useTold(): { story: Story; caption: Caption } | null {
+export function useTold(): { story: Narrative; caption: Caption } | null {
   const story = useStore(told, ({ stories }) => stories.all.at(-1))
   return useMemo(() => (story === undefined ? null : { story, caption: captionOf(story) }), [story])
 }
@@ -58,7 +58,7 @@ function grow(heard: readonly Recorded[]): void {
     return {
       source,
       lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
-      stories: storiesAfter(base.stories, fresh)
+      stories: narrativesAfter(base.stories, fresh)
     }
   })
 }

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import type { LabDoor, Responses } from '../../shared/api/contract'
+import type { LabConnection, Responses } from '../../shared/api/contract'
 import type { LabState, NodeView } from '../../shared/model'
 import type { LabEvent, Recorded } from '../../shared/events'
 import { keepBookmarks, MAX_BOOKMARKS, readBookmarks } from './bookmarks'
@@ -44,7 +44,7 @@ test('a moment that arrives after the return to the present is not shown', async
     import('./lab'),
     import('./rewind')
   ])
-  const disconnect = connect(door as unknown as LabDoor)
+  const disconnect = connect(door as unknown as LabConnection)
   store.update((before) => ({ ...before, live: { ...EMPTY_LAB, loaded: true, atMs: 5000 } }))
   goTo(1000)
   returnToPresent()

@@ -1,5 +1,5 @@
 /** The door that the window uses: feeds the store, and carries every command. */
-import type { CommandName, Failure, LabDoor, Request, Responses, Update } from '../../shared/api/contract'
+import type { CommandName, Failure, LabConnection, Request, Responses, Update } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 import { pacer } from './user-activity'
 import { readBack } from './backfill'
@@ -9,7 +9,7 @@ import { STIRRED_MS } from './pacer'
 import { sendPulses } from './traffic'
 import { isQuiet } from './quiet'
 
-let door: LabDoor | null = null
+let door: LabConnection | null = null
 
 interface Arrived {
   update: Update
@@ -17,7 +17,7 @@ interface Arrived {
 }
 
 /** Feeds the store from `next` until the returned function is called. */
-export function connect(next: LabDoor): () => void {
+export function connect(next: LabConnection): () => void {
   door = next
   let resyncAsked = false
   let reading = 0

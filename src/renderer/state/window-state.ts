@@ -1,10 +1,10 @@
 /** What the window itself knows: the lab, what is selected, how it is shown. */
 import type { Consistencies } from '../controls/consistency'
-import type { DoorStatus } from '../../shared/api/contract'
+import type { ConnectionStatus } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
-import type { Moment, OpenedRecord } from '../../shared/recording/types'
+import type { Moment, OpenedRecording } from '../../shared/recording/types'
 import type { ServiceName } from '../../shared/services'
 import type { SettingsView } from '../../shared/api/settings'
 import type { Snapshot } from '../../shared/formats/snapshot'
@@ -38,7 +38,7 @@ export interface OpenSnapshot {
   text: string
   snapshot: Snapshot
   /** The record behind it, in which one goes back as in the living one; null where it shows one moment. */
-  record: OpenedRecord | null
+  record: OpenedRecording | null
   /** The document has changed since it was written. */
   isChanged: boolean
   lab: LabView
@@ -135,7 +135,7 @@ export interface WindowState {
   bookmarks: readonly Bookmark[]
   /** Records that were opened and are still at hand in the lab, by their names, the newest last. */
   records: readonly OpenedName[]
-  door: DoorStatus | { state: 'connecting' }
+  door: ConnectionStatus | { state: 'connecting' }
   selection: Selection | null
   /** Several nodes at once, for what is done to all of them; the selected one is where the choice began. */
   chosen: Choice

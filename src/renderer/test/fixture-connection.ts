@@ -1,11 +1,11 @@
 /** A lab made of a fixture ring: answers every command at once and deterministically, and tells what changed. */
-import { faultSchema, type FaultView, placeOf } from '../../shared/api/fault'
+import { faultSchema, type FaultView, targetOf } from '../../shared/api/fault'
 import type {
   Batch,
   CommandName,
-  DoorStatus,
+  ConnectionStatus,
   FailureCode,
-  LabDoor,
+  LabConnection,
   Reply,
   Request,
   Responses,
@@ -35,7 +35,7 @@ class Refused extends Error {
 
 type Handlers = { [C in CommandName]?: (request: Request<C>) => Promise<Responses[C]> | Responses[C] }
 
-export class FixtureDoor implements LabDoor {
+export class FixtureDoor implements LabConnection {
   readonly kind = 'browser'
   ring: FixtureRing
   /** The ring that waits until `lab.reopen`. */
@@ -51,7 +51,7 @@ export class FixtureDoor implements LabDoor {
   #lookups = 0
   #nextPort = 50_067
   #listener: ((update: Update) => void) | null = null
-  #status: ((status: DoorStatus) => void) | null = null
+  #status: ((status: ConnectionStatus) => void) | null = null
 
   constructor(ring: FixtureRing) {
     this.ring = ring
@@ -69,7 +69,7 @@ export class FixtureDoor implements LabDoor {
     }
   }
 
-  subscribe(onUpdate: (update: Update) => void, onStatus: (status: DoorStatus) => void): () => void {
+  subscribe(onUpdate: (update: Update) => void, onStatus: (status: ConnectionStatus) => void): () => void {
     this.#listener = onUpdate
     this.#status = onStatus
     onStatus({ state: 'open' })
@@ -347,8 +347,8 @@ export class FixtureDoor implements LabDoor {
         }
         return { fault, group: fault, title, what: faultSchema.parse(what), state: 'on', ...times }
       })
-      const places = new Set(views.map(({ what }) => placeOf(what)))
-      this.faults = [...this.faults.filter(({ what }) => !places.has(placeOf(what))), ...views]
+      const places = new Set(views.map(({ what }) => targetOf(what)))
+      this.faults = [...this.faults.filter(({ what }) => !places.has(targetOf(what))), ...views]
       this.tell([])
       return { faults: views }
     },

@@ -126,7 +126,7 @@ const WORDS: Words = {
     line(`fault ${phase}`, actWords(text), nodes, phase === 'began' ? 'warn' : 'plain'),
   break: ({ text, nodes }) => line('break', `Maintenance paused: ${text}`, nodes, 'accent'),
   service: ({ node, service, what, facts }) => {
-    const { title, say } = SERVICE_WORDS[service]
+    const { title, describe: say } = SERVICE_WORDS[service]
     return line(title.toLowerCase(), `${shortId(node)} ${say(what, facts, shortId)}`, [node], 'accent')
   },
   'node-error': ({ node, text }) => line('error', `${shortId(node)}: ${text}`, [node], 'bad'),

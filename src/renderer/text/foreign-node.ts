@@ -1,5 +1,5 @@
 /** What a stranger is, what it cannot do, and which promises of ours do not hold for its keys: docs/torus.md, docs/own-node.md. */
-import type { StrangerView } from '../../shared/model'
+import type { ForeignNodeView } from '../../shared/model'
 import { plural } from './format'
 
 interface StrangerWords {
@@ -9,7 +9,7 @@ interface StrangerWords {
   broken: readonly string[]
 }
 
-export const STRANGERS: Readonly<Record<StrangerView['kind'], StrangerWords>> = {
+export const STRANGERS: Readonly<Record<ForeignNodeView['kind'], StrangerWords>> = {
   torus: {
     is: 'Node of Torus',
     cannot: ['Views and quorums: it keeps no copies for others', 'Leases: cut off, it goes on answering', 'Tombstones'],
@@ -28,7 +28,7 @@ export const STRANGERS: Readonly<Record<StrangerView['kind'], StrangerWords>> = 
 }
 
 /** The sentence under its id. */
-export function strangerSentence({ kind, flaws }: Pick<StrangerView, 'kind' | 'flaws'>): string {
+export function strangerSentence({ kind, flaws }: Pick<ForeignNodeView, 'kind' | 'flaws'>): string {
   const { is } = STRANGERS[kind]
   return flaws.length === 0 ? is : `${is}, ${plural(flaws.length, 'thing')} wrong with it`
 }

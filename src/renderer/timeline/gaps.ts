@@ -1,5 +1,5 @@
 /** Where the record does not have all calls, and why. Pure. */
-import type { RecordStretch, SecondSample } from '../../shared/recording/types'
+import type { RecordingSpan, SecondSample } from '../../shared/recording/types'
 import { clockTime, count } from '../text/format'
 
 export interface RecordGap {
@@ -14,7 +14,7 @@ const REASONS = {
 } as const
 
 /** The gaps of a record from its start on, by time; seconds that follow on each other are one. */
-export function gapsOf(stretches: readonly RecordStretch[], seconds: readonly SecondSample[]): RecordGap[] {
+export function gapsOf(stretches: readonly RecordingSpan[], seconds: readonly SecondSample[]): RecordGap[] {
   const gaps: RecordGap[] = []
   const beginsMs = stretches[0]?.fromMs ?? 0
   // What came before the first batch is nothing that anybody misses.

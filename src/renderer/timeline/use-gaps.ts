@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
-import type { RecordStretch } from '../../shared/recording/types'
+import type { RecordingSpan } from '../../shared/recording/types'
 import { ask } from '../state/session'
 import { recordShown, useSession, useWindow } from '../state/lab'
 import { gapsOf, type RecordGap } from './gaps'
@@ -9,7 +9,7 @@ const EVERY_MS = 30_000
 
 /** The gaps of the record that is shown. */
 export function useGaps(): readonly RecordGap[] {
-  const [stretches, setStretches] = useState<readonly RecordStretch[]>([])
+  const [stretches, setStretches] = useState<readonly RecordingSpan[]>([])
   const seconds = useSession((lab) => lab.seconds)
   const of = useWindow((state) => recordShown(state).of)
   const isLoaded = useSession((lab) => lab.loaded)

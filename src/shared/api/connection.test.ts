@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { DoorStatus, Reply, Update } from './contract'
-import { createDoor, type WireEvents } from './connection'
+import type { ConnectionStatus, Reply, Update } from './contract'
+import { createConnection, type WireEvents } from './connection'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 test('a lab that is quiet is asked whether it is there, and one that does not answer is silent until it does', async () => {
   const asked: string[] = []
-  const told: DoorStatus[] = []
+  const told: ConnectionStatus[] = []
   let answer: ((reply: Reply) => void) | null = null
   let isStuck = false
   let events = {} as WireEvents
-  const door = createDoor((given) => {
+  const door = createConnection((given) => {
     events = given
     return {
       kind: 'browser',

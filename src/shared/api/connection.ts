@@ -2,7 +2,7 @@
  * What both doors have in common on the window's side: how commands and updates travel, and how one subscription of
  * the wire is shared by any number of listeners. The preload and the browser door each bring only their wire.
  */
-import type { CommandName, DoorStatus, Failure, LabDoor, Reply, Request, Update } from './contract'
+import type { CommandName, ConnectionStatus, Failure, LabConnection, Reply, Request, Update } from './contract'
 
 /** Updates that main sends ahead of the window's acknowledgements; over that it waits and starts again from a `state`. */
 export const MAX_UPDATES_AHEAD = 64
@@ -25,7 +25,7 @@ export type SocketToWindow = NumberedUpdate | ReplyFrame
 
 /** A wire as the door drives it. */
 export interface Wire {
-  readonly kind: LabDoor['kind']
+  readonly kind: LabConnection['kind']
   call(command: CommandName, request: unknown): Promise<Reply>
   /** Sends if the wire is open and forgets it otherwise: on opening, main sends a `state` anyway. */
   send(message: FromWindow): void
@@ -34,7 +34,7 @@ export interface Wire {
 /** What a wire tells its door. */
 export interface WireEvents {
   arrived(message: NumberedUpdate): void
-  status(status: DoorStatus): void
+  status(status: ConnectionStatus): void
 }
 
 /** A lab that said nothing for so long is asked whether it is there, and is silent when it says nothing for as long again, ms. */
@@ -43,20 +43,20 @@ const QUIET_MS = 2000
 const LOOKS = 4
 
 /** Tells a lab that is quiet from one whose process does not answer, while somebody listens. */
-class Pulse {
+class Heartbeat {
   readonly #ask: () => Promise<Reply>
-  readonly #tell: (status: DoorStatus) => void
+  readonly #tell: (status: ConnectionStatus) => void
   #timer: ReturnType<typeof setInterval> | undefined
   #looks = 0
   #heardAt = 0
 
-  constructor(ask: () => Promise<Reply>, tell: (status: DoorStatus) => void) {
+  constructor(ask: () => Promise<Reply>, tell: (status: ConnectionStatus) => void) {
     this.#ask = ask
     this.#tell = tell
   }
 
   /** A sign of life. */
-  heard(): void {
+  onBeat(): void {
     if (this.#looks >= 2 * LOOKS) this.#tell({ state: 'open' })
     this.#looks = 0
     this.#heardAt = Date.now()
@@ -67,7 +67,7 @@ class Pulse {
     this.#heardAt = Date.now()
     this.#timer ??= setInterval(() => {
       if (!isOpen()) this.#looks = 0
-      else if (++this.#looks === LOOKS) void this.#ask().then(({ ok }) => ok && this.heard())
+      else if (++this.#looks === LOOKS) void this.#ask().then(({ ok }) => ok && this.onBeat())
       else if (this.#looks === 2 * LOOKS) this.#tell({ state: 'silent', since: this.#heardAt })
     }, QUIET_MS / LOOKS)
   }
@@ -78,19 +78,19 @@ class Pulse {
   }
 }
 
-type Listener = { onUpdate: (update: Update) => void; onStatus: (status: DoorStatus) => void; primed: boolean }
+type Listener = { onUpdate: (update: Update) => void; onStatus: (status: ConnectionStatus) => void; primed: boolean }
 
-/** Makes the LabDoor of a wire. `connect` is called once, and tells what arrives through the events given to it. */
-export function createDoor(connect: (events: WireEvents) => Wire): LabDoor {
+/** Makes the LabConnection of a wire. `connect` is called once, and tells what arrives through the events given to it. */
+export function createConnection(connect: (events: WireEvents) => Wire): LabConnection {
   const listeners = new Set<Listener>()
-  let status: DoorStatus | null = null
-  const tell = (next: DoorStatus): void => {
+  let status: ConnectionStatus | null = null
+  const tell = (next: ConnectionStatus): void => {
     status = next
     for (const listener of listeners) listener.onStatus(next)
   }
   const wire = connect({
     arrived({ n, update }) {
-      pulse.heard()
+      pulse.onBeat()
       for (const listener of listeners) {
         if (update.kind === 'state') listener.primed = true
         // A late listener gets nothing before the state that its own subscription asked for.
@@ -100,7 +100,7 @@ export function createDoor(connect: (events: WireEvents) => Wire): LabDoor {
     },
     status: tell
   })
-  const pulse = new Pulse(() => wire.call('lab.alive', {}), tell)
+  const pulse = new Heartbeat(() => wire.call('lab.alive', {}), tell)
   return {
     kind: wire.kind,
     call: <C extends CommandName>(command: C, request: Request<C>) => wire.call(command, request) as Promise<Reply<C>>,
@@ -120,15 +120,15 @@ export function createDoor(connect: (events: WireEvents) => Wire): LabDoor {
 }
 
 /** The WebSocket's subprotocol, which the gateway chooses. */
-export const DOOR_PROTOCOL = 'torus-lab'
+export const SOCKET_PROTOCOL = 'torus-lab'
 /** The header in which the page shows its secret where it can set one. */
-export const DOOR_SECRET_HEADER = 'x-torus-lab-door'
+export const SECRET_HEADER = 'x-torus-lab-door'
 const SECRET_PREFIX = 'secret.'
 const FRAGMENT_PREFIX = '#door='
 
 /** The subprotocols that open the door: a page cannot set headers of a WebSocket, but it may name these. */
-export function doorProtocols(secret: string): string[] {
-  return [DOOR_PROTOCOL, `${SECRET_PREFIX}${secret}`]
+export function socketProtocols(secret: string): string[] {
+  return [SOCKET_PROTOCOL, `${SECRET_PREFIX}${secret}`]
 }
 
 /** The secret among offered subprotocols, or null. */

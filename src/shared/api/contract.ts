@@ -31,10 +31,10 @@ import type { Comparison } from '../recording/compare'
 import {
   EXPORT_FORMATS,
   type History,
-  type KeptRecords,
+  type SavedRuns,
   type Moment,
-  type OpenedRecord,
-  type RecordInfo,
+  type OpenedRecording,
+  type RecordingInfo,
   type Tape,
   type TraceView
 } from '../recording/types'
@@ -60,7 +60,7 @@ const machines = {
 
 const schemas = {
   'lab.state': z.object({}),
-  /** Answers at once: the door asks it when it has heard nothing for a while (`DoorStatus`). */
+  /** Answers at once: the door asks it when it has heard nothing for a while (`ConnectionStatus`). */
   'lab.alive': z.object({}),
   /** Starts `count` nodes at once on an empty or living ring, and inserts `sampleKeys` generated keys when it is up. */
   'lab.start': z.object({
@@ -273,12 +273,12 @@ export interface Responses
    * `record`: what came with it, to be asked for by its name `of`; `flaws`: why nothing of a record could be opened; `warning`: the
    * document has changed since it was written.
    */
-  'snapshot.read': { snapshot: Snapshot; state: LabState; record?: OpenedRecord; flaws?: string[]; warning?: string }
+  'snapshot.read': { snapshot: Snapshot; state: LabState; record?: OpenedRecording; flaws?: string[]; warning?: string }
   'snapshot.restore': { nodes: string[] }
-  'record.info': RecordInfo
+  'record.info': RecordingInfo
   'record.tape': Tape
-  'record.kept': KeptRecords
-  'record.open': { snapshot: Snapshot; state: LabState; record: OpenedRecord }
+  'record.kept': SavedRuns
+  'record.open': { snapshot: Snapshot; state: LabState; record: OpenedRecording }
   'record.moment': Moment & { events: Recorded[] }
   /** `more`: there are others until `toMs`. */
   'record.batches': { batches: Batch[]; more: boolean }
@@ -404,10 +404,10 @@ function valueAt(request: unknown, path: readonly PropertyKey[] = []): string {
  * The lab as the window holds it. The preload exposes exactly this as `window.torusLab`; the browser build makes the
  * same object over a WebSocket.
  */
-export interface LabDoor {
+export interface LabConnection {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   /** Listens to the lab until the returned function is called. `onStatus` tells when the door closes and opens again. */
-  subscribe(onUpdate: (update: Update) => void, onStatus: (status: DoorStatus) => void): () => void
+  subscribe(onUpdate: (update: Update) => void, onStatus: (status: ConnectionStatus) => void): () => void
   /** Asks for a fresh `state`: after a gap. */
   resync(): void
   readonly kind: 'electron' | 'browser'
@@ -425,7 +425,7 @@ export type OpenedLink = { link: string }
  * `silent`: the way to the lab is there, and its process has not answered since that wall time, ms since 1970; `open` follows
  * when it does.
  */
-export type DoorStatus =
+export type ConnectionStatus =
   | { state: 'open' }
   | { state: 'silent'; since: number }
   | { state: 'closed'; reason: string; final: boolean }

@@ -3,7 +3,7 @@
  * file. What a fault does to messages is worked out by main/faults; this file says what can be said, and how it is seen.
  */
 import { z } from 'zod'
-import { type Condition, conditionFlaw, conditionSchema, nodeName } from '../formats/condition'
+import { type Condition, conditionError, conditionSchema, nodeName } from '../formats/condition'
 import type { Id } from '../ids'
 import { TRACE_KINDS } from '../recording/trace'
 import { MAX_FAULT_MS, MAX_FAULTS_AT_ONCE, MAX_LATENCY_MS, MAX_NODES } from '../limits'
@@ -161,7 +161,7 @@ export interface FaultView {
 }
 
 /** One pair of nodes as the calls of `from` to `to` went lately. */
-export interface CellView {
+export interface LinkView {
   from: Id
   to: Id
   /** Mean of the last calls that were answered, newer ones counting more; null when none was. */
@@ -193,7 +193,7 @@ export interface FaultResponses {
   'fault.clear': { cleared: number }
   'fault.list': { seed: number; faults: FaultView[] }
   'fault.seed': { seed: number }
-  'fault.measured': { atMs: number; cells: CellView[] }
+  'fault.measured': { atMs: number; cells: LinkView[] }
   'fault.ping': PingView
 }
 
@@ -222,7 +222,7 @@ export function renamedFault<F extends Fault>(fault: F, rename: (node: string) =
 }
 
 /** What a fault is about: two that have the same place say something of the same ends, and the newer one holds. */
-export function placeOf(fault: Fault): string {
+export function targetOf(fault: Fault): string {
   const name = (names: FaultEnd): string => (names === null ? '*' : [...namesOf(names)].sort().join(','))
   if (!isLinkFault(fault)) return `${fault.kind} ${name(fault.nodes)}`
   const { kind, from, to } = fault
@@ -241,15 +241,15 @@ export function steadyDelay(from: FaultEnd, to: FaultEnd, ms: number): Fault {
 }
 
 /** What is wrong with faults that are to be set together, or null. */
-export function faultsFlaw(faults: readonly Fault[], when?: Condition): string | null {
+export function faultsError(faults: readonly Fault[], when?: Condition): string | null {
   const seen = new Map<string, string>()
   for (const fault of faults) {
-    const place = placeOf(fault)
+    const place = targetOf(fault)
     if (seen.has(place)) return `contradicting faults: ${place}`
     seen.set(place, place)
     if (isLinkFault(fault) && isLoop(fault)) return `fault from a node to itself: ${namesOf(fault.from)[0]}`
   }
-  return when === undefined ? null : conditionFlaw(when)
+  return when === undefined ? null : conditionError(when)
 }
 
 function isLoop({ from, to }: LinkFault): boolean {

@@ -43,9 +43,9 @@ export const settingsFields = {
 
 const settingsSchema = z.object(settingsFields)
 
-export type KeptSettings = z.output<typeof settingsSchema>
+export type SavedSettings = z.output<typeof settingsSchema>
 
-export const DEFAULT_KEPT: KeptSettings = {
+export const DEFAULT_SAVED_SETTINGS: SavedSettings = {
   nodes: DEFAULT_NODES,
   sampleKeys: DEFAULT_SAMPLE_KEYS,
   keepData: false,
@@ -60,8 +60,8 @@ export const DEFAULT_KEPT: KeptSettings = {
 
 /** The settings as the window sees them. */
 export interface SettingsView {
-  kept: KeptSettings
-  defaults: KeptSettings
+  kept: SavedSettings
+  defaults: SavedSettings
   /** Where they are kept, or null when they are forgotten with the lab. */
   file: string | null
   /** What was wrong with the file when the lab started, or null. */

@@ -79,10 +79,10 @@ export function isMessage(condition: Condition): condition is MessageCondition {
 }
 
 /** What is wrong with a condition, or null: messages are seen one at a time, and cannot be combined with the ring's state. */
-export function conditionFlaw(condition: Condition, isInner = false): string | null {
+export function conditionError(condition: Condition, isInner = false): string | null {
   if (isInner && isMessage(condition)) return `message inside of another condition: ${condition.message}`
   for (const inner of innerOf(condition)) {
-    const flaw = conditionFlaw(inner, true)
+    const flaw = conditionError(inner, true)
     if (flaw !== null) return flaw
   }
   return null

@@ -13,7 +13,7 @@ import { isRingBehind, LIVE_STATES, type LookupView, type NodeView } from '../mo
 
 /** The way to a lab, and to time. */
 export interface LessonIo {
-  ask<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
+  call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   sleep(ms: number): Promise<void>
 }
 
@@ -56,7 +56,7 @@ const POLL_MS = 60
 const PUTS_AT_ONCE = 8
 
 async function told<C extends CommandName>(io: LessonIo, command: C, request: Request<C>): Promise<Responses[C]> {
-  const reply = await io.ask(command, request)
+  const reply = await io.call(command, request)
   if (!reply.ok) throw new LessonError(reply.error.message)
   return reply.value
 }
@@ -177,7 +177,7 @@ async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done
     case 'try-put': {
       const origins = await Promise.all(one.from.map(nodeOf))
       const value = { encoding: 'utf8', data: one.value } as const
-      const replies = await Promise.all(origins.map((from) => io.ask('key.put', { key: one.key, value, from })))
+      const replies = await Promise.all(origins.map((from) => io.call('key.put', { key: one.key, value, from })))
       return { accepted: replies.filter(({ ok }) => ok).length }
     }
     case 'pause':

@@ -66,7 +66,7 @@ const MEASURED: Measured = {
 
 describe('an answer', () => {
   const io: LessonIo = {
-    ask: () => Promise.resolve({ ok: true, value: { target: wholeId('01') } as never }),
+    call: () => Promise.resolve({ ok: true, value: { target: wholeId('01') } as never }),
     sleep: () => Promise.resolve()
   }
   const verdict = async (ask: object, guess: Guess) => {

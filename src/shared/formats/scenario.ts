@@ -210,7 +210,7 @@ export interface ScenarioView {
   tookMs: number | null
 }
 
-export interface ScenarioFlaw {
+export interface ScenarioIssue {
   line: number
   column: number
   message: string
@@ -241,7 +241,7 @@ export const scenarioCommands = {
 
 export interface ScenarioResponses {
   'scenario.list': { scenarios: ShippedScenario[] }
-  'scenario.check': { name: string | null; flaws: ScenarioFlaw[] }
+  'scenario.check': { name: string | null; flaws: ScenarioIssue[] }
   'scenario.run': { scenario: ScenarioView }
   'scenario.stop': Record<string, never>
   'scenario.record': { recording: boolean; text: string | null }

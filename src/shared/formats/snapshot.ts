@@ -21,7 +21,7 @@ import {
   MIN_PERIOD_MS
 } from '../limits'
 import { MACHINE_NAME } from '../machines'
-import { keyFlaw, valueFlaw } from '../values'
+import { keyError, valueError } from '../values'
 
 export const SNAPSHOT_FORMAT = 'torus-lab-snapshot'
 /** The newest version. A document alone is of version 1; one with a record behind it, which older readers cannot take, of 2. */
@@ -63,7 +63,7 @@ const recordSchema = z
     holders: z.array(hexId).max(MAX_NODES)
   })
   .check(({ value: { key, encoding, value }, issues }) => {
-    const flaws = { key: keyFlaw(key), value: valueFlaw({ encoding, data: value }) }
+    const flaws = { key: keyError(key), value: valueError({ encoding, data: value }) }
     for (const [name, message] of Object.entries(flaws))
       if (message !== null) issues.push({ code: 'custom', path: [name], message, input: null })
   })

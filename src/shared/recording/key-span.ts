@@ -8,7 +8,7 @@ import { MAX_DATE_MS } from '../limits'
 const hexId = z.string().regex(/^[0-9a-f]{1,40}$/, 'not an id')
 const place = z.int().min(0)
 
-export const keyStretchSchema = z.object({
+export const keySpanSchema = z.object({
   /** Lab time, ms. */
   fromMs: z.number().min(0),
   toMs: z.number().min(0),
@@ -34,5 +34,5 @@ export const keyStretchSchema = z.object({
   changes: z.array(z.object({ atMs: z.number().min(0), node: place, record: place, has: z.boolean() }))
 })
 
-export type KeyStretch = z.output<typeof keyStretchSchema>
-export type StretchRecord = KeyStretch['records'][number]
+export type KeySpan = z.output<typeof keySpanSchema>
+export type SpanRecord = KeySpan['records'][number]

@@ -71,7 +71,7 @@ export const kademliaWords: ServiceWords = {
   title: 'Kademlia',
   predicates: { B1: 'RightBucket', B2: 'WhoAnswersStays', B3: 'NearestFound' },
   quiet: ['contacts', 'search'],
-  say: (what, facts, short) => {
+  describe: (what, facts, short) => {
     const list = (name: string): string => {
       const nodes = facts[name]
       return Array.isArray(nodes) ? nodes.map(short).join(', ') : ''

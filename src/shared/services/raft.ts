@@ -89,7 +89,7 @@ export const raftWords: ServiceWords = {
     R4: 'LeaderCompleteness',
     R5: 'StateMachineSafety'
   },
-  say: (what, facts, short) => {
+  describe: (what, facts, short) => {
     const { term, index, text } = facts
     if (what === 'vote') return `votes for ${short(String(facts.for))} in term ${term}`
     if (what === 'commit') return `commits entry ${index} of term ${term}: ${text}`

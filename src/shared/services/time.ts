@@ -37,7 +37,7 @@ export type TimeView = z.output<typeof timeView>
 export const timeWords: ServiceWords = {
   title: 'Clocks',
   predicates: { T1: 'ErrorWithinBound' },
-  say: (what, { nodes, byMs }, short) => {
+  describe: (what, { nodes, byMs }, short) => {
     const named = Array.isArray(nodes) ? nodes.map(short).join(', ') : ''
     if (what === 'follow') return `follows the clock of ${named}`
     if (what === 'agree') return `keeps to the mean of its clock and those of ${named}`

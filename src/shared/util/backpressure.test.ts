@@ -1,12 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { Unread } from './backpressure'
+import { Backpressure } from './backpressure'
 
 afterEach(() => vi.useRealTimers())
 
 test('only readers that leave something unread are let go, in whatever order the others read', () => {
   vi.useFakeTimers()
   const gone: number[] = []
-  const readers = Array.from({ length: 6 }, (_, i) => new Unread(100, () => gone.push(i)))
+  const readers = Array.from({ length: 6 }, (_, i) => new Backpressure(100, () => gone.push(i)))
   for (const reader of [...readers, ...readers.slice(4)]) reader.sent()
   for (const i of [0, 4, 2, 5, 5]) readers[i]?.taken()
   vi.advanceTimersByTime(200)

@@ -7,12 +7,12 @@ const STOOD_STILL_MS = 1000
  * Readers for whom something waits. One timer serves them all: most have read it within the same turn. A Set would keep those
  * that left it alive, until the garbage collector's next full run.
  */
-const waiting: Unread[] = []
+const waiting: Backpressure[] = []
 let timer: ReturnType<typeof setTimeout> | undefined
 let wakeAtMs = Infinity
 
 /** What is on its way to one reader. Whoever writes tells it of each message: `sent` when it is written, `taken` when it has left this process. */
-export class Unread {
+export class Backpressure {
   /** By when the reader must have taken the next message. */
   untilMs = Infinity
   readonly #readMs: number
@@ -44,7 +44,7 @@ export class Unread {
     if (this.#count === 0) return
     this.#count = 0
     this.untilMs = Infinity
-    const last = waiting.pop() as Unread
+    const last = waiting.pop() as Backpressure
     if (last === this) return
     waiting[this.#place] = last
     last.#place = this.#place

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { keepNewest, Newest } from './bounded-map'
+import { keepNewest, BoundedMap } from './bounded-map'
 
 test('the newest entries are kept, at least as many as were asked for and never twice as many', () => {
-  const newest = new Newest<number, string>(10)
+  const newest = new BoundedMap<number, string>(10)
   for (let i = 0; i < 1000; i++) {
     newest.set(i, `${i}`)
     const kept = [...newest.values()]

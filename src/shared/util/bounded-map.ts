@@ -3,7 +3,7 @@
  * the newer one is full, the older one is forgotten. (To take the oldest key out of one Map each time costs more with each
  * key that was taken out before.)
  */
-export class Newest<K, V> {
+export class BoundedMap<K, V> {
   readonly #most: number
   #older = new Map<K, V>()
   #newer = new Map<K, V>()

@@ -1,5 +1,5 @@
 /** A few turns at once; who comes when all are taken waits. First come, first served. */
-export class Turns {
+export class Semaphore {
   #free: number
   readonly #waiting: (() => void)[] = []
 

@@ -10,7 +10,7 @@ import {
   MAX_VALUE_BYTES,
   MAX_VERSION_AHEAD_MS
 } from '../../../shared/limits'
-import { keyFlaw } from '../../../shared/values'
+import { keyError } from '../../../shared/values'
 import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 
@@ -19,7 +19,7 @@ const CEILING_MARGIN_MS = 60_000
 
 /** A key is 1 to 1,024 bytes of UTF-8, without halves of surrogate pairs, which UTF-8 cannot carry. */
 export function checkKey(key: string): void {
-  const flaw = keyFlaw(key)
+  const flaw = keyError(key)
   if (flaw !== null) throw new ChordError('invalid', flaw)
 }
 

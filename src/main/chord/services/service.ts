@@ -4,7 +4,7 @@
  */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import type { Facts } from '../../../shared/services'
+import type { EventFields } from '../../../shared/services'
 import type { DisciplinedClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 
@@ -41,7 +41,7 @@ export interface ServiceContext<M extends MethodTable<M>, S> {
   /** Lets what comes after an answer belong to what the node is about now: `const goOn = keep()`, later `goOn(() => …)`. */
   keep(): <T>(work: () => T) => T
   /** Something happened that belongs into the log; the view is another one too. */
-  emit(what: string, facts: Facts): void
+  emit(what: string, facts: EventFields): void
   /** The view is another one. */
   changed(): void
 }
@@ -62,7 +62,7 @@ export interface Service<M extends MethodTable<M>, V, O, A> {
 /** What an observer of all nodes sees: names of predicates that are broken, with the nodes that break them. */
 export interface InvariantChecker<V> {
   /** A node told this. */
-  onEvent(node: Id, what: string, facts: Facts): readonly BrokenPredicate[]
+  onEvent(node: Id, what: string, facts: EventFields): readonly BrokenPredicate[]
   /** All nodes that run the service look like this. */
   check(views: ReadonlyMap<Id, V>, truth: GroundTruth): readonly BrokenPredicate[]
 }

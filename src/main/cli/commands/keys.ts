@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander'
 import { CONSISTENCIES, type Consistency } from '../../../shared/consistency'
 import { MAX_TTL_MS, MAX_VALUE_BYTES } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
-import { keyFlaw } from '../../../shared/values'
+import { keyError } from '../../../shared/values'
 import { keyText } from '../../../shared/key-text'
 import { EXIT } from '../../startup/exit-codes'
 import { OptionError } from '../../startup/options'
@@ -87,7 +87,7 @@ async function readValue(file: string | undefined): Promise<Uint8Array> {
 }
 
 function checkKey(key: string): void {
-  const flaw = keyFlaw(key)
+  const flaw = keyError(key)
   if (flaw !== null) throw new OptionError(flaw)
 }
 

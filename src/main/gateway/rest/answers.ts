@@ -1,6 +1,6 @@
 /** What the lab's commands answer, as schemas for the OpenAPI document. The compiler holds them to the types of the contract. */
 import { z } from 'zod'
-import type { AskedView, StopView } from '../../../shared/request-path'
+import type { ContactedView, StopView } from '../../../shared/request-path'
 import { CONSISTENCIES } from '../../../shared/consistency'
 import type { Comparison } from '../../../shared/recording/compare'
 import type { TraceView } from '../../../shared/recording/types'
@@ -41,7 +41,7 @@ const hop: z.ZodType<Hop> = z.strictObject({
   end: z.enum(['late', 'gone']).optional()
 })
 
-const askedView: z.ZodType<AskedView> = z.strictObject({
+const askedView: z.ZodType<ContactedView> = z.strictObject({
   node: id,
   by: id,
   role: z.enum(['way', 'owner', 'copy']),

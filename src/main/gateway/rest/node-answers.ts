@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { NodeDetail } from '../../../shared/api/responses'
 import { servicesView } from '../../../shared/services'
-import type { FingerSpan, NodeView, StrangerView } from '../../../shared/model'
+import type { FingerSpan, NodeView, ForeignNodeView } from '../../../shared/model'
 import { count, id, ids, ms } from './schemas'
 
 const strangerKind = z.enum(['torus', 'own'])
@@ -46,7 +46,7 @@ export const nodeView: z.ZodType<NodeView> = z.strictObject({
 })
 
 /** A member of the ring that is no node of ours. */
-export const foreignNodeView: z.ZodType<StrangerView> = z.strictObject({
+export const foreignNodeView: z.ZodType<ForeignNodeView> = z.strictObject({
   id,
   address: z.string(),
   kind: strangerKind,

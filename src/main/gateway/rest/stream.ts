@@ -2,8 +2,8 @@
 import type { ServerResponse } from 'node:http'
 import type { WebSocket } from 'ws'
 import type { NumberedUpdate } from '../../../shared/api/connection'
-import { MAX_DOOR_BUFFER_BYTES } from '../../../shared/limits'
-import { Unread } from '../../../shared/util/backpressure'
+import { MAX_SOCKET_BUFFER_BYTES } from '../../../shared/limits'
+import { Backpressure } from '../../../shared/util/backpressure'
 import { Subscription } from '../../api/subscription'
 import type { LabApi } from '../../api/lab-api'
 
@@ -23,7 +23,7 @@ interface Reader {
  * does not keep up misses updates and begins again with a whole state; one that reads nothing is let go of.
  */
 function feedTo(lab: LabApi, reader: Reader): () => void {
-  const unread = new Unread(reader.readMs, () => reader.letGo())
+  const unread = new Backpressure(reader.readMs, () => reader.letGo())
   const feed: Subscription = new Subscription(lab, {
     send: (message) => {
       unread.sent()
@@ -32,7 +32,7 @@ function feedTo(lab: LabApi, reader: Reader): () => void {
         feed.acknowledge(message.n)
       })
     },
-    isCongested: () => reader.bufferedBytes() > MAX_DOOR_BUFFER_BYTES
+    isCongested: () => reader.bufferedBytes() > MAX_SOCKET_BUFFER_BYTES
   })
   feed.restart()
   return () => {

@@ -3,7 +3,7 @@ import { WebSocket } from 'ws'
 import type { LabEvent } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeState } from '../../../shared/model'
-import { Unread } from '../../../shared/util/backpressure'
+import { Backpressure } from '../../../shared/util/backpressure'
 import type { NodeBody } from './schemas'
 import type { RestSource } from './source'
 import type { TorusJson } from './torus-json'
@@ -41,7 +41,7 @@ export class TorusSockets {
 
   /** Serves one socket until it closes; `node` is whose rounds it hears of, null for the first live node. */
   serve(socket: WebSocket, node: Id | null): void {
-    const unread = new Unread(this.#readMs, () => socket.terminate())
+    const unread = new Backpressure(this.#readMs, () => socket.terminate())
     const reader: Reader = { node, behind: false, unread }
     this.#readers.set(socket, reader)
     const end = (): void => {
@@ -118,7 +118,7 @@ interface Reader {
   readonly node: Id | null
   /** Messages were left out; the next one is an update. */
   behind: boolean
-  readonly unread: Unread
+  readonly unread: Backpressure
 }
 
 const GONE: ReadonlySet<NodeState> = new Set(['left', 'crashed'])

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
-import { DOOR_SECRET_HEADER, doorProtocols, secretIn } from '../../../shared/api/connection'
-import { MAX_DOCUMENTS_AT_ONCE, MAX_DOOR_BUFFER_BYTES } from '../../../shared/limits'
+import { SECRET_HEADER, socketProtocols, secretIn } from '../../../shared/api/connection'
+import { MAX_DOCUMENTS_AT_ONCE, MAX_SOCKET_BUFFER_BYTES } from '../../../shared/limits'
 import { FakeLab } from '../../api/test/fake-lab'
 import { type Gateway, type GatewayOptions, openGateway } from '../server'
 
@@ -102,7 +102,7 @@ describe('cookies of other ports', () => {
     const planted = `torus_lab_${port}=planted`
     const foreign = Array.from({ length: 120 }, (_, i) => `foreign${i}=${'x'.repeat(3000)}`).join('; ')
     for (const cookies of [`${planted}; ${cookie}`, `${cookie}; ${planted}`, `${foreign}; ${planted}; ${cookie}`]) {
-      const headers = { cookie: cookies, [DOOR_SECRET_HEADER]: secret }
+      const headers = { cookie: cookies, [SECRET_HEADER]: secret }
       expect((await fetch(`http://127.0.0.1:${port}/session`, { headers })).status).toBe(204)
     }
   })
@@ -123,7 +123,7 @@ describe('cookies of other ports', () => {
 function windowTo(gateway: Gateway, cookie: string, secret: string): WebSocket {
   const origin = `http://127.0.0.1:${gateway.port}`
   const url = `ws://127.0.0.1:${gateway.port}/door`
-  const socket = new WebSocket(url, doorProtocols(secret), { origin, headers: { cookie } })
+  const socket = new WebSocket(url, socketProtocols(secret), { origin, headers: { cookie } })
   cleanups.push(() => socket.terminate())
   return socket
 }
@@ -174,7 +174,7 @@ describe('a window that asks and never reads', () => {
       // Small answers are worked out, and wait; large ones are not even asked for.
       if (command !== 'clock.step') {
         await expect.poll(() => lab.requests.length).toBeGreaterThan(0)
-        expect(lab.requests.length * 2 * 1024 * 1024).toBeLessThan(2 * MAX_DOOR_BUFFER_BYTES)
+        expect(lab.requests.length * 2 * 1024 * 1024).toBeLessThan(2 * MAX_SOCKET_BUFFER_BYTES)
       }
       socket.resume()
       await expect.poll(() => ids.length).toBe(40)

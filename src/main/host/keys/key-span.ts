@@ -1,6 +1,6 @@
 /** The copies of keys over a stretch of time, as plain data: what a record on disk and a snapshot keep of them. */
 import type { Id } from '../../../shared/ids'
-import type { KeyStretch, StretchRecord } from '../../../shared/recording/key-span'
+import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
 import { formatVersion } from '../../chord/records/records'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
@@ -24,7 +24,7 @@ export async function keySpanOf(
   { fromMs, toMs, held }: SpanQuery,
   now: () => Iterable<HeldKey>,
   nowMs: number
-): Promise<KeyStretch> {
+): Promise<KeySpan> {
   const endMs = Math.min(toMs ?? nowMs, nowMs)
   const startMs = Math.min(Math.max(fromMs ?? nowMs, history.fromMs), nowMs)
   const numbered = new Numbered()
@@ -41,7 +41,7 @@ export async function keySpanOf(
   await eachPaced(entries, ({ holders, copies: all }) =>
     holders.forEach((node, i) => copies.push([numbered.node(node), numbered.record(all[i] as StoredRecord)]))
   )
-  const changes: KeyStretch['changes'] = []
+  const changes: KeySpan['changes'] = []
   await eachPaced(changed, ({ atMs, node, before, after }) => {
     const record = numbered.record((after ?? before) as StoredRecord)
     changes.push({ atMs, node: numbered.node(node), record, has: after !== null })
@@ -53,7 +53,7 @@ export async function keySpanOf(
 /** Nodes and records as small numbers: a write that many nodes have is there once. */
 class Numbered {
   readonly nodes: Id[] = []
-  readonly records: StretchRecord[] = []
+  readonly records: SpanRecord[] = []
   readonly #nodeNumbers = new Map<Id, number>()
   readonly #recordNumbers = new Map<string, number>()
 
@@ -78,9 +78,9 @@ class Numbered {
 }
 
 /** Stretches of several hosts as one, up to where all of them know what happened. */
-export async function mergeSpans(parts: readonly KeyStretch[]): Promise<KeyStretch> {
+export async function mergeSpans(parts: readonly KeySpan[]): Promise<KeySpan> {
   const toMs = Math.min(...parts.map((part) => part.toMs))
-  const merged: KeyStretch = { fromMs: 0, toMs, nodes: [], records: [], held: null, changes: [] }
+  const merged: KeySpan = { fromMs: 0, toMs, nodes: [], records: [], held: null, changes: [] }
   for (const { fromMs, reason, nodes, records, held, changes } of parts) {
     const [nodeShift, recordShift] = [merged.nodes.length, merged.records.length]
     if (reason !== undefined && fromMs > merged.fromMs) merged.reason = reason

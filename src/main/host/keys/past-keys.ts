@@ -1,6 +1,6 @@
 /** Questions about the keys of a moment: of the ring that lives, and of records that were opened. */
 import type { KeyHistoryView, KeyRow, ValueView } from '../../../shared/api/responses'
-import type { KeyStretch } from '../../../shared/recording/key-span'
+import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { eachPaced } from '../../util/pace'
 import { compareVersions, formatVersion } from '../../chord/records/records'
@@ -39,7 +39,7 @@ export class PastKeys {
   }
 
   /** What became of all copies in a stretch of time; the present is `nowMs`. */
-  span(query: SpanQuery, nowMs: number): Promise<KeyStretch> {
+  span(query: SpanQuery, nowMs: number): Promise<KeySpan> {
     return keySpanOf(this.#history, query, this.#now, nowMs)
   }
 

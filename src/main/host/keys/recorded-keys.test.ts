@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
-import type { KeyStretch } from '../../../shared/recording/key-span'
+import type { KeySpan } from '../../../shared/recording/key-span'
 import { type RecordedKeys, keysOfSpans } from './recorded-keys'
 import { KeyHistory } from './key-history'
 import { type HeldKey } from './key-history'
@@ -69,12 +69,12 @@ async function copiesIn(keys: PastKeys, atMs: number): Promise<string> {
   return JSON.stringify(records.sort((a, b) => (a.key < b.key ? -1 : 1)))
 }
 
-const travelled = (stretch: KeyStretch): KeyStretch => JSON.parse(JSON.stringify(stretch)) as KeyStretch
+const travelled = (stretch: KeySpan): KeySpan => JSON.parse(JSON.stringify(stretch)) as KeySpan
 
 test('keys that were written down in stretches are those of the run at every moment', async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const run = new Run(seed)
-    const stretches: KeyStretch[] = []
+    const stretches: KeySpan[] = []
     let toMs: number | undefined
     for (let i = 0; i < 80; i++) {
       await run.change()
@@ -100,7 +100,7 @@ test('keys that were written down in stretches are those of the run at every mom
 
 test('both sides of a gap are known, and why the gap is there', async () => {
   const run = new Run(3)
-  const next = async (fromMs: number | undefined, held: boolean): Promise<KeyStretch> => {
+  const next = async (fromMs: number | undefined, held: boolean): Promise<KeySpan> => {
     for (let i = 0; i < 10; i++) await run.change()
     return run.keys.span({ fromMs, held }, run.atMs)
   }

@@ -1,6 +1,6 @@
 /** Keys that were written down as stretches, put together again: whoever asks for them finds no difference to the living ring. */
 import type { Id } from '../../../shared/ids'
-import type { KeyStretch, StretchRecord } from '../../../shared/recording/key-span'
+import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
 import type { StoredRecord } from '../../chord/messages'
 import { type HeldKey, KeyHistory } from './key-history'
@@ -27,14 +27,14 @@ export class RecordedKeys {
   }
 
   /** What became of all copies in a stretch of time, as far as it is known; each part begins with the copies that there were. */
-  spans(fromMs: number, toMs: number): Promise<KeyStretch[]> {
+  spans(fromMs: number, toMs: number): Promise<KeySpan[]> {
     const parts = this.#parts.filter((part) => part.history.fromMs <= toMs && part.toMs >= fromMs)
     return Promise.all(parts.map((part) => part.keys.span({ fromMs, toMs, held: true }, part.toMs)))
   }
 }
 
 /** The keys of stretches, oldest first; null when none begins with the copies that there were. */
-export async function keysOfSpans(stretches: readonly KeyStretch[]): Promise<RecordedKeys | null> {
+export async function keysOfSpans(stretches: readonly KeySpan[]): Promise<RecordedKeys | null> {
   const parts: Replay[] = []
   for (const stretch of stretches) {
     // After a gap only what begins anew can be gone on with.
@@ -55,7 +55,7 @@ class Replay {
   toMs: number
   readonly #copies = new Map<string, Map<Id, StoredRecord>>()
 
-  constructor(stretch: KeyStretch) {
+  constructor(stretch: KeySpan) {
     this.history = new KeyHistory(stretch.fromMs)
     this.history.reason = stretch.reason ?? null
     this.keys = new PastKeys(this.history, () => this.#entries())
@@ -63,13 +63,13 @@ class Replay {
   }
 
   /** Takes in the copies that the stretch begins with. */
-  async begin({ nodes, records: texts, held }: KeyStretch): Promise<void> {
+  async begin({ nodes, records: texts, held }: KeySpan): Promise<void> {
     const records = await storedIn(texts)
     await eachPaced(held ?? [], ([node, record]) => this.#set(nodes[node] as Id, records[record] as StoredRecord, true))
   }
 
   /** Takes in what became of them. */
-  async follow({ nodes, records: texts, changes, toMs }: KeyStretch): Promise<void> {
+  async follow({ nodes, records: texts, changes, toMs }: KeySpan): Promise<void> {
     const records = await storedIn(texts)
     await eachPaced(changes, ({ atMs, node, record, has }) => {
       if (atMs <= this.toMs) return
@@ -96,13 +96,13 @@ class Replay {
   }
 }
 
-async function storedIn(texts: readonly StretchRecord[]): Promise<StoredRecord[]> {
+async function storedIn(texts: readonly SpanRecord[]): Promise<StoredRecord[]> {
   const records: StoredRecord[] = []
   await eachPaced(texts, (text) => records.push(storedOf(text)))
   return records
 }
 
-function storedOf({ key, id, encoding, value, version, expiresAt, deleted }: StretchRecord): StoredRecord {
+function storedOf({ key, id, encoding, value, version, expiresAt, deleted }: SpanRecord): StoredRecord {
   const [wallMs = '0', counter = '0', writer = ''] = version.split('.')
   return {
     key,

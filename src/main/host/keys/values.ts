@@ -1,7 +1,7 @@
 /** Values as text: what commands, views and snapshots carry instead of bytes. */
 import type { ValueView } from '../../../shared/api/responses'
 import { quoted } from '../../../shared/util/text'
-import { keyFlaw, valueFlaw } from '../../../shared/values'
+import { keyError, valueError } from '../../../shared/values'
 import { LabFailure } from '../failure'
 import type { Bytes } from '../protocol'
 
@@ -9,7 +9,7 @@ const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** The bytes of a value. Throws LabFailure when no node would take it. */
 export function bytesOf(value: Bytes): Uint8Array {
-  const flaw = valueFlaw(value)
+  const flaw = valueError(value)
   if (flaw !== null) throw new LabFailure('invalid', flaw)
   return Buffer.from(value.data, value.encoding)
 }
@@ -30,7 +30,7 @@ export function valueView(bytes: Uint8Array, expiresAtMs: number): ValueView {
 
 /** Throws LabFailure for a key that no node would take. */
 export function checkKey(key: string): void {
-  const flaw = keyFlaw(key)
+  const flaw = keyError(key)
   if (flaw !== null) throw new LabFailure('invalid', flaw)
 }
 

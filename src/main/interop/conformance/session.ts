@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { type Client, status } from '@grpc/grpc-js'
 import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { Flaw, NodeRef } from '../../../shared/model'
+import type { RuleViolation, NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import { readAsClient } from '../../rpc/security/address'
@@ -35,7 +35,7 @@ export interface Awaited {
 
 export class ConformanceSession {
   readonly address: string
-  readonly violations: Flaw[] = []
+  readonly violations: RuleViolation[] = []
   /** Is in the names of what is stored: a node that is checked again may remember the writes of before. */
   readonly mark = randomBytes(4).toString('hex')
   /** What was looked at. */

@@ -1,11 +1,11 @@
 /** Commands on faults, on messages in hand, and on breaks. */
 import type { Accepted } from '../../../shared/api/contract'
-import { conditionFlaw, renamed, wordsOf } from '../../../shared/formats/condition'
+import { conditionError, renamed, wordsOf } from '../../../shared/formats/condition'
 import {
   type Fault,
   type FaultView,
   FLAPPING,
-  faultsFlaw,
+  faultsError,
   type LatencyRule,
   presetFaults,
   renamedFault,
@@ -81,7 +81,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     'held.decide': (request) => decide(lab, request),
     'break.set': ({ when, hold }) => {
       const condition = renamed(when, idOf)
-      const flaw = conditionFlaw(condition)
+      const flaw = conditionError(condition)
       if (flaw !== null) throw new LabFailure('invalid', flaw)
       const text = `break when ${wordsOf(condition, shortId)}`
       return lab.act('break.set', text, [], async () => ({ break: await lab.faults.setBreak(condition, hold) }))
@@ -105,7 +105,7 @@ function decide(lab: LabContext, { held, decision, ms }: Accepted<'held.decide'>
 }
 
 function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {
-  const flaw = faultsFlaw(faults, when)
+  const flaw = faultsError(faults, when)
   if (flaw !== null) throw new LabFailure('invalid', flaw)
   const steady = flap === undefined || flap === null ? undefined : faults.find(({ kind }) => STEADY.has(kind))
   if (steady !== undefined) throw new LabFailure('invalid', `fault cannot flap: ${steady.kind}`)

@@ -3,7 +3,7 @@ import type { Accepted, CommandName, Responses } from '../../../shared/api/contr
 import { idSpace } from '../../../shared/ids'
 import { MAX_BULK_KEYS, MAX_KEY_BYTES } from '../../../shared/limits'
 import type { NodeView, TaskView } from '../../../shared/model'
-import type { KeptSettings } from '../../../shared/api/settings'
+import type { SavedSettings } from '../../../shared/api/settings'
 import { keyText } from '../../../shared/key-text'
 import { plural } from '../../../shared/util/words'
 import { failureOf, LabFailure } from '../../host/failure'
@@ -23,7 +23,7 @@ type UserRequest = Omit<HostRequest<'request'>, 'from' | 'trace'>
 
 export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
   const { model } = lab
-  const usual = (): KeptSettings => lab.settingsFile.view().kept
+  const usual = (): SavedSettings => lab.settingsFile.view().kept
 
   return {
     'key.put': async ({ from, key, value, ttlSeconds, consistency = usual().writes }) => {

@@ -1,12 +1,12 @@
 /** Commands on what the lab keeps between runs. */
-import { DEFAULT_KEPT, type KeptSettings, type SettingsView } from '../../../shared/api/settings'
+import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../../shared/api/settings'
 import type { LabSettings } from '../../../shared/model'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
   const pace = new Pace(lab)
-  const follow = async (next: KeptSettings): Promise<SettingsView> => {
+  const follow = async (next: SavedSettings): Promise<SettingsView> => {
     const before = lab.settingsFile.view().kept.replicas
     lab.settingsFile.keep(next)
     // Some rings have a number of their own, which no other setting changes.
@@ -20,7 +20,7 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
       const said = Object.entries(change).filter(([, value]) => value !== undefined)
       return follow({ ...lab.settingsFile.view().kept, ...Object.fromEntries(said) })
     },
-    'settings.reset': () => follow(DEFAULT_KEPT)
+    'settings.reset': () => follow(DEFAULT_SAVED_SETTINGS)
   }
 }
 

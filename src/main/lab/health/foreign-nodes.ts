@@ -3,7 +3,7 @@
  * the window shows them by their own word, with what they do wrong.
  */
 import type { Id } from '../../../shared/ids'
-import type { StrangerView } from '../../../shared/model'
+import type { ForeignNodeView } from '../../../shared/model'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import type { ForeignNodeReport } from './monitor'
@@ -18,7 +18,7 @@ const ANSWER_MS = 3000
 /** Strangers asked in one round; of more, others have their turn in the next. */
 const AT_ONCE = 16
 
-type Told = Pick<StrangerView, 'id' | 'address' | 'kind'>
+type Told = Pick<ForeignNodeView, 'id' | 'address' | 'kind'>
 
 export class ForeignNodeMonitor {
   readonly #model: LabModel

@@ -13,7 +13,7 @@ import {
   type LossCounts,
   type NodeView,
   type SideView,
-  type StrangerView,
+  type ForeignNodeView,
   type TransferView
 } from '../../../shared/model'
 import { type Broken, brokenSafety, notIdeal, type RingView } from '../../invariants/predicates'
@@ -44,7 +44,7 @@ export interface LossInput {
 }
 
 /** What a stranger says of itself, and what it was seen to do wrong. */
-export type ForeignNodeReport = Pick<StrangerView, 'predecessor' | 'successors' | 'flaws'>
+export type ForeignNodeReport = Pick<ForeignNodeView, 'predecessor' | 'successors' | 'flaws'>
 export type ForeignNodeReports = ReadonlyMap<Id, ForeignNodeReport>
 
 /** All that the condition depends on. */
@@ -182,7 +182,11 @@ function sideOf(nodes: Id[], writes?: ReadonlyMap<string, number>): SideView {
 }
 
 /** Whom live nodes met beside themselves, in ring order. */
-function strangersOf(live: readonly NodeView[], ours: ReadonlySet<Id>, reports?: ForeignNodeReports): StrangerView[] {
+function strangersOf(
+  live: readonly NodeView[],
+  ours: ReadonlySet<Id>,
+  reports?: ForeignNodeReports
+): ForeignNodeView[] {
   const met = new Map(live.flatMap((node) => node.strangers ?? []).map((one) => [one.id, one]))
   return [...met.values()]
     .filter(({ id }) => !ours.has(id))

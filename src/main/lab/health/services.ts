@@ -4,7 +4,7 @@ import type { LabEvent } from '../../../shared/events'
 import type { FaultView } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeState } from '../../../shared/model'
-import { type ServiceFlaw, type ServiceName, SERVICES, type ServicesView } from '../../../shared/services'
+import { type ServiceViolation, type ServiceName, SERVICES, type ServicesView } from '../../../shared/services'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../../chord/services/service'
 import { WATCHES } from '../../chord/services/registry'
 
@@ -20,9 +20,9 @@ interface Seen {
 
 export class ServiceHealth {
   readonly #watches = new Map<ServiceName, InvariantChecker<object>>()
-  #flaws: readonly ServiceFlaw[] = []
+  #flaws: readonly ServiceViolation[] = []
   /** What nodes told that no look would find again: it stays broken. */
-  readonly #told: ServiceFlaw[] = []
+  readonly #told: ServiceViolation[] = []
 
   note(events: readonly (LabEvent & { atMs: number })[]): void {
     for (const event of events) {
@@ -33,7 +33,7 @@ export class ServiceHealth {
     }
   }
 
-  check(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceFlaw[] {
+  check(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceViolation[] {
     if (!all.some(({ services }) => services !== undefined)) return this.#told
     const live = all.filter(({ state }) => LIVE_STATES.includes(state))
     const truth: GroundTruth = {
@@ -55,7 +55,7 @@ export class ServiceHealth {
     return [...this.#told, ...found]
   }
 
-  #flawOf(service: ServiceName, { predicate, nodes, heals = false }: BrokenPredicate, atMs: number): ServiceFlaw {
+  #flawOf(service: ServiceName, { predicate, nodes, heals = false }: BrokenPredicate, atMs: number): ServiceViolation {
     const sinceMs = this.#flaws.find((one) => one.predicate === predicate)?.sinceMs ?? atMs
     const level = heals && atMs - sinceMs < HEAL_MS ? 'healing' : 'broken'
     return { service, predicate, level, nodes: [...nodes], sinceMs }

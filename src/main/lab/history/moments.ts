@@ -1,6 +1,6 @@
 /** Records as commands name them, the living one and those that were opened, with their moments and the keys of then. */
 import type { KeyHistoryView, KeyRow } from '../../../shared/api/responses'
-import type { KeyStretch } from '../../../shared/recording/key-span'
+import type { KeySpan } from '../../../shared/recording/key-span'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import type { Moment } from '../../../shared/recording/types'
@@ -23,7 +23,7 @@ export interface RecordSource {
     /** Every record of then, tombstones included. */
     records(past: PastTime): Promise<SnapshotRecord[]>
     /** Who held which copy from one moment to another, each part with the copies at its start. */
-    stretches(fromMs: number, toMs: number): Promise<KeyStretch[]>
+    stretches(fromMs: number, toMs: number): Promise<KeySpan[]>
   }
 }
 

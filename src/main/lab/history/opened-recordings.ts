@@ -1,7 +1,7 @@
 /** Records that came with snapshots, or from disk: the last few that were opened, by a name that is never given twice. */
-import type { KeyStretch } from '../../../shared/recording/key-span'
+import type { KeySpan } from '../../../shared/recording/key-span'
 import { OPENED_RECORDS } from '../../../shared/limits'
-import type { OpenedRecord } from '../../../shared/recording/types'
+import type { OpenedRecording } from '../../../shared/recording/types'
 import { type RecordedKeys, keysOfSpans } from '../../host/keys/recorded-keys'
 import { spanIn } from '../../recorder/key-lines'
 import { Recording } from '../../recorder/recording'
@@ -18,7 +18,7 @@ export class OpenedRecordings {
   #count = 0
 
   /** Takes a record in; null when not one of its blocks is whole. */
-  add({ blocks, keys, flaws }: ReadRecording): OpenedRecord | null {
+  add({ blocks, keys, flaws }: ReadRecording): OpenedRecording | null {
     if (blocks.length === 0) return null
     const record = Recording.ofBlocks(blocks)
     const of = `opened-${++this.#count}`
@@ -37,7 +37,7 @@ export class OpenedRecordings {
 }
 
 async function readKeys(packed: ReadRecording['keys']): Promise<RecordedKeys | null> {
-  const stretches: KeyStretch[] = []
+  const stretches: KeySpan[] = []
   for (const one of packed) stretches.push(await spanIn(one))
   return keysOfSpans(stretches)
 }

@@ -1,8 +1,8 @@
 /** Records on disk: that of this run while the settings say so, and those of earlier ones, which open read-only. */
 import { join } from 'node:path'
-import { MAX_KEPT_RECORD_BYTES } from '../../../shared/limits'
-import type { KeyStretch } from '../../../shared/recording/key-span'
-import type { KeptRecords } from '../../../shared/recording/types'
+import { MAX_SAVED_RECORDING_BYTES } from '../../../shared/limits'
+import type { KeySpan } from '../../../shared/recording/key-span'
+import type { SavedRuns } from '../../../shared/recording/types'
 import { quoted } from '../../../shared/util/text'
 import { failureOf, LabFailure } from '../../host/failure'
 import type { SpanQuery } from '../../host/keys/key-span'
@@ -21,7 +21,7 @@ const KEYS_EVERY_MS = 1000
 const UNCHANGED_EVERY_MS = 10_000
 
 /** Asks the nodes' host for a stretch of the keys; undefined where there is none. */
-type AskKeys = (query: SpanQuery) => Promise<KeyStretch | undefined>
+type AskKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
 
 export class SavedRecordings {
   /** Null: this lab has no place of its own. */
@@ -49,7 +49,7 @@ export class SavedRecordings {
     const folder = this.#folder
     const model = this.#model
     if (folder !== null && keeps !== (this.#keeper !== null)) {
-      const bounds = { mostBytes: MAX_KEPT_RECORD_BYTES, fileBytes: FILE_BYTES }
+      const bounds = { mostBytes: MAX_SAVED_RECORDING_BYTES, fileBytes: FILE_BYTES }
       const told = (reason: string): void =>
         model.emit({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
       const keysWritten = this.keepKeys()
@@ -99,10 +99,10 @@ export class SavedRecordings {
   }
 
   /** What there is of earlier runs. */
-  async view(): Promise<KeptRecords> {
+  async view(): Promise<SavedRuns> {
     const folder = this.#folder
     const runs = folder === null ? [] : await savedRuns(folder).catch(refuse)
-    return { folder, mostBytes: MAX_KEPT_RECORD_BYTES, runs: runs.filter(({ run }) => run !== this.#run) }
+    return { folder, mostBytes: MAX_SAVED_RECORDING_BYTES, runs: runs.filter(({ run }) => run !== this.#run) }
   }
 
   /** Reads an earlier run. Rejects with LabFailure. */

@@ -2,7 +2,7 @@
  * What the lab knows of a request beside the node that asked: which copies its owner turned to, and, where it failed, why it got
  * no further. Nodes see their own calls alone; the lab sees all of them, and the cuts.
  */
-import type { AskedView, RequestRef, StopView } from '../../../shared/request-path'
+import type { ContactedView, RequestRef, StopView } from '../../../shared/request-path'
 import { type Id, inArc, shortId } from '../../../shared/ids'
 import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
 import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-columns'
@@ -49,15 +49,15 @@ export class RequestTraces {
   }
 
   /** Who was asked, as far as their calls were told by now: those to copies mostly are a moment after the answer. */
-  contacted(lookup: LookupView): AskedView[] {
+  contacted(lookup: LookupView): ContactedView[] {
     return [...nodesOnTheWay(lookup), ...this.#copiesAsked(lookup)]
   }
 
-  #copiesAsked({ trace, target, owner, atMs }: LookupView): AskedView[] {
+  #copiesAsked({ trace, target, owner, atMs }: LookupView): ContactedView[] {
     if (trace === undefined || owner === null) return []
     const members = holdersOf(target, owner, this.#model.nodes).slice(1)
     if (members.length === 0) return []
-    const calls = new Map<Id, AskedView>()
+    const calls = new Map<Id, ContactedView>()
     for (const columns of this.#endedAfter(atMs - CLOCK_ERROR_MS))
       for (let row = columns.trace.indexOf(trace); row >= 0; row = columns.trace.indexOf(trace, row + 1)) {
         const { from, to, method, ok, error, tookMs } = tracedRpcAt(columns, row)
@@ -73,10 +73,10 @@ export class RequestTraces {
   }
 }
 
-function nodesOnTheWay({ path, ok, origin, owner, tookMs }: LookupView): AskedView[] {
+function nodesOnTheWay({ path, ok, origin, owner, tookMs }: LookupView): ContactedView[] {
   const isOwner = (via: string): boolean => via === 'owner' || via === 'predecessor'
   const last = path.map(({ via }) => isOwner(via)).lastIndexOf(true)
-  const asked = path.map((hop, i): AskedView => {
+  const asked = path.map((hop, i): ContactedView => {
     const role = isOwner(hop.via) ? 'owner' : 'way'
     const isDone = role === 'way' || (ok && i === last)
     const answer = hop.ok ? (isDone ? 'answered' : 'refused') : (hop.end ?? 'refused')

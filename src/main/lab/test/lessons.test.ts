@@ -26,7 +26,7 @@ afterEach(async () => {
 })
 
 const ioOf = (over: Lab): LessonIo => ({
-  ask: (command, request) => send(over, command, request),
+  call: (command, request) => send(over, command, request),
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 })
 

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import type { OpenedRecord } from '../../../shared/recording/types'
+import type { OpenedRecording } from '../../../shared/recording/types'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
@@ -82,7 +82,7 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
   // So are they in a file.
   const { text } = await ok(lab, 'record.export', { format: 'snapshot' })
   const { record } = await ok(lab, 'snapshot.read', { text })
-  const { of, toMs: atMs } = record as OpenedRecord
+  const { of, toMs: atMs } = record as OpenedRecording
   const holders = async (query: { of?: string }) => {
     const { rows } = await ok(lab, 'key.list', { limit: 1000, atMs, ...query })
     return rows.map((row) => [row.key, ...[...row.holders].sort()])

@@ -154,7 +154,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     const bringUp = await withOneDown(lab)
     const [lesson] = shippedLessons()
     const io = {
-      ask: send.bind(null, lab) as never,
+      call: send.bind(null, lab) as never,
       sleep: (ms: number) => new Promise<void>((r) => setTimeout(r, ms))
     }
     await startLessonRing(io, lesson!)

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { DEFAULT_KEPT } from '../../../shared/api/settings'
+import { DEFAULT_SAVED_SETTINGS } from '../../../shared/api/settings'
 import { InlineHost } from '../../host/inline-host'
 import type { HostOptions } from '../../host/protocol'
 import { createLab } from '../create-lab'
@@ -21,7 +21,12 @@ const written = (content: unknown) =>
 describe('a settings file', () => {
   it('is not there at first, and holds what was kept afterwards', () => {
     const keeper = openSettings(folder)
-    expect(keeper.view()).toEqual({ kept: DEFAULT_KEPT, defaults: DEFAULT_KEPT, file: file(), problem: null })
+    expect(keeper.view()).toEqual({
+      kept: DEFAULT_SAVED_SETTINGS,
+      defaults: DEFAULT_SAVED_SETTINGS,
+      file: file(),
+      problem: null
+    })
     keeper.keep({
       nodes: 5,
       sampleKeys: 10,
@@ -51,7 +56,7 @@ describe('a settings file', () => {
 
   it('may leave out what it does not know', () => {
     written({ format: 'torus-lab-settings', version: 1, nodes: 3 })
-    expect(openSettings(folder).view()).toMatchObject({ kept: { ...DEFAULT_KEPT, nodes: 3 }, problem: null })
+    expect(openSettings(folder).view()).toMatchObject({ kept: { ...DEFAULT_SAVED_SETTINGS, nodes: 3 }, problem: null })
   })
 
   it.each([
@@ -62,7 +67,7 @@ describe('a settings file', () => {
   ])('that is bad is set aside and named: %j', (content, word) => {
     written(content)
     const { kept, problem } = openSettings(folder).view()
-    expect(kept).toEqual(DEFAULT_KEPT)
+    expect(kept).toEqual(DEFAULT_SAVED_SETTINGS)
     expect(problem).toContain(`set aside as ${join(folder, 'settings.bad.json')}: `)
     expect(problem).toContain(word)
     expect(readFileSync(join(folder, 'settings.bad.json'), 'utf8')).toBe(
@@ -76,11 +81,11 @@ describe('a settings file', () => {
     execFileSync('mkfifo', [join(folder, 'settings.json')])
     const keeper = openSettings(folder)
     expect(keeper.view()).toMatchObject({
-      kept: DEFAULT_KEPT,
+      kept: DEFAULT_SAVED_SETTINGS,
       problem: expect.stringContaining('not a regular file: ')
     })
     expect(statSync(join(folder, 'settings.bad.json')).isFIFO()).toBe(true)
-    keeper.keep({ ...DEFAULT_KEPT, nodes: 1 })
+    keeper.keep({ ...DEFAULT_SAVED_SETTINGS, nodes: 1 })
     expect(openSettings(folder).view().kept.nodes).toBe(1)
     rmSync(join(folder, 'settings.json'))
     mkdirSync(join(folder, 'settings.json'))
@@ -108,8 +113,8 @@ describe('a settings file', () => {
   it('that cannot be written changes nothing', () => {
     writeFileSync(join(folder, 'flat'), '')
     const keeper = openSettings(join(folder, 'flat'))
-    expect(() => keeper.keep({ ...DEFAULT_KEPT, nodes: 1 })).toThrow(/^settings not kept: /)
-    expect(keeper.view().kept).toEqual(DEFAULT_KEPT)
+    expect(() => keeper.keep({ ...DEFAULT_SAVED_SETTINGS, nodes: 1 })).toThrow(/^settings not kept: /)
+    expect(keeper.view().kept).toEqual(DEFAULT_SAVED_SETTINGS)
   })
 })
 
@@ -118,7 +123,7 @@ it('another number of copies holds for a run, is not written down, and ends when
   const run = withCopies(file, 1)
   run.keep({ ...run.view().kept, nodes: 5 })
   expect(run.view().kept).toMatchObject({ nodes: 5, replicas: 1 })
-  expect(openSettings(folder).view().kept).toMatchObject({ nodes: 5, replicas: DEFAULT_KEPT.replicas })
+  expect(openSettings(folder).view().kept).toMatchObject({ nodes: 5, replicas: DEFAULT_SAVED_SETTINGS.replicas })
   run.keep({ ...run.view().kept, replicas: 5 })
   expect([run.view().kept.replicas, openSettings(folder).view().kept.replicas]).toEqual([5, 5])
 })
@@ -130,7 +135,7 @@ describe('the settings of a lab', () => {
     expect((await refusal(lab, 'settings.set', { stabilizeIntervalMs: 99 })).message).toContain(': 99')
     expect((await refusal(lab, 'settings.set', { rpcTimeoutMs: 10_001 })).message).toContain(': 10001')
     expect((await refusal(lab, 'settings.set', { color: 'red' })).code).toBe('invalid')
-    expect((await ok(lab, 'settings.get', {})).kept).toEqual({ ...DEFAULT_KEPT, replicas: 1 })
+    expect((await ok(lab, 'settings.get', {})).kept).toEqual({ ...DEFAULT_SAVED_SETTINGS, replicas: 1 })
     await lab.close()
   })
 
@@ -142,9 +147,13 @@ describe('the settings of a lab', () => {
     await ok(first, 'settings.set', { stabilizeIntervalMs: 500 })
     await first.close()
     const second = createLab(options)
-    expect((await ok(second, 'settings.get', {})).kept).toEqual({ ...DEFAULT_KEPT, nodes: 2, stabilizeIntervalMs: 500 })
+    expect((await ok(second, 'settings.get', {})).kept).toEqual({
+      ...DEFAULT_SAVED_SETTINGS,
+      nodes: 2,
+      stabilizeIntervalMs: 500
+    })
     expect(second.model.settings.stabilizeIntervalMs).toBe(500)
-    expect((await ok(second, 'settings.reset', {})).kept).toEqual(DEFAULT_KEPT)
+    expect((await ok(second, 'settings.reset', {})).kept).toEqual(DEFAULT_SAVED_SETTINGS)
     expect(second.model.settings.stabilizeIntervalMs).toBe(2000)
     await second.close()
   })
@@ -157,8 +166,8 @@ describe('the settings of a lab', () => {
       ok(lab, 'settings.set', { stabilizeIntervalMs: 400 }),
       ok(lab, 'settings.reset', {})
     ])
-    expect((await ok(lab, 'settings.get', {})).kept).toEqual(DEFAULT_KEPT)
-    expect(lab.model.settings.stabilizeIntervalMs).toBe(DEFAULT_KEPT.stabilizeIntervalMs)
+    expect((await ok(lab, 'settings.get', {})).kept).toEqual(DEFAULT_SAVED_SETTINGS)
+    expect(lab.model.settings.stabilizeIntervalMs).toBe(DEFAULT_SAVED_SETTINGS.stabilizeIntervalMs)
     await lab.close()
   })
 

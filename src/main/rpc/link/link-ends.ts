@@ -2,7 +2,7 @@
 import type { ClientDuplexStream, ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
 import { status } from '@grpc/grpc-js'
 import { ChordError, Unsent } from '../../chord/errors'
-import type { Unread } from '../../../shared/util/backpressure'
+import type { Backpressure } from '../../../shared/util/backpressure'
 import type { Link, LinkStream } from './link'
 import { NoLinks } from './custom-peers'
 import { errorOf, statusObject } from '../wire/status'
@@ -16,7 +16,7 @@ export function refuse(stream: ServerDuplexStream<Buffer, Buffer>, error: ChordE
 }
 
 /** The stream of a link that this node dialled; `unread` hears what the peer leaves unread. */
-export function watched(stream: ClientDuplexStream<Buffer, Buffer>, unread: Unread): LinkStream {
+export function watched(stream: ClientDuplexStream<Buffer, Buffer>, unread: Backpressure): LinkStream {
   return {
     write: (message) => {
       unread.sent()

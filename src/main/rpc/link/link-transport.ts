@@ -3,7 +3,7 @@ import type { ClientDuplexStream, ServerDuplexStream, StatusObject } from '@grpc
 import type { Id, IdSpace } from '../../../shared/ids'
 import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
-import { Unread } from '../../../shared/util/backpressure'
+import { Backpressure } from '../../../shared/util/backpressure'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Cancel, Clock, Handler, Transport } from '../../chord/ports'
@@ -312,7 +312,7 @@ export class LinkTransport implements Transport, LinkOwner {
   #dial(to: NodeRef): Link {
     const { client, release } = sharedClientTo(to.address, this.credentials)
     const stream: DialledStream = client.makeBidiStreamRequest(LINK_PATH, asIs, asIs)
-    const unread = new Unread(this.#readMs, () =>
+    const unread = new Backpressure(this.#readMs, () =>
       this.#all.get(link)?.(new ChordError('unavailable', `peer does not read: ${to.address}`))
     )
     const link = new Link(this, watched(stream, unread), { id: to.id, address: to.address }, newNonce())

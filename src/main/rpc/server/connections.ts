@@ -8,8 +8,8 @@ import {
   MAX_VALUES_PER_CONNECTION,
   READ_TIMEOUT_MS
 } from '../../../shared/limits'
-import { Turns } from '../../../shared/util/semaphore'
-import { Unread } from '../../../shared/util/backpressure'
+import { Semaphore } from '../../../shared/util/semaphore'
+import { Backpressure } from '../../../shared/util/backpressure'
 import { type Named, namedBy, type RingTls } from '../security/ring-tls'
 
 /** What HTTP/2 begins with: the client's preface and an empty SETTINGS frame, in bytes. */
@@ -31,7 +31,7 @@ export interface Guard {
 }
 
 /** Turns for large answers, over all servers of this process. */
-const everybody = new Turns(MAX_VALUES_AT_ONCE)
+const everybody = new Semaphore(MAX_VALUES_AT_ONCE)
 
 /** One peer's connection, and the large answers that are on their way to it. */
 class Connection {
@@ -39,14 +39,14 @@ class Connection {
   readonly named: Named | null | undefined
   readonly certificate: PeerCertificate | undefined
   readonly socket: Socket
-  readonly #own = new Turns(MAX_VALUES_PER_CONNECTION)
-  readonly #unread: Unread
+  readonly #own = new Semaphore(MAX_VALUES_PER_CONNECTION)
+  readonly #unread: Backpressure
 
   constructor(socket: Socket, readMs: number, certificate: PeerCertificate | undefined) {
     this.socket = socket
     this.certificate = certificate
     this.named = certificate === undefined ? undefined : namedBy(certificate)
-    this.#unread = new Unread(readMs, () => socket.destroy())
+    this.#unread = new Backpressure(readMs, () => socket.destroy())
     socket.on('close', () => this.#unread.end())
   }
 

@@ -1,7 +1,7 @@
 /** Ends calls whose caller stalls: it does not finish its request, or does not read the answer. */
 import { type ServerInterceptor, status } from '@grpc/grpc-js'
 import { constants, type ServerHttp2Stream } from 'node:http2'
-import { Unread } from '../../../shared/util/backpressure'
+import { Backpressure } from '../../../shared/util/backpressure'
 
 type Call = Parameters<ServerInterceptor>[1]
 
@@ -34,7 +34,7 @@ export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
  */
 export function endWhenUnread(call: Call, readMs: number): void {
   const stream = streamOf(call)
-  const unread = new Unread(readMs, () => breakOff(stream, Math.min(readMs, PING_MS)))
+  const unread = new Backpressure(readMs, () => breakOff(stream, Math.min(readMs, PING_MS)))
   const send = call.sendMessage.bind(call)
   call.sendMessage = (message, done) => {
     unread.sent()

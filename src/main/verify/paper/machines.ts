@@ -3,7 +3,7 @@
  * serves, over many rings, and who takes the keys that are put into one of them.
  */
 import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
-import { drawPlaces, newMachines } from '../../../shared/machines'
+import { drawVirtualNodes, newMachines } from '../../../shared/machines'
 import { SimRandom } from '../../sim/random'
 import type { Hash } from './figures'
 import { gammaCdf } from './gamma'
@@ -53,7 +53,7 @@ async function machinesRow(
   const shares: number[] = []
   let held: number[] = []
   for (let i = 0; i < rings; i++) {
-    const drawn = drawPlaces(newMachines([], machines, places), [], {
+    const drawn = drawVirtualNodes(newMachines([], machines, places), [], {
       space: SPACE_160,
       successors: SUCCESSORS,
       random: () => random.next()

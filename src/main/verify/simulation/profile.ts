@@ -4,7 +4,7 @@
  * a little of everything all the time hides what two faults do together.
  */
 import { type Id, type IdSpace, SPACE_160, toId } from '../../../shared/ids'
-import { dealPlaces } from '../../../shared/machines'
+import { assignVirtualNodes } from '../../../shared/machines'
 import type { Conditions } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 
@@ -146,7 +146,7 @@ function withBlackouts(profile: Profile, events: number): Profile {
 function withMachines(profile: Profile, places: number, events: number): Profile {
   const { seed, clean, ids, successors } = profile
   const random = new SimRandom(`${seed}/machines`)
-  const dealt = dealPlaces([...ids].sort(), places, successors, () => random.next())
+  const dealt = assignVirtualNodes([...ids].sort(), places, successors, () => random.next())
   const kinds = [...(clean ? MACHINE_KINDS.slice(0, 1) : MACHINE_KINDS), 'restart', 'restart'] as const
   const faults = Array.from({ length: Math.ceil(random.magnitude(2, 24)) }, (): PlannedFault => ({
     atEvent: random.int(events),

@@ -4,7 +4,7 @@
  */
 import type { Id } from '../../../../shared/ids'
 import type { KademliaView } from '../../../../shared/services/kademlia'
-import type { Facts } from '../../../../shared/services'
+import type { EventFields } from '../../../../shared/services'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { BUCKET_SIZE } from './buckets'
 import { nearestTo, sharedBits } from './xor'
@@ -28,7 +28,7 @@ export class KademliaInvariants implements InvariantChecker<KademliaView> {
   #ended: Search[] = []
   readonly #wrong = new Set<Id>()
 
-  onEvent(node: Id, what: string, facts: Facts): readonly BrokenPredicate[] {
+  onEvent(node: Id, what: string, facts: EventFields): readonly BrokenPredicate[] {
     const list = (name: string): readonly string[] => {
       const fact = facts[name]
       return typeof fact === 'object' ? fact : []

@@ -4,7 +4,7 @@
  * before it; R4 a leader has all that was committed before its term; R5 nobody commits another entry at the same place.
  */
 import type { Id } from '../../../../shared/ids'
-import type { Facts } from '../../../../shared/services'
+import type { EventFields } from '../../../../shared/services'
 import type { RaftEntryView, RaftView } from '../../../../shared/services/raft'
 import type { BrokenPredicate, InvariantChecker } from '../service'
 
@@ -69,7 +69,7 @@ export class RaftInvariants implements InvariantChecker<RaftView> {
   readonly #histories = new Map<string, History>()
   #before: Views = new Map()
 
-  onEvent(node: Id, _what: string, { group, role, term }: Facts): readonly BrokenPredicate[] {
+  onEvent(node: Id, _what: string, { group, role, term }: EventFields): readonly BrokenPredicate[] {
     if (typeof group !== 'string' || role !== 'leader' || typeof term !== 'number') return []
     const history = this.#histories.get(group) ?? NO_HISTORY
     const leader = history.leaders[term]

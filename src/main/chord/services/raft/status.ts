@@ -1,7 +1,7 @@
 /** What observers get to see of a member, and what it tells. */
 import type { Id } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
-import type { Facts } from '../../../../shared/services'
+import type { EventFields } from '../../../../shared/services'
 import { type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 
@@ -41,10 +41,10 @@ export function isSeen(before: Raft | null, { role, term, vote, leader, commit, 
 }
 
 /** What happened between two states that belongs into the log of the run; what all members come to is told by the leader. */
-export function eventsBetween(before: Raft | null, after: Raft): [what: string, facts: Facts][] {
+export function eventsBetween(before: Raft | null, after: Raft): [what: string, facts: EventFields][] {
   const { group, role, term, vote, log, commit } = after
   const members = membersOf(log)
-  const news: [string, Facts][] = []
+  const news: [string, EventFields][] = []
   if (role !== before?.role && (role === 'leader' || role === 'candidate')) news.push(['role', { group, role, term }])
   if (vote !== '' && vote !== after.cell && (vote !== before?.vote || term !== before.term))
     news.push(['vote', { term, for: idOf(members, vote) ?? '' }])
