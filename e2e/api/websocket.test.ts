@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { WebSocket as Socket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { type Gateway, openGateway } from '../../src/main/gateway/server'
-import { browserDoor } from '../../src/renderer/connection/websocket'
+import { socketConnection } from '../../src/renderer/connection/websocket'
 import { SECRET_HEADER, socketProtocols, secretIn } from '../../src/shared/api/connection'
 import { describeConnection, lastSeq, record } from './contract'
 
@@ -46,7 +46,7 @@ function dial(port: number, headers: Record<string, string>, secret = ''): Socke
 
 function doorTo(gateway: Gateway, { cookie, secret }: Session) {
   const { port } = gateway
-  return browserDoor({
+  return socketConnection({
     connect: () => dial(port, { cookie, origin: `http://127.0.0.1:${port}` }, secret) as unknown as WebSocket,
     checkSession: async () => {
       const headers = { cookie, [SECRET_HEADER]: secret }
@@ -182,7 +182,7 @@ describe('a lost connection', () => {
     const gateway = await gatewayTo(lab)
     const sockets: Socket[] = []
     const { cookie, secret } = await sessionOf(gateway)
-    const door = browserDoor({
+    const door = socketConnection({
       connect: () => {
         const socket = dial(gateway.port, { cookie, origin: `http://127.0.0.1:${gateway.port}` }, secret)
         sockets.push(socket)

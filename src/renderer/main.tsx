@@ -1,11 +1,11 @@
-import { openDoor } from './connection'
-import { pacedDoor } from './connection/throttled'
+import { openConnection } from './connection'
+import { throttledConnection } from './connection/throttled'
 import { mount } from './mount'
 import { connect } from './state/session'
 import { openSystemFile } from './actions/file'
 import { openSystemLink } from './state/links'
 
-const door = openDoor()
-connect(pacedDoor(door))
+const door = openConnection()
+connect(throttledConnection(door))
 mount()
 door.onFile?.((opened) => void ('link' in opened ? openSystemLink(opened.link) : openSystemFile(opened)))

@@ -59,7 +59,7 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
   lockDownContents(devServer)
   stayOffline()
   const lab = createLab(app.getPath('userData'), start)
-  const api = start.api === null ? null : openDoor(openApi(lab, start.api), start.api, log)
+  const api = start.api === null ? null : openConnection(openApi(lab, start.api), start.api, log)
   quitInOrder(async () => {
     await api?.then((door) => door?.close())
     await lab.close()
@@ -76,7 +76,7 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
 }
 
 /** The HTTP door, and a sentence that says where it is; a window without it is better than none. */
-function openDoor<T extends { port: number }>(
+function openConnection<T extends { port: number }>(
   opening: Promise<T>,
   { settings }: ApiStart,
   log: Log

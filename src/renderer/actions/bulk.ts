@@ -4,19 +4,19 @@ import { shortId, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { plural } from '../text/format'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../text/bulk'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { clearFaults, tell } from './lab'
+import { clearFaults, requestOrToast } from './lab'
 import { confirmFirst, toast } from './window'
 
 /** Says what an act would do to those of the nodes that it is for, and does it once that is confirmed. */
-export async function askAboutMany(act: ManyAct, chosen: readonly NodeView[]): Promise<void> {
+export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Promise<void> {
   const blocked = readOnlyReason(windowStore.get())
   if (blocked !== null) return toast('warn', blocked)
   const fit = chosen.filter((node) => canDo(act, node))
   if (fit.length === 0) return toast('info', `None of the chosen nodes can ${MANY_VERBS[act].toLowerCase()} now.`)
   const ids = fit.map(({ id }) => id)
-  const stake = await ask('node.stake', { act, nodes: ids })
+  const stake = await sendRequest('node.stake', { act, nodes: ids })
   const onlyCopies = stake.ok ? stake.value.keys : null
   const { nodes, settings } = windowStore.get().live
   const verb = `${MANY_VERBS[act]} ${plural(ids.length, 'node')}`
@@ -38,7 +38,7 @@ export async function askAboutMany(act: ManyAct, chosen: readonly NodeView[]): P
 
 /** Does an act to all of the nodes, or to none if one cannot, and tells in one message how it went. */
 async function doToMany(act: ManyAct, ids: readonly Id[]): Promise<void> {
-  const done = await tell('node.bulk', { act, nodes: [...ids], confirm: true })
+  const done = await requestOrToast('node.bulk', { act, nodes: [...ids], confirm: true })
   if (done === null) return
   if (done.done.length > 0) tellDone(act, done)
   const [first, ...others] = done.failed

@@ -7,7 +7,7 @@ import { plural } from '../text/format'
 import { PRESET_WORDS } from '../text/faults'
 import { chosenNodes } from './multi-select'
 import { shownLab } from '../state/lab'
-import { clearFaults, tell } from './lab'
+import { clearFaults, requestOrToast } from './lab'
 import { toast } from './window'
 import type { WindowState } from '../state/window-state'
 
@@ -24,12 +24,12 @@ export async function setFaults(
   faults: FaultInput[],
   more: { forMs?: number; when?: Condition; title?: string } = {}
 ): Promise<boolean> {
-  return (await tell('fault.set', { faults, ...more })) !== null
+  return (await requestOrToast('fault.set', { faults, ...more })) !== null
 }
 
 /** Sets what people call by a name, and offers to take it back. */
 export async function setPreset(preset: Preset, nodes: readonly Id[]): Promise<void> {
-  const answer = await tell('fault.preset', { preset, nodes: [...nodes] })
+  const answer = await requestOrToast('fault.preset', { preset, nodes: [...nodes] })
   if (answer === null) return
   const names = answer.faults.map(({ fault }) => fault)
   toast('info', `${PRESET_WORDS[preset]}: ${plural(nodes.length, 'node')}`, {
@@ -39,23 +39,23 @@ export async function setPreset(preset: Preset, nodes: readonly Id[]): Promise<v
 
 /** Takes all faults back at once. */
 export async function clearAllFaults(): Promise<void> {
-  const answer = await tell('fault.clear', {})
+  const answer = await requestOrToast('fault.clear', {})
   if (answer !== null) toast('ok', `${plural(answer.cleared, 'fault')} taken back`)
 }
 
 /** Stops the protocol clock at the moment at which a condition comes true. */
 export async function setBreak(when: Condition): Promise<void> {
-  await tell('break.set', { when })
+  await requestOrToast('break.set', { when })
 }
 
 /** Takes a break back. */
 export async function clearBreak(name: string): Promise<void> {
-  await tell('break.clear', { name })
+  await requestOrToast('break.clear', { name })
 }
 
 /** Decides over messages in hand, in this order; all of them when none is named. */
 export async function decide(decision: Decision, held?: readonly string[], ms?: number): Promise<void> {
-  await tell('held.decide', {
+  await requestOrToast('held.decide', {
     decision,
     ...(held === undefined ? {} : { held: [...held] }),
     ...(ms === undefined ? {} : { ms })

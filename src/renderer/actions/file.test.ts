@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { LabConnection, Reply } from '../../shared/api/contract'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { connect } from '../state/session'
 import { openSnapshotFile, restoreSnapshot } from './file'
@@ -13,7 +13,7 @@ let warning = ''
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
   warning = ''
-  const door = new FixtureDoor(await picturedRing(4, 8))
+  const door = new FixtureConnection(await picturedRing(4, 8))
   const snapshot = await door.call('snapshot.export', {})
   if (!snapshot.ok) throw new Error(snapshot.error.message)
   text = JSON.stringify(snapshot.value)

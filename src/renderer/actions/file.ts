@@ -8,9 +8,9 @@ import { keyFormat } from '../../shared/formats/key-format'
 import { decodeText } from '../../shared/util/text'
 import { fileName, plural } from '../text/format'
 import { deletedWords } from '../text/parked-ring'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { windowStore } from '../state/lab'
-import { sentence } from './lab'
+import { failureMessage } from './lab'
 import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTape } from '../state/lab-view'
 import { recallBookmarks, returnToPresent } from '../state/rewind'
 import { confirmFirst, toast } from './window'
@@ -30,8 +30,8 @@ export function download(name: string, content: Blob): void {
 export async function exportSnapshot(): Promise<void> {
   const { snapshot } = windowStore.get()
   if (snapshot !== null) return download(snapshot.fileName, jsonBlob(snapshot.text))
-  const answer = await ask('snapshot.export', {})
-  if (!answer.ok) return toast('bad', `Export failed: ${sentence(answer.error)}`)
+  const answer = await sendRequest('snapshot.export', {})
+  if (!answer.ok) return toast('bad', `Export failed: ${failureMessage(answer.error)}`)
   const name = fileName(new Date(), 'torus.json')
   download(name, jsonBlob(`${JSON.stringify(answer.value, null, 2)}\n`))
   const { nodes, keys } = answer.value
@@ -77,15 +77,15 @@ export async function openSystemFile(file: OpenedFile): Promise<void> {
 }
 
 async function openSnapshotText(fileName: string, text: string): Promise<void> {
-  const answer = await ask('snapshot.read', { text })
+  const answer = await sendRequest('snapshot.read', { text })
   if (!answer.ok) return toast('bad', `${fileName}: ${answer.error.message}`)
   showRead(fileName, text, answer.value)
 }
 
 /** Opens the record of an earlier run, which the lab kept on disk. */
-export async function openKeptRun(run: string, name: string): Promise<void> {
-  const answer = await ask('record.open', { run })
-  if (!answer.ok) return toast('bad', `${name}: ${sentence(answer.error)}`)
+export async function openSavedRun(run: string, name: string): Promise<void> {
+  const answer = await sendRequest('record.open', { run })
+  if (!answer.ok) return toast('bad', `${name}: ${failureMessage(answer.error)}`)
   showRead(name, `${JSON.stringify(answer.value.snapshot)}\n`, answer.value)
 }
 
@@ -113,7 +113,7 @@ function showRead(fileName: string, text: string, read: Responses['snapshot.read
 
 /** What the lab of the file did second by second: the document knows its last moment alone. */
 async function readTape(of: string): Promise<void> {
-  const answer = await ask('record.tape', { of, events: MAX_EVENTS })
+  const answer = await sendRequest('record.tape', { of, events: MAX_EVENTS })
   if (!answer.ok) return
   windowStore.update((state) => {
     const { snapshot } = state
@@ -152,8 +152,8 @@ export function restoreSnapshot(): void {
 }
 
 async function restore(text: string): Promise<void> {
-  const answer = await ask('snapshot.restore', { text, confirm: true })
-  if (!answer.ok) return toast('bad', `Restore failed: ${sentence(answer.error)}`)
+  const answer = await sendRequest('snapshot.restore', { text, confirm: true })
+  if (!answer.ok) return toast('bad', `Restore failed: ${failureMessage(answer.error)}`)
   returnToLive()
   toast('ok', `Restored ${plural(answer.value.nodes.length, 'node')}`)
 }

@@ -5,42 +5,45 @@ import type { CommandName, Failure, Request, Responses } from '../../shared/api/
 import { shortId, type Id } from '../../shared/ids'
 import { LIVE_STATES } from '../../shared/model'
 import { plural } from '../text/format'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { confirmFirst, toast } from './window'
 
 /** Asks the lab; a refusal becomes a toast and null. */
-export async function tell<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C] | null> {
+export async function requestOrToast<C extends CommandName>(
+  command: C,
+  request: Request<C>
+): Promise<Responses[C] | null> {
   const blocked = readOnlyReason(windowStore.get())
   if (blocked !== null) {
     toast('warn', blocked)
     return null
   }
-  const answer = await ask(command, request)
+  const answer = await sendRequest(command, request)
   if (answer.ok) return answer.value
-  toast('bad', sentence(answer.error))
+  toast('bad', failureMessage(answer.error))
   return null
 }
 
 /** The lab's message as a sentence. */
-export const sentence = (failure: Pick<Failure, 'message'>): string => {
+export const failureMessage = (failure: Pick<Failure, 'message'>): string => {
   const text = withShortIds(failure.message.trim())
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 export async function startLab(count: number, sampleKeys: number): Promise<void> {
-  await tell('lab.start', { count, sampleKeys })
+  await requestOrToast('lab.start', { count, sampleKeys })
 }
 
 /** Adds one node, at `id` or where the hash of its address puts it. `process`: in a process of its own. */
 export async function addNode(place: { id?: Id; port?: number; process?: boolean } = {}): Promise<Id | null> {
-  return (await tell('node.add', place))?.node.id ?? null
+  return (await requestOrToast('node.add', place))?.node.id ?? null
 }
 
 /** Shows the ring of other processes; the sentence that the lab refused it with, or null when it is there. */
 export async function attachRing(ring: { address: string; token: string; tls: string }): Promise<string | null> {
-  const answer = await ask('ring.attach', ring)
-  if (!answer.ok) return sentence(answer.error)
+  const answer = await sendRequest('ring.attach', ring)
+  if (!answer.ok) return failureMessage(answer.error)
   const { nodes, outside } = answer.value
   if (outside.length > 0)
     toast('warn', `${outside.length} of ${plural(nodes.length, 'node')} refuse the token, and are seen from outside.`)
@@ -49,7 +52,7 @@ export async function attachRing(ring: { address: string; token: string; tls: st
 
 /** Adds so many nodes; with several `places`, so many machines with as many nodes each, times their weight. */
 export async function addNodes(count: number, places = 1, weight = 1): Promise<boolean> {
-  return (await tell('node.addMany', { count, places, weight })) !== null
+  return (await requestOrToast('node.addMany', { count, places, weight })) !== null
 }
 
 export const isLastLive = (id: Id): boolean => {
@@ -80,11 +83,11 @@ function askAboutLast(id: Id, verb: string, run: () => void): void {
 }
 
 async function crash(id: Id, confirm: boolean): Promise<void> {
-  await tell('node.crash', { node: id, confirm })
+  await requestOrToast('node.crash', { node: id, confirm })
 }
 
 async function leave(id: Id, confirm: boolean): Promise<void> {
-  const answer = await tell('node.leave', { node: id, confirm })
+  const answer = await requestOrToast('node.leave', { node: id, confirm })
   if (answer?.unfinished !== undefined) askAboutUnfinished(id, answer.unfinished, confirm)
 }
 
@@ -102,19 +105,19 @@ function askAboutUnfinished(id: Id, { reason, keys }: UnfinishedLeave, confirm: 
 }
 
 export async function restartNode(id: Id): Promise<void> {
-  await tell('node.restart', { node: id })
+  await requestOrToast('node.restart', { node: id })
 }
 
 /** The losses until now are known: they are no news any more. */
 export async function acknowledgeLosses(): Promise<void> {
-  await tell('losses.acknowledge', {})
+  await requestOrToast('losses.acknowledge', {})
 }
 
 export async function hangNode(id: Id): Promise<void> {
-  await tell('node.hang', { node: id })
+  await requestOrToast('node.hang', { node: id })
 }
 export async function resumeNode(id: Id): Promise<void> {
-  await tell('node.resume', { node: id })
+  await requestOrToast('node.resume', { node: id })
 }
 /** Lets others begin the range of a silent node anew; asks first, for its keys are lost by that where nobody else has them. */
 export function declareGone(id: Id): void {
@@ -122,13 +125,13 @@ export function declareGone(id: Id): void {
     title: `Declare ${shortId(id)} gone?`,
     text: 'Other nodes serve its range from now on, without the keys that it alone holds. Should it answer again, they come back.',
     verb: 'Declare gone',
-    run: () => void tell('node.declareGone', { node: id, confirm: true })
+    run: () => void requestOrToast('node.declareGone', { node: id, confirm: true })
   })
 }
 /** Takes a node off the list; asks first when its folder holds keys. */
 export async function forgetNode(id: Id): Promise<void> {
   const kept = windowStore.get().live.byId.get(id)?.kept
-  const forget = () => tell('node.forget', { node: id, confirm: kept !== undefined })
+  const forget = () => requestOrToast('node.forget', { node: id, confirm: kept !== undefined })
   if (kept === undefined || kept === 0) return void (await forget())
   confirmFirst({
     title: `Forget ${shortId(id)}?`,
@@ -140,33 +143,33 @@ export async function forgetNode(id: Id): Promise<void> {
 
 /** Takes all nodes that have ended off the list; what they keep on disk stays there. */
 export async function forgetAll(): Promise<void> {
-  await tell('node.forgetAll', {})
+  await requestOrToast('node.forgetAll', {})
 }
 
 /** Stops the protocol clock, or lets it run. */
 export async function togglePause(): Promise<void> {
-  await tell('clock.set', { paused: !windowStore.get().live.clock.paused })
+  await requestOrToast('clock.set', { paused: !windowStore.get().live.clock.paused })
 }
 export async function setRate(rate: number): Promise<void> {
-  await tell('clock.set', { rate })
+  await requestOrToast('clock.set', { rate })
 }
 /** Runs one stabilization round on every live node. */
 export async function stepRound(): Promise<void> {
-  await tell('clock.step', {})
+  await requestOrToast('clock.step', {})
 }
 /** Makes messages take so much longer. */
 export async function setLatency(from: Id | null, to: Id | null, ms: number): Promise<boolean> {
   const faults = [{ kind: 'delay', from, to, ms } as const]
-  return (await tell('fault.set', { faults, title: 'latency' })) !== null
+  return (await requestOrToast('fault.set', { faults, title: 'latency' })) !== null
 }
 /** Takes faults back, all of them when none is named. */
 export async function clearFaults(faults?: string[]): Promise<boolean> {
-  return (await tell('fault.clear', faults === undefined ? {} : { faults })) !== null
+  return (await requestOrToast('fault.clear', faults === undefined ? {} : { faults })) !== null
 }
 
 export async function generateKeys(count: number, prefix: string): Promise<boolean> {
-  return (await tell('key.generate', { count, prefix })) !== null
+  return (await requestOrToast('key.generate', { count, prefix })) !== null
 }
 export async function cancelTask(task: string): Promise<void> {
-  await tell('task.cancel', { task })
+  await requestOrToast('task.cancel', { task })
 }

@@ -4,10 +4,10 @@ import type { LookupView } from '../../shared/model'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
 import { keyOf, keyText } from '../../shared/key-text'
 import { bytes } from '../text/format'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { sentence } from './lab'
-import { subscribePulses } from '../state/traffic'
+import { failureMessage } from './lab'
+import { subscribeTraffic } from '../state/traffic'
 import { openSheet, selectLookup } from './window'
 import type { RequestForm, RequestOp, RequestOutcome } from '../state/window-state'
 
@@ -82,7 +82,7 @@ let deafenLast = (): void => undefined
 /** Shows how far a request came that fails: the log tells that, before or after the answer. */
 function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => void {
   deafenLast()
-  deafenLast = subscribePulses(({ events }) => {
+  deafenLast = subscribeTraffic(({ events }) => {
     const failed = events.find(
       (event) => event.type === 'lookup' && !event.lookup.ok && event.lookup.op === op && event.lookup.key === key
     )
@@ -108,7 +108,7 @@ async function send(form: RequestForm): Promise<Sent> {
   const key = keyOf(form.key)
   const where = form.from === null ? { key } : { key, from: form.from }
   if (form.op === 'get') {
-    const answer = await ask('key.get', { ...where, consistency: reads })
+    const answer = await sendRequest('key.get', { ...where, consistency: reads })
     if (!answer.ok) return failed(answer.error)
     const { value, ...lookup } = answer.value
     return { ok: true, lookup, value }
@@ -116,14 +116,14 @@ async function send(form: RequestForm): Promise<Sent> {
   const ttl = form.ttl.trim() === '' ? {} : { ttlSeconds: Number(form.ttl) }
   const answer =
     form.op === 'put'
-      ? await ask('key.put', { ...where, value: valueOf(form), ...ttl, consistency: writes })
-      : await ask('key.delete', { ...where, consistency: writes })
+      ? await sendRequest('key.put', { ...where, value: valueOf(form), ...ttl, consistency: writes })
+      : await sendRequest('key.delete', { ...where, consistency: writes })
   return answer.ok ? { ok: true, lookup: answer.value, value: null } : failed(answer.error)
 }
 
 const failed = (error: Failure): Sent => ({
   ok: false,
-  message: sentence(error),
+  message: failureMessage(error),
   isInDoubt: error.code === 'in-doubt'
 })
 
@@ -131,9 +131,9 @@ const failed = (error: Failure): Sent => ({
 export async function repeatLookup(lookup: LookupView): Promise<string | null> {
   const answer =
     lookup.key === null
-      ? await ask('key.lookup', { from: lookup.origin, id: lookup.target })
-      : await ask('key.lookup', { from: lookup.origin, key: lookup.key })
-  if (!answer.ok) return sentence(answer.error)
+      ? await sendRequest('key.lookup', { from: lookup.origin, id: lookup.target })
+      : await sendRequest('key.lookup', { from: lookup.origin, key: lookup.key })
+  if (!answer.ok) return failureMessage(answer.error)
   selectLookup(answer.value)
   return null
 }

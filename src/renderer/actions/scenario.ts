@@ -2,12 +2,12 @@
 import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
 import { fileName } from '../text/format'
-import { setAsideWords } from '../text/parked-ring'
-import { ask } from '../state/session'
+import { parkedRingText } from '../text/parked-ring'
+import { sendRequest } from '../state/session'
 import { chooseFile, download } from './file'
 import { windowStore } from '../state/lab'
-import { sentence, tell } from './lab'
-import { returnToOwnRing } from '../state/parked-ring'
+import { failureMessage, requestOrToast } from './lab'
+import { returnToParkedRing } from '../state/parked-ring'
 import { createStore, useStore } from '../state/store'
 import { confirmFirst, toast } from './window'
 
@@ -38,7 +38,7 @@ export function editScenario(text: string, file: string | null = bench.get().fil
 }
 
 async function check(text: string): Promise<void> {
-  const answer = await ask('scenario.check', { text })
+  const answer = await sendRequest('scenario.check', { text })
   if (bench.get().text !== text) return
   bench.update((state) =>
     answer.ok
@@ -49,7 +49,7 @@ async function check(text: string): Promise<void> {
 
 /** The scenarios that the lab brings; null when it does not say. */
 export async function shippedScenarios(): Promise<readonly ShippedScenario[] | null> {
-  const answer = await ask('scenario.list', {})
+  const answer = await sendRequest('scenario.list', {})
   return answer.ok ? answer.value.scenarios : null
 }
 
@@ -81,15 +81,15 @@ export function runScenario(): void {
   const { text, name } = bench.get()
   const { live } = windowStore.get()
   const run = async (): Promise<void> => {
-    const began = await tell('scenario.run', { text, confirm: true })
+    const began = await requestOrToast('scenario.run', { text, confirm: true })
     if (began === null) return
     await hasEnded(began.scenario.startedAtMs)
-    if (windowStore.get().live.aside !== undefined) await returnToOwnRing()
+    if (windowStore.get().live.aside !== undefined) await returnToParkedRing()
   }
   if (live.nodes.length === 0) return void run()
   confirmFirst({
     title: `Run “${name ?? 'scenario'}”?`,
-    text: `A scenario has a ring of its own, in memory only. ${setAsideWords(live, 'it has ended')}`,
+    text: `A scenario has a ring of its own, in memory only. ${parkedRingText(live, 'it has ended')}`,
     verb: 'Run',
     run: () => void run()
   })
@@ -110,12 +110,12 @@ function hasEnded(startedAtMs: number): Promise<void> {
 }
 
 /** Ends the run and takes its faults back. */
-export const stopScenario = (): void => void tell('scenario.stop', {})
+export const stopScenario = (): void => void requestOrToast('scenario.stop', {})
 
 /** Begins to write down what is done by hand; the second time the text comes onto the bench. */
 export async function toggleRecording(): Promise<void> {
-  const answer = await ask('scenario.record', { on: !bench.get().isRecording })
-  if (!answer.ok) return toast('bad', sentence(answer.error))
+  const answer = await sendRequest('scenario.record', { on: !bench.get().isRecording })
+  if (!answer.ok) return toast('bad', failureMessage(answer.error))
   bench.update((state) => ({ ...state, isRecording: answer.value.recording }))
   if (answer.value.text !== null) editScenario(answer.value.text, null)
 }

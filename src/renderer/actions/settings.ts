@@ -2,8 +2,8 @@
 import type { Request } from '../../shared/api/contract'
 import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/limits'
 import type { SettingsView } from '../../shared/api/settings'
-import { ask } from '../state/session'
-import { sentence, startLab } from './lab'
+import { sendRequest } from '../state/session'
+import { failureMessage, startLab } from './lab'
 import { windowStore } from '../state/lab'
 import { DEFAULT_PREFERENCES } from '../state/preferences'
 import { prefer, toast } from './window'
@@ -15,21 +15,21 @@ let settled: Promise<unknown> = Promise.resolve()
 
 /** Reads the lab's settings; what was wrong with their file is said once. */
 export async function readSettings(): Promise<void> {
-  const answer = await ask('settings.get', {})
+  const answer = await sendRequest('settings.get', {})
   if (!answer.ok) return
   take(answer.value)
   const { problem } = answer.value
   if (problem === null || problem === problemTold) return
   problemTold = problem
-  toast('warn', sentence({ message: problem }))
+  toast('warn', failureMessage({ message: problem }))
 }
 
 /** Changes the lab's settings; returns what was wrong, or null. */
 export async function changeSettings(change: Request<'settings.set'>): Promise<string | null> {
-  const asked = ask('settings.set', change)
+  const asked = sendRequest('settings.set', change)
   settled = Promise.all([settled, asked])
   const answer = await asked
-  if (!answer.ok) return sentence(answer.error)
+  if (!answer.ok) return failureMessage(answer.error)
   take(answer.value)
   return null
 }
@@ -37,8 +37,8 @@ export async function changeSettings(change: Request<'settings.set'>): Promise<s
 /** Everything as in a new lab, the layout of the window included; can be undone. */
 export async function resetAllSettings(): Promise<string | null> {
   const { preferences, settings } = windowStore.get()
-  const answer = await ask('settings.reset', {})
-  if (!answer.ok) return sentence(answer.error)
+  const answer = await sendRequest('settings.reset', {})
+  if (!answer.ok) return failureMessage(answer.error)
   take(answer.value)
   prefer({ ...DEFAULT_PREFERENCES, callout: preferences.callout })
   const undo = () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { FaultView } from '../../shared/api/fault'
 import { nodeView } from '../test/node-view'
-import { clockRows, clocksSentence, endOf, rangeOf, signed } from './clock-rows'
+import { clockRows, clocksSummary, endOf, rangeOf, signed } from './clock-rows'
 
 const fault = { what: { kind: 'clock', nodes: 'a', offsetMs: 90_000, driftPpm: 1000 }, state: 'on', sinceMs: 1000 }
 
@@ -27,5 +27,5 @@ test('one scale holds all of them', () => {
   expect(rangeOf([row(90_000)])).toBe(100_000)
   expect([signed(-1.44), signed(0), signed(90_000)]).toEqual(['−1.4 ms', '0.0 ms', '+90.0 s'])
   expect([endOf(-50), endOf(100_000)]).toEqual(['−50 ms', '+100 s'])
-  expect(clocksSentence([row(-3), row(9.8)])).toBe('All within 9.8 ms')
+  expect(clocksSummary([row(-3), row(9.8)])).toBe('All within 9.8 ms')
 })

@@ -46,7 +46,7 @@ export function endOf(ms: number): string {
 }
 
 /** How all of them are doing, in a sentence. */
-export function clocksSentence(rows: readonly ClockRow[]): string {
+export function clocksSummary(rows: readonly ClockRow[]): string {
   const most = Math.max(0, ...rows.map(({ offMs }) => Math.abs(offMs)))
   return `All within ${signed(most).replace(/^\+/, '')}`
 }

@@ -1,7 +1,7 @@
 import { circlePath, linePath } from '../ring/geometry/arcs'
 import { pointAt, px } from '../ring/geometry/polar'
 import type { PlacedRing } from '../ring/figure/ring-model'
-import { clocksSentence, rangeOf } from './clock-rows'
+import { clocksSummary, rangeOf } from './clock-rows'
 import { useClocks } from './use-clocks'
 
 /** The end of the scale, in turns, and how far one lane lies within another, px. */
@@ -41,7 +41,7 @@ export function ClocksLayer({ ring }: { ring: PlacedRing }) {
         )
       })}
       <text className="middle" x={px(centre.x)} y={px(centre.y)}>
-        {clocksSentence(rows)}
+        {clocksSummary(rows)}
       </text>
       <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
         ahead is clockwise, behind the other way

@@ -8,7 +8,7 @@ import { setFaults } from '../actions/fault'
 import { useReadOnlyReason, useSelection } from '../state/lab'
 import { orderAll } from '../actions/service'
 import { selectNode } from '../actions/window'
-import { type ClockRow, clocksSentence, endOf, rangeOf, signed } from './clock-rows'
+import { type ClockRow, clocksSummary, endOf, rangeOf, signed } from './clock-rows'
 import { useClocks } from './use-clocks'
 import './clocks.css'
 
@@ -24,7 +24,7 @@ export function ClocksPanel() {
       <ServiceHead
         glyph={<Clock size={16} strokeWidth={1.75} />}
         title="Clocks"
-        sentence="No node has the true time; each knows how wrong it may be."
+        summary="No node has the true time; each knows how wrong it may be."
       />
       <div className="inspector-body">
         <Actions rows={rows} />
@@ -48,7 +48,7 @@ export function ClocksPanel() {
             </tbody>
           </table>
           <p className="section">
-            <span className="strong">{clocksSentence(rows)}. </span>
+            <span className="strong">{clocksSummary(rows)}. </span>
             <span className="soft">
               A key that lives 60 s is gone at once where the clock of its owner is 90 s ahead. Once the clocks agree it
               lives 60 s.

@@ -2,7 +2,7 @@
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { chosenNodes } from '../actions/multi-select'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { askAboutMany } from '../actions/bulk'
+import { confirmMany } from '../actions/bulk'
 import { hasEnded } from '../state/members'
 import { toast } from '../actions/window'
 import type { WindowState } from '../state/window-state'
@@ -70,7 +70,7 @@ export const onNode =
 /** Acts on the chosen nodes when several are, else on the selected one. */
 export const withNodes = (act: ManyAct, one: (id: string) => unknown) => (state: WindowState) => {
   const chosen = chosenNodes(state)
-  if (chosen.length > 0) void askAboutMany(act, chosen)
+  if (chosen.length > 0) void confirmMany(act, chosen)
   else withNode(one)(state)
 }
 

@@ -10,7 +10,7 @@ import {
   restartNode,
   resumeNode
 } from '../actions/lab'
-import { noReturn, resetLab, returnToOwnRing } from '../state/parked-ring'
+import { noReturn, resetLab, returnToParkedRing } from '../state/parked-ring'
 import { setPlacing } from '../ring/place-mode'
 import { startUsualRing } from '../actions/settings'
 import { openAddAt, openSheet, selectNeighbour } from '../actions/window'
@@ -142,7 +142,7 @@ export const NODE_COMMANDS: readonly Command[] = [
     id: 'lab.return',
     title: 'Bring your own ring back',
     group: 'Nodes',
-    run: () => void returnToOwnRing(),
+    run: () => void returnToParkedRing(),
     blocked: noReturn
   },
   { id: 'lab.reset', title: 'Reset the lab…', group: 'Nodes', run: resetLab, blocked: readOnlyReason }

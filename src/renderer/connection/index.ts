@@ -1,5 +1,5 @@
 import type { LabConnection } from '../../shared/api/contract'
-import { browserDoor } from './websocket'
+import { socketConnection } from './websocket'
 
 declare global {
   interface Window {
@@ -9,6 +9,6 @@ declare global {
 }
 
 /** The way to the lab that this page has: the desktop app's, or else the browser's. Call it once. */
-export function openDoor(): LabConnection {
-  return window.torusLab ?? browserDoor()
+export function openConnection(): LabConnection {
+  return window.torusLab ?? socketConnection()
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { SECRET_PLACE, takeSecret } from './secret'
+import { SECRET_KEY, takeSecret } from './secret'
 
 /** Notes what the address bar is told. */
 function bar() {
@@ -21,7 +21,7 @@ it('comes out of the address, which forgets it, and stays for the next load', ()
   const history = bar()
   expect(takeSecret(page('#door=s3cret'), history, storage)).toBe('s3cret')
   expect(history.told).toEqual(['/'])
-  expect(kept.get(SECRET_PLACE)).toBe('s3cret')
+  expect(kept.get(SECRET_KEY)).toBe('s3cret')
   expect(takeSecret(page('#/node/4f'), history, storage)).toBe('s3cret')
   expect(history.told).toEqual(['/'])
 })

@@ -1,7 +1,7 @@
 import { secretIn } from '../../shared/api/connection'
 
 /** Where the secret stays over a reload and for a second tab: browsers keep this by port, unlike cookies. */
-export const SECRET_PLACE = 'torus-lab.door'
+export const SECRET_KEY = 'torus-lab.door'
 
 /** The secret of the lab that this page came from: out of the address, which then forgets it, or as kept; '' when there is none. */
 export function takeSecret(
@@ -13,7 +13,7 @@ export function takeSecret(
   if (given === null) return read(kept)
   history.replaceState(null, '', place.pathname + place.search)
   try {
-    kept?.setItem(SECRET_PLACE, given)
+    kept?.setItem(SECRET_KEY, given)
   } catch {
     // Full or forbidden: this page has it all the same, until it is loaded again.
   }
@@ -21,7 +21,7 @@ export function takeSecret(
 }
 
 /** The storage of this page's origin, or null where the browser forbids it. */
-export function keptSecrets(): Storage | null {
+export function secretStorage(): Storage | null {
   try {
     return globalThis.localStorage ?? null
   } catch {
@@ -31,7 +31,7 @@ export function keptSecrets(): Storage | null {
 
 function read(kept: Pick<Storage, 'getItem'> | null): string {
   try {
-    return kept?.getItem(SECRET_PLACE) ?? ''
+    return kept?.getItem(SECRET_KEY) ?? ''
   } catch {
     return ''
   }

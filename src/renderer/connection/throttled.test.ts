@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { LabConnection, Update } from '../../shared/api/contract'
-import { PACE_MS, pacedDoor } from './throttled'
+import { PACE_MS, throttledConnection } from './throttled'
 
 let tell: (update: Update) => void
 let close: () => void
@@ -22,7 +22,7 @@ let stop: () => void
 beforeEach(() => {
   vi.useFakeTimers()
   heard = []
-  paced = pacedDoor(door)
+  paced = throttledConnection(door)
   stop = paced.subscribe(
     (one) => heard.push(one.kind === 'batch' ? one.lastSeq : one),
     ({ state }) => heard.push(state)

@@ -12,7 +12,7 @@ const SHARE = 6
  * and come back to back; drawing after each would keep everything else waiting, and React gives up on a page that never
  * gets to its other work. An answer still finds all that came before it handed on.
  */
-export function pacedDoor(door: LabConnection): LabConnection {
+export function throttledConnection(door: LabConnection): LabConnection {
   const flushes = new Set<() => void>()
   return {
     kind: door.kind,

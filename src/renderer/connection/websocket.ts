@@ -9,13 +9,13 @@ import {
   socketProtocols,
   refused
 } from '../../shared/api/connection'
-import { keptSecrets, takeSecret } from './secret'
+import { secretStorage, takeSecret } from './secret'
 
 const FIRST_RETRY_MS = 250
 const SLOWEST_RETRY_MS = 4000
 
 /** What the browser door needs of its surroundings; tests bring their own. */
-export interface BrowserDoorOptions {
+export interface SocketConnectionOptions {
   /** Opens a WebSocket to the lab. */
   connect(): WebSocket
   /** Whether the lab still knows this page: `gone` when its session ended for good, `away` when nobody answers. */
@@ -23,8 +23,8 @@ export interface BrowserDoorOptions {
 }
 
 /** The door of the page that runs: session by cookie, and the secret that only this page's origin can read. */
-function here(): BrowserDoorOptions {
-  const secret = takeSecret(location, history, keptSecrets())
+function here(): SocketConnectionOptions {
+  const secret = takeSecret(location, history, secretStorage())
   return {
     connect: () => new WebSocket(`ws://${location.host}/door`, socketProtocols(secret)),
     checkSession: async () => {
@@ -39,7 +39,7 @@ function here(): BrowserDoorOptions {
 }
 
 /** The lab over a WebSocket, which opens again by itself when it was lost. */
-export function browserDoor(options: BrowserDoorOptions = here()): LabConnection & { close(): void } {
+export function socketConnection(options: SocketConnectionOptions = here()): LabConnection & { close(): void } {
   let close = () => {}
   const door = createConnection((events) => {
     const socket = new DoorSocket(options, events)
@@ -54,7 +54,7 @@ export function browserDoor(options: BrowserDoorOptions = here()): LabConnection
 }
 
 class DoorSocket {
-  readonly #options: BrowserDoorOptions
+  readonly #options: SocketConnectionOptions
   readonly #events: WireEvents
   readonly #pending = new Map<number, { command: string; resolve: (reply: Reply) => void }>()
   #socket: WebSocket | null = null
@@ -65,7 +65,7 @@ class DoorSocket {
   /** Whether the next attempt is only a matter of time, or of somebody asking for it. */
   #isWaiting = false
 
-  constructor(options: BrowserDoorOptions, events: WireEvents) {
+  constructor(options: SocketConnectionOptions, events: WireEvents) {
     this.#options = options
     this.#events = events
     this.#open()

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useState } from 'react'
 import type { FaultView } from '../../shared/api/fault'
 import type { ShippedScenario } from '../../shared/formats/scenario'
 import { PanelHead } from '../controls/panel-head'
-import { Tray } from '../faults/fault-lists'
+import { HeldMessageList } from '../faults/fault-lists'
 import { setFaults } from '../actions/fault'
 import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../state/lab'
 import { clearFaults } from '../actions/lab'
@@ -38,7 +38,7 @@ export function ExperimentsPanel() {
             <h3>{name}</h3>
             <ul>
               {experiments.map((experiment) => (
-                <FaultRow key={experiment.sentence} experiment={experiment} off={readOnly !== null} />
+                <FaultRow key={experiment.summary} experiment={experiment} off={readOnly !== null} />
               ))}
             </ul>
           </section>
@@ -61,15 +61,15 @@ export function ExperimentsPanel() {
 /** Messages that wait for a person, while there are some. */
 function Held() {
   const hasSome = useLab((lab) => lab.held.length > 0)
-  return hasSome ? <Tray /> : null
+  return hasSome ? <HeldMessageList /> : null
 }
 
 function FaultRow({ experiment, off }: { experiment: Experiment; off: boolean }) {
-  const { sentence, detail, faults, preview } = experiment
+  const { summary: sentence, detail, faults, preview } = experiment
   const on = useLab((lab) => lab.faults.filter(({ title }) => title === sentence), shallowEqual)
   return (
     <Row
-      sentence={sentence}
+      summary={sentence}
       detail={on.length === 0 ? detail : (touchedWords(on) ?? detail)}
       isOn={on.length > 0}
       off={off}
@@ -98,7 +98,7 @@ function LoadRow({ off }: { off: boolean }) {
       <h3>The load</h3>
       <ul>
         <Row
-          sentence="Ask 200 times a second"
+          summary="Ask 200 times a second"
           detail="nine gets to one put, every key alike"
           isOn={isOn}
           off={off}
@@ -113,7 +113,7 @@ function LoadRow({ off }: { off: boolean }) {
 }
 
 function Row(props: {
-  sentence: string
+  summary: string
   detail: string
   isOn: boolean
   off: boolean
@@ -122,7 +122,7 @@ function Row(props: {
   onTakeBack: () => void
   onEdit: () => void
 }) {
-  const { sentence, detail, isOn, off, onPoint, onStart, onTakeBack, onEdit } = props
+  const { summary: sentence, detail, isOn, off, onPoint, onStart, onTakeBack, onEdit } = props
   return (
     <li
       className="experiment"

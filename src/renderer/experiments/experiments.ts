@@ -7,7 +7,7 @@ import type { Preview } from '../state/preview'
 
 export interface Experiment {
   /** Also the title of its faults, by which it is found again. */
-  sentence: string
+  summary: string
   /** What it does as the ring is now. */
   detail: string
   faults: FaultInput[]
@@ -44,7 +44,7 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
   const others = live.filter((id) => !side.includes(id))
   return [
     {
-      sentence: 'Cut the network in two',
+      summary: 'Cut the network in two',
       detail: `${few} ${few === 1 ? 'node' : 'nodes'} on one side, ${others.length} on the other`,
       faults: [
         { kind: 'cut', from: side, to: others },
@@ -53,19 +53,19 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
       preview: { nodes: side, words: 'would be cut off' }
     },
     {
-      sentence: 'Lose one message in twenty',
+      summary: 'Lose one message in twenty',
       detail: 'on every link',
       faults: [{ kind: 'drop', from: null, to: null, percent: 5 }],
       preview: { nodes: live, words: '' }
     },
     {
-      sentence: 'Make one node slow',
+      summary: 'Make one node slow',
       detail: `${shortId(slow)} answers 100 ms late`,
       faults: [{ kind: 'delay', from: slow, to: null, ms: 100 }],
       preview: { nodes: [slow], words: 'would be slow' }
     },
     {
-      sentence: 'Hold the messages of requests',
+      summary: 'Hold the messages of requests',
       detail: 'you say whether they arrive',
       faults: [{ kind: 'hold', from: null, to: null, trace: 'request' }],
       preview: { nodes: [], words: '' }
@@ -76,19 +76,19 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
 function ofNodes(frozen: Id, owner: Id, early: Id): Experiment[] {
   return [
     {
-      sentence: 'Freeze a node',
+      summary: 'Freeze a node',
       detail: `${shortId(frozen)} never answers`,
       faults: [{ kind: 'hang', nodes: frozen }],
       preview: { nodes: [frozen], words: 'would freeze' }
     },
     {
-      sentence: 'Crash an owner',
+      summary: 'Crash an owner',
       detail: `the node that holds the most keys, ${shortId(owner)}`,
       faults: [{ kind: 'crash', nodes: owner }],
       preview: { nodes: [owner], words: 'would crash' }
     },
     {
-      sentence: 'Turn a clock',
+      summary: 'Turn a clock',
       detail: `${shortId(early)} runs 5 s ahead`,
       faults: [{ kind: 'clock', nodes: early, offsetMs: 5000 }],
       preview: { nodes: [early], words: 'would run ahead' }

@@ -5,7 +5,7 @@ import type { LabState, LookupView, NodeState, NodeView } from '../../shared/mod
 import { causesOf } from '../text/causes'
 import { detailFrom, trueFingers } from '../state/truth'
 import { bestPath, hopTruths, hopVerdict, liveIds } from './hop-truth'
-import { lifeOf, placeReason } from './key-history'
+import { lifeOf, placementReason } from './key-history'
 import { effectTree, lastOf, otherEnd } from './repairs'
 import { wrongBeliefs } from './stale-beliefs'
 import { nodeView } from '../test/node-view'
@@ -59,9 +59,9 @@ it('tells the life of a key: written, handed over, let go, gone with a node', ()
     ['30aa', 'gone with this node, which crashed; no copy is left', 'bad', 2]
   ])
   const row = { key: 'k', id: '2aaa', owner: '30aa', holders: ['30aa'], size: 1, expiresAt: null }
-  expect(placeReason(row, steps)).toBe('30aa is the first live node at or after its id: copied from 40aa (join).')
-  expect(placeReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it and does not yet.')
-  expect(placeReason(null, steps)).toBe('No node holds it.')
+  expect(placementReason(row, steps)).toBe('30aa is the first live node at or after its id: copied from 40aa (join).')
+  expect(placementReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it and does not yet.')
+  expect(placementReason(null, steps)).toBe('No node holds it.')
 })
 
 it('folds copies of one write that are made side by side, and tells a newer version apart', () => {

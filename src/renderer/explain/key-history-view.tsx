@@ -3,7 +3,7 @@ import type { KeyHistoryView } from '../../shared/api/responses'
 import { shortId, type Id } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { clockTime } from '../text/format'
-import { lifeOf, placeReason } from './key-history'
+import { lifeOf, placementReason } from './key-history'
 import { HistoryLane, type Step, StepList } from './steps'
 
 /** Why a key is here: what became of its copies, as a lane and a list. */
@@ -32,7 +32,7 @@ export function KeyLife({ id, history }: { id: Id; history: KeyHistoryView }) {
         <span className="strong">Why it is here</span>
         <span className="hint">{history.fromMs > 0 ? `known from ${clockTime(history.fromMs)} on` : ''}</span>
       </h3>
-      <p className="padded soft">{placeReason(history.row, life)}</p>
+      <p className="padded soft">{placementReason(history.row, life)}</p>
       {history.reason === undefined ? null : (
         <p className="padded hint">{`What was before that went with the nodes’ thread: ${history.reason}`}</p>
       )}

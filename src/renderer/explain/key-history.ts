@@ -126,7 +126,7 @@ function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorde
 }
 
 /** Why the key is where it is, in one sentence. */
-export function placeReason(row: KeyHistoryView['row'], steps: readonly LifeStep[]): string {
+export function placementReason(row: KeyHistoryView['row'], steps: readonly LifeStep[]): string {
   if (row === null) return 'No node holds it.'
   const owner = shortId(row.owner)
   if (!row.holders.includes(row.owner)) return `${owner} should hold it and does not yet.`

@@ -10,7 +10,7 @@ export interface Figure {
   most: number
 }
 
-export interface Ways {
+export interface Directions {
   name: string
   label: string
   options: readonly { value: string; label: string; is: unknown }[]
@@ -38,7 +38,7 @@ const FIGURES: Partial<Record<FaultKind, readonly Figure[]>> = {
   ]
 }
 
-const WAYS: Partial<Record<FaultKind, Ways>> = {
+const WAYS: Partial<Record<FaultKind, Directions>> = {
   drop: {
     name: 'what',
     label: 'Which',
@@ -67,7 +67,7 @@ const WAYS: Partial<Record<FaultKind, Ways>> = {
 export type Typed = Readonly<Record<string, string>>
 
 export const figuresOf = (kind: FaultKind): readonly Figure[] => FIGURES[kind] ?? []
-export const waysOf = (kind: FaultKind): Ways | undefined => WAYS[kind]
+export const directionsOf = (kind: FaultKind): Directions | undefined => WAYS[kind]
 
 /** What a kind begins with. */
 export const firstTyped = (kind: FaultKind): Typed =>
@@ -88,7 +88,7 @@ export function typedFault(
   ends: { from: FaultEnd; to: FaultEnd },
   typed: Typed
 ): FaultInput {
-  const ways = waysOf(kind)
+  const ways = directionsOf(kind)
   const way = ways?.options.find(({ value }) => value === typed[ways.name])?.is
   return {
     kind,

@@ -5,7 +5,7 @@ import { setFaults } from '../actions/fault'
 import { useReadOnlyReason } from '../state/lab'
 import { FAULT_KINDS } from '../text/faults'
 import { EndSelect, usePickedEnd } from './end-select'
-import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, waysOf } from './fault-fields'
+import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, directionsOf } from './fault-fields'
 import type { Spot } from './fault-matrix'
 import { Field } from './field'
 import { ANY_MESSAGE, HoldFields, holdFault, holdProblem } from './hold-fields'
@@ -91,7 +91,7 @@ export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) =
 /** The figures of a kind, and the ways that it comes in. */
 function KindFields(props: { kind: FaultKind; typed: Typed; onChange: (changed: Typed) => void }) {
   const { kind, typed, onChange } = props
-  const ways = waysOf(kind)
+  const ways = directionsOf(kind)
   return (
     <>
       {figuresOf(kind).map((figure) => (

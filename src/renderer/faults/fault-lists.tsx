@@ -61,7 +61,7 @@ export function FaultsOn() {
 }
 
 /** Messages in hand, the oldest first: each with its fields, to be delivered, dropped, doubled or delayed in any order. */
-export function Tray() {
+export function HeldMessageList() {
   const held = useLab((lab) => lab.held)
   const readOnly = useReadOnlyReason()
   const off = held.length === 0 || readOnly !== null

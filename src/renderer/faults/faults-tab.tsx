@@ -6,7 +6,7 @@ import { plural } from '../text/format'
 import { PRESET_WORDS } from '../text/faults'
 import { Breaks } from './breakpoints'
 import { FaultForm } from './fault-form'
-import { FaultsOn, Tray } from './fault-lists'
+import { FaultsOn, HeldMessageList } from './fault-lists'
 import { FaultMatrix, type Spot } from './fault-matrix'
 import './faults.css'
 
@@ -24,7 +24,7 @@ export function FaultsTab() {
             <FaultsOn />
             <Breaks />
           </div>
-          <Tray />
+          <HeldMessageList />
         </div>
       </div>
     </div>

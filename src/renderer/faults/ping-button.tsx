@@ -1,8 +1,8 @@
 import { useState } from 'react'
 import { shortId, type Id } from '../../shared/ids'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { useReadOnlyReason } from '../state/lab'
-import { sentence } from '../actions/lab'
+import { failureMessage } from '../actions/lab'
 import { millis } from '../text/format'
 
 /** What came of a ping, in words. */
@@ -15,9 +15,9 @@ export function PingButton({ from, to }: { from: Id; to: Id }) {
   const [isWaiting, setWaiting] = useState(false)
   const ping = async () => {
     setWaiting(true)
-    const answer = await ask('fault.ping', { from, to })
+    const answer = await sendRequest('fault.ping', { from, to })
     setWaiting(false)
-    if (!answer.ok) return setSaid({ text: sentence(answer.error), isBad: true })
+    if (!answer.ok) return setSaid({ text: failureMessage(answer.error), isBad: true })
     const { tookMs, error } = answer.value
     const text = error === null ? millis(tookMs) : `${ERROR_WORDS[error] ?? error} after ${millis(tookMs)}`
     setSaid({ text, isBad: error !== null })

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { LinkView } from '../../shared/api/fault'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { isPast, useWindow } from '../state/lab'
 
 const EVERY_MS = 1000
@@ -13,7 +13,7 @@ export function useMeasured(): ReadonlyMap<string, LinkView> {
     if (past) return setCells(new Map())
     let isOver = false
     const read = async () => {
-      const answer = await ask('fault.measured', {})
+      const answer = await sendRequest('fault.measured', {})
       if (!isOver && answer.ok) setCells(new Map(answer.value.cells.map((cell) => [`${cell.from} ${cell.to}`, cell])))
     }
     void read()

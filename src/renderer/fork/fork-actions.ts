@@ -2,8 +2,8 @@
 import type { Batch } from '../../shared/api/contract'
 import type { ForkResult, ForkRun } from '../../shared/api/fork'
 import type { Request } from '../../shared/api/contract'
-import { ask } from '../state/session'
-import { sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { failureMessage } from '../actions/lab'
 import { returnToLive } from '../actions/file'
 import { isOneMoment, isPast, labNowMs, presentMs, recordShown, shownLab, windowStore } from '../state/lab'
 import { returnToPresent } from '../state/rewind'
@@ -25,23 +25,23 @@ export type ForkAnswer = { ok: true; value: ForkResult & { real: ForkRun } } | {
 /** Runs a fork, and reads what really happened in that time as far as it has. */
 export async function runFork(request: Request<'fork.run'>): Promise<ForkAnswer> {
   const [fork, real] = await Promise.all([
-    ask('fork.run', { ...request, ...recordShown() }),
+    sendRequest('fork.run', { ...request, ...recordShown() }),
     realRun(request.atMs, request.atMs + request.forMs)
   ])
-  if (!fork.ok) return { ok: false, message: sentence(fork.error) }
+  if (!fork.ok) return { ok: false, message: failureMessage(fork.error) }
   return typeof real === 'string' ? { ok: false, message: real } : { ok: true, value: { ...fork.value, real } }
 }
 
 async function realRun(atMs: number, toMs: number): Promise<ForkRun | string> {
-  const moment = await ask('record.moment', { atMs, events: 0, ...recordShown() })
-  if (!moment.ok) return sentence(moment.error)
+  const moment = await sendRequest('record.moment', { atMs, events: 0, ...recordShown() })
+  if (!moment.ok) return failureMessage(moment.error)
   const { state } = moment.value
   const batches: Batch[] = []
   const untilMs = Math.min(toMs, presentMs())
   let afterMs = state.atMs
   for (let more = untilMs > afterMs; more;) {
-    const answer = await ask('record.batches', { afterMs, toMs: untilMs, ...recordShown() })
-    if (!answer.ok) return sentence(answer.error)
+    const answer = await sendRequest('record.batches', { afterMs, toMs: untilMs, ...recordShown() })
+    if (!answer.ok) return failureMessage(answer.error)
     batches.push(...answer.value.batches)
     afterMs = batches.at(-1)?.atMs ?? untilMs
     more = answer.value.more
@@ -65,8 +65,8 @@ export function startFromHere(): void {
 }
 
 async function restore(atMs: number, record: { of?: string }): Promise<void> {
-  const answer = await ask('fork.restore', { atMs, confirm: true, ...record })
-  if (!answer.ok) return toast('bad', `Start failed: ${sentence(answer.error)}`)
+  const answer = await sendRequest('fork.restore', { atMs, confirm: true, ...record })
+  if (!answer.ok) return toast('bad', `Start failed: ${failureMessage(answer.error)}`)
   closeFork()
   returnToLive()
   returnToPresent()

@@ -16,7 +16,7 @@ export interface ForkFigures {
   keysMoved: number
   keysLost: number
   live: number
-  sentence: string
+  summary: string
 }
 
 /** The state at a lab time: the run's batches until then, applied. */
@@ -51,7 +51,7 @@ export function figuresOf({ state, batches }: ForkRun, toMs: number): ForkFigure
     keysMoved: moved(shown),
     keysLost: Math.max(0, at.health.lostKeys - state.health.lostKeys),
     live: at.health.live,
-    sentence: at.health.short
+    summary: at.health.short
   }
 }
 
@@ -81,7 +81,7 @@ export function figureRows(runs: readonly (ForkFigures | null)[]): { name: strin
     values: runs.map((run) => (run === null ? '–' : write(run)))
   })
   return [
-    row('Ring', ({ sentence }) => sentence),
+    row('Ring', ({ summary: sentence }) => sentence),
     row('Ideal for good after', ({ idealAfterMs }) => (idealAfterMs === null ? 'not yet' : seconds(idealAfterMs))),
     row('Rounds to Ideal', ({ rounds, roundsAtLeast }) =>
       rounds === null ? 'not yet' : `${roundsAtLeast ? 'at least ' : ''}${plural(rounds, 'round')}`

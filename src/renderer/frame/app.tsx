@@ -14,16 +14,16 @@ import { Drawer } from './drawer'
 import { Body } from './body'
 import { LiveRegion, Toasts } from './toasts'
 import { TopBar } from './top-bar'
-import { useRootLook, useViewport } from './viewport'
+import { useRootStyle, useViewport } from './viewport'
 
 /** The whole window: a bar, what there is to say, the ring with its panels, the drawer, a bar. */
 export function App() {
   const viewport = useViewport()
-  useRootLook()
+  useRootStyle()
   // First, for who composes letters is at the window too.
   useEffect(watchAttention, [])
   useEffect(listenToKeys, [])
-  const open = useWindow((state) => state.door.state === 'open')
+  const open = useWindow((state) => state.connection.state === 'open')
   useEffect(() => {
     if (open) void readSettings()
   }, [open])

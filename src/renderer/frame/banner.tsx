@@ -7,7 +7,7 @@ import { restoreSnapshot, returnToLive } from '../actions/file'
 import { type HostEnd, hostEnd } from '../state/host-end'
 import { setRate, togglePause } from '../actions/lab'
 import { useLab, useWindow } from '../state/lab'
-import { BRING_BACK, noReturn, returnToOwnRing } from '../state/parked-ring'
+import { BRING_BACK, noReturn, returnToParkedRing } from '../state/parked-ring'
 import { returnToPresent } from '../state/rewind'
 import { overloadMs } from '../state/overload'
 import { showInDrawer } from '../actions/window'
@@ -20,7 +20,7 @@ import { usePresent } from './use-now'
 /** One line under the top bar, when the window does not show one's own living ring or cannot reach it. */
 export function Banner() {
   const snapshot = useWindow((state) => state.snapshot)
-  const door = useWindow((state) => state.door)
+  const door = useWindow((state) => state.connection)
   const rewound = useWindow((state) => state.rewound)
   const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
   if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
@@ -145,7 +145,7 @@ function TryingOut() {
         {waitingWords(aside)}
       </p>
       {canReturn ? (
-        <button type="button" className="button" onClick={() => void returnToOwnRing()}>
+        <button type="button" className="button" onClick={() => void returnToParkedRing()}>
           {BRING_BACK}
         </button>
       ) : null}

@@ -146,7 +146,7 @@ function LivePill() {
   const pill = useWindow((state) => {
     if (state.snapshot !== null) return 'FILE'
     if (state.rewound !== null) return 'PAST'
-    if (state.door.state === 'closed' || state.door.state === 'silent') return 'OFFLINE'
+    if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'OFFLINE'
     return state.live.nodes.length === 0 ? 'IDLE' : 'LIVE'
   })
   return (

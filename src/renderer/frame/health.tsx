@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react'
 import { HealthGlyph } from '../glyphs/health-glyph'
 import { isPast, useLab, useWindow } from '../state/lab'
 import { seconds } from '../text/format'
-import { splitSentence } from '../text/sentence'
+import { splitSummary } from '../text/sentence'
 import { InvariantsAnchor } from './invariants'
 import { AcknowledgeButton } from './losses'
 import { TakeBackButton } from './clear-faults'
@@ -11,7 +11,7 @@ import { TakeBackButton } from './clear-faults'
 /** The ring's condition in a sentence, from which the predicates open. */
 export function Health({ short }: { short: boolean }) {
   const health = useLab((lab) => lab.health)
-  const door = useWindow((state) => state.door.state)
+  const door = useWindow((state) => state.connection.state)
   const past = useWindow(isPast)
   const isPaused = useLab((lab) => lab.clock.paused && lab.health.live > 0)
   if (!past && door === 'connecting')
@@ -61,11 +61,11 @@ export function Health({ short }: { short: boolean }) {
 
 /** While maintenance stands still nothing heals: that comes first. */
 const saidOf = (sentence: string, isPaused: boolean) =>
-  isPaused ? { lead: 'Paused', rest: ` · ${sentence}` } : splitSentence(sentence)
+  isPaused ? { lead: 'Paused', rest: ` · ${sentence}` } : splitSummary(sentence)
 
 /** The way to the lab is there, and its process does not answer: all that the window shows is from before. */
 function Silent() {
-  const since = useWindow(({ door }) => (door.state === 'silent' ? door.since : 0))
+  const since = useWindow(({ connection: door }) => (door.state === 'silent' ? door.since : 0))
   const [now, setNow] = useState(Date.now)
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 1000)

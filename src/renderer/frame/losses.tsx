@@ -6,7 +6,7 @@ import { command } from '../commands/commands'
 import { runCommand } from '../commands/command'
 import { Kbd } from '../controls/kbd'
 import { NodeLink } from '../inspector/node-link'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { isPast, useLab, useWindow } from '../state/lab'
 import { selectKey } from '../actions/window'
 import { clockTime } from '../text/format'
@@ -77,7 +77,7 @@ function useNewest(lostKeys: number, past: boolean): Responses['losses.list'] {
   useEffect(() => {
     if (lostKeys === 0 || past) return setPage(NONE)
     let current = true
-    void ask('losses.list', { limit: NAMED_KEYS }).then((answer) => {
+    void sendRequest('losses.list', { limit: NAMED_KEYS }).then((answer) => {
       if (current && answer.ok) setPage(answer.value)
     })
     return () => {

@@ -1,10 +1,10 @@
 import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
-import { useIsAsked } from '../lessons/lesson-store'
+import { useHasOpenQuestion } from '../lessons/lesson-store'
 import { useLab, useWindow } from '../state/lab'
 import { dismissToast } from '../actions/window'
 import { type Toast, toastWords } from '../state/toasts'
-import { useTold } from '../state/narrative'
+import { useLatestNarrative } from '../state/narrative'
 
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const
@@ -62,8 +62,8 @@ export function LiveRegion() {
   const toast = useWindow((state) => state.toasts.map(toastWords).at(-1) ?? '')
   const level = useLab((lab) => lab.health.level)
   const sentence = useLab((lab) => lab.health.short)
-  const isAsked = useIsAsked()
-  const what = useTold()?.caption.what ?? ''
+  const isAsked = useHasOpenQuestion()
+  const what = useLatestNarrative()?.caption.what ?? ''
   const told = isAsked ? '' : what
   const latest = useRef('')
   const spokenAt = useRef(0)

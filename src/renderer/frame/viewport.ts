@@ -47,7 +47,7 @@ export function useViewport(): Viewport {
 }
 
 /** Writes theme, motion, view and the dragged height on <html>. */
-export function useRootLook(): void {
+export function useRootStyle(): void {
   const theme = usePreference('theme')
   const isLight = useMedia('(prefers-color-scheme: light)')
   const look = theme === 'system' ? (isLight ? 'light' : 'dark') : theme

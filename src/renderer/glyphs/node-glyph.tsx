@@ -1,8 +1,8 @@
 /** Node states as shapes first, colours second; the same shapes on the ring, in lists and in the timeline. */
-import type { NodeLook } from '../text/node-status'
+import type { NodeStatus } from '../text/node-status'
 
 /** The glyph around 0,0 for use inside a drawing; `r` is the radius of the disc. */
-export function NodeGlyphShape({ look, r }: { look: NodeLook; r: number }) {
+export function NodeGlyphShape({ status: look, r }: { status: NodeStatus; r: number }) {
   const stroke = Math.max(1.25, r * 0.28)
   const common = { fill: 'none', stroke: 'currentColor', strokeWidth: stroke }
   switch (look) {
@@ -83,7 +83,7 @@ const SquareShape = ({ r, stroke, half }: { r: number; stroke: number; half: boo
 )
 
 /** The tone class that goes with a look. */
-export const LOOK_TONE: Record<NodeLook, string> = {
+export const STATUS_TONE: Record<NodeStatus, string> = {
   running: 'soft',
   settling: 'soft',
   behind: 'tone-warn',
@@ -97,17 +97,17 @@ export const LOOK_TONE: Record<NodeLook, string> = {
 }
 
 /** The glyph by itself; words beside it carry the meaning, so it is hidden from screen readers. */
-export function NodeGlyph({ look, size = 12, tone }: { look: NodeLook; size?: number; tone?: string }) {
+export function NodeGlyph({ status: look, size = 12, tone }: { status: NodeStatus; size?: number; tone?: string }) {
   const r = size / 2
   return (
     <svg
-      className={tone ?? LOOK_TONE[look]}
+      className={tone ?? STATUS_TONE[look]}
       width={size}
       height={size}
       viewBox={`${-r} ${-r} ${size} ${size}`}
       aria-hidden="true"
     >
-      <NodeGlyphShape look={look} r={r} />
+      <NodeGlyphShape status={look} r={r} />
     </svg>
   )
 }

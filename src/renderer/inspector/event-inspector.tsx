@@ -34,7 +34,7 @@ export function EventInspector({ event }: { event: Recorded }) {
           </svg>
         }
         title={words.kind}
-        sentence={words.text}
+        summary={words.text}
         tone={tone}
       />
       <div className="inspector-body head-line">

@@ -1,26 +1,26 @@
 import type { ForeignNodeView } from '../../shared/model'
 import { arcShare, idSpace, shortId } from '../../shared/ids'
-import { LOOK_TONE, NodeGlyph } from '../glyphs/node-glyph'
+import { STATUS_TONE, NodeGlyph } from '../glyphs/node-glyph'
 import { useLab } from '../state/lab'
 import { groupId, percent } from '../text/format'
-import { STRANGERS, strangerSentence } from '../text/foreign-node'
+import { FOREIGN_KINDS, foreignNodeSummary } from '../text/foreign-node'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { NodeLink } from './node-link'
 import { ScrollRegion } from './scroll-region'
 
 /** A member of the ring that is no node of ours: what it says of itself, does wrong and cannot do. */
-export function StrangerInspector({ stranger }: { stranger: ForeignNodeView }) {
+export function ForeignNodeInspector({ foreignNode: stranger }: { foreignNode: ForeignNodeView }) {
   const { id, address, kind, flaws } = stranger
   const look = flaws.length > 0 ? 'flawed' : 'stranger'
-  const { cannot, broken } = STRANGERS[kind]
+  const { cannot, broken } = FOREIGN_KINDS[kind]
   return (
     <>
       <InspectorHead
-        glyph={<NodeGlyph look={look} size={14} />}
+        glyph={<NodeGlyph status={look} size={14} />}
         title={shortId(id)}
-        sentence={strangerSentence(stranger)}
-        tone={LOOK_TONE[look]}
+        summary={foreignNodeSummary(stranger)}
+        tone={STATUS_TONE[look]}
       />
       <div className="inspector-body">
         <ScrollRegion label="Node">
@@ -31,7 +31,7 @@ export function StrangerInspector({ stranger }: { stranger: ForeignNodeView }) {
             <Fact name="Address" copy={address}>
               <span className="mono">{address}</span>
             </Fact>
-            <Neighbours stranger={stranger} />
+            <Neighbours foreignNode={stranger} />
           </dl>
           <Flaws flaws={flaws} />
           <Points title="What it cannot do" points={cannot} />
@@ -44,7 +44,7 @@ export function StrangerInspector({ stranger }: { stranger: ForeignNodeView }) {
 }
 
 /** By its own word. */
-function Neighbours({ stranger: { id, predecessor, successors } }: { stranger: ForeignNodeView }) {
+function Neighbours({ foreignNode: { id, predecessor, successors } }: { foreignNode: ForeignNodeView }) {
   const bits = useLab((lab) => lab.settings.bits)
   if (predecessor === null) return <Fact name="Place">it has not answered yet</Fact>
   const [next] = successors

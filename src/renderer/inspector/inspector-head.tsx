@@ -5,7 +5,7 @@ import { copyLink } from '../state/links'
 import { select, togglePin } from '../actions/window'
 
 /** Head of any inspector: glyph, title, what it is in a sentence, pin and close. */
-export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; sentence: ReactNode; tone?: string }) {
+export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summary: ReactNode; tone?: string }) {
   const pinned = useWindow((state) => state.pinned !== null)
   const close = () => {
     if (windowStore.get().pinned !== null) togglePin()
@@ -39,7 +39,7 @@ export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; sente
       >
         <X size={16} strokeWidth={1.75} />
       </button>
-      <p className={`sentence ${props.tone ?? 'soft'}`}>{props.sentence}</p>
+      <p className={`sentence ${props.tone ?? 'soft'}`}>{props.summary}</p>
     </header>
   )
 }

@@ -4,8 +4,8 @@ import { shortId, type Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { useNow } from '../frame/use-now'
-import { ask } from '../state/session'
-import { sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { failureMessage } from '../actions/lab'
 import { isPast as isPastShown, labNowMs, useLab, useReadOnlyReason, useWindow, windowStore } from '../state/lab'
 import { beginRequest } from '../actions/request'
 import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../state/sources'
@@ -46,7 +46,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
           </svg>
         }
         title={keyText(name)}
-        sentence={words}
+        summary={words}
         tone={error === null ? 'soft' : 'tone-bad'}
       />
       <div className="inspector-body head-line">
@@ -137,7 +137,7 @@ function useReading(name: string): Reading {
       void keyHistory(name).then((answer) => {
         if (!current || answer === null) return
         if (!answer.ok)
-          return setReading((before) => ({ ...before, error: sentence(answer.error), history: null, done: true }))
+          return setReading((before) => ({ ...before, error: failureMessage(answer.error), history: null, done: true }))
         const { row, value } = answer.value
         const then = isPast ? { value, lookup: null, error: null } : {}
         setReading((before) => ({ ...before, row, history: answer.value, ...then, done: true }))
@@ -152,9 +152,9 @@ function useReading(name: string): Reading {
     if (file !== null || isPast) return
     let current = true
     const timer = setTimeout(() => {
-      void ask('key.get', { key: name }).then((answer) => {
+      void sendRequest('key.get', { key: name }).then((answer) => {
         if (!current) return
-        if (!answer.ok) return setReading((before) => ({ ...before, error: sentence(answer.error), done: true }))
+        if (!answer.ok) return setReading((before) => ({ ...before, error: failureMessage(answer.error), done: true }))
         const { value, ...lookup } = answer.value
         setReading((before) => ({ ...before, value, lookup, error: null, done: true }))
         showPath(name, lookup)

@@ -17,7 +17,7 @@ const ANSWERS: Record<ContactedView['answer'], readonly [words: string, tone: st
 const LATER_MS = 600
 
 /** Everybody who was asked: the lookup says who stood on the way, the record a moment later who holds the copies. */
-export function useAsked(lookup: LookupView): readonly ContactedView[] {
+export function useContacted(lookup: LookupView): readonly ContactedView[] {
   const [later, setLater] = useState<LookupView | null>(null)
   const copies = useLab((lab) => lab.settings.replicas ?? 1)
   const mayHaveMore = copies > 1 && lookup.op !== 'lookup' && lookup.stopped === undefined

@@ -7,10 +7,10 @@ import { useReadOnlyReason, useWindow } from '../state/lab'
 import { repeatLookup } from '../actions/request'
 import { selectKey, showTrace } from '../actions/window'
 import { groupId, plural } from '../text/format'
-import { contacts, farthestWay, hopReason, lookupTitle, ownerReason, resultSentence } from '../text/lookups'
+import { contacts, farthestPath, hopReason, lookupTitle, ownerReason, resultSummary } from '../text/lookups'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
-import { LookupCopies, Stopped, useAsked } from './lookup-copies'
+import { LookupCopies, Stopped, useContacted } from './lookup-copies'
 import { MomentLink } from './moment-link'
 import { NodeLink } from './node-link'
 import { ValueView } from './value-view'
@@ -26,18 +26,18 @@ const Diamond = ({ ok }: { ok: boolean }) => (
 
 /** A request with the path that it really took: every hop, why it was taken, and when. */
 export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
-  const lookup = useMemo(() => farthestWay(whole), [whole])
+  const lookup = useMemo(() => farthestPath(whole), [whole])
   const value = useWindow((state) =>
     state.outcome.state === 'done' && state.outcome.lookup.lookup === lookup.lookup ? state.outcome.value : null
   )
   const { truths, moment } = useHopTruths(lookup)
-  const asked = useAsked(lookup)
+  const asked = useContacted(lookup)
   return (
     <>
       <InspectorHead
         glyph={<Diamond ok={lookup.ok} />}
         title={lookupTitle(lookup)}
-        sentence={lookup.stopped?.why ?? resultSentence(lookup)}
+        summary={lookup.stopped?.why ?? resultSummary(lookup)}
         tone={lookup.ok ? 'soft' : 'tone-bad'}
       />
       <div className="inspector-body head-line">

@@ -1,6 +1,6 @@
 import { chooseMachine } from '../actions/multi-select'
 import { useLab } from '../state/lab'
-import { type Machine, machinesOf, machineTitle, withPlaces } from '../state/machines'
+import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../state/machines'
 import { count, plural } from '../text/format'
 
 /** Numbers of places that are compared. */
@@ -13,7 +13,7 @@ export function MachineSection({ name }: { name: string }) {
   const machines = machinesOf(nodes)
   const own = machines.find((one) => one.name === name)
   const most = Math.max(1, ...machines.flatMap(({ keys, fair }) => [keys, fair]))
-  const places = own?.places.length ?? 1
+  const places = own?.virtualNodes.length ?? 1
   const compared = [...new Set([...COMPARED, places])].sort((a, b) => a - b)
   return (
     <section className="section machines" aria-label="Machines">
@@ -36,7 +36,7 @@ export function MachineSection({ name }: { name: string }) {
         </thead>
         <tbody>
           {compared.map((one) => {
-            const { least, most: fullest } = withPlaces(density, machines.length, one)
+            const { least, most: fullest } = withVirtualNodes(density, machines.length, one)
             return (
               <tr key={one} className={one === places ? 'strong' : 'soft'}>
                 <th scope="row">{plural(one, 'place')}</th>
@@ -56,7 +56,7 @@ export function MachineSection({ name }: { name: string }) {
 }
 
 function Row({ machine, most, isOwn }: { machine: Machine; most: number; isOwn: boolean }) {
-  const { name, places, keys, fair } = machine
+  const { name, virtualNodes: places, keys, fair } = machine
   const width = (part: number): string => `${(100 * part) / most}%`
   return (
     <li>

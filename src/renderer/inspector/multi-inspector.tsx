@@ -7,21 +7,21 @@ import { longestRow } from '../state/multi-select'
 import { clearChoice } from '../actions/multi-select'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { machineOfAll, machineTitle } from '../state/machines'
-import { askAboutMany } from '../actions/bulk'
+import { confirmMany } from '../actions/bulk'
 import { selectNode } from '../actions/window'
 import { count, percent, plural } from '../text/format'
 import { canDo, MANY_VERBS, type ManyAct } from '../text/bulk'
-import { behindById, lookOf, stateWord } from '../text/node-status'
+import { behindById, statusOf, stateWord } from '../text/node-status'
 import { Fact } from './fact'
 import { MachineSection } from './machine-section'
 import { ServiceHead } from './service-head'
 
 const ACTS: readonly { act: ManyAct; key: string; icon: ReactNode }[] = [
-  { act: 'crash', key: 'X', icon: <NodeGlyph look="crashed" size={12} /> },
-  { act: 'hang', key: 'H', icon: <NodeGlyph look="hung" size={12} tone="" /> },
-  { act: 'leave', key: 'V', icon: <NodeGlyph look="leaving" size={12} tone="" /> },
+  { act: 'crash', key: 'X', icon: <NodeGlyph status="crashed" size={12} /> },
+  { act: 'hang', key: 'H', icon: <NodeGlyph status="hung" size={12} tone="" /> },
+  { act: 'leave', key: 'V', icon: <NodeGlyph status="leaving" size={12} tone="" /> },
   { act: 'cut', key: '', icon: <Unplug size={13} strokeWidth={1.75} /> },
-  { act: 'resume', key: '', icon: <NodeGlyph look="running" size={12} tone="" /> },
+  { act: 'resume', key: '', icon: <NodeGlyph status="running" size={12} tone="" /> },
   { act: 'restart', key: 'R', icon: <RotateCw size={13} strokeWidth={1.75} /> }
 ]
 
@@ -31,9 +31,9 @@ export function ManyInspector({ nodes, icons }: { nodes: readonly NodeView[]; ic
   return (
     <>
       <ServiceHead
-        glyph={<NodeGlyph look="running" size={14} tone="tone-accent" />}
+        glyph={<NodeGlyph status="running" size={14} tone="tone-accent" />}
         title={machine === null ? `${plural(nodes.length, 'node')} chosen` : machineTitle(machine)}
-        sentence={
+        summary={
           machine === null
             ? 'What is done here is done to all of them.'
             : `${plural(nodes.length, 'place')} on the ring, which come and go together.`
@@ -66,7 +66,7 @@ function Acts({ nodes, icons, isMachine }: { nodes: readonly NodeView[]; icons: 
             aria-keyshortcuts={key || undefined}
             title={`${MANY_VERBS[act]}: ${reason ?? `${count(fit)} of ${count(nodes.length)}`}${key === '' ? '' : ` (${key})`}`}
             disabled={reason !== null}
-            onClick={() => void askAboutMany(act, nodes)}
+            onClick={() => void confirmMany(act, nodes)}
           >
             {icons ? icon : null}
             {isMachine && act === 'crash' ? 'Stop the machine' : MANY_VERBS[act]}
@@ -107,7 +107,7 @@ function Members({ nodes }: { nodes: readonly NodeView[] }) {
       {nodes.map((node) => (
         <li key={node.id}>
           <button type="button" className="link" onClick={() => selectNode(node.id)}>
-            <NodeGlyph look={lookOf(node, behind)} size={10} />
+            <NodeGlyph status={statusOf(node, behind)} size={10} />
             <span className="mono">{shortId(node.id)}</span>
             <span className="soft cut">{stateWord(node, behind.get(node.id))}</span>
             <span className="num hint">{plural(node.keys, 'key')}</span>

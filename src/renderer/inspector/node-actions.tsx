@@ -20,7 +20,7 @@ const CRASH: Action = {
   verb: 'Crash',
   key: 'X',
   need: 'live',
-  icon: <NodeGlyph look="crashed" size={12} />,
+  icon: <NodeGlyph status="crashed" size={12} />,
   why: 'stops answering at once, its memory is gone',
   act: crashNode
 }
@@ -28,7 +28,7 @@ const HANG: Action = {
   verb: 'Freeze',
   key: 'H',
   need: 'running',
-  icon: <NodeGlyph look="hung" size={12} tone="" />,
+  icon: <NodeGlyph status="hung" size={12} tone="" />,
   why: 'accepts requests and never answers',
   act: hangNode
 }
@@ -45,7 +45,7 @@ const LEAVE: Action = {
   verb: 'Leave',
   key: 'V',
   need: 'running',
-  icon: <NodeGlyph look="leaving" size={12} tone="" />,
+  icon: <NodeGlyph status="leaving" size={12} tone="" />,
   why: 'hands its keys over, then stops',
   act: leaveNode
 }

@@ -2,19 +2,19 @@ import * as Ariakit from '@ariakit/react'
 import { useMemo } from 'react'
 import { shortId, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
-import { LOOK_TONE, NodeGlyph } from '../glyphs/node-glyph'
+import { STATUS_TONE, NodeGlyph } from '../glyphs/node-glyph'
 import { useNow } from '../frame/use-now'
 import { useLab, useWindow } from '../state/lab'
 import { showInspectorTab } from '../actions/window'
 import type { InspectorTab } from '../state/window-state'
 import { count } from '../text/format'
-import { lookOf, behindById, stateSentence } from '../text/node-status'
+import { statusOf, behindById, stateSummary } from '../text/node-status'
 import { InspectorHead } from './inspector-head'
 import { KeysTab } from './keys-tab'
 import { NodeActions } from './node-actions'
 import { NodeTab } from './node-tab'
 import { NodeHistory } from '../explain/node-history'
-import { StrangerInspector } from './foreign-node-inspector'
+import { ForeignNodeInspector } from './foreign-node-inspector'
 import { RpcsTab } from './rpcs-tab'
 
 /** A node: its state, what can be done to it, what it believes, its keys, its calls. */
@@ -22,13 +22,13 @@ export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; ic
   const node = useLab((lab) => lab.byId.get(id))
   const stranger = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
   const tab = useWindow((state) => state.inspectorTab)
-  if (node === undefined && stranger !== undefined) return <StrangerInspector stranger={stranger} />
+  if (node === undefined && stranger !== undefined) return <ForeignNodeInspector foreignNode={stranger} />
   if (node === undefined)
     return (
       <InspectorHead
-        glyph={<NodeGlyph look="left" size={14} />}
+        glyph={<NodeGlyph status="left" size={14} />}
         title={shortId(id)}
-        sentence="This node is no longer on the list."
+        summary="This node is no longer on the list."
       />
     )
   return (
@@ -51,13 +51,13 @@ function Head({ node }: { node: NodeView }) {
   const transfers = useLab((lab) => lab.transfers)
   const now = useNow()
   const behind = useMemo(() => behindById(behindList), [behindList])
-  const look = lookOf(node, behind)
+  const look = statusOf(node, behind)
   return (
     <InspectorHead
-      glyph={<NodeGlyph look={look} size={14} tone={look === 'running' ? 'tone-accent' : LOOK_TONE[look]} />}
+      glyph={<NodeGlyph status={look} size={14} tone={look === 'running' ? 'tone-accent' : STATUS_TONE[look]} />}
       title={shortId(node.id)}
-      sentence={stateSentence(node, behind.get(node.id), transfers, now)}
-      tone={LOOK_TONE[look]}
+      summary={stateSummary(node, behind.get(node.id), transfers, now)}
+      tone={STATUS_TONE[look]}
     />
   )
 }

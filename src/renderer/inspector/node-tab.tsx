@@ -10,7 +10,7 @@ import { useLab, usePreference } from '../state/lab'
 import { machineTitle } from '../state/machines'
 import { prefer } from '../actions/window'
 import { bytes, clockTime, count, groupId, millis, percent, plural, seconds } from '../text/format'
-import { lookOf, stateWord } from '../text/node-status'
+import { statusOf, stateWord } from '../text/node-status'
 import { fingerRows, foldAgreeing, neighbourRows, type BeliefRow, type FingerRow } from './neighbours'
 import { Fact } from './fact'
 import { BeliefColumns } from './belief-columns'
@@ -240,12 +240,12 @@ function Truth({ row }: { row: BeliefRow }) {
 function Gone({ id }: { id: string }) {
   const node = useLab((lab) => lab.byId.get(id))
   const now = useNow()
-  const isStranger = useLab((lab) => lab.health.strangers?.some((one) => one.id === id) === true)
-  if (node === undefined && !isStranger) return <span className="hint">no such node</span>
+  const isForeign = useLab((lab) => lab.health.strangers?.some((one) => one.id === id) === true)
+  if (node === undefined && !isForeign) return <span className="hint">no such node</span>
   if (node === undefined || LIVE_STATES.includes(node.state)) return <span className="soft">not within the list</span>
   return (
     <>
-      <NodeGlyph look={lookOf(node, null)} size={12} />
+      <NodeGlyph status={statusOf(node, null)} size={12} />
       <span>{`${stateWord(node, undefined)} ${seconds(now - node.sinceMs)}`}</span>
     </>
   )

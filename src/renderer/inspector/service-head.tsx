@@ -6,11 +6,11 @@ import { togglePin } from '../actions/window'
 export function ServiceHead(props: {
   glyph: ReactNode
   title: string
-  sentence: string
+  summary: string
   /** Other words for the way out, and what it does. */
   out?: { words: string; run: () => void }
 }) {
-  const { glyph, title, sentence, out = { words: `Close ${title}`, run: togglePin } } = props
+  const { glyph, title, summary: sentence, out = { words: `Close ${title}`, run: togglePin } } = props
   return (
     <header className="inspector-head plain">
       <span className="glyph">{glyph}</span>

@@ -2,7 +2,7 @@
 import { LIVE_STATES, type LookupView } from '../../shared/model'
 import type { SearchView } from '../../shared/services/kademlia'
 import { contacts } from '../text/lookups'
-import { tell } from '../actions/lab'
+import { requestOrToast } from '../actions/lab'
 import { windowStore } from '../state/lab'
 import { showService } from '../actions/service'
 import { keyPage } from '../state/sources'
@@ -10,7 +10,7 @@ import { keyPage } from '../state/sources'
 /** Lets the node that looked something up find it by Kademlia too, and shows both ways. */
 export async function sameByKademlia(lookup: LookupView): Promise<void> {
   const order = { kademlia: { do: 'find', id: lookup.target } } as const
-  if ((await tell('node.order', { node: lookup.origin, order })) === null) return
+  if ((await requestOrToast('node.order', { node: lookup.origin, order })) === null) return
   showService('kademlia')
   windowStore.update((state) => ({ ...state, shownLookup: lookup }))
 }
@@ -21,7 +21,7 @@ export async function anotherKey({ key, origin }: Pick<LookupView, 'key' | 'orig
   const rows = page.ok ? page.value.rows : []
   const next = rows[(rows.findIndex((row) => row.key === key) + 1) % rows.length]
   if (next === undefined) return
-  const lookup = await tell('key.lookup', { key: next.key, from: origin })
+  const lookup = await requestOrToast('key.lookup', { key: next.key, from: origin })
   if (lookup !== null) await sameByKademlia(lookup)
 }
 
@@ -30,7 +30,7 @@ export async function anotherNode({ key, target, origin }: LookupView): Promise<
   const live = windowStore.get().live.nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const from = live[(live.findIndex(({ id }) => id === origin) + 1) % live.length]?.id
   if (from === undefined) return
-  const lookup = await tell('key.lookup', key === null ? { id: target, from } : { key, from })
+  const lookup = await requestOrToast('key.lookup', key === null ? { id: target, from } : { key, from })
   if (lookup !== null) await sameByKademlia(lookup)
 }
 
@@ -51,13 +51,17 @@ export async function manyKeys(shown: LookupView): Promise<Averages | null> {
   const keys = page.ok ? page.value.rows.map(({ key }) => key) : []
   let [chord, kademlia] = [0, 0]
   for (const key of keys) {
-    const lookup = await tell('key.lookup', { key, from })
-    const found = lookup && (await tell('node.order', { node: from, order: { kademlia: { do: 'find', key } } }))
+    const lookup = await requestOrToast('key.lookup', { key, from })
+    const found =
+      lookup && (await requestOrToast('node.order', { node: from, order: { kademlia: { do: 'find', key } } }))
     if (lookup === null || found === null) return null
     chord += contacts(lookup)
     kademlia += (found.answer as unknown as SearchView).questions.length
   }
-  const again = await tell('key.lookup', shown.key === null ? { id: shown.target, from } : { key: shown.key, from })
+  const again = await requestOrToast(
+    'key.lookup',
+    shown.key === null ? { id: shown.target, from } : { key: shown.key, from }
+  )
   if (again !== null) await sameByKademlia(again)
   return { keys: keys.length, chord: chord / keys.length, kademlia: kademlia / keys.length }
 }

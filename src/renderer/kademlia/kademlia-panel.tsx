@@ -23,7 +23,7 @@ export function KademliaPanel() {
       <ServiceHead
         glyph={<Waypoints size={16} strokeWidth={1.75} />}
         title={title}
-        sentence={compared === null ? 'Another way to find a node' : 'One key, found in two ways'}
+        summary={compared === null ? 'Another way to find a node' : 'One key, found in two ways'}
       />
       <div className="inspector-body">
         <ScrollRegion label="Kademlia">

@@ -10,7 +10,7 @@ import { NodeGlyph } from '../glyphs/node-glyph'
 import { shallowEqual, useLab, useShownLookup } from '../state/lab'
 import { keyPage } from '../state/sources'
 import { count, plural } from '../text/format'
-import { behindById, lookOf } from '../text/node-status'
+import { behindById, statusOf } from '../text/node-status'
 import { PREDICATE_MEANINGS } from '../text/predicates'
 import type { LessonRun } from './lesson-store'
 
@@ -131,7 +131,7 @@ function Lists() {
       <ul className="lesson-lists">
         {live(nodes).map((node) => (
           <li key={node.id}>
-            <NodeGlyph look={lookOf(node, behind)} size={10} />
+            <NodeGlyph status={statusOf(node, behind)} size={10} />
             <span className="mono">{shortId(node.id)}</span>
             <span className="mono soft">
               {node.successors.slice(0, SHOWN_ENTRIES).map((id) =>

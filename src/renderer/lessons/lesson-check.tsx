@@ -1,4 +1,4 @@
-import { Options, Told } from './question-form'
+import { Options, VerdictLine } from './question-form'
 import { chooseInCheck, closeLesson, finishCheck, type LessonRun, startOver } from './lesson-store'
 
 /** The check at the end: all questions, then all answers. */
@@ -23,7 +23,7 @@ export function LessonCheck({ run }: { run: LessonRun }) {
             />
             {isChecked ? (
               <>
-                <Told
+                <VerdictLine
                   verdict={{ isRight: chosen === answer, truth: options[answer] ?? '', at: null }}
                   given={options[chosen ?? -1] ?? ''}
                 />

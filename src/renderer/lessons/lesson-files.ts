@@ -1,6 +1,6 @@
 /** Lessons that somebody wrote, and results that somebody collects: files. */
 import { decodeText } from '../../shared/util/text'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { chooseFile, download } from '../actions/file'
 import { openSheet, toast } from '../actions/window'
 import { fileName, plural } from '../text/format'
@@ -18,7 +18,7 @@ async function open(file: File): Promise<void> {
   try {
     if (file.size > MAX_LESSON_BYTES)
       throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_LESSON_BYTES})`)
-    const answer = await ask('lesson.read', { text: decodeText(new Uint8Array(await file.arrayBuffer())) })
+    const answer = await sendRequest('lesson.read', { text: decodeText(new Uint8Array(await file.arrayBuffer())) })
     if (!answer.ok) throw new Error(answer.error.message)
     openSheet(null)
     startLesson(answer.value.lesson)
@@ -37,7 +37,7 @@ export function saveResults(): void {
 
 /** Begins the first lesson that the lab brings. */
 export async function startFirstLesson(): Promise<void> {
-  const answer = await ask('lesson.list', {})
+  const answer = await sendRequest('lesson.list', {})
   const [first] = answer.ok ? answer.value.lessons : []
   if (first !== undefined) startLesson(first)
 }

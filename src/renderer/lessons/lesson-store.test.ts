@@ -4,7 +4,7 @@ import type { Lesson } from '../../shared/formats/lesson'
 import { connect } from '../state/session'
 import { windowStore } from '../state/lab'
 import { initialWindow } from '../state/window-state'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { closeLesson, currentRun, startLesson } from './lesson-store'
 
@@ -21,11 +21,11 @@ const LESSON: Lesson = {
 }
 
 let disconnect = (): void => undefined
-let door: FixtureDoor
+let door: FixtureConnection
 let ids: string[]
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
-  door = new FixtureDoor(await picturedRing(4, 8))
+  door = new FixtureConnection(await picturedRing(4, 8))
   ids = door.ring.liveIds()
   disconnect = connect(door)
   begin()

@@ -12,14 +12,14 @@ import {
   startLessonRing,
   type Verdict
 } from '../../shared/formats/lesson-run'
-import { askOnRing, endAnswer, markAnswer } from '../state/quiz-pick'
-import { ask } from '../state/session'
+import { startPicking, endAnswer, markAnswer } from '../state/quiz-pick'
+import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
-import { sentence } from '../actions/lab'
+import { failureMessage } from '../actions/lab'
 import { createStore, useStore } from '../state/store'
-import { returnToOwnRing } from '../state/parked-ring'
+import { returnToParkedRing } from '../state/parked-ring'
 import { confirmFirst, select, selectKey, selectNode, selectLookup, toast } from '../actions/window'
-import { setAsideWords } from '../text/parked-ring'
+import { parkedRingText } from '../text/parked-ring'
 import { keepProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
 
 export interface LessonRun {
@@ -49,7 +49,7 @@ const store = createStore<Lessons>({ run: null, progress: readProgress(storage()
 
 export const useLessonRun = (): LessonRun | null => useStore(store, (state) => state.run)
 /** Whether a question waits for its answer: until then nothing may tell where the lesson's keys were stored. */
-export const useIsAsked = (): boolean =>
+export const useHasOpenQuestion = (): boolean =>
   useStore(store, ({ run }) => {
     const isOpen = run?.phase === 'preparing' || run?.phase === 'reading'
     return isOpen && run.lesson.frames[run.at]?.ask !== undefined
@@ -80,7 +80,9 @@ let working: Promise<void> = Promise.resolve()
 /** The lab as one lesson asks it: what is left to do when that is over must not meet the ring that comes next. */
 const ioOf = (mine: number): LessonIo => ({
   call: async (command, request) =>
-    mine === turn ? ask(command, request) : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
+    mine === turn
+      ? sendRequest(command, request)
+      : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 })
 
@@ -100,7 +102,7 @@ export function startLesson(lesson: Lesson): void {
   if (state.live.nodes.length === 0) return void begin(lesson)
   confirmFirst({
     title: `Begin “${lesson.title}”?`,
-    text: `The lesson has a ring of its own, in memory only. ${setAsideWords(state.live, 'you close the lesson')}`,
+    text: `The lesson has a ring of its own, in memory only. ${parkedRingText(state.live, 'you close the lesson')}`,
     verb: 'Begin',
     run: () => void begin(lesson)
   })
@@ -142,7 +144,7 @@ async function tryTo(mine: number, work: () => Promise<void>): Promise<void> {
   } catch (cause) {
     if (mine !== turn) return
     const message = cause instanceof Error ? cause.message : String(cause)
-    patch({ problem: sentence({ message }), phase: store.get().run?.phase === 'doing' ? 'reading' : 'told' })
+    patch({ problem: failureMessage({ message }), phase: store.get().run?.phase === 'doing' ? 'reading' : 'told' })
   }
 }
 
@@ -160,7 +162,7 @@ async function enter(mine: number, at: number): Promise<void> {
   if (mine !== turn) return
   patch({ phase: 'reading' })
   const kind = frame.ask?.kind
-  if (kind === 'place' || kind === 'node') askOnRing(kind, (id) => answer({ kind, id }))
+  if (kind === 'place' || kind === 'node') startPicking(kind, (id) => answer({ kind, id }))
 }
 
 /** Takes an answer to the question of the frame; it can be changed until it is predicted. */
@@ -276,7 +278,7 @@ function endLesson(): void {
 export async function closeLesson(): Promise<void> {
   if (currentRun() === null) return
   endLesson()
-  if (readOnlyReason(windowStore.get()) === null) await returnToOwnRing(working)
+  if (readOnlyReason(windowStore.get()) === null) await returnToParkedRing(working)
 }
 
 /** Acts that a frame does before anything is asked, for the head of the panel. */

@@ -2,8 +2,8 @@ import { Check } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { Lesson } from '../../shared/formats/lesson'
 import { PanelHead } from '../controls/panel-head'
-import { ask } from '../state/session'
-import { sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { failureMessage } from '../actions/lab'
 import { showAtLeft } from '../actions/window'
 import { plural } from '../text/format'
 import { openLessonFile, saveResults } from './lesson-files'
@@ -18,9 +18,9 @@ export function LessonsPanel() {
   const [open, setOpen] = useState<string | null>(null)
   const progress = useProgress()
   useEffect(() => {
-    void ask('lesson.list', {}).then((answer) => {
+    void sendRequest('lesson.list', {}).then((answer) => {
       if (answer.ok) setLessons(answer.value.lessons)
-      else setProblem(sentence(answer.error))
+      else setProblem(failureMessage(answer.error))
     })
   }, [])
   const all = lessons ?? []

@@ -20,14 +20,16 @@ export function QuestionForm({ question, guess, verdict, open }: Props) {
   return (
     <div className="lesson-ask" role="group" aria-label="Question">
       <p className="strong">{question.ask}</p>
-      <Answer question={question} guess={guess} open={open} isTold={verdict !== null} />
-      {verdict === null || guess === null ? null : <Told verdict={verdict} given={guessWords(question, guess)} />}
+      <Answer question={question} guess={guess} open={open} isRevealed={verdict !== null} />
+      {verdict === null || guess === null ? null : (
+        <VerdictLine verdict={verdict} given={guessWords(question, guess)} />
+      )}
     </div>
   )
 }
 
 /** Right or wrong, with what was answered and what is so. */
-export function Told({ verdict, given }: { verdict: Verdict; given: string }) {
+export function VerdictLine({ verdict, given }: { verdict: Verdict; given: string }) {
   const Icon = verdict.isRight ? Check : X
   return (
     <p
@@ -41,7 +43,7 @@ export function Told({ verdict, given }: { verdict: Verdict; given: string }) {
   )
 }
 
-function Answer({ question, guess, open, isTold }: Omit<Props, 'verdict'> & { isTold: boolean }) {
+function Answer({ question, guess, open, isRevealed: isTold }: Omit<Props, 'verdict'> & { isRevealed: boolean }) {
   switch (question.kind) {
     case 'place':
       return <PlaceAnswer guess={guess} open={open} />

@@ -4,12 +4,12 @@ import { machineNumber } from '../../shared/machines'
 import { type BehindView, isRingBehind } from '../../shared/model'
 import type { Column } from '../controls/data-table'
 import { NodeGlyph } from '../glyphs/node-glyph'
-import { hasEnded, isStranger, type Member } from '../state/members'
+import { hasEnded, isForeign, type RingMember } from '../state/members'
 import { count, percent } from '../text/format'
-import { lookOf, stateWord } from '../text/node-status'
+import { statusOf, stateWord } from '../text/node-status'
 
 export interface NodeRow {
-  node: Member
+  node: RingMember
   behind: BehindView | undefined
   /** Its keys as a share of those of the node with most. */
   share: number
@@ -23,7 +23,7 @@ export interface NodeColumn extends Column<NodeRow> {
   value?: (row: NodeRow) => string | number
 }
 
-const isKnown = ({ node }: NodeRow): boolean => node.outside !== true && !isStranger(node.state)
+const isKnown = ({ node }: NodeRow): boolean => node.outside !== true && !isForeign(node.state)
 const isUp = ({ node }: NodeRow): boolean => !hasEnded(node)
 const ringShare = ({ node, bits }: NodeRow): number =>
   node.servedFrom === null ? 0 : arcShare(idSpace(bits), node.servedFrom, node.id)
@@ -51,7 +51,7 @@ export const NODE_COLUMNS: readonly NodeColumn[] = [
     value: ({ node }) => node.id,
     cell: ({ node, behind }) => (
       <span className="glyph-cell mono">
-        <NodeGlyph look={lookOf(node, behind === undefined ? null : new Map([[node.id, behind]]))} size={12} />
+        <NodeGlyph status={statusOf(node, behind === undefined ? null : new Map([[node.id, behind]]))} size={12} />
         {shortId(node.id)}
       </span>
     )

@@ -8,8 +8,8 @@ import { copyText } from '../controls/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../controls/menu'
 import { actionsOf } from '../inspector/node-actions'
 import { meets } from '../commands/command'
-import { ask } from '../state/session'
-import { addNode, sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { addNode, failureMessage } from '../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
 import { beginRequest, editRequest } from '../actions/request'
 import { openSheet, closeContextMenu, openAddAt, selectLookup, selectNode, toast } from '../actions/window'
@@ -68,7 +68,7 @@ function NodeItems({ id }: { id: Id }) {
   const node = useLab((lab) => lab.byId.get(id))
   const readOnly = useReadOnlyReason()
   const stranger = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
-  if (node === undefined && stranger !== undefined) return <StrangerItems stranger={stranger} />
+  if (node === undefined && stranger !== undefined) return <StrangerItems foreignNode={stranger} />
   if (node === undefined) return <MenuTitle>This node is no longer on the list.</MenuTitle>
   const live = LIVE_STATES.includes(node.state)
   return (
@@ -116,7 +116,7 @@ function NodeItems({ id }: { id: Id }) {
 }
 
 /** Nothing can be done to a stranger from here. */
-const StrangerItems = ({ stranger: { id, address } }: { stranger: ForeignNodeView }) => (
+const StrangerItems = ({ foreignNode: { id, address } }: { foreignNode: ForeignNodeView }) => (
   <>
     <MenuTitle>{`${shortId(id)} · ${address}`}</MenuTitle>
     <MenuItem icon={<Crosshair size={14} />} onRun={() => selectNode(id)}>
@@ -137,9 +137,9 @@ function ArcItems({ id }: { id: Id }) {
     (lab) => lab.nodes.find((node) => node.servedFrom !== null && inArc(node.servedFrom, id, node.id))?.id ?? null
   )
   const lookUp = async () => {
-    const answer = await ask('key.lookup', { id })
+    const answer = await sendRequest('key.lookup', { id })
     if (answer.ok) selectLookup(answer.value)
-    else toast('bad', sentence(answer.error))
+    else toast('bad', failureMessage(answer.error))
   }
   return (
     <>

@@ -1,9 +1,9 @@
 import { useRef, useState, type FormEvent } from 'react'
 import { MAX_BULK_KEYS } from '../../shared/limits'
 import { Dialog } from '../controls/dialog'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { readTextFile } from '../actions/file'
-import { generateKeys, sentence } from '../actions/lab'
+import { generateKeys, failureMessage } from '../actions/lab'
 import { useWindow } from '../state/lab'
 import { openSheet, showInDrawer, toast } from '../actions/window'
 import { bytes, count, plural } from '../text/format'
@@ -72,21 +72,22 @@ export function ImportKeys() {
 }
 
 /** Begins an import, and closes the dialog; first says what it would replace, unless the person knows. */
-async function importKeys(file: File, knows: boolean): Promise<{ problem: string } | { stake: string | null }> {
+async function importKeys(file: File, knows: boolean): Promise<{ problem: string } | { atRisk: string | null }> {
   const read = await readTextFile(file)
   if (!knows) {
-    const told = await ask('key.stake', read)
-    if (!told.ok) return { problem: sentence(told.error) }
+    const told = await sendRequest('key.stake', read)
+    if (!told.ok) return { problem: failureMessage(told.error) }
     const { keys, replaced } = told.value
-    if (replaced > 0) return { stake: `${count(replaced)} of ${plural(keys, 'key')} exist already and get new values.` }
+    if (replaced > 0)
+      return { atRisk: `${count(replaced)} of ${plural(keys, 'key')} exist already and get new values.` }
   }
-  const answer = await ask('key.import', read)
-  if (!answer.ok) return { problem: sentence(answer.error) }
+  const answer = await sendRequest('key.import', read)
+  if (!answer.ok) return { problem: failureMessage(answer.error) }
   close()
   showInDrawer('keys')
   const { notes } = answer.value
   if (notes.length > 0) toast('warn', `${file.name}: ${notes.join('; ')}`)
-  return { stake: null }
+  return { atRisk: null }
 }
 
 function ImportForm() {
@@ -100,9 +101,9 @@ function ImportForm() {
     event.preventDefault()
     if (file === null || busy) return
     setBusy(true)
-    const told = await importKeys(file, stake !== null).catch((cause: Error) => ({ problem: sentence(cause) }))
+    const told = await importKeys(file, stake !== null).catch((cause: Error) => ({ problem: failureMessage(cause) }))
     if ('problem' in told) setProblem(`${file.name}: ${told.problem}`)
-    else setStake(told.stake)
+    else setStake(told.atRisk)
     setBusy(false)
   }
   return (

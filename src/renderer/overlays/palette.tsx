@@ -14,7 +14,7 @@ import { useLab, useWindow, windowStore } from '../state/lab'
 import { keyPage } from '../state/sources'
 import { linkWords, openLink, parseLink } from '../state/links'
 import { openSheet, selectKey, selectNode } from '../actions/window'
-import { behindById, lookOf } from '../text/node-status'
+import { behindById, statusOf } from '../text/node-status'
 import { rank } from './rank'
 
 const close = () => openSheet(null)
@@ -77,7 +77,7 @@ function Results({ text }: { text: string }) {
       )}
       {found.map((node) => (
         <Item key={node.id} value={`node ${node.id}`} onRun={() => selectNode(node.id)} kind="Node">
-          <NodeGlyph look={lookOf(node, behind)} size={12} />
+          <NodeGlyph status={statusOf(node, behind)} size={12} />
           <span className="mono">{shortId(node.id)}</span>
           <span className="hint mono">{node.port}</span>
         </Item>

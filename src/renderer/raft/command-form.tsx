@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import type { Id } from '../../shared/ids'
 import type { RaftAnswer } from '../../shared/services/raft'
-import { tell } from '../actions/lab'
+import { requestOrToast } from '../actions/lab'
 import { toast } from '../actions/window'
 
 /** A setting of the group, to be written or read. */
@@ -10,13 +10,13 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [value, setValue] = useState('red')
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault()
-    const reply = await tell('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
+    const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
     if (reply === null) return
     toast('ok', `${name} is committed as entry ${String(reply.answer.index)}`)
     onDone()
   }
   const read = async (): Promise<void> => {
-    const reply = await tell('node.order', { node: at, order: { raft: { do: 'get', name } } })
+    const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'get', name } } })
     if (reply === null) return
     const { found } = reply.answer as unknown as RaftAnswer
     toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The group has no ${name}`)

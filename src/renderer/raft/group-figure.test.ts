@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { NodeState, NodeView } from '../../shared/model'
 import { leaderOf, type RaftView } from '../../shared/services/raft'
-import { behindWords, entryWords, type GroupFigure, groupFigure, groupSentence, memberWords } from './group-figure'
+import { behindWords, entryWords, type GroupFigure, groupFigure, groupSummary, memberWords } from './group-figure'
 
 const IDS = ['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']
 
@@ -32,7 +32,7 @@ const group = groupFigure([
 ]) as GroupFigure
 
 test('the leader stands first, and each member is told by what it does and lacks', () => {
-  expect(groupSentence(group)).toBe('aaaa leads term 4; 1 member down')
+  expect(groupSummary(group)).toBe('aaaa leads term 4; 1 member down')
   expect(group.members.map((one) => `${memberWords(one, group)}: ${behindWords(one, group)}`)).toEqual([
     'leader: up to date',
     'voted for aaaa: up to date',

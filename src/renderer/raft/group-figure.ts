@@ -66,7 +66,7 @@ export function entryAt({ log }: Pick<GroupMember, 'log'>, index: number): RaftE
 }
 
 /** How the group is doing, in a sentence. */
-export function groupSentence({ first, members, majority, term }: GroupFigure): string {
+export function groupSummary({ first, members, majority, term }: GroupFigure): string {
   const up = members.filter(({ state }) => LIVE_STATES.includes(state)).length
   const down = members.length - up
   const who = first?.raft?.role === 'leader' ? `${shortId(first.id)} leads term ${term}` : `Nobody leads term ${term}`
@@ -75,7 +75,7 @@ export function groupSentence({ first, members, majority, term }: GroupFigure): 
 }
 
 /** How an election stands: "3 of 5 votes: elected". */
-export function votesSentence({ first, votes, members, majority }: GroupFigure): string {
+export function votesSummary({ first, votes, members, majority }: GroupFigure): string {
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
   // A founder elects itself before the others are members.

@@ -3,7 +3,7 @@ import type { PlacedRing } from '../ring/figure/ring-model'
 import { alongChord, arrowChord, chordBetween, trimmedChord } from '../ring/geometry/chords'
 import { px } from '../ring/geometry/polar'
 import { useLab } from '../state/lab'
-import { votesSentence } from './group-figure'
+import { votesSummary } from './group-figure'
 import { useGroup } from './use-group'
 
 const HEAD_PX = 8
@@ -68,7 +68,7 @@ export function GroupLayer({ ring }: { ring: PlacedRing }) {
         Term {term}
       </text>
       <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
-        {votesSentence(group)}
+        {votesSummary(group)}
       </text>
     </g>
   )

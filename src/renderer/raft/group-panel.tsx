@@ -13,7 +13,7 @@ import { shallowEqual, useLab, useReadOnlyReason, useSelection, useWindow } from
 import { orderAll } from '../actions/service'
 import { selectNode } from '../actions/window'
 import { CommandForm } from './command-form'
-import { behindWords, type GroupFigure, groupSentence, memberWords } from './group-figure'
+import { behindWords, type GroupFigure, groupSummary, memberWords } from './group-figure'
 import { LogTable } from './log-table'
 import { useGroup } from './use-group'
 import './raft.css'
@@ -30,7 +30,7 @@ export function GroupPanel() {
       <ServiceHead
         glyph={<CircleDot size={16} strokeWidth={1.75} />}
         title={group === null ? 'Group' : `Group of ${size}`}
-        sentence={group === null ? 'Nodes that keep one log, and elect who writes it.' : promiseOf(size)}
+        summary={group === null ? 'Nodes that keep one log, and elect who writes it.' : promiseOf(size)}
       />
       <div className="inspector-body">
         {group === null ? <Form /> : <Actions group={group} />}
@@ -39,7 +39,7 @@ export function GroupPanel() {
             <LogTable group={group} />
             <section className="section group-members" aria-label="Members">
               <h3 className="padded">Members</h3>
-              <p className="padded soft">{groupSentence(group)}</p>
+              <p className="padded soft">{groupSummary(group)}</p>
               {group.members.map((member) => (
                 <button key={member.id} type="button" className="link" onClick={() => selectNode(member.id)}>
                   <span className="mono">{shortId(member.id)}</span>
@@ -122,7 +122,7 @@ function Actions({ group }: { group: GroupFigure }) {
           title={readOnly ?? (leader === null ? 'Nobody leads' : `Crashes ${shortId(leader.id)}`)}
           onClick={() => leader !== null && void crashNode(leader.id)}
         >
-          <NodeGlyph look="crashed" size={12} /> Stop the leader
+          <NodeGlyph status="crashed" size={12} /> Stop the leader
         </button>
         {voter === undefined || voter.raft === null ? null : (
           <button

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Comparison, Difference } from '../../shared/recording/compare'
 import { Select } from '../controls/select'
-import { sentence } from '../actions/lab'
+import { failureMessage } from '../actions/lab'
 import { useWindow } from '../state/lab'
 import { plural, seconds } from '../text/format'
 import { aboutWords, valueWords } from './difference-words'
@@ -30,7 +30,9 @@ export function ComparePanel() {
     const nameOf = (of: string): string => names.find(({ value }) => value === of)?.label ?? of
     // The lab names the living one first.
     const [one, second] = other === LIVING ? [other, a] : [a, other]
-    setFound(answer.ok ? { comparison: answer.value, one: nameOf(one), other: nameOf(second) } : sentence(answer.error))
+    setFound(
+      answer.ok ? { comparison: answer.value, one: nameOf(one), other: nameOf(second) } : failureMessage(answer.error)
+    )
   }
   return (
     <section aria-label="Compare">

@@ -3,8 +3,8 @@ import type { Batch } from '../../shared/api/contract'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState, LookupView } from '../../shared/model'
 import { drawMoment, pictureCanvas } from '../ring/export-picture'
-import { ask } from '../state/session'
-import { sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { failureMessage } from '../actions/lab'
 import { recordShown } from '../state/lab'
 
 /** A longer span is played faster, ms. */
@@ -48,11 +48,11 @@ interface Reel {
 }
 
 async function openReel({ fromMs = 0, toMs = Infinity }: { fromMs?: number; toMs?: number }): Promise<Reel | string> {
-  const info = await ask('record.info', recordShown())
-  if (!info.ok) return sentence(info.error)
+  const info = await sendRequest('record.info', recordShown())
+  if (!info.ok) return failureMessage(info.error)
   const beginMs = Math.max(fromMs, info.value.fromMs)
-  const moment = await ask('record.moment', { atMs: beginMs, events: 0, ...recordShown() })
-  if (!moment.ok) return sentence(moment.error)
+  const moment = await sendRequest('record.moment', { atMs: beginMs, events: 0, ...recordShown() })
+  if (!moment.ok) return failureMessage(moment.error)
   const endMs = Math.min(toMs, info.value.toMs)
   if (endMs - beginMs < FRAME_MS) return 'The span is shorter than one picture of a film.'
   return { state: moment.value.state, fromMs: beginMs, toMs: endMs, ahead: [], readToMs: beginMs }
@@ -83,8 +83,8 @@ async function play(reel: Reel, canvas: HTMLCanvasElement, recorder: MediaRecord
 
 async function readOn(reel: Reel): Promise<void> {
   const { readToMs: afterMs, toMs } = reel
-  const answer = await ask('record.batches', { afterMs, toMs, ...recordShown() })
-  if (!answer.ok) throw new Error(sentence(answer.error))
+  const answer = await sendRequest('record.batches', { afterMs, toMs, ...recordShown() })
+  if (!answer.ok) throw new Error(failureMessage(answer.error))
   const { batches, more } = answer.value
   reel.ahead.push(...batches)
   reel.readToMs = more ? (batches.at(-1)?.atMs ?? toMs) : toMs

@@ -1,9 +1,9 @@
 /** What is done with records as a whole: written for others, compared, told about. */
 import type { Responses } from '../../shared/api/contract'
 import type { ExportFormat } from '../../shared/recording/types'
-import { ask, type Answer } from '../state/session'
+import { sendRequest, type Answer } from '../state/session'
 import { download } from '../actions/file'
-import { sentence } from '../actions/lab'
+import { failureMessage } from '../actions/lab'
 import { labNowMs, recordShown, windowStore } from '../state/lab'
 import { goTo } from '../state/rewind'
 import { openSheet, toast } from '../actions/window'
@@ -30,8 +30,8 @@ export async function exportSpan(format: EvidenceFormat, lengthMs: SpanMs): Prom
     const film = await filmOf(span)
     return typeof film === 'string' ? film : handOver('webm', film)
   }
-  const answer = await ask('record.export', { format, ...span, ...recordShown() })
-  if (!answer.ok) return sentence(answer.error)
+  const answer = await sendRequest('record.export', { format, ...span, ...recordShown() })
+  if (!answer.ok) return failureMessage(answer.error)
   const { name, mime, text } = answer.value
   const ending = format === 'snapshot' ? 'torus.json' : name.slice(name.indexOf('.') + 1)
   return handOver(ending, new Blob([text], { type: mime }))
@@ -51,13 +51,13 @@ export const LIVING = 'live'
 export function compareThem(a: string, b: string): Promise<Answer<'record.compare'>> {
   // One of them is the living one at most, and then it is `a` that is left out.
   const [first, second] = b === LIVING ? [b, a] : [a, b]
-  return ask('record.compare', { ...(first === LIVING ? {} : { a: first }), b: second })
+  return sendRequest('record.compare', { ...(first === LIVING ? {} : { a: first }), b: second })
 }
 
 /** Shows the moment of the record that is open `sinceMs` after its start. */
 export async function showSince(sinceMs: number): Promise<void> {
-  const info = await ask('record.info', recordShown())
-  if (!info.ok) return toast('bad', sentence(info.error))
+  const info = await sendRequest('record.info', recordShown())
+  if (!info.ok) return toast('bad', failureMessage(info.error))
   openSheet(null)
   goTo(info.value.fromMs + sinceMs)
 }

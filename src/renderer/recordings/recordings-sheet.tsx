@@ -3,8 +3,8 @@ import type { SavedRuns } from '../../shared/recording/types'
 import { Dialog } from '../controls/dialog'
 import { Select } from '../controls/select'
 import { Tasks } from '../drawer/tasks'
-import { ask } from '../state/session'
-import { openKeptRun } from '../actions/file'
+import { sendRequest } from '../state/session'
+import { openSavedRun } from '../actions/file'
 import { recordShown, useWindow } from '../state/lab'
 import { openSheet } from '../actions/window'
 import { bytes, clockTime, count, plural } from '../text/format'
@@ -32,7 +32,7 @@ function ReachLine() {
   const file = useWindow((state) => state.snapshot?.fileName ?? null)
   const [reach, setReach] = useState<Reach | null>(null)
   useEffect(() => {
-    void ask('record.info', recordShown()).then((answer) => answer.ok && setReach(answer.value))
+    void sendRequest('record.info', recordShown()).then((answer) => answer.ok && setReach(answer.value))
   }, [file])
   if (reach === null) return <p className="dialog-text hint">The lab has not answered yet.</p>
   const whole = reach.stretches.find(({ detail }) => detail === 'whole')
@@ -108,7 +108,7 @@ function Kept() {
   const [problem, setProblem] = useState<string | null>(null)
   const isOn = useWindow((state) => state.settings?.kept.keepRecord === true)
   useEffect(() => {
-    void ask('record.kept', {}).then((answer) => {
+    void sendRequest('record.kept', {}).then((answer) => {
       if (answer.ok) setKept(answer.value)
       else setProblem(answer.error.message)
     })
@@ -133,7 +133,7 @@ function Kept() {
                 aria-label={`Open the run of ${began}`}
                 onClick={() => {
                   close()
-                  void openKeptRun(run.run, `Run of ${began}`)
+                  void openSavedRun(run.run, `Run of ${began}`)
                 }}
               >
                 Open

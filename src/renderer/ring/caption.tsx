@@ -2,9 +2,9 @@ import type { Caption as Sentences } from '../../shared/caption'
 import type { Narrative } from '../../shared/narrative'
 import { useWaitedMs } from '../frame/use-now'
 import { MomentLink } from '../inspector/moment-link'
-import { useIsAsked } from '../lessons/lesson-store'
+import { useHasOpenQuestion } from '../lessons/lesson-store'
 import { useWindow } from '../state/lab'
-import { useTold } from '../state/narrative'
+import { useLatestNarrative } from '../state/narrative'
 import type { WindowState } from '../state/window-state'
 import { seconds } from '../text/format'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
@@ -18,10 +18,10 @@ const MOST_CELLS = 40
 
 /** Under the ring: what just happened, why, and what follows from it; its time leads to the moment. */
 export function Caption({ frame }: { frame: RingFrame }) {
-  const told = useTold()
-  const refused = useWindow((state) => refusalOf(state, told?.story ?? null))
+  const told = useLatestNarrative()
+  const refused = useWindow((state) => refusalOf(state, told?.narrative ?? null))
   const waiting = useWaiting()
-  const isAsked = useIsAsked()
+  const isAsked = useHasOpenQuestion()
   if (isAsked || (told === null && refused === null && waiting === null)) return null
   const free = 2 * Math.min(frame.middle - frame.from - LEGEND_PX, frame.to - frame.middle - EDGE_PX)
   return (
@@ -40,9 +40,9 @@ export function Caption({ frame }: { frame: RingFrame }) {
           {refused.message}
         </p>
       ) : told === null ? null : (
-        <Words caption={told.caption} room={free} />
+        <Words caption={told.caption} space={free} />
       )}
-      {told === null || refused !== null || waiting !== null ? null : <Cells story={told.story} />}
+      {told === null || refused !== null || waiting !== null ? null : <Cells narrative={told.narrative} />}
     </div>
   )
 }
@@ -66,7 +66,7 @@ function refusalOf({ outcome, request }: WindowState, story: Narrative | null) {
 }
 
 /** Where there is no room for all sentences, they drop from the end. */
-function Words({ caption, room }: { caption: Sentences; room: number }) {
+function Words({ caption, space: room }: { caption: Sentences; space: number }) {
   const { atMs, seq, what, why, follows } = caption
   const letters = (room - TIME_PX) / LETTER_PX
   const hasWhy = what.length + why.length < letters
@@ -82,7 +82,7 @@ function Words({ caption, room }: { caption: Sentences; room: number }) {
 }
 
 /** One cell a key while a node takes over what it will own. */
-function Cells({ story }: { story: Narrative }) {
+function Cells({ narrative: story }: { narrative: Narrative }) {
   const [newcomer, ...others] = story.kind === 'join' ? story.newcomers : []
   const owned = newcomer?.state === 'joining' && others.length === 0 ? newcomer.owned : null
   if (owned === null || owned.total === 0) return null

@@ -4,7 +4,7 @@ import { Kbd } from '../controls/kbd'
 import { startFirstLesson } from '../lessons/lesson-files'
 import { useLessonRun } from '../lessons/lesson-store'
 import { shownLab, usePreference, useReadOnlyReason, useWindow, windowStore } from '../state/lab'
-import { subscribePulses } from '../state/traffic'
+import { subscribeTraffic } from '../state/traffic'
 import { useExampleKey } from '../state/use-example-key'
 import { prefer } from '../actions/window'
 import type { WindowState } from '../state/window-state'
@@ -82,7 +82,7 @@ function useWatch(done: number): void {
   useEffect(() => {
     if (done === ALL_DONE) return
     if (isLooking && !isDone(done, 'look')) prefer({ callout: withThing(done, 'look') })
-    return subscribePulses(({ events }) => {
+    return subscribeTraffic(({ events }) => {
       const before = windowStore.get().preferences.callout
       const after = afterEvents(before, events)
       if (after !== before) prefer({ callout: after })

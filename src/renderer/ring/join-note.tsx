@@ -8,7 +8,7 @@ import type { PlacedRing } from './figure/ring-model'
 export function JoinNote({ ring }: { ring: PlacedRing }) {
   const live = useLab((lab) => lab.health.live)
   const { frame, model } = ring
-  const move = model.moves.find(({ told, cause, ended }) => told && cause === 'join' && !ended)
+  const move = model.moves.find(({ isNarrated: told, cause, ended }) => told && cause === 'join' && !ended)
   if (move === undefined || move.keys === 0 || frame.zoom > 1 || frame.small || (model.sides ?? []).length > 0)
     return null
   const isIn = ring.byId.get(move.to)?.node.state === 'running'

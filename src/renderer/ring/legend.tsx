@@ -3,15 +3,15 @@ import { Info } from 'lucide-react'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { shortId } from '../../shared/ids'
 import { useLab, usePreference } from '../state/lab'
-import { placesShown } from '../state/machines'
-import { darkStretches } from '../state/writers'
-import type { NodeLook } from '../text/node-status'
+import { virtualNodesShown } from '../state/machines'
+import { unwritableArcs } from '../state/writers'
+import type { NodeStatus } from '../text/node-status'
 import type { KeyState } from './visible-keys/sight-key'
 import { litArc } from './figure/focus'
 import { isHandingOver, type PlacedRing } from './figure/ring-model'
 
 /** What a glyph is called, and what it means; in the order in which they are explained. */
-const LOOKS: readonly (readonly [NodeLook, word: string, meaning: string])[] = [
+const LOOKS: readonly (readonly [NodeStatus, word: string, meaning: string])[] = [
   ['crashed', 'Crashed', 'It stopped at once, and told nobody'],
   ['hung', 'Frozen', 'It accepts requests and never answers'],
   ['joining', 'Joining', 'It takes over the keys of its arc'],
@@ -151,10 +151,10 @@ const WIDTH_PX = 150
 
 /** What the picture is made of, as far as it is there; behind a button where the ring leaves no room. */
 export function Legend({ ring }: { ring: PlacedRing }) {
-  const isDark = useLab((lab) => darkStretches(lab.nodes).length > 0)
+  const isDark = useLab((lab) => unwritableArcs(lab.nodes).length > 0)
   const isKept = usePreference('layers').copies
   const { selected, chosen = NOBODY, lookup, moves } = ring.model
-  const hasMachine = useLab((lab) => placesShown(lab.nodes, selected, chosen).length > 0)
+  const hasMachine = useLab((lab) => virtualNodesShown(lab.nodes, selected, chosen).length > 0)
   const marks = marksOf(ring, isDark, isKept, hasMachine && lookup === null && moves.length === 0)
   const glyphs = new Set(ring.nodes.map(({ glyph }) => glyph))
   const isSplit = (ring.model.sides ?? []).length > 0
@@ -165,7 +165,7 @@ export function Legend({ ring }: { ring: PlacedRing }) {
       {looks.map(([look, word, meaning]) => (
         <li key={look} title={meaning}>
           <span className="legend-mark">
-            <NodeGlyph look={look} size={11} />
+            <NodeGlyph status={look} size={11} />
           </span>
           {word}
         </li>

@@ -1,7 +1,7 @@
 import { shortId } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { count, plural } from '../text/format'
-import { stateSentence } from '../text/node-status'
+import { stateSummary } from '../text/node-status'
 import type { PlacedRing } from './figure/ring-model'
 
 const WIDTH = 292
@@ -30,7 +30,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
       ) : (
         <p>
           <b>{name}</b>
-          {`: ${stateSentence(node, undefined, [], ring.model.atMs)}.`}
+          {`: ${stateSummary(node, undefined, [], ring.model.atMs)}.`}
         </p>
       )}
       <p className="hint">Click for more, right click to act</p>

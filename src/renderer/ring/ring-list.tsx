@@ -6,7 +6,7 @@ import { choose, clickNode } from '../actions/multi-select'
 import { NO_CHOICE, stretched } from '../state/multi-select'
 import { openContextMenu } from '../actions/window'
 import type { BehindView } from '../../shared/model'
-import { isStranger, type Member, membersOf } from '../state/members'
+import { isForeign, type RingMember, membersOf } from '../state/members'
 import { count } from '../text/format'
 import { stateWord } from '../text/node-status'
 import { isMarked, type PlacedNode, type PlacedRing } from './figure/ring-model'
@@ -106,8 +106,8 @@ function onKey(event: KeyboardEvent, list: Place): void {
 const keysByNode = (): ReadonlyMap<Id, string> =>
   new Map(membersOf(shownLab(windowStore.get())).map((node) => [node.id, keyWords(node)]))
 
-const keyWords = ({ state, keys, outside }: Member): string =>
-  state === 'crashed' || state === 'left' || isStranger(state) ? '–' : outside === true ? '?' : count(keys)
+const keyWords = ({ state, keys, outside }: RingMember): string =>
+  state === 'crashed' || state === 'left' || isForeign(state) ? '–' : outside === true ? '?' : count(keys)
 
 /** "8fb0, port 50060, running, keys 6, successor 9521, predecessor 82fb". */
 function itemOf({ node }: PlacedNode, behind: BehindView | undefined, keys: string): { id: Id; words: string } {

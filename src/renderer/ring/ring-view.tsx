@@ -25,7 +25,7 @@ import { RingList } from './ring-list'
 import { usePointer } from './use-pointer'
 import { type Size, useReducedMotion } from './use-media'
 import { ServiceLayer } from '../services'
-import { useStories } from '../state/narrative'
+import { useNarratives } from '../state/narrative'
 import { ViewMenu } from './view-menu'
 import { useMotion } from './use-motion'
 import { useMoves } from './use-moves'
@@ -37,7 +37,7 @@ import { useSpacing } from './use-spacing'
 import { useStageHandle } from './use-stage-handle'
 import { useZoom, type ZoomControl } from './use-zoom'
 
-interface Room {
+interface FreeSpace {
   size: Size
   /** What panels cover at the sides, px. */
   left: number
@@ -46,9 +46,9 @@ interface Room {
 }
 
 /** The ring with its controls, for a stage of a known size. */
-export function RingView(room: Room) {
+export function RingView(room: FreeSpace) {
   const { size } = room
-  useStories()
+  useNarratives()
   const data = useRingData()
   const still = useReducedMotion()
   const moves = useMoves(still)
@@ -57,7 +57,7 @@ export function RingView(room: Room) {
   const motion = useRef<HTMLCanvasElement>(null)
   const zoom = useZoom(svg, size, still)
   const [focused, setFocused] = useState<Id | null>(null)
-  const ring = usePlacedRing({ data, room, zoom, still, arcs: moves.arcs, focused })
+  const ring = usePlacedRing({ data, space: room, zoom, still, arcs: moves.arcs, focused })
   const meter = useMotion(motion, { ring, palette, traffic: data.layers.traffic, still }, moves.board)
   const pointer = usePointer(svg, ring)
   useStageHandle(zoom, ring)
@@ -131,13 +131,13 @@ function Around({ ring, meter }: { ring: PlacedRing; meter: ReturnType<typeof us
 
 function usePlacedRing(input: {
   data: RingData
-  room: Room
+  space: FreeSpace
   zoom: ZoomControl
   still: boolean
   arcs: RingModel['moves']
   focused: Id | null
 }): PlacedRing {
-  const { data, room, zoom, still, arcs, focused } = input
+  const { data, space: room, zoom, still, arcs, focused } = input
   const { size, left, right, isCentred } = room
   const { nodes, behind, selected, chosen, holders, lookup, heir, sides, layers, labels, density, bits, atMs } = data
   const spacing = useSpacing(nodes, data.spacing, still)

@@ -1,5 +1,5 @@
 import { type RefObject, useEffect, useRef, useState } from 'react'
-import { subscribePulses } from '../state/traffic'
+import { subscribeTraffic } from '../state/traffic'
 import type { PlacedRing } from './figure/ring-model'
 import type { Palette } from './figure/standalone'
 import { usePixelRatio } from './use-media'
@@ -24,7 +24,7 @@ export function useMotion(
     if (canvas.current !== null) current.show({ canvas: canvas.current, ring, palette, traffic, still })
   }, [canvas, current, ring, palette, traffic, still, ratio])
   useEffect(() => {
-    const unsubscribe = subscribePulses((pulses) => current.take(pulses))
+    const unsubscribe = subscribeTraffic((pulses) => current.take(pulses))
     const timer = setInterval(() => {
       const next = current.read()
       setMeter((before) =>

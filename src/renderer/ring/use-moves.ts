@@ -34,7 +34,9 @@ export function useMoves(still: boolean): ShownMoves {
     let timer: ReturnType<typeof setTimeout> | undefined
     const step = (): void => {
       current.advance(performance.now(), still)
-      setArcs((before) => sameOr(before, describe(current, bits, before.find(({ told }) => told)?.transfer ?? null)))
+      setArcs((before) =>
+        sameOr(before, describe(current, bits, before.find(({ isNarrated: told }) => told)?.transfer ?? null))
+      )
       if (!current.busy) return
       // What only stays for a while needs no frames.
       if (current.shown().every((move) => move.endedAtMs !== null)) timer = setTimeout(step, RESTING_MS)
@@ -71,7 +73,7 @@ function describe(board: MoveBoard, bits: number, told: string | null): readonly
     keys: move.view.total,
     ended: move.endedAtMs !== null,
     isHandedOver: isHandedOver(move.view),
-    told: move === primary
+    isNarrated: move === primary
   }))
 }
 

@@ -5,9 +5,9 @@ import type { Id } from '../../shared/ids'
 import { viewOf } from '../state/key-view'
 import { isPast, labNowMs, useLab, usePreference, useSelection, useShownLookup, useWindow } from '../state/lab'
 import { hasEnded, isOnRing, membersOf } from '../state/members'
-import { useTold } from '../state/narrative'
+import { useLatestNarrative } from '../state/narrative'
 import type { Labels, Layers, Spacing } from '../state/preferences'
-import { farthestWay } from '../text/lookups'
+import { farthestPath } from '../text/lookups'
 import { behindById } from '../text/node-status'
 import type { Heir } from './figure/ring-model'
 import { type RingNode, ringNodes } from './figure/ring-node'
@@ -71,12 +71,12 @@ export function useRingData(): RingData {
 /** The way of the shown request. */
 function useWay(): LookupView | null {
   const lookup = useShownLookup()
-  return useMemo(() => (lookup === null ? null : farthestWay(lookup)), [lookup])
+  return useMemo(() => (lookup === null ? null : farthestPath(lookup)), [lookup])
 }
 
 /** Who answers in the place of a node that went, while that is news; a new object only for somebody else. */
 function useHeir(atMs: number): Heir | null {
-  const story = useTold()?.story
+  const story = useLatestNarrative()?.narrative
   const isNews = story !== undefined && atMs - story.atMs < HEIR_NEWS_MS
   const [id, of] = isNews && 'heir' in story && story.end !== 'back' ? [story.heir, story.node] : [null, '']
   return useMemo(() => (id === null ? null : { id, of }), [id, of])

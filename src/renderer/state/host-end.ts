@@ -1,7 +1,7 @@
 /** What the window makes of the end of a thread of the host: its nodes went down with it, and can come back. */
 import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model'
 import { windowStore } from './lab'
-import { tell } from '../actions/lab'
+import { requestOrToast } from '../actions/lab'
 
 export interface HostEnd {
   reason: string
@@ -28,7 +28,7 @@ const downWithHost = (nodes: readonly NodeView[]): NodeView[] =>
 export async function restartHost(): Promise<void> {
   const rest = downWithHost(windowStore.get().live.nodes)
   for (let wave = 1; rest.length > 0; wave *= 2) {
-    const back = await Promise.all(rest.splice(0, wave).map(({ id }) => tell('node.restart', { node: id })))
+    const back = await Promise.all(rest.splice(0, wave).map(({ id }) => requestOrToast('node.restart', { node: id })))
     if (back.every((reply) => reply === null)) return
   }
 }

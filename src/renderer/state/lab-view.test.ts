@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import type { Batch } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { NodeView } from '../../shared/model'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTape } from './lab-view'
 
-const door = new FixtureDoor(await picturedRing(4, 20))
+const door = new FixtureConnection(await picturedRing(4, 20))
 const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...door.state(), seq: 10, atMs: 1_000 } }, 5).view
 
 const user = (seq: number): Recorded => ({ seq, atMs: seq, type: 'user', action: 'add', text: `add ${seq}`, nodes: [] })

@@ -58,7 +58,7 @@ export function usePreference<K extends keyof Preferences>(name: K): Preferences
 export const readOnlyReason = (state: WindowState): string | null => {
   if (state.snapshot !== null) return 'Read-only: a snapshot is open.'
   if (state.rewound !== null) return 'Read-only in the past.'
-  if (state.door.state === 'closed' || state.door.state === 'silent') return 'The lab does not answer.'
+  if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'The lab does not answer.'
   if (!state.live.loaded) return 'Connecting to the lab.'
   return null
 }
@@ -76,6 +76,6 @@ export function presentMs(state: WindowState = windowStore.get()): number {
   const { live, snapshot } = state
   // A document is written a moment after the last batch of its record.
   if (snapshot !== null) return Math.min(snapshot.lab.atMs, snapshot.record?.toMs ?? Infinity)
-  if (!live.loaded || state.door.state !== 'open') return live.atMs
+  if (!live.loaded || state.connection.state !== 'open') return live.atMs
   return live.atMs + Math.max(0, performance.now() - live.receivedAtMs)
 }

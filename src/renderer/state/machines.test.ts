@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { NodeView } from '../../shared/model'
-import { machineOfAll, machinesOf, machineTitle, placesShown, withPlaces } from './machines'
+import { machineOfAll, machinesOf, machineTitle, virtualNodesShown, withVirtualNodes } from './machines'
 
 const node = (id: string, machine: string | undefined, keys: number, state: NodeView['state'] = 'running'): NodeView =>
   ({ id, keys, state, ...(machine === undefined ? {} : { machine }) }) as NodeView
@@ -26,7 +26,7 @@ test('a choice is a machine when it is all of its places, and one place stands f
   expect(machineOfAll(second.slice(1), nodes)).toBeNull()
   expect(machineOfAll(nodes, nodes)).toBeNull()
   const ids = (selected: string | null, ...chosen: string[]): string[] =>
-    placesShown(nodes, selected, new Set(chosen)).map(({ id }) => id)
+    virtualNodesShown(nodes, selected, new Set(chosen)).map(({ id }) => id)
   expect([ids('3'), ids('4'), ids(null), ids(null, '2', '3', '5'), ids('2', '2', '3')]).toEqual([
     ['2', '3', '5'],
     [],
@@ -38,7 +38,7 @@ test('a choice is a machine when it is all of its places, and one place stands f
 
 test('more places spread the keys more evenly', () => {
   const density = Array.from({ length: 1440 }, () => 1)
-  const [one, many] = [withPlaces(density, 4, 1), withPlaces(density, 4, 64)]
+  const [one, many] = [withVirtualNodes(density, 4, 1), withVirtualNodes(density, 4, 64)]
   expect(many.most - many.least).toBeLessThan(one.most - one.least)
   expect(many.least).toBeGreaterThan(250)
 })

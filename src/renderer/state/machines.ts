@@ -5,7 +5,7 @@ import { LIVE_STATES, type NodeView } from '../../shared/model'
 
 export interface Machine {
   name: string
-  places: readonly NodeView[]
+  virtualNodes: readonly NodeView[]
   /** Keys that its places own. */
   keys: number
   /** Its share of all keys, by how many places it has among the live ones. */
@@ -26,7 +26,7 @@ export function machinesOf(nodes: readonly NodeView[]): Machine[] {
     .map(([name, places]): Machine => {
       const up = places.filter((one) => live.includes(one))
       const keys = up.reduce((sum, one) => sum + one.keys, 0)
-      return { name, places, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
+      return { name, virtualNodes: places, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
     })
     .sort((a, b) => (machineNumber(a.name) ?? 0) - (machineNumber(b.name) ?? 0))
 }
@@ -39,7 +39,11 @@ export function machineOfAll(chosen: readonly NodeView[], nodes: readonly NodeVi
 }
 
 /** The places of the machine that is selected, by one of them or by all; none where each machine has one. */
-export function placesShown(nodes: readonly NodeView[], selected: Id | null, chosen: ReadonlySet<Id>): NodeView[] {
+export function virtualNodesShown(
+  nodes: readonly NodeView[],
+  selected: Id | null,
+  chosen: ReadonlySet<Id>
+): NodeView[] {
   const marked = nodes.filter(({ id }) => (chosen.size === 0 ? id === selected : chosen.has(id)))
   const name = chosen.size === 0 ? marked[0]?.machine : machineOfAll(marked, nodes)
   return name == null ? [] : nodes.filter(({ machine }) => machine === name)
@@ -52,7 +56,7 @@ function spreadTurns(count: number, seed: number): number[] {
 }
 
 /** Keys of the emptiest and of the fullest of so many machines, had each so many places; `density` is that of the keys now. */
-export function withPlaces(
+export function withVirtualNodes(
   density: readonly number[],
   machines: number,
   places: number

@@ -6,12 +6,12 @@ import type { LabView } from './lab-view'
 export type MemberState = NodeState | 'stranger' | 'flawed'
 
 /** A node as the ring and the list show it. */
-export type Member = Omit<NodeView, 'state'> & { state: MemberState }
+export type RingMember = Omit<NodeView, 'state'> & { state: MemberState }
 
-const known = new WeakMap<LabView, readonly Member[]>()
+const known = new WeakMap<LabView, readonly RingMember[]>()
 
 /** In ring order. Without strangers it is the very list of nodes. */
-export function membersOf(lab: LabView): readonly Member[] {
+export function membersOf(lab: LabView): readonly RingMember[] {
   const { strangers = [] } = lab.health
   if (strangers.length === 0) return lab.nodes
   const members = known.get(lab) ?? [...lab.nodes, ...strangers.map(memberOf)].sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -23,17 +23,17 @@ export function membersOf(lab: LabView): readonly Member[] {
 const GONE_AFTER_MS = 60_000
 const ENDED: ReadonlySet<MemberState> = new Set(['crashed', 'left', 'failed'])
 
-export const hasEnded = ({ state }: Pick<Member, 'state'>): boolean => ENDED.has(state)
+export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
 
 /** Whether a member stands on the ring at a lab time: whoever ended a while ago is in nobody's way any more. */
-export const isOnRing = (member: Pick<Member, 'state' | 'sinceMs'>, atMs: number): boolean =>
+export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
   !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS
 
-export const isStranger = (state: MemberState): state is 'stranger' | 'flawed' =>
+export const isForeign = (state: MemberState): state is 'stranger' | 'flawed' =>
   state === 'stranger' || state === 'flawed'
 
 /** What nobody knows of a stranger is nothing here. */
-function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): Member {
+function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): RingMember {
   return {
     id,
     address,

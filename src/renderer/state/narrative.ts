@@ -5,39 +5,39 @@ import type { Recorded } from '../../shared/events'
 import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../shared/narrative'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
-import { subscribePulses } from './traffic'
+import { subscribeTraffic } from './traffic'
 import { createStore, useStore } from './store'
 
-interface Told {
+interface NarrativeState {
   /** Which ring, and which moment of it. */
   source: string
   lastSeq: number
-  stories: Narratives
+  narratives: Narratives
 }
 
-const NOTHING: Told = { source: '', lastSeq: 0, stories: NO_NARRATIVES }
-const told = createStore<Told>(NOTHING)
+const NOTHING: NarrativeState = { source: '', lastSeq: 0, narratives: NO_NARRATIVES }
+const told = createStore<NarrativeState>(NOTHING)
 
 /** Of a ring that is met anew, so many of the newest events are read. */
 const MOST_EVENTS = 1_500
 
 /** Hears what happens, for all who tell of it: for one place of the window, or what comes would count twice. */
-export function useStories(): void {
+export function useNarratives(): void {
   useEffect(listen, [])
   const past = useWindow((state) => state.rewound?.lab ?? state.snapshot?.lab ?? null)
   useEffect(() => grow([]), [past])
 }
 
 /** The newest story, and its caption; null where nothing has happened yet. */
-export function useTold(): { story: Narrative; caption: Caption } | null {
-  const story = useStore(told, ({ stories }) => stories.all.at(-1))
-  return useMemo(() => (story === undefined ? null : { story, caption: captionOf(story) }), [story])
+export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
+  const story = useStore(told, ({ narratives: stories }) => stories.all.at(-1))
+  return useMemo(() => (story === undefined ? null : { narrative: story, caption: captionOf(story) }), [story])
 }
 
 function listen(): () => void {
   // Copies that are written are traffic, which the log does not keep: they are heard on the way.
   const heard: Recorded[] = []
-  const deafen = subscribePulses(({ events }) => {
+  const deafen = subscribeTraffic(({ events }) => {
     for (const event of events) if (event.type === 'record-written' && event.cause === 'copy') heard.push(event)
   })
   const leave = pacer.subscribe(() => grow(heard.splice(0)))
@@ -58,7 +58,7 @@ function grow(heard: readonly Recorded[]): void {
     return {
       source,
       lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
-      stories: narrativesAfter(base.stories, fresh)
+      narratives: narrativesAfter(base.narratives, fresh)
     }
   })
 }

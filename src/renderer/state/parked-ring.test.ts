@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { connect } from './session'
 import { windowStore } from './lab'
 import { forgetNode } from '../actions/lab'
-import { noReturn, resetLab, returnToOwnRing } from './parked-ring'
+import { noReturn, resetLab, returnToParkedRing } from './parked-ring'
 import { initialWindow } from './window-state'
 
 let disconnect = (): void => undefined
-let door: FixtureDoor
+let door: FixtureConnection
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
-  door = new FixtureDoor(await picturedRing(4, 8))
+  door = new FixtureConnection(await picturedRing(4, 8))
 })
 afterEach(() => {
   disconnect()
@@ -47,7 +47,7 @@ test('a reset while a ring waits says that it is deleted too, and offers to brin
   resetLab()
   expect(confirmation()?.text).toContain('Your own ring, which waits, is deleted too')
   expect(confirmation()?.text).toContain('4 nodes and 8 keys')
-  await returnToOwnRing()
+  await returnToParkedRing()
   expect(windowStore.get().live).toMatchObject({ keys: 8, aside: undefined })
   expect(windowStore.get().toasts.at(-1)?.text).toBe('Your ring is back: 4 nodes')
 })

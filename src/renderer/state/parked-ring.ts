@@ -1,8 +1,8 @@
 /** One's own ring: forgotten for good, or brought back when another has taken its place. */
 import { backWords, deletedWords } from '../text/parked-ring'
-import { ask } from './session'
+import { sendRequest } from './session'
 import { readOnlyReason, windowStore } from './lab'
-import { sentence, tell } from '../actions/lab'
+import { failureMessage, requestOrToast } from '../actions/lab'
 import { confirmFirst, select, toast } from '../actions/window'
 import type { WindowState } from './window-state'
 
@@ -19,15 +19,15 @@ export function noReturn(state: WindowState): string | null {
 }
 
 /** Ends the ring that is for trying out, when `busy` is done with it, and brings one's own back. */
-export async function returnToOwnRing(busy?: Promise<void>): Promise<void> {
+export async function returnToParkedRing(busy?: Promise<void>): Promise<void> {
   const setReturning = (isReturning: boolean) => windowStore.update((state) => ({ ...state, isReturning }))
   setReturning(true)
   await busy
-  const back = windowStore.get().live.aside === undefined ? null : await ask('lab.reopen', {})
+  const back = windowStore.get().live.aside === undefined ? null : await sendRequest('lab.reopen', {})
   setReturning(false)
   // A lesson that never came to have a ring left one's own in its place.
   if (back === null) return
-  if (!back.ok) return toast('bad', `Your ring did not come back: ${sentence(back.error)}`)
+  if (!back.ok) return toast('bad', `Your ring did not come back: ${failureMessage(back.error)}`)
   select(null)
   toast('ok', backWords(back.value))
   for (const trouble of back.value.troubles ?? []) toast('bad', trouble)
@@ -36,12 +36,12 @@ export async function returnToOwnRing(busy?: Promise<void>): Promise<void> {
 /** Stops every node and forgets everything, after asking. */
 export function resetLab(): void {
   const state = windowStore.get()
-  const other = noReturn(state) === null ? { verb: BRING_BACK, run: () => void returnToOwnRing() } : undefined
+  const other = noReturn(state) === null ? { verb: BRING_BACK, run: () => void returnToParkedRing() } : undefined
   confirmFirst({
     title: 'Reset the lab?',
     text: `Every node stops and all keys and events are forgotten. Export a snapshot first to keep them.${deletedWords(state.live)}`,
     other,
     verb: 'Reset',
-    run: () => void tell('lab.reset', { confirm: true })
+    run: () => void requestOrToast('lab.reset', { confirm: true })
   })
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { Batch } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, EMPTY_LAB } from './lab-view'
 import { isQuiet } from './quiet'
 
-const door = new FixtureDoor(await picturedRing(8, 40))
+const door = new FixtureConnection(await picturedRing(8, 40))
 let view = EMPTY_LAB
 door.subscribe(
   (update) => (view = applyUpdate(view, update, 0).view),

@@ -15,7 +15,7 @@ const answering = createStore<Answering>(NONE)
 let tell: (id: Id) => void = () => undefined
 
 /** From now on clicks on the ring answer a question; `onPick` hears of each. */
-export function askOnRing(want: 'place' | 'node', onPick: (id: Id) => void): void {
+export function startPicking(want: 'place' | 'node', onPick: (id: Id) => void): void {
   tell = onPick
   answering.update(() => ({ want, guess: null, truth: null }))
 }

@@ -2,13 +2,13 @@
 import type { Recorded } from '../../shared/events'
 import type { LookupView } from '../../shared/model'
 import { clockTime } from '../text/format'
-import { ask } from './session'
+import { sendRequest } from './session'
 import { isOneMoment, presentMs, recordShown, windowStore } from './lab'
 
 /** The event of a number, or null where it is not kept. */
 export async function recordedEvent(seq: number): Promise<Recorded | null> {
   if (isOneMoment(windowStore.get())) return null
-  const answer = await ask('events.page', { beforeSeq: seq + 1, limit: 1, ...recordShown() })
+  const answer = await sendRequest('events.page', { beforeSeq: seq + 1, limit: 1, ...recordShown() })
   const event = answer.ok ? answer.value.events.at(-1) : undefined
   return event?.seq === seq ? event : null
 }
@@ -16,7 +16,7 @@ export async function recordedEvent(seq: number): Promise<Recorded | null> {
 /** The lookup of a number, or null where the record does not have it. */
 export async function recordedLookup(lookup: string): Promise<LookupView | null> {
   if (isOneMoment(windowStore.get())) return null
-  const answer = await ask('record.lookup', { lookup, ...recordShown() })
+  const answer = await sendRequest('record.lookup', { lookup, ...recordShown() })
   return answer.ok ? answer.value : null
 }
 
@@ -24,7 +24,7 @@ export async function recordedLookup(lookup: string): Promise<LookupView | null>
 export async function reach(): Promise<{ fromMs: number; toMs: number } | null> {
   const toMs = presentMs()
   if (isOneMoment(windowStore.get())) return { fromMs: toMs, toMs }
-  const answer = await ask('record.info', recordShown())
+  const answer = await sendRequest('record.info', recordShown())
   return answer.ok ? { fromMs: answer.value.fromMs, toMs } : null
 }
 

@@ -1,11 +1,11 @@
 /** Looking back: to a moment of the record, from event to event, and forward again as it happened. */
 import type { Batch, Responses } from '../../shared/api/contract'
 import { seconds } from '../text/format'
-import { ask } from './session'
+import { sendRequest } from './session'
 import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from './lab'
 import { applyUpdate } from './lab-view'
 import { momentView } from './moment-view'
-import { sendPulses } from './traffic'
+import { publishTraffic } from './traffic'
 import { readBookmarks, keepBookmarks } from './bookmarks'
 import { selectEvent, toast } from '../actions/window'
 import type { Rewound } from './window-state'
@@ -55,7 +55,7 @@ async function readWishes(): Promise<void> {
     wish = null
     const asked = returns
     const place = seq === undefined ? { atMs } : { seq }
-    const answer = await ask('record.moment', { ...place, events, ...recordShown() })
+    const answer = await sendRequest('record.moment', { ...place, events, ...recordShown() })
     if (asked !== returns) continue
     if (answer.ok) show(answer.value, atMs)
     else if (answer.error.code === 'not-found') await goToOldest(events)
@@ -70,10 +70,10 @@ async function readWishes(): Promise<void> {
 /** Before the record begins there is its beginning. */
 async function goToOldest(events: number): Promise<void> {
   const asked = returns
-  const info = await ask('record.info', recordShown())
+  const info = await sendRequest('record.info', recordShown())
   if (!info.ok || asked !== returns) return
   const { fromMs } = info.value
-  const answer = await ask('record.moment', { atMs: fromMs, events, ...recordShown() })
+  const answer = await sendRequest('record.moment', { atMs: fromMs, events, ...recordShown() })
   if (answer.ok && asked === returns) show(answer.value, fromMs)
 }
 
@@ -154,7 +154,7 @@ async function play(mine: number): Promise<void> {
   const more = async (): Promise<void> => {
     asking = true
     const toMs = Math.min(readToMs + AHEAD_MS, presentMs())
-    const answer = await ask('record.batches', { afterMs: readToMs, toMs, ...recordShown() })
+    const answer = await sendRequest('record.batches', { afterMs: readToMs, toMs, ...recordShown() })
     asking = false
     if (!answer.ok || playing !== mine) return
     queue.push(...answer.value.batches)
@@ -185,7 +185,8 @@ function advance(rewound: Rewound, queue: Batch[], toMs: number): void {
     played.push(batch)
   }
   setRewound({ ...rewound, lab, atMs: toMs })
-  for (const { events, droppedPulses: dropped, atMs } of played) sendPulses({ events, dropped, atMs, resting: false })
+  for (const { events, droppedPulses: dropped, atMs } of played)
+    publishTraffic({ events, dropped, atMs, resting: false })
 }
 
 /** Remembers the moment that is shown. */

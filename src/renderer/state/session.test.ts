@@ -1,22 +1,22 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { FixtureDoor } from '../test/fixture-connection'
+import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { chooseAll } from '../actions/multi-select'
 import { connect } from './session'
 import { shownLab, windowStore } from './lab'
 import { addNode, crashNode } from '../actions/lab'
 import { ATTENDED_MS, STIRRED_MS } from './pacer'
-import { subscribePulses, type Pulses } from './traffic'
+import { subscribeTraffic, type Traffic } from './traffic'
 import { editRequest, requestProblem, runRequest } from '../actions/request'
 import { select, selectNeighbour, selectNode } from '../actions/window'
 import { initialWindow } from './window-state'
 
-let door: FixtureDoor
+let door: FixtureConnection
 let disconnect: () => void
 
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
-  door = new FixtureDoor(await picturedRing(8, 40))
+  door = new FixtureConnection(await picturedRing(8, 40))
   disconnect = connect(door)
 })
 afterEach(() => disconnect())
@@ -33,18 +33,18 @@ describe('the window at a door', () => {
 
   it('asks once for a fresh state after a gap', () => {
     door.seq += 5
-    door.tell([])
-    door.tell([])
+    door.emit([])
+    door.emit([])
     expect(door.resyncs).toBe(1)
     expect(live().seq).toBe(door.seq)
   })
 
   it('hands fresh events to what moves', () => {
-    const heard: Pulses[] = []
-    const stop = subscribePulses((pulses) => heard.push(pulses))
-    door.tell([{ type: 'error', text: 'x', nodes: [] }], { droppedPulses: 2 })
+    const heard: Traffic[] = []
+    const stop = subscribeTraffic((pulses) => heard.push(pulses))
+    door.emit([{ type: 'error', text: 'x', nodes: [] }], { droppedPulses: 2 })
     stop()
-    door.tell([{ type: 'error', text: 'y', nodes: [] }])
+    door.emit([{ type: 'error', text: 'y', nodes: [] }])
     expect(heard).toHaveLength(1)
     expect(heard[0]).toMatchObject({ dropped: 2, events: [{ type: 'error', text: 'x' }] })
   })
@@ -57,8 +57,8 @@ describe('the window at a door', () => {
       disconnect()
       disconnect = connect(door)
       vi.advanceTimersByTime(touchedMs + ATTENDED_MS + STIRRED_MS)
-      const heard: Pulses[] = []
-      const stop = subscribePulses((pulses) => heard.push(pulses))
+      const heard: Traffic[] = []
+      const stop = subscribeTraffic((pulses) => heard.push(pulses))
       const before = live()
       const [from, to] = [idOf(0), idOf(1)]
       const ping = { type: 'rpc', from, to, method: 'ping', startedMs: 0, tookMs: 1, ok: true } as const
@@ -73,14 +73,14 @@ describe('the window at a door', () => {
         held: undefined,
         breaks: undefined
       }
-      door.tell([ping], only as object)
-      door.tell([round], only as object)
+      door.emit([ping], only as object)
+      door.emit([round], only as object)
       expect(live()).toBe(before)
       vi.advanceTimersByTime(2100)
       expect(live().seq).toBe(door.seq)
       expect(heard).toMatchObject([{ resting: true, events: [ping, round] }])
-      door.tell([ping], only as object)
-      door.tell([{ type: 'error', text: 'x', nodes: [] }])
+      door.emit([ping], only as object)
+      door.emit([{ type: 'error', text: 'x', nodes: [] }])
       expect(heard.slice(1)).toMatchObject([
         { resting: false, events: [ping] },
         { resting: false, events: [{ type: 'error' }] }
@@ -100,7 +100,7 @@ describe('the window at a door', () => {
 
   it('knows that the door closed, and refuses to act', async () => {
     door.close('the main process stopped')
-    expect(windowStore.get().door).toMatchObject({ state: 'closed', reason: 'the main process stopped' })
+    expect(windowStore.get().connection).toMatchObject({ state: 'closed', reason: 'the main process stopped' })
     const calls = door.calls.length
     await addNode()
     expect(door.calls).toHaveLength(calls)
@@ -129,7 +129,7 @@ describe('the selection', () => {
     await crashNode(idOf(0))
     await expect.poll(() => live().nodes[0]?.state).toBe('crashed')
     door.atMs += 61_000
-    door.tell([])
+    door.emit([])
     select(null)
     selectNeighbour(1)
     expect(windowStore.get().selection).toEqual({ kind: 'node', id: idOf(1) })

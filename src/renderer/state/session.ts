@@ -6,7 +6,7 @@ import { readBack } from './backfill'
 import { type Applied, applyUpdate, backfilled, type LabView, withTape } from './lab-view'
 import { isPast, windowStore } from './lab'
 import { STIRRED_MS } from './pacer'
-import { sendPulses } from './traffic'
+import { publishTraffic } from './traffic'
 import { isQuiet } from './quiet'
 
 let door: LabConnection | null = null
@@ -50,7 +50,7 @@ export function connect(next: LabConnection): () => void {
     }
     windowStore.update((state) => (state.live === view ? state : { ...state, live: view }))
     if (!isPast(windowStore.get()) && (fresh.length > 0 || dropped > 0))
-      sendPulses({ events: fresh, dropped, atMs: view.atMs, resting })
+      publishTraffic({ events: fresh, dropped, atMs: view.atMs, resting })
   }
   /** False after a gap: what was known is not enough, and a fresh state is on its way. */
   const followed = (update: Update, before: LabView, applied: Applied): boolean => {
@@ -77,7 +77,7 @@ export function connect(next: LabConnection): () => void {
     })
   }
   const still = pacer.subscribe(() => release(pacer.isResting))
-  const stop = next.subscribe(onUpdate, (status) => windowStore.update((state) => ({ ...state, door: status })))
+  const stop = next.subscribe(onUpdate, (status) => windowStore.update((state) => ({ ...state, connection: status })))
   return () => {
     stop()
     still()
@@ -87,7 +87,7 @@ export function connect(next: LabConnection): () => void {
 
 /** What the lab did before the window looked. */
 async function readTape(isCurrent: () => boolean): Promise<void> {
-  const answer = await ask('record.tape', {})
+  const answer = await sendRequest('record.tape', {})
   if (answer.ok && isCurrent()) windowStore.update((state) => ({ ...state, live: withTape(state.live, answer.value) }))
 }
 
@@ -95,7 +95,7 @@ async function readTape(isCurrent: () => boolean): Promise<void> {
 export type Answer<C extends CommandName> = { ok: true; value: Responses[C] } | { ok: false; error: Failure }
 
 /** Sends a command; a door that breaks is an answer too. */
-export async function ask<C extends CommandName>(command: C, request: Request<C>): Promise<Answer<C>> {
+export async function sendRequest<C extends CommandName>(command: C, request: Request<C>): Promise<Answer<C>> {
   if (door === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
   try {
     return await door.call(command, request)

@@ -4,7 +4,7 @@ import type { Request, Responses } from '../../shared/api/contract'
 import { inArc, type Id } from '../../shared/ids'
 import { LIVE_STATES, type LabState } from '../../shared/model'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
-import { ask, type Answer } from './session'
+import { sendRequest, type Answer } from './session'
 import { isOneMoment, isPast, labNowMs, pastLab, recordShown, windowStore } from './lab'
 import { detailFrom, successorOf } from './truth'
 import type { OpenSnapshot, WindowState } from './window-state'
@@ -12,7 +12,7 @@ import type { OpenSnapshot, WindowState } from './window-state'
 /** A node's beliefs beside the truth. */
 export async function nodeDetail(id: Id): Promise<Answer<'node.detail'>> {
   const lab = pastLab(windowStore.get())
-  if (lab === null) return ask('node.detail', { node: id })
+  if (lab === null) return sendRequest('node.detail', { node: id })
   const view = lab.byId.get(id)
   if (view === undefined) return { ok: false, error: { code: 'not-found', message: `unknown node: ${id}` } }
   const { successors, bits } = lab.settings
@@ -23,7 +23,7 @@ export async function nodeDetail(id: Id): Promise<Answer<'node.detail'>> {
 export async function momentOf(atMs: number): Promise<LabState | null> {
   const state = windowStore.get()
   if (isOneMoment(state)) return state.snapshot?.lab ?? null
-  const answer = await ask('record.moment', { atMs, events: 0, ...recordShown(state) })
+  const answer = await sendRequest('record.moment', { atMs, events: 0, ...recordShown(state) })
   return answer.ok ? answer.value.state : null
 }
 
@@ -31,7 +31,7 @@ export async function momentOf(atMs: number): Promise<LabState | null> {
 export async function keyPage(query: Request<'key.list'>): Promise<Answer<'key.list'>> {
   const state = windowStore.get()
   const document = keyDocument(state)
-  if (document === null) return ask('key.list', { ...query, ...keysShown(state) })
+  if (document === null) return sendRequest('key.list', { ...query, ...keysShown(state) })
   if (state.rewound === null) return { ok: true, value: pageOf(document, query) }
   return { ok: false, error: { code: 'not-found', message: 'This file has the keys of its last moment alone.' } }
 }
@@ -47,7 +47,7 @@ const keysShown = (state: WindowState): { of?: string; atMs?: number } =>
 /** What became of a key until the moment that is shown; null where nobody knows. */
 export async function keyHistory(key: string): Promise<Answer<'key.history'> | null> {
   const state = windowStore.get()
-  return keyDocument(state) === null ? ask('key.history', { key, ...keysShown(state) }) : null
+  return keyDocument(state) === null ? sendRequest('key.history', { key, ...keysShown(state) }) : null
 }
 
 /** The row of one key, or null when no node holds it. */

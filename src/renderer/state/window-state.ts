@@ -135,7 +135,7 @@ export interface WindowState {
   bookmarks: readonly Bookmark[]
   /** Records that were opened and are still at hand in the lab, by their names, the newest last. */
   records: readonly OpenedName[]
-  door: ConnectionStatus | { state: 'connecting' }
+  connection: ConnectionStatus | { state: 'connecting' }
   selection: Selection | null
   /** Several nodes at once, for what is done to all of them; the selected one is where the choice began. */
   chosen: Choice
@@ -182,7 +182,7 @@ export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): W
     trace: null,
     bookmarks: [],
     records: [],
-    door: { state: 'connecting' },
+    connection: { state: 'connecting' },
     selection: null,
     chosen: NO_CHOICE,
     pinned: null,

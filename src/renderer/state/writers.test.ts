@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeState, RangeView } from '../../shared/model'
-import { darkStretches, writersOf } from './writers'
+import { unwritableArcs, writersOf } from './writers'
 
 const view = (start: string, end: string, change: Partial<RangeView> = {}): RangeView => ({
   start,
@@ -31,8 +31,8 @@ describe('who takes the writes', () => {
     const alone = node('c', [view('8', '4')])
     expect(writersOf([old, alone])).toContainEqual({ start: '4', end: '8', writer: null })
     const next = node('c', [view('8', '4'), view('4', '8', { epoch: 2, members: [{ id: 'c', life: 'a' }] })])
-    expect(darkStretches([old, alone])).toEqual([{ start: '4', end: '8', writer: null }])
-    expect(darkStretches([old, next])).toEqual([])
+    expect(unwritableArcs([old, alone])).toEqual([{ start: '4', end: '8', writer: null }])
+    expect(unwritableArcs([old, next])).toEqual([])
     expect(writersOf([old, next])).toContainEqual({ start: '4', end: '8', writer: 'c' })
   })
 

@@ -3,7 +3,7 @@ import { firstAbove, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView, type RangeView } from '../../shared/model'
 
 /** A part (start, end] of the circle, and the node that takes its writes; null where nobody can. */
-export interface Stretch {
+export interface WriterArc {
   start: Id
   end: Id
   writer: Id | null
@@ -12,7 +12,7 @@ export interface Stretch {
 type Teller = Pick<NodeView, 'id' | 'state' | 'views'>
 
 /** The whole circle in stretches, each as the newest view of a live node says; none where each key has one copy. */
-export function writersOf(nodes: readonly Teller[]): Stretch[] {
+export function writersOf(nodes: readonly Teller[]): WriterArc[] {
   const views = nodes.flatMap((node) => (LIVE_STATES.includes(node.state) ? (node.views ?? []) : []))
   const bounds = [...new Set(views.flatMap(({ start, end }) => [start, end]))].sort()
   // The part that ends at each bound. Older views are laid down first, and newer ones over them.
@@ -25,7 +25,7 @@ export function writersOf(nodes: readonly Teller[]): Stretch[] {
       if (at % bounds.length === last) break
     }
   }
-  const stretches = bounds.map((end, index): Stretch => {
+  const stretches = bounds.map((end, index): WriterArc => {
     const view = newest[index] ?? null
     const isHeld = view !== null && view.state !== 'unreachable'
     return { start: bounds.at(index - 1) ?? end, end, writer: isHeld ? (view.members[0]?.id ?? null) : null }
@@ -34,14 +34,14 @@ export function writersOf(nodes: readonly Teller[]): Stretch[] {
 }
 
 /** The stretches in which nobody can write; mostly there are none, and that is seen at once. */
-export function darkStretches(nodes: readonly Teller[]): Stretch[] {
+export function unwritableArcs(nodes: readonly Teller[]): WriterArc[] {
   const isCut = nodes.some(({ views = [] }) => views.some(({ state }) => state === 'unreachable'))
   return isCut ? writersOf(nodes).filter(({ writer }) => writer === null) : []
 }
 
 /** Neighbours with one writer as one stretch. */
-function joined(stretches: readonly Stretch[]): Stretch[] {
-  const whole: Stretch[] = []
+function joined(stretches: readonly WriterArc[]): WriterArc[] {
+  const whole: WriterArc[] = []
   for (const one of stretches) {
     const last = whole.at(-1)
     if (last !== undefined && last.writer === one.writer) last.end = one.end

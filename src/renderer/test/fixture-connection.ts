@@ -35,11 +35,11 @@ class Refused extends Error {
 
 type Handlers = { [C in CommandName]?: (request: Request<C>) => Promise<Responses[C]> | Responses[C] }
 
-export class FixtureDoor implements LabConnection {
+export class FixtureConnection implements LabConnection {
   readonly kind = 'browser'
   ring: FixtureRing
   /** The ring that waits until `lab.reopen`. */
-  aside: FixtureRing | null = null
+  parked: FixtureRing | null = null
   readonly calls: { command: CommandName; request: unknown }[] = []
   seq = 0
   atMs = 79_200
@@ -111,19 +111,19 @@ export class FixtureDoor implements LabConnection {
       keys: ring.keys.size,
       density: ring.density(),
       load: { bytes: 0, requests: 0, lag: null },
-      ...(this.aside === null ? {} : { aside: { nodes: this.aside.nodes.size, keys: this.aside.keys.size } })
+      ...(this.parked === null ? {} : { aside: { nodes: this.parked.nodes.size, keys: this.parked.keys.size } })
     }
   }
 
   /** Another ring takes the place of the one that was. */
   #replace(ring: FixtureRing, aside: FixtureRing | null): void {
     this.ring = ring
-    this.aside = aside
+    this.parked = aside
     this.#listener?.({ kind: 'state', state: this.state() })
   }
 
   /** Sends a batch with these events and everything as it is now. */
-  tell(events: LabEvent[], more: Partial<Batch> = {}): void {
+  emit(events: LabEvent[], more: Partial<Batch> = {}): void {
     const firstSeq = this.seq + 1
     const recorded: Recorded[] = events.map((event) => ({ ...event, seq: ++this.seq, atMs: this.atMs }))
     const { nodes, transfers, health, keys, density, clock, faults } = this.state()
@@ -226,7 +226,7 @@ export class FixtureDoor implements LabConnection {
 
   #request(op: LookupView['op'], key: string, id: Id, from: string | undefined): LookupView {
     const lookup = this.#walk(op, key, id, from)
-    this.tell([{ type: 'lookup', lookup }])
+    this.emit([{ type: 'lookup', lookup }])
     return lookup
   }
 
@@ -237,22 +237,22 @@ export class FixtureDoor implements LabConnection {
       const nodes: string[] = []
       for (let i = 0; i < count; i++) nodes.push((await this.#start({ id: ids[i] })).id)
       for (let i = 1; i <= sampleKeys; i++) await this.#insert(`user:${String(i).padStart(4, '0')}`, '{}', null)
-      this.tell([{ type: 'user', action: 'start', text: `start ${count}`, nodes }])
+      this.emit([{ type: 'user', action: 'start', text: `start ${count}`, nodes }])
       return { nodes }
     },
     'lab.reset': ({ aside = false }) => {
-      this.#replace(new FixtureRing(), aside ? (this.aside ?? this.ring) : null)
+      this.#replace(new FixtureRing(), aside ? (this.parked ?? this.ring) : null)
       return {}
     },
     'lab.reopen': () => {
-      if (this.aside === null) throw new Refused('conflict', `lab has nodes already: ${this.ring.nodes.size}`)
-      this.#replace(this.aside, null)
+      if (this.parked === null) throw new Refused('conflict', `lab has nodes already: ${this.ring.nodes.size}`)
+      this.#replace(this.parked, null)
       const nodes = this.ring.liveIds()
       return { nodes, down: this.ring.nodes.size - nodes.length }
     },
     'node.add': async (place) => {
       const node = await this.#start(place)
-      this.tell([
+      this.emit([
         { type: 'user', action: 'add', text: 'add 1', nodes: [node.id] },
         { ...this.#change(node, 'running') }
       ])
@@ -261,7 +261,7 @@ export class FixtureDoor implements LabConnection {
     'node.addMany': async ({ count }) => {
       const nodes: string[] = []
       for (let i = 0; i < count; i++) nodes.push((await this.#start({})).id)
-      this.tell([{ type: 'user', action: 'add', text: `add ${count}`, nodes }])
+      this.emit([{ type: 'user', action: 'add', text: `add ${count}`, nodes }])
       return { nodes }
     },
     'node.crash': ({ node, confirm = false }) => this.#stop(node, 'crashed', confirm),
@@ -276,7 +276,7 @@ export class FixtureDoor implements LabConnection {
     'node.forget': ({ node }) => {
       const { id } = this.#node(node)
       this.ring.nodes.delete(id)
-      this.tell([], { removedNodes: [id] })
+      this.emit([], { removedNodes: [id] })
       return {}
     },
     'node.detail': ({ node }) => {
@@ -321,17 +321,17 @@ export class FixtureDoor implements LabConnection {
         state: 'done' as const,
         startedAtMs: this.atMs
       }
-      this.tell([{ type: 'user', action: 'generate', text: `put × ${count}`, nodes: [] }])
+      this.emit([{ type: 'user', action: 'generate', text: `put × ${count}`, nodes: [] }])
       return { task }
     },
     'clock.set': ({ rate, paused }) => {
       this.clock = { rate: rate ?? this.clock.rate, paused: paused ?? this.clock.paused }
-      this.tell([{ type: 'clock-changed', ...this.clock }])
+      this.emit([{ type: 'clock-changed', ...this.clock }])
       return this.clock
     },
     'clock.step': () => {
       this.clock = { ...this.clock, paused: true }
-      this.tell([{ type: 'clock-changed', ...this.clock }])
+      this.emit([{ type: 'clock-changed', ...this.clock }])
       return { nodes: this.ring.liveIds().length }
     },
     'fault.set': ({ faults, title = 'fault' }) => {
@@ -349,7 +349,7 @@ export class FixtureDoor implements LabConnection {
       })
       const places = new Set(views.map(({ what }) => targetOf(what)))
       this.faults = [...this.faults.filter(({ what }) => !places.has(targetOf(what))), ...views]
-      this.tell([])
+      this.emit([])
       return { faults: views }
     },
     'fault.clear': ({ faults, group }) => {
@@ -359,7 +359,7 @@ export class FixtureDoor implements LabConnection {
           : one.group === group || (faults?.includes(one.fault) ?? false)
       const cleared = this.faults.filter(isOver).length
       this.faults = this.faults.filter((one) => !isOver(one))
-      this.tell([])
+      this.emit([])
       return { cleared }
     },
     'snapshot.export': () => snapshotOf(this.ring, this.state()),
@@ -380,7 +380,7 @@ export class FixtureDoor implements LabConnection {
 
   #turn(name: string, state: FixtureNode['state']) {
     const node = this.#node(name)
-    this.tell([this.#change(node, state)])
+    this.emit([this.#change(node, state)])
     return { node: this.ring.view(node.id) }
   }
 
@@ -391,7 +391,7 @@ export class FixtureDoor implements LabConnection {
     const keysLost = this.ring.keysOf(node.id).length
     if (state === 'crashed') for (const entry of this.ring.keysOf(node.id)) this.ring.keys.delete(entry.key)
     const event = this.#change(node, state)
-    this.tell([
+    this.emit([
       {
         type: 'user',
         action: state === 'crashed' ? 'crash' : 'leave',

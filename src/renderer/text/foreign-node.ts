@@ -9,7 +9,7 @@ interface StrangerWords {
   broken: readonly string[]
 }
 
-export const STRANGERS: Readonly<Record<ForeignNodeView['kind'], StrangerWords>> = {
+export const FOREIGN_KINDS: Readonly<Record<ForeignNodeView['kind'], StrangerWords>> = {
   torus: {
     is: 'Node of Torus',
     cannot: ['Views and quorums: it keeps no copies for others', 'Leases: cut off, it goes on answering', 'Tombstones'],
@@ -28,7 +28,7 @@ export const STRANGERS: Readonly<Record<ForeignNodeView['kind'], StrangerWords>>
 }
 
 /** The sentence under its id. */
-export function strangerSentence({ kind, flaws }: Pick<ForeignNodeView, 'kind' | 'flaws'>): string {
-  const { is } = STRANGERS[kind]
+export function foreignNodeSummary({ kind, flaws }: Pick<ForeignNodeView, 'kind' | 'flaws'>): string {
+  const { is } = FOREIGN_KINDS[kind]
   return flaws.length === 0 ? is : `${is}, ${plural(flaws.length, 'thing')} wrong with it`
 }

@@ -11,7 +11,7 @@ export const contacts = (lookup: LookupView): number => lookup.path.filter((hop)
  * A request that failed asks again and again, from its beginning, until its time is over. What a person sees of it is the way
  * that came farthest before nobody answered, the last such one.
  */
-export function farthestWay(lookup: LookupView): LookupView {
+export function farthestPath(lookup: LookupView): LookupView {
   if (lookup.ok || lookup.path.length < 2) return lookup
   const ways: Hop[][] = []
   for (const hop of lookup.path)
@@ -49,7 +49,7 @@ export function resultLine(lookup: LookupView): string {
 }
 
 /** "Found at f360 in 0.21 ms". */
-export function resultSentence(lookup: LookupView): string {
+export function resultSummary(lookup: LookupView): string {
   const { head, node } = resultParts(lookup)
   const what = node === null ? head : `${head} ${node}`
   return `${what.charAt(0).toUpperCase()}${what.slice(1)} in ${millis(lookup.tookMs)}`

@@ -4,10 +4,10 @@
  */
 import { shortId, type Id } from '../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../shared/model'
-import type { Member, MemberState } from '../state/members'
+import type { RingMember, MemberState } from '../state/members'
 import { plural, seconds } from './format'
 
-export type NodeLook =
+export type NodeStatus =
   | 'running'
   | 'settling'
   | 'behind'
@@ -19,7 +19,7 @@ export type NodeLook =
   | 'stranger'
   | 'flawed'
 
-const LOOKS: Record<MemberState, NodeLook> = {
+const LOOKS: Record<MemberState, NodeStatus> = {
   starting: 'joining',
   joining: 'joining',
   running: 'running',
@@ -33,7 +33,10 @@ const LOOKS: Record<MemberState, NodeLook> = {
 }
 
 /** The look of a node, given who is behind. */
-export function lookOf(node: Pick<Member, 'id' | 'state'>, behind: ReadonlyMap<Id, BehindView> | null): NodeLook {
+export function statusOf(
+  node: Pick<RingMember, 'id' | 'state'>,
+  behind: ReadonlyMap<Id, BehindView> | null
+): NodeStatus {
   return node.state === 'running' ? lookOfRunning(behind?.get(node.id)) : LOOKS[node.state]
 }
 
@@ -50,13 +53,13 @@ export const behindById = (behind: readonly BehindView[]): ReadonlyMap<Id, Behin
 export const stateName = (state: string): string => (state === 'hung' ? 'frozen' : state)
 
 /** One word for a list. */
-export function stateWord(node: Pick<Member, 'state'>, behind: BehindView | undefined): string {
+export function stateWord(node: Pick<RingMember, 'state'>, behind: BehindView | undefined): string {
   if (node.state === 'flawed') return 'stranger, flawed'
   return node.state === 'running' ? lookOfRunning(behind) : stateName(node.state)
 }
 
 /** The sentence under the id in the inspector. */
-export function stateSentence(
+export function stateSummary(
   node: NodeView,
   behind: BehindView | undefined,
   transfers: readonly TransferView[],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { NodeState } from '../../shared/model'
-import { backWords, deletedWords, setAsideWords, waitingWords } from './parked-ring'
+import { backWords, deletedWords, parkedRingText, waitingWords } from './parked-ring'
 import { nodeView } from '../test/node-view'
 
 const node = (id: string, kept?: number, state: NodeState = 'running') =>
@@ -35,10 +35,10 @@ test('a ring that waits is deleted too', () => {
 
 test('who tries something out is told what becomes of which ring', () => {
   const ring = { nodes: [node('a'), node('b', undefined, 'crashed'), node('c', undefined, 'left')], keys: 60 }
-  expect(setAsideWords(ring, 'you bring it back')).toBe(
+  expect(parkedRingText(ring, 'you bring it back')).toBe(
     'Yours with 1 node and 60 keys is set aside as it is until you bring it back.'
   )
-  expect(setAsideWords({ ...ring, aside: { nodes: 8, keys: 9 } }, 'you close the lesson')).toBe(
+  expect(parkedRingText({ ...ring, aside: { nodes: 8, keys: 9 } }, 'you close the lesson')).toBe(
     'The one that is there now is for trying out too, and ends; your own stays set aside until you close the lesson.'
   )
   expect(waitingWords({ nodes: 8, keys: 1 })).toBe(', in memory only; yours with 8 nodes and 1 key waits.')

@@ -34,7 +34,7 @@ export function deletedWords({ nodes, keys, aside }: Ring): string {
 }
 
 /** What happens to the ring that is there when one for trying out takes its place, until `until`. */
-export function setAsideWords({ nodes, keys, aside }: Ring, until: string): string {
+export function parkedRingText({ nodes, keys, aside }: Ring, until: string): string {
   return aside === undefined
     ? `Yours with ${sizeOf({ nodes: nodes.filter((node) => !hasEnded(node)).length, keys })} is set aside as it is until ${until}.`
     : `The one that is there now is for trying out too, and ends; your own stays set aside until ${until}.`

@@ -1,5 +1,5 @@
 /** Parts the head of a sentence, up to its first ":" or " · ", from the rest, so that the head can stand out. */
-export function splitSentence(sentence: string): { lead: string; rest: string } {
+export function splitSummary(sentence: string): { lead: string; rest: string } {
   const colon = sentence.indexOf(': ')
   const dot = sentence.indexOf(' · ')
   const ends = [colon, dot].filter((at) => at >= 0)

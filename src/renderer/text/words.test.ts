@@ -3,10 +3,10 @@ import type { Recorded } from '../../shared/events'
 import type { LookupView, NodeView } from '../../shared/model'
 import { eventMatches, eventWords } from './events'
 import { bytes, clockTime, expiry, fileName, groupId, longerId, millis, percent, plural, seconds } from './format'
-import { farthestWay, hopReason, ownerReason, resultLine } from './lookups'
+import { farthestPath, hopReason, ownerReason, resultLine } from './lookups'
 import { unnamedLosses } from './losses'
-import { behindWords, lookOf, stateSentence, stateWord } from './node-status'
-import { splitSentence } from './sentence'
+import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
+import { splitSummary } from './sentence'
 import { bytesOf, hexOf, jsonOf, textOf } from './value'
 
 const id = (short: string) => short.padEnd(40, '0')
@@ -102,8 +102,8 @@ describe('a request', () => {
     const hop = (from: string, to: string, ok: boolean) => ({ from, to, via: 'finger', tookMs: 1, ok }) as const
     const path = [hop('a', 'b', false), hop('a', 'c', true), hop('c', 'd', false), hop('a', 'e', false)]
     const failed = { ...LOOKUP, ok: false, origin: 'a', path }
-    expect(farthestWay(failed).path).toEqual(path.slice(1, 3))
-    expect(farthestWay({ ...failed, ok: true }).path).toEqual(path)
+    expect(farthestPath(failed).path).toEqual(path.slice(1, 3))
+    expect(farthestPath({ ...failed, ok: true }).path).toEqual(path)
   })
 
   it('says why each hop was taken, and why the owner owns', () => {
@@ -120,22 +120,22 @@ describe('a node', () => {
 
   it('looks behind only while it runs', () => {
     const known = new Map([[NODE.id, behind]])
-    expect(lookOf(NODE, known)).toBe('behind')
+    expect(statusOf(NODE, known)).toBe('behind')
     const fingersOnly = { ...behind, stale: [], missing: [], predecessorWrong: false }
-    expect(lookOf(NODE, new Map([[NODE.id, fingersOnly]]))).toBe('settling')
+    expect(statusOf(NODE, new Map([[NODE.id, fingersOnly]]))).toBe('settling')
     expect(stateWord(NODE, fingersOnly)).toBe('settling')
-    expect(lookOf({ ...NODE, state: 'hung' }, known)).toBe('hung')
-    expect(lookOf({ ...NODE, state: 'starting' }, null)).toBe('joining')
-    expect(lookOf({ ...NODE, state: 'failed' }, null)).toBe('crashed')
+    expect(statusOf({ ...NODE, state: 'hung' }, known)).toBe('hung')
+    expect(statusOf({ ...NODE, state: 'starting' }, null)).toBe('joining')
+    expect(statusOf({ ...NODE, state: 'failed' }, null)).toBe('crashed')
   })
 
   it('has its state in a sentence, the gravest thing first', () => {
-    expect(stateSentence(NODE, undefined, [], 0)).toBe('Running')
-    expect(stateSentence(NODE, behind, [], 0)).toBe('Running, successor list 2 entries behind')
-    expect(stateSentence({ ...NODE, state: 'crashed' }, undefined, [], 1_800)).toBe(
+    expect(stateSummary(NODE, undefined, [], 0)).toBe('Running')
+    expect(stateSummary(NODE, behind, [], 0)).toBe('Running, successor list 2 entries behind')
+    expect(stateSummary({ ...NODE, state: 'crashed' }, undefined, [], 1_800)).toBe(
       'Crashed 0.8 s ago, its memory is gone'
     )
-    expect(stateSentence({ ...NODE, state: 'failed', reason: 'port in use: 50051' }, undefined, [], 0)).toBe(
+    expect(stateSummary({ ...NODE, state: 'failed', reason: 'port in use: 50051' }, undefined, [], 0)).toBe(
       'Failed: port in use: 50051'
     )
     expect(behindWords({ ...behind, stale: [], missing: [] })).toBe('predecessor behind')
@@ -191,12 +191,12 @@ describe('an event', () => {
 
 describe('a sentence', () => {
   it('has a head that stands out', () => {
-    expect(splitSentence('Healing 0.8 s: 3 lists name b07c')).toEqual({
+    expect(splitSummary('Healing 0.8 s: 3 lists name b07c')).toEqual({
       lead: 'Healing 0.8 s',
       rest: ': 3 lists name b07c'
     })
-    expect(splitSentence('16 nodes · ring ideal')).toEqual({ lead: '16 nodes', rest: ' · ring ideal' })
-    expect(splitSentence('No nodes running')).toEqual({ lead: 'No nodes running', rest: '' })
+    expect(splitSummary('16 nodes · ring ideal')).toEqual({ lead: '16 nodes', rest: ' · ring ideal' })
+    expect(splitSummary('No nodes running')).toEqual({ lead: 'No nodes running', rest: '' })
   })
 })
 

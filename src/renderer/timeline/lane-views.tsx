@@ -1,7 +1,7 @@
 /** The lanes, drawn in session pixels and moved as one: a passing second costs one attribute per lane. */
 import { curveMonotoneX, line } from 'd3-shape'
 import { memo, type ReactNode, useMemo } from 'react'
-import { NodeGlyphShape, LOOK_TONE } from '../glyphs/node-glyph'
+import { NodeGlyphShape, STATUS_TONE } from '../glyphs/node-glyph'
 import { useMedia } from '../ring/use-media'
 import { useSession } from '../state/lab'
 import { RATE_BUCKET_MS } from '../state/lab-view'
@@ -142,7 +142,7 @@ export function MemberLane({ marks, liveX, ...lane }: LaneProps & { marks: reado
     <Lane
       {...lane}
       height={LANE}
-      label={`Membership: ${placed.map((mark) => `${mark.label} ${mark.look ?? ''}`).join(', ')}`}
+      label={`Membership: ${placed.map((mark) => `${mark.label} ${mark.status ?? ''}`).join(', ')}`}
     >
       {first === null ? null : (
         <path
@@ -169,8 +169,8 @@ const MemberMarks = memo(function MemberMarks({ placed }: { placed: readonly Pla
               width={16 + width}
               height={20}
             />
-            <g className={LOOK_TONE[mark.look ?? 'running']} transform={`translate(${mark.x} 13)`}>
-              <NodeGlyphShape look={mark.look ?? 'running'} r={5.5} />
+            <g className={STATUS_TONE[mark.status ?? 'running']} transform={`translate(${mark.x} 13)`}>
+              <NodeGlyphShape status={mark.status ?? 'running'} r={5.5} />
             </g>
             <MarkLabel mark={mark} y={17} className="lane-text mono" />
           </g>

@@ -2,7 +2,7 @@
 import { shortId } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
 import type { RateSample } from '../state/lab-view'
-import type { NodeLook } from '../text/node-status'
+import type { NodeStatus } from '../text/node-status'
 import { plural, seconds } from '../text/format'
 import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './chronicle'
 
@@ -21,7 +21,7 @@ export interface PlacedMark {
   label: string
   /** The label stands on this side of the mark, or nowhere. */
   side: 'left' | 'right' | 'none'
-  look?: NodeLook
+  status?: NodeStatus
 }
 
 const LETTER_PX = 6.4
@@ -50,7 +50,7 @@ export function userMarks(marks: readonly UserMark[], scale: Scale): PlacedMark[
 const verb = (text: string): string => text.split(' ', 1)[0] ?? text
 const cut = (text: string): string => (text.length > 26 ? `${text.slice(0, 25)}…` : text)
 
-const LOOK_OF: Partial<Record<NodeState, NodeLook>> = {
+const LOOK_OF: Partial<Record<NodeState, NodeStatus>> = {
   running: 'running',
   joining: 'joining',
   leaving: 'leaving',
@@ -62,30 +62,30 @@ const LOOK_OF: Partial<Record<NodeState, NodeLook>> = {
 
 /** Marks of the Membership lane. A join is one mark, at the state it came to; many at once are counted. */
 export function memberMarks(marks: readonly MemberMark[], scale: Scale): PlacedMark[] {
-  const groups: { marks: MemberMark[]; look: NodeLook }[] = []
+  const groups: { marks: MemberMark[]; status: NodeStatus }[] = []
   for (const mark of inside(marks, scale)) {
-    const look = LOOK_OF[mark.after]
-    if (look === undefined) continue
+    const status = LOOK_OF[mark.after]
+    if (status === undefined) continue
     const last = groups.at(-1)
     const near = last !== undefined && (mark.atMs - (last.marks.at(-1)?.atMs ?? 0)) * scale.pxPerMs < MARK_PX
-    if (near && sameStory(last.look, look)) {
+    if (near && sameStory(last.status, status)) {
       last.marks = [...last.marks.filter((other) => other.node !== mark.node), mark]
-      last.look = look
-    } else groups.push({ marks: [mark], look })
+      last.status = status
+    } else groups.push({ marks: [mark], status })
   }
   return labelled(
-    groups.map(({ marks: group, look }) => ({
+    groups.map(({ marks: group, status }) => ({
       key: group[0]?.seq ?? 0,
       x: (group[0]?.atMs ?? 0) * scale.pxPerMs,
       label: group.length === 1 ? shortId(group[0]?.node ?? '') : plural(group.length, 'node'),
-      look
+      status
     })),
     scale
   )
 }
 
-const GOING: ReadonlySet<NodeLook> = new Set(['leaving', 'left'])
-const sameStory = (a: NodeLook, b: NodeLook): boolean =>
+const GOING: ReadonlySet<NodeStatus> = new Set(['leaving', 'left'])
+const sameStory = (a: NodeStatus, b: NodeStatus): boolean =>
   a === b ||
   (a === 'joining' && b === 'running') ||
   (GOING.has(a) && GOING.has(b)) ||

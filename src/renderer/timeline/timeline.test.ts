@@ -168,7 +168,7 @@ describe('lanes', () => {
       state(1050 + index, node, 'joining', 'running')
     ])
     const { members } = extended(EMPTY_CHRONICLE, [...events, state(40_000, 'd', 'running', 'crashed')])
-    expect(memberMarks(members, scale).map(({ label, look }) => [label, look])).toEqual([
+    expect(memberMarks(members, scale).map(({ label, status: look }) => [label, look])).toEqual([
       ['3 nodes', 'running'],
       ['d', 'crashed']
     ])

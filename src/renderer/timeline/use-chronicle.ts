@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { pacer } from '../state/user-activity'
 import { sessionLab, windowStore } from '../state/lab'
-import { subscribePulses } from '../state/traffic'
+import { subscribeTraffic } from '../state/traffic'
 import { createStore, useStore } from '../state/store'
 import type { Recorded } from '../../shared/events'
 import { type Chronicle, EMPTY_CHRONICLE, extended, writesOnly } from './chronicle'
@@ -35,7 +35,7 @@ export function useChronicle(): Chronicle {
 function listen(): () => void {
   const traffic: Recorded[] = []
   // Written records are traffic, which the log does not keep: they are heard on the way.
-  const deafen = subscribePulses((pulses) => {
+  const deafen = subscribeTraffic((pulses) => {
     for (const event of pulses.events) if (event.type === 'record-written') traffic.push(event)
   })
   const grow = () => {

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { RecordingSpan } from '../../shared/recording/types'
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { recordShown, useSession, useWindow } from '../state/lab'
 import { gapsOf, type RecordGap } from './gaps'
 
@@ -17,7 +17,7 @@ export function useGaps(): readonly RecordGap[] {
   useEffect(() => {
     if (!isLoaded) return
     let current = true
-    void ask('record.info', of === undefined ? {} : { of }).then(
+    void sendRequest('record.info', of === undefined ? {} : { of }).then(
       (answer) => current && answer.ok && setStretches(answer.value.stretches)
     )
     return () => void (current = false)

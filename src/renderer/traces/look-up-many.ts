@@ -1,6 +1,6 @@
 /** Many lookups of random ids from random nodes, for the spread of their hops. */
-import { ask } from '../state/session'
-import { sentence } from '../actions/lab'
+import { sendRequest } from '../state/session'
+import { failureMessage } from '../actions/lab'
 import { windowStore } from '../state/lab'
 import { toast } from '../actions/window'
 
@@ -19,10 +19,10 @@ export async function lookUpMany(onDone: (done: number) => void): Promise<void> 
   const worker = async (): Promise<void> => {
     while (begun < LOOKUPS && refused === null) {
       const from = running[begun++ % running.length]
-      const answer = await ask('key.lookup', { id: randomId(digits), ...(from === undefined ? {} : { from }) })
+      const answer = await sendRequest('key.lookup', { id: randomId(digits), ...(from === undefined ? {} : { from }) })
       // One that got no answer is a finding; one that was refused would be again.
       if (!answer.ok && (answer.error.code === 'conflict' || answer.error.code === 'not-found'))
-        refused = sentence(answer.error)
+        refused = failureMessage(answer.error)
       if (++done % 50 === 0) onDone(done)
     }
   }

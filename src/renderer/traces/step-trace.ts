@@ -1,5 +1,5 @@
 /** From one tree of calls to the next, as `[` and `]` go from event to event. */
-import { ask } from '../state/session'
+import { sendRequest } from '../state/session'
 import { labNowMs, recordShown, sessionLab, shownLab, windowStore } from '../state/lab'
 import { goToEvent } from '../state/rewind'
 import { nextTrace, type TraceEnd } from './trace-list'
@@ -23,7 +23,7 @@ export async function stepTrace(steps: -1 | 1): Promise<void> {
 async function followingTrace(seq: number): Promise<TraceEnd | undefined> {
   const afterMs = shownLab(windowStore.get()).atMs
   const toMs = labNowMs() + AHEAD_MS
-  const answer = await ask('record.batches', { afterMs, toMs, limit: 100, ...recordShown() })
+  const answer = await sendRequest('record.batches', { afterMs, toMs, limit: 100, ...recordShown() })
   const { traffic } = shownLab(windowStore.get())
   const events = answer.ok ? answer.value.batches.flatMap((batch) => batch.events) : []
   return nextTrace([...traffic, ...events], seq, 1)

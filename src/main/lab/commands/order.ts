@@ -11,8 +11,8 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
   const { nodes } = lab.model
   /** One that can answer. */
   const find = (text: string): NodeRef => {
-    const isStranger = lab.model.state().health.strangers?.some(({ id }) => id.startsWith(text)) === true
-    if (isStranger)
+    const isForeign = lab.model.state().health.strangers?.some(({ id }) => id.startsWith(text)) === true
+    if (isForeign)
       throw new LabFailure('conflict', `node of another program, which runs nothing beside the ring: ${text}`)
     const node = findNode(nodes, text)
     if (!LIVE_STATES.includes(node.state)) throw notIn(node, text)

@@ -2,7 +2,7 @@
 import { idSpace, toId } from '../../../shared/ids'
 import { arcArrow, circlePath, linePath } from '../geometry/arcs'
 import type { RingFrame } from '../geometry/frame'
-import { pointAt, shortWay, TAU } from '../geometry/polar'
+import { pointAt, shortestTurn, TAU } from '../geometry/polar'
 import { shownTurn, type Spacing } from '../geometry/spacing'
 import { filled, type Shape, stroked, text } from './shape'
 
@@ -23,7 +23,7 @@ export function axisFigure(frame: RingFrame, spacing: Spacing, bits: number): Sh
   const placed: number[] = []
   for (const quarter of QUARTERS) {
     const turn = shownTurn(spacing, quarter / 4)
-    if (placed.some((other) => Math.abs(shortWay(other, turn)) * TAU * radius < 48)) continue
+    if (placed.some((other) => Math.abs(shortestTurn(other, turn)) * TAU * radius < 48)) continue
     placed.push(turn)
     shapes.push(
       stroked(linePath(pointAt(centre, radius - 5, turn), pointAt(centre, radius - 10, turn)), 'line-3', 1),

@@ -1,7 +1,7 @@
 /** Where nobody can write, on the ring itself; and what a node keeps, its own and copies for others, as a second ring inside. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import type { RangeView } from '../../../shared/model'
-import type { Stretch } from '../../state/writers'
+import type { WriterArc } from '../../state/writers'
 import { trimmedArc } from '../geometry/arcs'
 import type { Arc } from '../geometry/density'
 import { shownTurn } from '../geometry/spacing'
@@ -17,7 +17,7 @@ function shown({ model }: PlacedRing, { start, end }: { start: Id; end: Id }): A
 }
 
 /** The parts of the ring that nobody takes writes for. */
-export function darkFigure(ring: PlacedRing, stretches: readonly Stretch[]): Shape[] {
+export function darkFigure(ring: PlacedRing, stretches: readonly WriterArc[]): Shape[] {
   const { centre, radius } = ring.frame
   return stretches.map((one) =>
     stroked(trimmedArc(centre, radius, shown(ring, one), 2, 2), 'bad', 4, { 'stroke-dasharray': '3 4' })

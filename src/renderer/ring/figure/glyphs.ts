@@ -1,9 +1,9 @@
 /** The shape of a node's state: shape first, colour second (LOOK, Node states). */
-import type { NodeLook } from '../../text/node-status'
+import type { NodeStatus } from '../../text/node-status'
 import { type Point, px } from '../geometry/polar'
 import { circle, filled, type Shape, stroked, type Token } from './shape'
 
-export type Glyph = NodeLook
+export type Glyph = NodeStatus
 
 export const GLYPH_TONES: Readonly<Record<Glyph, Token>> = {
   running: 'fg-2',

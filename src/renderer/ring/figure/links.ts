@@ -1,6 +1,6 @@
 /** Successor links of the whole ring, and the pointers that are not what they should be. */
 import { arcArrow, circlePath, trimmedArc } from '../geometry/arcs'
-import { clockwise, shortWay } from '../geometry/polar'
+import { clockwise, shortestTurn } from '../geometry/polar'
 import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
 import { filled, type Shape, stroked } from './shape'
 
@@ -51,7 +51,7 @@ function predecessors(ring: PlacedRing): Shape[] {
 }
 
 function strayArc(ring: PlacedRing, from: PlacedNode, to: PlacedNode, radius: number, way: number): Shape[] {
-  const short = Math.abs(shortWay(from.turn, to.turn))
+  const short = Math.abs(shortestTurn(from.turn, to.turn))
   const arrow = arcArrow(ring.frame.centre, radius, from.turn, to.turn, {
     atStart: clearance(ring, from),
     atEnd: clearance(ring, to),

@@ -106,8 +106,8 @@ describe('the ring figure', () => {
       isHandedOver: true
     } as const
     const moves = [
-      { ...move, from: idOf('f360'), to: idOf('c6b2'), told: false },
-      { ...move, from: idOf('3237'), to: idOf('12da'), told: true }
+      { ...move, from: idOf('f360'), to: idOf('c6b2'), isNarrated: false },
+      { ...move, from: idOf('3237'), to: idOf('12da'), isNarrated: true }
     ]
     const rolesOf = (shown: RingModel['moves'], state: 'joining' | 'running' = 'joining') => {
       const model = pictured({ moves: shown })

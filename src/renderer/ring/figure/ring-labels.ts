@@ -1,7 +1,7 @@
 /** Which labels the ring wants, and how a placed one is drawn. */
 import { shortId } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
-import { type LabelWish, type PlacedLabel, placeLabels } from '../geometry/labels'
+import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { type Box } from '../geometry/polar'
 import { GLYPH_TONES } from './glyphs'
 import { keyTurn, keyWords, pathNodes } from './lookup'
@@ -136,7 +136,7 @@ function roleOf({ model, frame }: PlacedRing, { node: { id, state }, turn }: Pla
     if (lookup.origin === id) return 'asks'
   }
   if (heir?.id === id && !frame.small) return isTight ? 'answers' : 'answers for both'
-  const move = moves.find((other) => other.told && (other.to === id || other.from === id))
+  const move = moves.find((other) => other.isNarrated && (other.to === id || other.from === id))
   return move === undefined ? null : moveRole(move, id, state === 'running')
 }
 
@@ -160,7 +160,7 @@ function noteOf(placed: PlacedNode, ring: PlacedRing): string | null {
 const ageText = (ageMs: number): string =>
   ageMs < 10_000 ? `${(ageMs / 1000).toFixed(1)} s` : `${Math.floor(ageMs / 1000)} s`
 
-function wishOf(label: Words): LabelWish {
+function wishOf(label: Words): LabelRequest {
   const mono = (value: string): number => Math.max(30, value.length * 7.3)
   const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * 6))
   return {

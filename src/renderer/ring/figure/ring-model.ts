@@ -7,7 +7,7 @@ import { type Point, pointAt } from '../geometry/polar'
 import { shownTurn, type Spacing } from '../geometry/spacing'
 import type { Labels, Layers } from '../../state/preferences'
 import type { Sight } from '../visible-keys/sight-key'
-import { lookOf } from '../../text/node-status'
+import { statusOf } from '../../text/node-status'
 import type { Glyph } from './glyphs'
 
 /** An arc whose keys are on their way, until a while after they are there. */
@@ -26,7 +26,7 @@ export interface MovingArc {
   /** Another node answers for the arc afterwards; otherwise copies travel, and nothing of it is shaded. */
   isHandedOver: boolean
   /** The move whose two nodes are named by what they do. */
-  told: boolean
+  isNarrated: boolean
 }
 
 /** `id` took over what `of` answered for. */
@@ -91,7 +91,7 @@ export function placeRing(model: RingModel, frame: RingFrame): PlacedRing {
   const nodes = model.nodes.map((node, index): PlacedNode => {
     const turn = turns[index] ?? 0
     const distance = frame.radius + (steps[index] ?? 0)
-    const glyph = lookOf(node, model.behind)
+    const glyph = statusOf(node, model.behind)
     return {
       node,
       turn,

@@ -1,7 +1,7 @@
 /** The part of a node's view that the picture depends on. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import { LIVE_STATES, type FingerSpan } from '../../../shared/model'
-import type { Member, MemberState } from '../../state/members'
+import type { RingMember, MemberState } from '../../state/members'
 
 export type { Id } from '../../../shared/ids'
 
@@ -24,7 +24,11 @@ export const LIVE_STATES_SET: ReadonlySet<MemberState> = new Set([...LIVE_STATES
  * Ring nodes of the newest views. A node whose picture did not change stays the identical object, and so does the whole
  * list: rates change many times a second, the picture does not.
  */
-export function ringNodes(views: readonly Member[], bits: number, before: readonly RingNode[]): readonly RingNode[] {
+export function ringNodes(
+  views: readonly RingMember[],
+  bits: number,
+  before: readonly RingNode[]
+): readonly RingNode[] {
   const space = idSpace(bits)
   const known = new Map(before.map((node) => [node.id, node]))
   const nodes = views.map((view) => {
@@ -35,12 +39,12 @@ export function ringNodes(views: readonly Member[], bits: number, before: readon
   return same ? before : nodes
 }
 
-function pictured(view: Member, turn: number): RingNode {
+function pictured(view: RingMember, turn: number): RingNode {
   const { id, address, state, sinceMs, predecessor, successors, fingers, servedFrom } = view
   return { id, address, state, sinceMs, predecessor, successors, fingers, servedFrom, turn }
 }
 
-function looksSame(old: RingNode, view: Member): boolean {
+function looksSame(old: RingNode, view: RingMember): boolean {
   return (
     old.state === view.state &&
     old.sinceMs === view.sinceMs &&

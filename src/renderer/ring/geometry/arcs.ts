@@ -3,7 +3,7 @@ import { path } from 'd3-path'
 import { arc as arcShape } from 'd3-shape'
 import { arrowHead } from './chords'
 import { arcLength, type Arc } from './density'
-import { type Point, pointAt, px, shortWay, TAU, turnOfLength } from './polar'
+import { type Point, pointAt, px, shortestTurn, TAU, turnOfLength } from './polar'
 
 /** SVG path along a circle, clockwise from `from` over `length` turns; a negative length goes the other way. */
 export function circlePath(centre: Point, radius: number, from: number, length: number): string {
@@ -51,7 +51,7 @@ export function arcArrow(
   radius: number,
   from: number,
   to: number,
-  { atStart, atEnd, head, way = shortWay(from, to) }: { atStart: number; atEnd: number; head: number; way?: number }
+  { atStart, atEnd, head, way = shortestTurn(from, to) }: { atStart: number; atEnd: number; head: number; way?: number }
 ): { line: string; head: string } | null {
   const sign = Math.sign(way) || 1
   const start = from + sign * turnOfLength(atStart, radius)

@@ -1,6 +1,6 @@
 /** Curves through the inside of the ring: fingers, stale pointers, hops, key flights. */
 import { path } from 'd3-path'
-import { distanceBetween, type Point, px, shortWay, turnAt } from './polar'
+import { distanceBetween, type Point, px, shortestTurn, turnAt } from './polar'
 
 /** A quadratic curve. */
 export interface Chord {
@@ -11,7 +11,7 @@ export interface Chord {
 
 /** How much of the midpoint's distance from the centre the control point keeps: 0.8 for near nodes to 0.25 for far. */
 export function chordBend(fromTurn: number, toTurn: number): number {
-  return 0.8 - 0.55 * Math.min(1, Math.abs(shortWay(fromTurn, toTurn)) * 2)
+  return 0.8 - 0.55 * Math.min(1, Math.abs(shortestTurn(fromTurn, toTurn)) * 2)
 }
 
 /** The chord between two points around `centre`. `depth` under 1 pulls it further inside. */

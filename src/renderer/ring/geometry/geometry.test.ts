@@ -6,7 +6,7 @@ import { arcHolds, binCount, densityBars, foldDensity } from './density'
 import { discSteps } from './discs'
 import { ringFrame } from './frame'
 import { placeOnChords } from './pills'
-import { distanceBetween, pointAt, shortWay, turnAt } from './polar'
+import { distanceBetween, pointAt, shortestTurn, turnAt } from './polar'
 import { evenSpacing } from './spacing'
 
 describe('frame', () => {
@@ -176,7 +176,7 @@ describe('arcs', () => {
 
   test('turns and points agree', () => {
     const point = pointAt({ x: 10, y: 20 }, 50, 0.83)
-    expect(Math.abs(shortWay(0.83, turnAt({ x: 10, y: 20 }, point)))).toBeLessThan(1e-12)
+    expect(Math.abs(shortestTurn(0.83, turnAt({ x: 10, y: 20 }, point)))).toBeLessThan(1e-12)
     expect(pointAt({ x: 0, y: 0 }, 1, 0.25).x).toBeCloseTo(1)
   })
 })

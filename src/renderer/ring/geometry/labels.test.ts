@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import { seededIds, turnOfId } from '../test/seeded-ring'
 import { ringFrame } from './frame'
-import { type LabelWish, placeLabels } from './labels'
-import { shortWay, tooNear } from './polar'
+import { type LabelRequest, placeLabels } from './labels'
+import { shortestTurn, tooNear } from './polar'
 import { evenSpacing, shownTurn } from './spacing'
 
 const wishes = (
   count: number,
-  change: (index: number) => Partial<LabelWish> = () => ({}),
+  change: (index: number) => Partial<LabelRequest> = () => ({}),
   even = false
-): LabelWish[] => {
+): LabelRequest[] => {
   const turns = seededIds(count).map(turnOfId)
   const spacing = even ? evenSpacing(turns) : []
   return turns.map((turn, index) => ({
@@ -68,7 +68,7 @@ describe('labels', () => {
     const placed = placeLabels(crowd, frame).sort((a, b) => Number(a.id) - Number(b.id))
     expect(placed).toHaveLength(4)
     for (const [index, label] of placed.slice(1).entries()) {
-      expect(shortWay(placed[index]?.turn ?? 0, label.turn)).toBeGreaterThan(0)
+      expect(shortestTurn(placed[index]?.turn ?? 0, label.turn)).toBeGreaterThan(0)
       expect(tooNear(placed[index]?.box ?? label.box, label.box, 8.5, 2.5)).toBe(false)
     }
   })

@@ -3,9 +3,9 @@
  * they no longer touch; what cannot be resolved is left out, the least interesting first, so that labels never overlap.
  */
 import type { RingFrame } from './frame'
-import { clockwise, type Box, pointAt, type Point, shortWay, TAU, tooNear, wrapTurn } from './polar'
+import { clockwise, type Box, pointAt, type Point, shortestTurn, TAU, tooNear, wrapTurn } from './polar'
 
-export interface LabelWish {
+export interface LabelRequest {
   id: string
   /** Where its node or key is shown. */
   turn: number
@@ -40,14 +40,14 @@ const MAX_PUSH_TURNS = 30 / 360
 const LINE_HEIGHT = 14
 
 interface Pushed {
-  wish: LabelWish
+  request: LabelRequest
   turn: number
   box: Box
 }
 
 /** Places as many of `wishes` as fit between the ring and the edge of the stage, clear of `obstacles`. */
 export function placeLabels(
-  wishes: readonly LabelWish[],
+  wishes: readonly LabelRequest[],
   frame: RingFrame,
   obstacles: readonly Box[] = []
 ): PlacedLabel[] {
@@ -67,7 +67,7 @@ function roomFor(frame: RingFrame): number {
 }
 
 /** The box of a label at `turn`: its nearest edge touches the label line. */
-function boxAt(wish: LabelWish, turn: number, frame: RingFrame): Box {
+function boxAt(wish: LabelRequest, turn: number, frame: RingFrame): Box {
   const dx = Math.sin(turn * TAU)
   const dy = -Math.cos(turn * TAU)
   const reach = Math.abs(dx) * Math.min(15, wish.width / 2) + Math.abs(dy) * (LINE_HEIGHT / 2)
@@ -104,10 +104,10 @@ function onStage(box: Box, frame: RingFrame, lenient: boolean): boolean {
 }
 
 /** Neighbours on the circle that are too near step away from each other, round by round. */
-function relaxed(wishes: readonly LabelWish[], frame: RingFrame): Pushed[] {
+function relaxed(wishes: readonly LabelRequest[], frame: RingFrame): Pushed[] {
   const labels = [...wishes]
     .sort((a, b) => a.turn - b.turn)
-    .map((wish): Pushed => ({ wish, turn: wish.turn, box: boxAt(wish, wish.turn, frame) }))
+    .map((wish): Pushed => ({ request: wish, turn: wish.turn, box: boxAt(wish, wish.turn, frame) }))
   const count = labels.length
   if (count < 2) return labels
   for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -125,28 +125,28 @@ function relaxed(wishes: readonly LabelWish[], frame: RingFrame): Pushed[] {
 function pushApart(a: Pushed | undefined, b: Pushed | undefined, step: number, frame: RingFrame): boolean {
   if (a === undefined || b === undefined || a === b || !tooNear(a.box, b.box, GAP_X, GAP_Y)) return false
   // In a crowd the last is also "before" the first, the long way round: only the short way counts.
-  const way = shortWay(a.wish.turn, b.wish.turn)
-  if (way < 0 || (way === 0 && a.wish.turn > b.wish.turn)) return false
+  const way = shortestTurn(a.request.turn, b.request.turn)
+  if (way < 0 || (way === 0 && a.request.turn > b.request.turn)) return false
   move(a, -step, frame)
   move(b, step, frame)
   return true
 }
 
 function move(label: Pushed, turns: number, frame: RingFrame): void {
-  if (Math.abs(shortWay(label.wish.turn, label.turn + turns)) > MAX_PUSH_TURNS) return
+  if (Math.abs(shortestTurn(label.request.turn, label.turn + turns)) > MAX_PUSH_TURNS) return
   label.turn = wrapTurn(label.turn + turns)
-  label.box = boxAt(label.wish, label.turn, frame)
+  label.box = boxAt(label.request, label.turn, frame)
 }
 
 function withoutOverlaps(labels: readonly Pushed[], obstacles: readonly Box[]): Pushed[] {
   const kept: Pushed[] = []
-  for (const label of [...labels].sort((a, b) => b.wish.interest - a.wish.interest || a.turn - b.turn))
+  for (const label of [...labels].sort((a, b) => b.request.interest - a.request.interest || a.turn - b.turn))
     if (isFree(label.box, kept, obstacles, 2, 0)) kept.push(label)
   return kept
 }
 
-function fillGaps(ranked: readonly LabelWish[], kept: Pushed[], frame: RingFrame, obstacles: readonly Box[]): void {
-  const placed = new Set(kept.map((label) => label.wish.id))
+function fillGaps(ranked: readonly LabelRequest[], kept: Pushed[], frame: RingFrame, obstacles: readonly Box[]): void {
+  const placed = new Set(kept.map((label) => label.request.id))
   const offsets = ranked.length <= SEARCHED_LABELS ? SEARCH_OFFSETS : [0]
   for (const wish of ranked) {
     if (placed.has(wish.id)) continue
@@ -155,7 +155,7 @@ function fillGaps(ranked: readonly LabelWish[], kept: Pushed[], frame: RingFrame
       const box = boxAt(wish, turn, frame)
       if (!isFree(box, kept, obstacles, GAP_X, GAP_Y) || !onStage(box, frame, false) || crosses(wish, turn, kept))
         continue
-      kept.push({ wish, turn, box })
+      kept.push({ request: wish, turn, box })
       break
     }
   }
@@ -166,10 +166,10 @@ const SEARCHED_LABELS = 96
 const SEARCH_OFFSETS = [0, ...Array.from({ length: 14 }, (_, step) => [(step + 1) / 720, -(step + 1) / 720]).flat()]
 
 /** Whether a leader to `turn` would cross that of a label in place: both must lie in the same order on ring and rim. */
-function crosses(wish: LabelWish, turn: number, kept: readonly Pushed[]): boolean {
+function crosses(wish: LabelRequest, turn: number, kept: readonly Pushed[]): boolean {
   return kept.some((other) => {
-    const onRing = shortWay(wish.turn, other.wish.turn)
-    return Math.abs(onRing) < 0.15 && onRing * shortWay(turn, other.turn) < 0
+    const onRing = shortestTurn(wish.turn, other.request.turn)
+    return Math.abs(onRing) < 0.15 && onRing * shortestTurn(turn, other.turn) < 0
   })
 }
 
@@ -180,7 +180,7 @@ function isFree(box: Box, kept: readonly Pushed[], obstacles: readonly Box[], ga
   )
 }
 
-function finished({ wish, turn, box }: Pushed, frame: RingFrame): PlacedLabel {
+function finished({ request: wish, turn, box }: Pushed, frame: RingFrame): PlacedLabel {
   const start = pointAt(frame.centre, wish.leaderStart, wish.turn)
   return {
     id: wish.id,

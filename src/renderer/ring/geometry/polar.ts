@@ -37,7 +37,7 @@ export function clockwise(a: number, b: number): number {
 }
 
 /** Shortest way from `a` to `b` with its sign, −0.5 < way ≤ 0.5. */
-export function shortWay(a: number, b: number): number {
+export function shortestTurn(a: number, b: number): number {
   const way = clockwise(a, b)
   return way > 0.5 ? way - 1 : way
 }

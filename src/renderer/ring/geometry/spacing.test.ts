@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { shortWay, wrapTurn } from './polar'
+import { shortestTurn, wrapTurn } from './polar'
 import { evenSpacing, mixSpacing, shownTurn, trueAnchors, trueTurn, TRUE_SPACING } from './spacing'
 
 const turns = fc
@@ -22,7 +22,7 @@ describe('spacing', () => {
         const shown = [...all].sort((a, b) => a - b).map((turn) => shownTurn(spacing, turn))
         for (const [index, turn] of shown.entries()) {
           const next = shown[(index + 1) % shown.length] ?? 0
-          expect(Math.abs(shortWay(1 / all.length, wrapTurn(next - turn)))).toBeLessThan(1e-9)
+          expect(Math.abs(shortestTurn(1 / all.length, wrapTurn(next - turn)))).toBeLessThan(1e-9)
         }
       })
     )
@@ -41,7 +41,7 @@ describe('spacing', () => {
     fc.assert(
       fc.property(turns, place, fc.constantFrom(0, 0.5, 1), (all, turn, share) => {
         const spacing = mixSpacing(trueAnchors(all), evenSpacing(all), share)
-        expect(Math.abs(shortWay(turn, trueTurn(spacing, shownTurn(spacing, turn))))).toBeLessThan(1e-6)
+        expect(Math.abs(shortestTurn(turn, trueTurn(spacing, shownTurn(spacing, turn))))).toBeLessThan(1e-6)
       })
     )
   })

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { LIVE_STATES } from '../../../shared/model'
 import { useLab, usePreference } from '../../state/lab'
-import { darkStretches } from '../../state/writers'
+import { unwritableArcs } from '../../state/writers'
 import { copiesFigure, darkFigure } from '../figure/copies'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'
@@ -11,7 +11,7 @@ export function CopiesLayer({ ring }: { ring: PlacedRing }) {
   const { selected, lookup, moves } = ring.model
   const wanted = usePreference('layers').copies && lookup === null && moves.length === 0
   const nodes = useLab((lab) => lab.nodes)
-  const dark = useMemo(() => darkFigure(ring, darkStretches(nodes)), [ring, nodes])
+  const dark = useMemo(() => darkFigure(ring, unwritableArcs(nodes)), [ring, nodes])
   const kept = useMemo(() => {
     if (!wanted || selected === null) return []
     const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import { useLab } from '../../state/lab'
-import { machinesOf, machineTitle, placesShown } from '../../state/machines'
+import { machinesOf, machineTitle, virtualNodesShown } from '../../state/machines'
 import { plural } from '../../text/format'
 import { machineFigure } from '../figure/machine'
 import type { PlacedRing } from '../figure/ring-model'
@@ -12,7 +12,7 @@ export function MachineLayer({ ring }: { ring: PlacedRing }) {
   const nodes = useLab((lab) => lab.nodes)
   const isQuiet = lookup === null && moves.length === 0
   const shapes = useMemo(() => {
-    const places = isQuiet ? placesShown(nodes, selected, chosen ?? new Set()) : []
+    const places = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
     const machine = machinesOf(nodes).find(({ name }) => name === places[0]?.machine)
     if (machine === undefined) return []
     const ids = places.map(({ id }) => id)

@@ -1,10 +1,10 @@
 /** Connects the event stream with the motion canvas: admits, counts, and runs frames only while something moves. */
-import type { Pulses } from '../../state/traffic'
+import type { Traffic } from '../../state/traffic'
 import type { PlacedRing } from '../figure/ring-model'
 import type { Palette } from '../figure/standalone'
 import { cleared } from '../layers/canvas'
 import { paceAfter } from './frame-pace'
-import { MotionField, type Trace, tracesOf } from './motion-field'
+import { MotionField, type Trail, tracesOf } from './motion-field'
 import type { MoveBoard } from './move-board'
 import { type Motion, motionsOf } from './narrate'
 import { type Meter, TrafficMeter } from './traffic-meter'
@@ -32,7 +32,7 @@ export class MotionDriver {
   /** The last frame drew streams. */
   #hasFlows = false
   /** What a resting window shows of the last second, without moving. */
-  #traces: readonly Trace[] = []
+  #traces: readonly Trail[] = []
   /** Messages shown already when they set out, by flow and method: their end is not drawn again. */
   readonly #underway = new Map<string, number>()
 
@@ -52,7 +52,7 @@ export class MotionDriver {
   }
 
   /** Takes one batch of events. */
-  take({ events, dropped, atMs, resting }: Pulses): void {
+  take({ events, dropped, atMs, resting }: Traffic): void {
     const nowMs = performance.now()
     this.meter.addDropped(dropped, nowMs)
     const scene = this.#scene

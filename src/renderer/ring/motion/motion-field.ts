@@ -5,7 +5,7 @@ import type { PlacedNode, PlacedRing } from '../figure/ring-model'
 import type { Token } from '../figure/shape'
 import type { Palette } from '../figure/standalone'
 import { alongChord, type Chord, chordBetween } from '../geometry/chords'
-import { clockwise, type Point, pointAt, shortWay, TAU } from '../geometry/polar'
+import { clockwise, type Point, pointAt, shortestTurn, TAU } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
 import { easeMove, KEY_DOT_MS } from './ease'
 import type { Move } from './move-board'
@@ -22,15 +22,15 @@ const MAX_RUNNING = 1200
 const NEIGHBOUR_INSET = 11
 
 /** A message or a round that is over, as a line that stays for a moment. */
-export interface Trace {
+export interface Trail {
   from: Id
   to: Id
   kind: 'pulse' | 'tick'
 }
 
 /** What a resting window shows of motions: a line for each pair of nodes, however many messages went between them. */
-export function tracesOf(motions: readonly Motion[]): readonly Trace[] {
-  const traces = new Map<string, Trace>()
+export function tracesOf(motions: readonly Motion[]): readonly Trail[] {
+  const traces = new Map<string, Trail>()
   for (const motion of motions) {
     if (motion.kind !== 'pulse' && motion.kind !== 'tick') continue
     const { kind, to } = motion
@@ -78,13 +78,13 @@ export class MotionField {
       palette: Palette
       flows: readonly Flow[]
       moves: readonly Move[]
-      traces: readonly Trace[]
+      traces: readonly Trail[]
     }
   ): void {
     this.#running = this.#running.filter(({ motion, startMs }) => nowMs - startMs < motion.durationMs)
     drawFlows(context, ring, flows, palette)
     drawTraces(context, ring, traces, palette)
-    const pulses = new Map<Token, Pulses>()
+    const pulses = new Map<Token, Traffic>()
     for (const { motion, startMs } of this.#running) {
       const share = Math.max(0, (nowMs - startMs) / motion.durationMs)
       if (motion.kind === 'pulse') collectPulse(ring, motion, share, pulses)
@@ -123,7 +123,7 @@ function drawFlows(
 function drawTraces(
   context: CanvasRenderingContext2D,
   ring: PlacedRing,
-  traces: readonly Trace[],
+  traces: readonly Trail[],
   palette: Palette
 ): void {
   if (traces.length === 0) return
@@ -166,7 +166,7 @@ function traceChord(context: CanvasRenderingContext2D, { from, control, to }: Ch
 }
 
 /** Where the pulses of one tone are at this moment: one stroke for all tails, one fill for all heads. */
-interface Pulses {
+interface Traffic {
   heads: Point[]
   tails: Point[]
   lost: Point[]
@@ -176,7 +176,7 @@ function collectPulse(
   ring: PlacedRing,
   motion: Motion & { kind: 'pulse' },
   share: number,
-  pulses: Map<Token, Pulses>
+  pulses: Map<Token, Traffic>
 ): void {
   const ends = endsOf(ring, motion.from, motion.to)
   if (ends === null) return
@@ -190,7 +190,7 @@ function collectPulse(
   ofTone.tails.push(alongChord(chord, Math.max(0, reach - 0.12)))
 }
 
-function drawPulses(context: CanvasRenderingContext2D, { heads, tails, lost }: Pulses, colour: string): void {
+function drawPulses(context: CanvasRenderingContext2D, { heads, tails, lost }: Traffic, colour: string): void {
   context.strokeStyle = colour
   context.globalAlpha = 0.45
   context.lineWidth = 1
@@ -240,7 +240,7 @@ function drawMark(
       if (to === undefined || to === node) return
       if (motion.kind === 'tick') traceTick(context, ring, node, to, share)
       else if (motion.along === 'chord') traceChord(context, chordBetween(ring.frame.centre, node.point, to.point))
-      else traceArc(context, ring, node.turn, shortWay(node.turn, to.turn))
+      else traceArc(context, ring, node.turn, shortestTurn(node.turn, to.turn))
     }
   }
   context.stroke()

@@ -5,7 +5,7 @@ import { easeMove, KEY_DOT_MS, MOVE_STAYS_MS, MAX_KEY_DOTS } from './ease'
 import { paceAfter } from './frame-pace'
 import { MoveBoard } from './move-board'
 import { motionsOf } from './narrate'
-import { MAX_PULSES_PER_SECOND, TrafficMeter } from './traffic-meter'
+import { MAX_TRAFFIC_PER_SECOND, TrafficMeter } from './traffic-meter'
 
 const transfer = (change: Partial<TransferView> = {}): TransferView => ({
   transfer: 't',
@@ -121,7 +121,7 @@ describe('traffic meter', () => {
     let drawn = 0
     for (let index = 0; index < 2000; index++) if (meter.admit('a', index % 2 === 0 ? 'b' : 'c', index / 2.1)) drawn++
     meter.addDropped(500, 950)
-    expect(drawn).toBe(MAX_PULSES_PER_SECOND)
+    expect(drawn).toBe(MAX_TRAFFIC_PER_SECOND)
     expect(meter.read(950)).toEqual({ drawn: 400, seen: 2500 })
     const flows = meter.flows(950)
     expect(flows.map((flow) => flow.to).sort()).toEqual(['b', 'c'])

@@ -18,7 +18,7 @@ export interface Meter {
   seen: number
 }
 
-export const MAX_PULSES_PER_SECOND = 400
+export const MAX_TRAFFIC_PER_SECOND = 400
 const MAX_FLOWS = 400
 const WINDOW_MS = 1000
 const SLOTS = 10
@@ -34,7 +34,7 @@ export class TrafficMeter {
   admit(from: Id, to: Id, nowMs: number): boolean {
     const slot = this.#slotAt(nowMs)
     slot.seen++
-    if (this.read(nowMs).drawn < MAX_PULSES_PER_SECOND) {
+    if (this.read(nowMs).drawn < MAX_TRAFFIC_PER_SECOND) {
       slot.drawn++
       return true
     }
