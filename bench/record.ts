@@ -3,9 +3,9 @@
  * window shows a moment of it. Some seconds of a real run are repeated until the time is full: a record knows no difference.
  */
 import { join } from 'node:path'
-import type { Batch } from '../src/shared/api/contract'
 import type { LabState } from '../src/shared/model'
 import type { RpcColumns } from '../src/shared/recording/rpc-columns'
+import type { Batch } from '../src/shared/api/stream'
 import { RunWriter, runName } from '../src/main/recorder/run-writer'
 import { Recording } from '../src/main/recorder/recording'
 import { median, quantile, type Report } from './figures'

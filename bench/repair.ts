@@ -1,10 +1,11 @@
 /** What it costs two members of a group to find out which of their records differ. */
-import { createHash } from 'node:crypto'
+import { SPACE_160 } from '../src/shared/ids'
 import type { StoredRecord } from '../src/main/chord/messages'
 import { differingIds } from '../src/main/chord/records/tree-compare'
 import { MemoryStore } from '../src/main/store/memory-store'
 import type { Report } from './figures'
 import { recordWith } from '../src/main/chord/test/testing'
+import { hashId } from '../src/main/rpc/wire/hash'
 
 /** A tag and a length stand before each prefix and each branch in a message. */
 const FRAME_BYTES = 2
@@ -32,7 +33,7 @@ export async function repair(report: Report, records: number): Promise<void> {
 }
 
 function recordOf(key: string, wallMs: number): StoredRecord {
-  const keyId = createHash('sha256').update(key).digest('hex').slice(0, 40)
+  const keyId = hashId(SPACE_160, key)
   const version = { wallMs, counter: 0, writer: keyId }
   return recordWith({ keyId, key, value: new Uint8Array(100), version })
 }

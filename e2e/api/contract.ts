@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
-import type { CommandName, ConnectionStatus, LabConnection, Update } from '../../src/shared/api/contract'
+import type { CommandName, ConnectionStatus, LabConnection } from '../../src/shared/api/contract'
 import { MAX_UPDATES_AHEAD } from '../../src/shared/api/connection'
+import type { Update } from '../../src/shared/api/stream'
 
 /** One door, open to `lab`, as its own test file builds it. */
 export interface OpenConnection {

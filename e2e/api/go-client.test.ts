@@ -4,6 +4,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { messageOf } from '../../src/shared/util/errors'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 
@@ -26,7 +27,7 @@ async function findClient(): Promise<{ path: string } | { missing: string }> {
   try {
     await exec('go', ['install', MODULE], { env: { ...process.env, GOBIN: FOLDER }, timeout: BUILD_MS })
   } catch (cause) {
-    return { missing: `grpcurl cannot be built (${how}): ${cause instanceof Error ? cause.message : String(cause)}` }
+    return { missing: `grpcurl cannot be built (${how}): ${messageOf(cause)}` }
   }
   return { path: built }
 }

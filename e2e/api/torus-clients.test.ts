@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { messageOf } from '../../src/shared/util/errors'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 
@@ -79,7 +80,7 @@ async function clients(): Promise<{ script: string; program: string } | { missin
   try {
     return { script: await setUpPython(), program: await setUpGo() }
   } catch (cause) {
-    return { missing: cause instanceof Error ? cause.message : String(cause) }
+    return { missing: messageOf(cause) }
   }
 }
 

@@ -4,15 +4,16 @@ import { Client, credentials } from '@grpc/grpc-js'
 import fc from 'fast-check'
 import { type Id, SPACE_160 } from '../../src/shared/ids'
 import type { NodeRef } from '../../src/shared/model'
+import { mulberry32 } from '../../src/shared/util/random'
 import type { Method } from '../../src/main/chord/messages'
 import { arbitraryMessages } from '../../src/main/rpc/test/arbitrary-messages'
 import { encode } from '../../src/main/rpc/wire/codec'
 import { FrameWriter } from '../../src/main/rpc/wire/frames'
 import { METHODS } from '../../src/main/rpc/wire/messages'
-import type { MethodSpec } from '../../src/main/rpc/wire/messages'
 import { asIs, LINK_PATH } from '../../src/main/rpc/wire/protos'
 import { idWidth } from '../../src/main/rpc/wire/protobuf'
-import { type Chance, below, chanceOf, mutate, oneOf, rubbish } from './mutate'
+import { type Chance, below, mutate, oneOf, rubbish } from './mutate'
+import type { MethodSpec } from '../../src/main/rpc/wire/method-spec'
 
 /** What is attacked. */
 export interface Target {
@@ -37,7 +38,7 @@ const LINK_SHARE = 8
 
 /** Makes `messages` attempts; resolves with how many each method got. */
 export async function attack(target: Target, seed: number, messages: number): Promise<Map<string, number>> {
-  const chance = chanceOf(seed)
+  const chance = mulberry32(seed)
   const samples = samplesOf(seed)
   const clients = target.nodes.map(({ address }) => new Client(address, credentials.createInsecure()))
   const counts = new Map<string, number>()

@@ -3,18 +3,6 @@
 /** A source of numbers from 0 to 1 that a seed repeats. */
 export type Chance = () => number
 
-/** The generator mulberry32: small, and the same on every machine. */
-export function chanceOf(seed: number): Chance {
-  let state = seed >>> 0
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0
-    let t = state
-    t = Math.imul(t ^ (t >>> 15), t | 1)
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61)
-    return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32
-  }
-}
-
 /** A whole number from 0 to `below` − 1. */
 export const below = (chance: Chance, limit: number): number => Math.floor(chance() * limit)
 

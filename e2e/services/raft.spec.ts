@@ -1,6 +1,6 @@
 /** Nodes that keep one log by Raft: formed, written to, and without their leader. */
 import { presetFaults } from '../../src/shared/api/fault'
-import { leaderOf } from '../../src/shared/services/raft'
+import { leaderOf } from '../../src/shared/services/raft-members'
 import { expectClean } from '../window/axe'
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'

@@ -4,10 +4,11 @@
  */
 import type { Page } from '@playwright/test'
 import type { NodeDetail } from '../../src/shared/api/responses'
-import type { Batch, CommandName, Responses, Update } from '../../src/shared/api/contract'
+import type { CommandName, Responses } from '../../src/shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import type { Recorded } from '../../src/shared/events'
 import type { HealthView, LabState, LookupView, NodeView, TransferView } from '../../src/shared/model'
+import type { Update, Batch } from '../../src/shared/api/stream'
 
 const AT_MS = 90_000
 

@@ -4,6 +4,7 @@ import type { OpenedFile, OpenedLink, Reply } from '../shared/api/contract'
 import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/api/channels'
 import { type NumberedUpdate, createConnection, refused } from '../shared/api/connection'
 import { type LongReply, wholeReply } from '../shared/api/long-reply'
+import { messageOf } from '../shared/util/errors'
 import { type PageGlobals, keepPage } from './keep-page'
 
 const door = createConnection((events) => {
@@ -23,9 +24,7 @@ const door = createConnection((events) => {
       ipcRenderer
         .invoke(CALL_CHANNEL, command, request)
         .then((reply: Reply | LongReply) => wholeReply(reply, (parts) => ipcRenderer.invoke(PART_CHANNEL, parts)))
-        .catch((cause: unknown) =>
-          refused('unavailable', `the lab did not answer ${command}: ${cause instanceof Error ? cause.message : cause}`)
-        ),
+        .catch((cause: unknown) => refused('unavailable', `the lab did not answer ${command}: ${messageOf(cause)}`)),
     send: (message) => port?.postMessage(message)
   }
 })

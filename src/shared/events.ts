@@ -5,7 +5,7 @@
  */
 import type { FaultKind } from './api/fault'
 import type { Id } from './ids'
-import type { EventFields, ServiceName } from './services'
+import type { ServiceName } from './services'
 import type { Cause, TraceKind } from './recording/trace'
 import type {
   FingerSpan,
@@ -17,6 +17,7 @@ import type {
   PredicateView,
   TransferView
 } from './model'
+import type { EventFields } from './services/words'
 
 /** What a node tells while it works. */
 export type NodeEvent =

@@ -3,9 +3,9 @@
  * the record, the window and whoever reads a record all apply this same function, so that a moment that is rebuilt from
  * a checkpoint and the batches after it is the moment as it was.
  */
-import type { Batch } from './api/contract'
 import { foldHeld } from './api/held-messages'
 import type { LabState, NodeView, TaskView, TransferView } from './model'
+import type { Batch } from './api/stream'
 
 /** Ended transfers and ended tasks that stay in the state; those under way always do. */
 export const MAX_ENDED_TRANSFERS = 50

@@ -7,8 +7,7 @@ import type { FaultView, LatencyRule } from './api/fault'
 import type { BreakView, HeldView } from './api/held-messages'
 import type { Id } from './ids'
 import type { WorkloadView } from './api/load'
-import type { ScenarioView } from './formats/scenario'
-import type { ServiceViolation, ServicesView } from './services'
+import type { ServicesView, ServiceViolation } from './services/views'
 
 /** A node as others refer to it. `address` is `host:port`. */
 export interface NodeRef {
@@ -365,4 +364,19 @@ export interface LabState {
    * of its nodes that are down, left out where there are none.
    */
   aside?: { nodes: number; keys: number; down?: number }
+}
+
+/** A run as everybody sees it. */
+export interface ScenarioView {
+  name: string
+  seed: number
+  state: 'running' | 'passed' | 'failed' | 'cancelled'
+  /** The step that it is at, from 0, and how many there are. */
+  step: number
+  steps: number
+  caption: string
+  /** What was expected and is not so, a sentence each. */
+  failures: string[]
+  startedAtMs: number
+  tookMs: number | null
 }

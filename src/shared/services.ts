@@ -4,27 +4,13 @@
  */
 import { z } from 'zod'
 import { nodeName } from './formats/condition'
-import type { Id } from './ids'
 import type { NodeRef } from './model'
-import { kademliaOrder, kademliaView, kademliaWords } from './services/kademlia'
-import { raftOrder, raftView, raftWords } from './services/raft'
-import { timeOrder, timeView, timeWords } from './services/time'
-
-/** What a service tells of something that happened: plain values, for the log, files and conditions. */
-export type EventFields = Readonly<Record<string, string | number | boolean | readonly string[]>>
-
-export interface ServiceWords {
-  readonly title: string
-  /** What the service promises, by the names that conditions and files use, with their titles. */
-  readonly predicates: Readonly<Record<string, string>>
-  /** What nodes do all by themselves, which is for the log and for nobody's attention. */
-  readonly quiet?: readonly string[]
-  /** What a node did, as it goes on after the node's name. */
-  describe(what: string, facts: EventFields, short: (node: Id) => string): string
-}
+import { kademliaOrder, kademliaWords } from './services/kademlia'
+import { raftOrder, raftWords } from './services/raft'
+import { timeOrder, timeWords } from './services/time'
+import type { ServiceWords } from './services/words'
 
 const ORDERS = { time: timeOrder, kademlia: kademliaOrder, raft: raftOrder } as const
-const VIEWS = { time: timeView, kademlia: kademliaView, raft: raftView } as const
 
 export const SERVICE_WORDS = { time: timeWords, kademlia: kademliaWords, raft: raftWords } as const satisfies {
   [S in ServiceName]: ServiceWords
@@ -53,10 +39,6 @@ export interface ServiceOrder<S extends ServiceName = ServiceName> {
   readonly service: S
   readonly order: PlacedOrder<OrderOf<S>>
 }
-
-/** What observers see of the services of one node. */
-export const servicesView = z.strictObject(VIEWS).partial()
-export type ServicesView = z.output<typeof servicesView>
 
 /** What a service answers to an order; its view says the rest. */
 export const orderAnswer = z.record(z.string(), z.unknown())
@@ -91,13 +73,3 @@ export function placed<N>(
 
 /** Names of all predicates of services. */
 export const SERVICE_PREDICATES = Object.values(SERVICE_WORDS).flatMap(({ predicates }) => Object.keys(predicates))
-
-/** A promise of a service that does not hold; those that hold are not told. */
-export interface ServiceViolation {
-  service: ServiceName
-  predicate: string
-  level: 'healing' | 'broken'
-  nodes: Id[]
-  /** Since when, lab time, ms. */
-  sinceMs: number
-}

@@ -2,6 +2,7 @@ import { type Reply, isCommand, parseRequest } from '../../shared/api/contract'
 import { refused } from '../../shared/api/connection'
 import { MAX_QUOTED_CHARS } from '../../shared/limits'
 import { quoted } from '../../shared/util/text'
+import { messageOf } from '../../shared/util/errors'
 import type { LabApi } from './lab-api'
 
 /** Answers one command as it comes in from a window: validated here, whichever door it came through; never throws. */
@@ -16,6 +17,6 @@ export async function dispatch(lab: LabApi, command: unknown, request: unknown):
   try {
     return await lab.handle(command, parsed.request)
   } catch (cause) {
-    return refused('internal', `${command} failed: ${cause instanceof Error ? cause.message : String(cause)}`)
+    return refused('internal', `${command} failed: ${messageOf(cause)}`)
   }
 }

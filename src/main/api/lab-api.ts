@@ -1,5 +1,6 @@
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
-import type { Accepted, CommandName, Reply, Update } from '../../shared/api/contract'
+import type { Accepted, CommandName, Reply } from '../../shared/api/contract'
+import type { Update } from '../../shared/api/stream'
 
 /** The lab as a door needs it. The cluster's lab is one. */
 export interface LabApi {

@@ -1,5 +1,5 @@
-import type { Update } from '../../shared/api/contract'
 import { MAX_UPDATES_AHEAD, type NumberedUpdate } from '../../shared/api/connection'
+import type { Update } from '../../shared/api/stream'
 import type { LabApi } from './lab-api'
 
 /** Where a feed sends to. */

@@ -2,11 +2,11 @@
 import type { NodeEvent } from '../../shared/events'
 import type { Id, IdSpace } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { RpcHandlers } from './handlers'
 import type { Arc } from './arcs'
 import type { PeersDeps } from './peers'
 import type { Numbers, Tracing } from './tracing'
 import type { DurableState, Clock, Random, Store, Transport } from './ports'
+import type { RpcHandlers } from './messages'
 
 /** What one node is: its place, its ring, and its pace. */
 export interface NodeOptions {

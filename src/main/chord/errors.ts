@@ -1,4 +1,5 @@
 import type { Hop } from '../../shared/model'
+import { messageOf } from '../../shared/util/errors'
 
 /** The one error of the protocol core. Each code says what the caller should do. */
 export type ChordErrorCode =
@@ -33,7 +34,7 @@ export class ChordError extends Error {
   /** Makes a ChordError of whatever was thrown; what is one already passes through. */
   static from(cause: unknown): ChordError {
     if (cause instanceof ChordError) return cause
-    return new ChordError('internal', cause instanceof Error ? cause.message : String(cause), { cause })
+    return new ChordError('internal', messageOf(cause), { cause })
   }
 }
 

@@ -4,7 +4,7 @@ import type { NodeRef } from '../../shared/model'
 import { formatVersion } from './records/records'
 import { checkExpiry, checkOperation, checkKeyAndId, checkValue } from './records/validation'
 import { ChordError } from './errors'
-import type { Method, Neighbours, ReplicaMethod, RequestOf, ResponseOf } from './messages'
+import type { Neighbours, ReplicaMethod, RequestOf, RpcHandlers } from './messages'
 import type { NodeParts } from './parts'
 import { checkNeighbour } from './ring/foreign-rule'
 import { lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
@@ -12,11 +12,6 @@ import { resolve, route } from './routing/lookup'
 import { SERVICE_METHODS, type ServiceMethod } from './services/methods'
 
 const NO_BYTES = new Uint8Array(0)
-
-/** One function for each method that peers and clients may call. */
-export type RpcHandlers = {
-  [M in Method]: (request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
-}
 
 type RingMethod = 'ping' | 'neighbours' | 'notify' | 'changed' | 'nudge' | 'route' | 'resolve' | 'fingers' | 'leaving'
 type DataMethod = 'write' | 'read' | 'bringHome'

@@ -292,3 +292,8 @@ export interface GivenRange {
   readonly end: Id
   readonly whole: boolean
 }
+
+/** One function for each method that peers and clients may call. */
+export type RpcHandlers = {
+  [M in Method]: (request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
+}

@@ -1,6 +1,7 @@
 /** Runs a command line, of the repository or of the installed program, and says what is wrong with it. */
 import { existsSync } from 'node:fs'
 import { type Command, CommanderError } from 'commander'
+import { messageOf } from '../../shared/util/errors'
 import { isLink } from '../startup/command-line'
 import { isBadInput } from '../startup/options'
 import { ClosedPipe, onClosedPipe } from '../startup/pipes'
@@ -28,7 +29,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     // Help that nobody asked for says that the command is not whole.
     if (cause instanceof CommanderError) return cause.exitCode === 0 ? EXIT.done : EXIT.badInput
     if (cause instanceof ClosedPipe) return EXIT.unread
-    const message = cause instanceof Error ? cause.message : String(cause)
+    const message = messageOf(cause)
     const isUsage = isBadInput(cause)
     process.stderr.write(`torus-lab: ${message}\n`)
     // For people: whoever started this process shows its last line as the reason.

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { type BrowserWindow, app, session } from 'electron'
 import { LINK_SCHEME } from '../../shared/limits'
+import { messageOf } from '../../shared/util/errors'
 import { apiAnnouncement } from '../startup/api-options'
 import type { ApiStart, WindowStart } from '../startup/command-line'
 import type { LabApi } from '../api/lab-api'
@@ -88,7 +89,7 @@ function openConnection<T extends { port: number }>(
       return door
     },
     (cause: unknown) => {
-      const sentence = `HTTP door did not open: ${cause instanceof Error ? cause.message : String(cause)}`
+      const sentence = `HTTP door did not open: ${messageOf(cause)}`
       process.stderr.write(`torus-lab: ${sentence}\n`)
       log.error(sentence)
       return null

@@ -3,6 +3,7 @@ import { basename } from 'node:path'
 import type { OpenedFile, OpenedLink } from '../../shared/api/contract'
 import { LINK_SCHEME, MAX_LINK_CHARS, MAX_SNAPSHOT_CHARS } from '../../shared/limits'
 import { decodeSnapshot } from '../../shared/recording/text'
+import { messageOf } from '../../shared/util/errors'
 import { isLink } from '../startup/command-line'
 import { readTextFile } from '../util/regular-file'
 
@@ -52,6 +53,6 @@ async function readOpened(path: string): Promise<OpenedFile> {
   try {
     return { name, text: await readTextFile(path, MAX_SNAPSHOT_CHARS, decodeSnapshot) }
   } catch (cause) {
-    return { name, error: `file not readable: ${cause instanceof Error ? cause.message : String(cause)}` }
+    return { name, error: `file not readable: ${messageOf(cause)}` }
   }
 }

@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { messageOf } from '../../shared/util/errors'
 import { makeFolders } from '../util/make-folders'
 
 /**
@@ -20,7 +21,7 @@ function writable(what: string, folder: string, make = () => {}): void {
     writeFileSync(probe, '')
     rmSync(probe)
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new Error(`${what} cannot be written: ${folder}: ${reason}`, { cause })
   }
 }

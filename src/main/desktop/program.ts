@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import { app } from 'electron'
 import { MAX_SNAPSHOT_CHARS } from '../../shared/limits'
+import { messageOf } from '../../shared/util/errors'
 import { type Start, readCommandLine } from '../startup/command-line'
 import { EXIT } from '../startup/exit-codes'
 import { isBadInput } from '../startup/options'
@@ -71,7 +72,7 @@ function sentenceUntilShown(): () => void {
 
 function report(cause: unknown): never {
   const isUsage = isBadInput(cause)
-  const message = cause instanceof Error ? cause.message : String(cause)
+  const message = messageOf(cause)
   return fail(
     isUsage ? `${message}\ntorus-lab --help lists the options` : message,
     isUsage ? EXIT.badInput : EXIT.failed

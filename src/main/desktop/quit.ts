@@ -1,4 +1,5 @@
 import { app } from 'electron'
+import { messageOf } from '../../shared/util/errors'
 import type { Log } from './log'
 
 /**
@@ -41,7 +42,7 @@ async function bounded(closing: Promise<void>): Promise<string | null> {
   })
   const closed = closing.then(
     () => null,
-    (cause: unknown) => `lab did not close: ${cause instanceof Error ? cause.message : String(cause)}`
+    (cause: unknown) => `lab did not close: ${messageOf(cause)}`
   )
   const sentence = await Promise.race([closed, late])
   clearTimeout(timer)

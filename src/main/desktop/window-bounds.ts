@@ -1,6 +1,7 @@
 /** Where the window was, kept between runs in a file of the profile. */
 import { z } from 'zod'
 import { MAX_SETTINGS_BYTES } from '../../shared/limits'
+import { messageOf } from '../../shared/util/errors'
 import { readJson } from '../util/json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
@@ -41,7 +42,7 @@ export function saveBounds(file: string, place: WindowBounds): string | null {
     writeWhole(file, `${JSON.stringify(place)}\n`)
     return null
   } catch (cause) {
-    return `place of the window not kept: ${cause instanceof Error ? cause.message : String(cause)}`
+    return `place of the window not kept: ${messageOf(cause)}`
   }
 }
 

@@ -1,7 +1,7 @@
 /** Whether a condition holds, by what an observer knows of a ring. */
 import { type Condition, isMessage } from '../../shared/formats/condition'
-import type { ServicesView } from '../../shared/services'
 import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model'
+import type { ServicesView } from '../../shared/services/views'
 
 /** What an observer knows of a ring at a moment, of real nodes and of simulated ones alike. */
 export interface RingFacts {

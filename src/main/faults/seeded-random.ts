@@ -1,19 +1,19 @@
-/** Randomness with a text for a seed: a small generator (mulberry32). */
+/** A Random port seeded by a string. */
+import { mulberry32 } from '../../shared/util/random'
 import type { Random } from '../chord/ports'
 
 export class SeededRandom implements Random {
-  #state = 0x9e3779b9
+  readonly #next: () => number
 
   /** Different texts give independent streams: one seed is split by naming the concern in the text. */
   constructor(seed: string) {
-    for (let i = 0; i < seed.length; i++) this.#state = Math.imul(this.#state ^ seed.charCodeAt(i), 0x01000193)
+    let state = 0x9e3779b9
+    for (let i = 0; i < seed.length; i++) state = Math.imul(state ^ seed.charCodeAt(i), 0x01000193)
+    this.#next = mulberry32(state)
   }
 
   next(): number {
-    this.#state = (this.#state + 0x6d2b79f5) | 0
-    let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1)
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61)) ^ mixed
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296
+    return this.#next()
   }
 
   chance(probability: number): boolean {

@@ -5,6 +5,7 @@ import type { CallFrame, SocketToWindow } from '../../shared/api/connection'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { Semaphore } from '../../shared/util/semaphore'
 import { Backpressure } from '../../shared/util/backpressure'
+import { messageOf } from '../../shared/util/errors'
 import { dispatch } from '../api/dispatch'
 import { Subscription } from '../api/subscription'
 import type { LabApi } from '../api/lab-api'
@@ -83,7 +84,7 @@ class Client {
     const feed = this.#feed
     socket.on('message', (data, isBinary) => {
       this.#take(data, isBinary).catch((cause: unknown) => {
-        this.#context.onFault(`window let go: ${cause instanceof Error ? cause.message : String(cause)}`)
+        this.#context.onFault(`window let go: ${messageOf(cause)}`)
         socket.close(INTERNAL_ERROR, 'internal error')
       })
     })

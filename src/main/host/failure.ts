@@ -1,5 +1,6 @@
 /** The one error of the lab: a code for programs and a sentence that names the value for people. */
 import type { Failure, FailureCode } from '../../shared/api/contract'
+import { messageOf } from '../../shared/util/errors'
 import { ChordError, type ChordErrorCode } from '../chord/errors'
 
 export class LabFailure extends Error {
@@ -27,5 +28,5 @@ const FROM_CHORD: Record<ChordErrorCode, FailureCode> = {
 export function failureOf(cause: unknown): Failure {
   if (cause instanceof LabFailure) return { code: cause.code, message: cause.message }
   if (cause instanceof ChordError) return { code: FROM_CHORD[cause.code], message: cause.message }
-  return { code: 'internal', message: cause instanceof Error ? cause.message : String(cause) }
+  return { code: 'internal', message: messageOf(cause) }
 }

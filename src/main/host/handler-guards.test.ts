@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { SPACE_160 } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
-import type { RpcHandlers } from '../chord/handlers'
 import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import { Tracing } from '../chord/tracing'
@@ -9,6 +8,7 @@ import type { Refused } from '../rpc/server/admission'
 import { Credentials } from '../rpc/security/credentials'
 import { CustomPeers } from '../rpc/link/custom-peers'
 import { guardHandlers } from './handler-guards'
+import type { RpcHandlers } from '../chord/messages'
 
 const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
 const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }

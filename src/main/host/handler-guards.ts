@@ -3,7 +3,6 @@
  * and are answered by the core alone.
  */
 import type { NodeRef } from '../../shared/model'
-import type { RpcHandlers } from '../chord/handlers'
 import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import type { Tracing } from '../chord/tracing'
@@ -11,6 +10,7 @@ import type { Refused } from '../rpc/server/admission'
 import type { CustomPeers } from '../rpc/link/custom-peers'
 import { statusOf } from '../rpc/wire/status'
 import { verifyPeers } from '../rpc/security/peer-verification'
+import type { RpcHandlers } from '../chord/messages'
 
 export interface HandlerGuardDeps {
   readonly self: NodeRef

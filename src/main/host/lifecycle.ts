@@ -9,7 +9,6 @@ import type { ChordNode } from '../chord/node'
 import type { LeaveOptions } from '../chord/replication/decommission'
 import type { RingServer } from '../rpc/server/server'
 import { failureOf, LabFailure } from './failure'
-import { withTimeout } from '../util/timeout'
 import type { KeyIndex } from './keys/key-index'
 import type { NodeFactory, PerNodeDeps } from './node-factory'
 import type { ManifestNode } from './data/manifest'
@@ -20,6 +19,8 @@ import { notIn, type NodeTable } from './node-table'
 import type { RunningNode } from './running-node'
 import { type StartingNode, Startup } from './startup'
 import { CommandQueues } from './command-queue'
+import { withTimeout } from '../chord/timers'
+import { REAL_TIMER } from './real-timer'
 
 /** A leave gives up after this, and a joiner is no longer waited for, ms. */
 const LEAVE_TIMEOUT_MS = 10_000
@@ -126,7 +127,7 @@ export class Lifecycle {
       })
       const up = this.#bringUp(row)
       // A paused ring repairs nothing: the node may find its dead self in its place until the clock runs again.
-      await (factory.clock.paused ? withTimeout(up, PAUSED_BOUND_MS) : up)
+      await (factory.clock.paused ? withTimeout(REAL_TIMER, up, PAUSED_BOUND_MS) : up)
       return reporter.view(row)
     })
   }
@@ -218,7 +219,7 @@ export class Lifecycle {
       factory.data?.release(one.id, closed)
       return closed
     })
-    await withTimeout(Promise.all(closing), STOP_ALL_BOUND_MS)
+    await withTimeout(REAL_TIMER, Promise.all(closing), STOP_ALL_BOUND_MS)
     // Whatever is still open would be read from while its thread ends, which Node does not survive.
     for (const one of running) one.breakOff()
     for (const row of roster.rows) {
@@ -374,6 +375,6 @@ export class Lifecycle {
   async #serving(running: RunningNode): Promise<void> {
     const ready = running.node.ready()
     if (this.#deps.factory.clock.paused) return void ready.catch(() => undefined)
-    await withTimeout(ready, READY_TIMEOUT_MS)
+    await withTimeout(REAL_TIMER, ready, READY_TIMEOUT_MS)
   }
 }

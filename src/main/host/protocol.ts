@@ -3,8 +3,16 @@
  * or a thread of its own. Commands in, batches out.
  */
 import type { Consistency } from '../../shared/consistency'
-import type { FailureCode } from '../../shared/api/contract'
-import type { KeyHistoryView, KeyRow, LossRow, ProcessUse, RpcRow, UnfinishedLeave } from '../../shared/api/responses'
+import type { FailureCode, Failure } from '../../shared/api/contract'
+import type {
+  KeyHistoryView,
+  KeyRow,
+  LossRow,
+  ProcessUse,
+  RpcRow,
+  UnfinishedLeave,
+  ValueView
+} from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LinkView, PingView } from '../../shared/api/fault'
@@ -28,10 +36,7 @@ import type {
   TaskView
 } from '../../shared/model'
 import type { ManifestData, ManifestNode } from './data/manifest'
-import type { SpanQuery } from './keys/key-span'
-import type { Shown } from './remote/enrollment'
 import type { HostLoad } from './load-meter'
-import type { RequestResult } from './requests'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
 
 /** What a host is made from. */
@@ -371,3 +376,25 @@ export interface HostConnection {
 
 /** States of a node that is not up and may be started again. */
 export const DEAD_STATES: readonly NodeState[] = ['crashed', 'left', 'failed']
+
+/** What the lab shows to the nodes of a ring that it is attached to. */
+export interface Shown {
+  token: string
+  tls?: TlsMaterial | undefined
+}
+
+export interface SpanQuery {
+  /** Lab time of its start, ms; the present when it is left out. */
+  fromMs?: number | undefined
+  /** Lab time of its end, ms; the present when it is left out, or lies ahead. */
+  toMs?: number | undefined
+  /** With the copies at its start. They come too where not every change since `fromMs` is known. */
+  held: boolean
+}
+
+/** What came of a request: its path in any case, and why the ring gave no answer, or null. */
+export interface RequestResult {
+  lookup: LookupView
+  value: ValueView | null
+  failure: Failure | null
+}

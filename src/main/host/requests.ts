@@ -1,8 +1,6 @@
 /** One request of a user, from the node that it starts at to the view of what came of it. */
 import type { ValueView } from '../../shared/api/responses'
-import type { Failure } from '../../shared/api/contract'
 import type { Id } from '../../shared/ids'
-import type { LookupView } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import type { RequestOutcome } from '../chord/routing/requests'
@@ -10,7 +8,7 @@ import { failureOf, LabFailure } from './failure'
 import type { KeyIndex } from './keys/key-index'
 import { followWrite } from './keys/pending-writes'
 import { outcomeView } from './outcome'
-import type { HostRequest } from './protocol'
+import type { HostRequest, RequestResult } from './protocol'
 import { bytesOf, checkKey, valueView } from './keys/values'
 
 /** What a request needs of its surroundings. */
@@ -22,13 +20,6 @@ export interface RequestDeps {
   next: () => number
   /** Told of what was acknowledged and read. */
   index?: KeyIndex
-}
-
-/** What came of a request: its path in any case, and why the ring gave no answer, or null. */
-export interface RequestResult {
-  lookup: LookupView
-  value: ValueView | null
-  failure: Failure | null
 }
 
 /** Runs requests: checks each before anything is asked. */

@@ -1,9 +1,12 @@
-/** A lab as a scenario's stage sees it: by the contract, each request validated as at a door. */
-import { parseRequest } from '../../shared/api/contract'
+/** An in-process client of a lab. It validates each request, as the API does for remote clients. */
+import { parseRequest, type Accepted, type CommandName, type Reply } from '../../shared/api/contract'
 import type { LabClient } from '../scenario/lab-driver'
-import type { Lab } from './lab'
 
-export function labClient(lab: Pick<Lab, 'handle' | 'subscribe'>): LabClient {
+interface Server extends Pick<LabClient, 'subscribe'> {
+  handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>>
+}
+
+export function labClient(lab: Server): LabClient {
   return {
     call(command, request) {
       const parsed = parseRequest(command, request)

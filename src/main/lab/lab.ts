@@ -2,8 +2,9 @@
  * The lab behind the contract: every command of the table, and the stream of what changes. It runs on plain Node; doors
  * and windows come on top.
  */
-import type { Accepted, CommandName, Reply, Update } from '../../shared/api/contract'
+import type { Accepted, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
+import type { Update } from '../../shared/api/stream'
 import { turn } from '../util/pace'
 import { failureOf, LabFailure } from '../host/failure'
 import type { CommandTable } from './commands/types'

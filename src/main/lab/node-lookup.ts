@@ -3,6 +3,7 @@ import { type Id, idSpace, parseId } from '../../shared/ids'
 import type { LabSettings, NodeView } from '../../shared/model'
 import { machineNumber } from '../../shared/machines'
 import { nodeNamed } from '../../shared/node-names'
+import { messageOf } from '../../shared/util/errors'
 import { DEAD_STATES } from '../host/protocol'
 import { LabFailure } from '../host/failure'
 
@@ -40,6 +41,6 @@ export function readId({ bits }: Pick<LabSettings, 'bits'>, text: string): Id {
   try {
     return parseId(idSpace(bits), text)
   } catch (cause) {
-    throw new LabFailure('invalid', cause instanceof Error ? cause.message : String(cause))
+    throw new LabFailure('invalid', messageOf(cause))
   }
 }

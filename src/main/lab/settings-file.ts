@@ -9,6 +9,7 @@ import {
   settingsFields,
   type SettingsView
 } from '../../shared/api/settings'
+import { messageOf } from '../../shared/util/errors'
 import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
@@ -44,7 +45,7 @@ export function openSettings(folder: string): SettingsFile {
     return new JsonSettingsFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : parkRing(file, reasonOf(cause)))
+    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : parkRing(file, messageOf(cause)))
   }
 }
 
@@ -102,7 +103,7 @@ function parkRing(file: string, reason: string): string {
     renameSync(file, place)
     return `settings file set aside as ${place}: ${reason}`
   } catch (cause) {
-    return `settings file not understood: ${reason}; and not set aside: ${reasonOf(cause)}`
+    return `settings file not understood: ${reason}; and not set aside: ${messageOf(cause)}`
   }
 }
 
@@ -110,8 +111,6 @@ function write(file: string, content: object): void {
   try {
     writeWhole(file, `${JSON.stringify(content, null, 2)}\n`)
   } catch (cause) {
-    throw new LabFailure('unavailable', `settings not kept: ${reasonOf(cause)}`, { cause })
+    throw new LabFailure('unavailable', `settings not kept: ${messageOf(cause)}`, { cause })
   }
 }
-
-const reasonOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause))

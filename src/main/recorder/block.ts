@@ -2,10 +2,10 @@
  * A stretch of the record that stands by itself: the state at its start, every batch after it, and every call between
  * nodes in columns. So any moment costs the opening of one block, and a record that is cut off is whole up to its last one.
  */
-import type { Batch } from '../../shared/api/contract'
 import { type LabEvent, type Recorded, TRAFFIC_TYPES } from '../../shared/events'
 import type { LabState } from '../../shared/model'
 import { CALL_BYTES, joinColumns, type RpcColumns, rpcEventAt } from '../../shared/recording/rpc-columns'
+import type { Batch } from '../../shared/api/stream'
 import { columnsFromBytes, columnsToBytes, pack, unpack, unpackLater } from './compression'
 
 /**

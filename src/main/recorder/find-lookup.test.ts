@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Batch } from '../../shared/api/contract'
 import type { LabState, LookupView } from '../../shared/model'
+import type { Batch } from '../../shared/api/stream'
 import { lookupIn } from './find-lookup'
 import { Recording } from './recording'
 

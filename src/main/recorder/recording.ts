@@ -3,13 +3,13 @@
  * the batches that windows get, keeps them in blocks that stand by themselves, and gives any moment back by the same fold
  * that made the present. What grows too old for the budget loses detail first and its place last.
  */
-import type { Batch } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Moment, RecordingInfo, RecordingSpan, Tape } from '../../shared/recording/types'
+import type { Batch } from '../../shared/api/stream'
 import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'

@@ -5,10 +5,11 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Batch } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
 import type { SavedRunInfo } from '../../shared/recording/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
+import { messageOf } from '../../shared/util/errors'
+import type { Batch } from '../../shared/api/stream'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
 import { type BlockParts, LineReader, type ReadRecording } from './recording-lines'
@@ -149,7 +150,7 @@ export class RunWriter implements RecordingSink {
         // What was written in part must not spoil what follows.
         this.#file++
         this.#fileBytes = this.#keysBytes = 0
-        if (!this.#isTroubled) this.#onError(cause instanceof Error ? cause.message : String(cause))
+        if (!this.#isTroubled) this.#onError(messageOf(cause))
         this.#isTroubled = true
       }
     )

@@ -1,8 +1,8 @@
 /** What a run did second by second, beside its blocks: charts show all of it at once, and no block has to be opened for them. */
-import type { Batch } from '../../shared/api/contract'
 import { TRAFFIC_TYPES } from '../../shared/events'
 import type { LoadView } from '../../shared/model'
 import type { SecondSample, Tape } from '../../shared/recording/types'
+import type { Batch } from '../../shared/api/stream'
 
 /** Seconds that are remembered: an hour. */
 const MOST_SECONDS = 3600

@@ -75,8 +75,3 @@ export interface Written {
   readonly values: Map<string, string | null>
   readonly tookMs: number[]
 }
-
-/** What went wrong, in a sentence. */
-export function messageOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause)
-}

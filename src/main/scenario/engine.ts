@@ -6,6 +6,7 @@ import { type Order, partsOf, placed as withNodes } from '../../shared/services'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { assignVirtualNodes, machineNumber, type VirtualNode } from '../../shared/machines'
 import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { messageOf } from '../../shared/util/errors'
 import { holds } from '../faults/conditions'
 import type { FaultOrder } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
@@ -17,7 +18,6 @@ import {
   DEFAULT_SUCCESSORS,
   DEFAULT_WITHIN_MS,
   type NodeAct,
-  messageOf,
   type ScenarioDriver,
   type Written
 } from './driver'

@@ -5,9 +5,10 @@ import { quantile } from '../../shared/util/quantile'
 import type { Expectation } from '../../shared/formats/scenario'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { quoted } from '../../shared/util/text'
+import { messageOf } from '../../shared/util/errors'
 import { type RingFacts, holds, isRing } from '../faults/conditions'
 import { resolve, type NamedRing } from './names'
-import { DEFAULT_WITHIN_MS, messageOf, type ScenarioDriver, type Written } from './driver'
+import { DEFAULT_WITHIN_MS, type ScenarioDriver, type Written } from './driver'
 
 /** What is asked of a run to judge it. */
 interface Judged {

@@ -1,13 +1,14 @@
 /** Plays a scenario's schedule against mutants of the ring protocol, and against the protocol itself, step by step. */
 import { type Id, idSpace, parseId } from '../../shared/ids'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { messageOf } from '../../shared/util/errors'
 import { CORRECT_RULES, type Rules } from '../model-check/rules'
 import { RuleRing } from '../model-check/mutants/rule-ring'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../invariants/predicates'
 import { startIds } from './engine'
 import { listOf, resolve, type NamedRing } from './names'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, messageOf } from './driver'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS } from './driver'
 
 /** What a schedule for mutants may hold: the acts of the ring protocol, and what is not for mutants to do. */
 const KNOWN: ReadonlySet<string> = new Set([

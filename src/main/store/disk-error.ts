@@ -2,6 +2,7 @@
  * Why a folder cannot be used, or takes no writes. Trouble of the disk is told apart from damage: what is full, read-only or
  * out of files today holds everything tomorrow.
  */
+import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
 
 export type WhyNot =
@@ -40,7 +41,7 @@ const REMEDIES: readonly [RegExp, string][] = [
 /** What the system said, in one line, with what would help where that is known. */
 export function reasonOf(error: unknown): string {
   const cause = causeOf(error)
-  const said = cause instanceof Error ? cause.message : String(cause)
+  const said = messageOf(cause)
   const remedy = REMEDIES.find(([words]) => words.test(said))?.[1]
   return remedy === undefined ? said : `${said} (${remedy})`
 }
@@ -56,7 +57,7 @@ export function diskError(folder: string, error: unknown): DiskError {
   if (error instanceof DiskError) return error
   const cause = causeOf(error)
   const { code } = cause as { code?: string }
-  const said = cause instanceof Error ? cause.message : String(cause)
+  const said = messageOf(cause)
   // LevelDB says so of every lock that it does not get, also where the disk has none to give.
   if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(said))
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })

@@ -5,6 +5,7 @@
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats, statSync } from 'node:fs'
 import { open, stat } from 'node:fs/promises'
 import { decodeText } from '../../shared/util/text'
+import { messageOf } from '../../shared/util/errors'
 
 /** Why a file is not read. */
 export class FileError extends Error {
@@ -30,7 +31,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 /** Why a file was not read, in a sentence that names it once. */
 export function whyUnread(path: string, cause: unknown): string {
-  const message = cause instanceof Error ? cause.message : String(cause)
+  const message = messageOf(cause)
   return message.includes(path) ? message : `${path}: ${message}`
 }
 

@@ -2,7 +2,7 @@
 import type { Responses } from '../../shared/api/contract'
 import { shortId, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
-import { plural } from '../text/format'
+import { plural } from '../../shared/util/words'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../text/bulk'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'

@@ -6,7 +6,9 @@ import { decodeSnapshot } from '../../shared/recording/text'
 import type { Snapshot } from '../../shared/formats/snapshot'
 import { keyFormat } from '../../shared/formats/key-format'
 import { decodeText } from '../../shared/util/text'
-import { fileName, plural } from '../text/format'
+import { messageOf } from '../../shared/util/errors'
+import { plural } from '../../shared/util/words'
+import { fileName } from '../text/format'
 import { deletedWords } from '../text/parked-ring'
 import { sendRequest } from '../state/session'
 import { windowStore } from '../state/lab'
@@ -51,7 +53,7 @@ export async function exportRingPicture(
     download(name, picture)
     toast('ok', `Exported ${name}`)
   } catch (error) {
-    toast('bad', `Export failed: ${error instanceof Error ? error.message : String(error)}`)
+    toast('bad', `Export failed: ${messageOf(error)}`)
   }
 }
 
@@ -60,7 +62,7 @@ export async function openSnapshotFile(file: File): Promise<void> {
   try {
     return await openSnapshotText(file.name, await textOf(file, MAX_SNAPSHOT_CHARS, decodeSnapshot))
   } catch (error) {
-    return toast('bad', `${file.name}: ${error instanceof Error ? error.message : String(error)}`)
+    return toast('bad', `${file.name}: ${messageOf(error)}`)
   }
 }
 

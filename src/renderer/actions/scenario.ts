@@ -1,6 +1,7 @@
 /** Scenarios: edited in the window, run in the lab, recorded by hand. */
 import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
+import { messageOf } from '../../shared/util/errors'
 import { fileName } from '../text/format'
 import { parkedRingText } from '../text/parked-ring'
 import { sendRequest } from '../state/session'
@@ -64,7 +65,7 @@ async function open(file: File): Promise<void> {
       throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_SCENARIO_BYTES})`)
     editScenario(decodeText(new Uint8Array(await file.arrayBuffer())), file.name)
   } catch (cause) {
-    toast('bad', `${file.name}: ${cause instanceof Error ? cause.message : String(cause)}`)
+    toast('bad', `${file.name}: ${messageOf(cause)}`)
   }
 }
 

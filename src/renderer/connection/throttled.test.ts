@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import type { LabConnection, Update } from '../../shared/api/contract'
+import type { LabConnection } from '../../shared/api/contract'
+import type { Update } from '../../shared/api/stream'
 import { PACE_MS, throttledConnection } from './throttled'
 
 let tell: (update: Update) => void

@@ -1,4 +1,5 @@
-import type { LabConnection, Update } from '../../shared/api/contract'
+import type { LabConnection } from '../../shared/api/contract'
+import type { Update } from '../../shared/api/stream'
 
 /** Faster than this nobody sees updates one by one, ms. */
 export const PACE_MS = 50

@@ -1,12 +1,13 @@
 import { ClipboardCopy, Search } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import type { Recorded } from '../../shared/events'
+import { plural, count } from '../../shared/util/words'
 import { copyText, toCsv } from '../controls/clipboard'
 import { DataTable, type Column } from '../controls/data-table'
 import { Select } from '../controls/select'
 import { useLab, useWindow } from '../state/lab'
 import { selectEvent, toast } from '../actions/window'
-import { clockTime, count, plural } from '../text/format'
+import { clockTime } from '../text/format'
 import { EVENT_KINDS, eventMatches, eventWords } from '../text/events'
 
 const COLUMNS: readonly Column<Recorded>[] = [

@@ -1,6 +1,6 @@
+import { count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 import { cancelTask } from '../actions/lab'
-import { count } from '../text/format'
 
 /** Long work under way, with how far it is and a way to stop it. */
 export function Tasks() {

@@ -3,7 +3,8 @@ import { useMemo } from 'react'
 import type { CopiesView, LagView, LookupView, NodeView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import type { SecondSample } from '../../shared/recording/types'
-import { bytes, count, millis } from '../text/format'
+import { count } from '../../shared/util/words'
+import { bytes, millis } from '../text/format'
 import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile, type Bar } from './statistics'
 
 /** What a card shows: rows for its table and CSV, bars for its chart; a card without bars is a list of figures. */

@@ -1,9 +1,9 @@
 import { useMemo } from 'react'
 import type { NodeView } from '../../shared/model'
+import { plural } from '../../shared/util/words'
 import { ScrollRegion } from '../inspector/scroll-region'
 import { useLab } from '../state/lab'
 import { eventWords } from '../text/events'
-import { plural } from '../text/format'
 import { HistoryLane, type Step, StepList } from './steps'
 
 /** What happened to a node, and what it did, until the moment that is shown: as a lane and a list. */

@@ -1,10 +1,10 @@
 import { useState } from 'react'
 import type { FaultEnd } from '../../shared/api/fault'
 import { shortId, type Id } from '../../shared/ids'
+import { plural } from '../../shared/util/words'
 import { Select } from '../controls/select'
 import { chosenNodes } from '../actions/multi-select'
 import { shallowEqual, useLab, useWindow } from '../state/lab'
-import { plural } from '../text/format'
 
 const ANY = ''
 const CHOSEN = 'chosen'

@@ -7,7 +7,7 @@ import { clearAllFaults, decide, setFaults } from '../actions/fault'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { clearFaults } from '../actions/lab'
 import { wordsOf } from '../../shared/formats/condition'
-import { count, plural } from '../text/format'
+import { plural, count } from '../../shared/util/words'
 import { faultWords, TRACE_WORDS } from '../text/faults'
 import { Sides } from './partitions'
 

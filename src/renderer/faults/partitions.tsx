@@ -1,6 +1,6 @@
 import { shortId } from '../../shared/ids'
+import { plural, count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
-import { count, plural } from '../text/format'
 
 /** So many sides are told one by one. */
 const MOST = 4

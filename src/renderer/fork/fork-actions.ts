@@ -1,14 +1,15 @@
 /** Forks from the window: open one, run it, and make a moment the living ring. */
-import type { Batch } from '../../shared/api/contract'
 import type { ForkResult, ForkRun } from '../../shared/api/fork'
 import type { Request } from '../../shared/api/contract'
+import { plural } from '../../shared/util/words'
+import type { Batch } from '../../shared/api/stream'
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
 import { returnToLive } from '../actions/file'
 import { isOneMoment, isPast, labNowMs, presentMs, recordShown, shownLab, windowStore } from '../state/lab'
 import { returnToPresent } from '../state/rewind'
 import { confirmFirst, toast } from '../actions/window'
-import { clockTime, plural } from '../text/format'
+import { clockTime } from '../text/format'
 import { deletedWords } from '../text/parked-ring'
 
 /** Opens the fork of the moment that is shown. */

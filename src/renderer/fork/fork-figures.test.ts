@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Batch } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
+import type { Batch } from '../../shared/api/stream'
 import { EMPTY_LAB } from '../state/lab-view'
 import { figureRows, figuresOf, stateAt } from './fork-figures'
 

@@ -1,9 +1,10 @@
 /** What is compared between the real run and the runs of a fork: worked out the same way from a state and its batches. Pure. */
-import type { Batch } from '../../shared/api/contract'
 import type { ForkRun } from '../../shared/api/fork'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState } from '../../shared/model'
-import { count, plural, seconds } from '../text/format'
+import { plural, count } from '../../shared/util/words'
+import type { Batch } from '../../shared/api/stream'
+import { seconds } from '../text/format'
 
 export interface ForkFigures {
   /** From the moment until the ring was Ideal for good, ms; null while it is not at the end. */

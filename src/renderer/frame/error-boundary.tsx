@@ -1,4 +1,5 @@
 import { Component, type ReactNode } from 'react'
+import { messageOf } from '../../shared/util/errors'
 
 interface Props {
   name: string
@@ -10,7 +11,7 @@ export class Guarded extends Component<Props, { problem: string | null }> {
   override state = { problem: null }
 
   static getDerivedStateFromError(cause: unknown): { problem: string } {
-    return { problem: cause instanceof Error ? cause.message : String(cause) }
+    return { problem: messageOf(cause) }
   }
 
   override render(): ReactNode {

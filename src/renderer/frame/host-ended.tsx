@@ -1,7 +1,7 @@
 import { Unplug } from 'lucide-react'
+import { plural } from '../../shared/util/words'
 import { exportSnapshot } from '../actions/file'
 import { type HostEnd, restartHost } from '../state/host-end'
-import { plural } from '../text/format'
 
 /** The line under the top bar when a thread of the nodes has ended by itself. */
 export function HostEnded({ reason, nodes, isPartial }: HostEnd) {

@@ -3,11 +3,12 @@ import type { KeyRow } from '../../shared/api/responses'
 import { shortId } from '../../shared/ids'
 import type { NodeView, TransferView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
+import { count } from '../../shared/util/words'
 import { DataTable, type Column } from '../controls/data-table'
 import { useLab, useWindow } from '../state/lab'
 import { useKeys } from '../state/use-keys'
 import { openContextMenu, selectKey } from '../actions/window'
-import { bytes, count, longerId, percent } from '../text/format'
+import { bytes, longerId, percent } from '../text/format'
 
 const COLUMNS: readonly Column<KeyRow>[] = [
   {

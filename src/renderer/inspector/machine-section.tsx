@@ -1,7 +1,7 @@
+import { plural, count } from '../../shared/util/words'
 import { chooseMachine } from '../actions/multi-select'
 import { useLab } from '../state/lab'
 import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../state/machines'
-import { count, plural } from '../text/format'
 
 /** Numbers of places that are compared. */
 const COMPARED = [1, 4, 16, 64]

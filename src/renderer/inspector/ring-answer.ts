@@ -1,7 +1,7 @@
 /** What the ring did about a node that does not answer: who still names it, and who serves in its place. Pure. */
 import { inArc, shortId, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
-import { plural } from '../text/format'
+import { plural } from '../../shared/util/words'
 
 /** "3 successor lists still name it; b07c serves its range." */
 export function ringAnswer(nodes: readonly NodeView[], id: Id): string {

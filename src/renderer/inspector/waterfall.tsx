@@ -1,7 +1,7 @@
 import type { LookupView } from '../../shared/model'
+import { plural } from '../../shared/util/words'
 import { millis } from '../text/format'
 import { contacts, lookupTitle, ownerReason } from '../text/lookups'
-import { plural } from '../text/format'
 import { selectLookup } from '../actions/window'
 import { NodeLink } from './node-link'
 

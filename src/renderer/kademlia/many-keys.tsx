@@ -1,8 +1,8 @@
 import { useState } from 'react'
 import { shortId } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
+import { plural } from '../../shared/util/words'
 import { useLab, useReadOnlyReason } from '../state/lab'
-import { plural } from '../text/format'
 import { type Averages, manyKeys } from './compare'
 
 /** How many nodes both ways ask for a key on average, once somebody wants to know. */

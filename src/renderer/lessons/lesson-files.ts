@@ -1,9 +1,11 @@
 /** Lessons that somebody wrote, and results that somebody collects: files. */
 import { decodeText } from '../../shared/util/text'
+import { messageOf } from '../../shared/util/errors'
+import { plural } from '../../shared/util/words'
 import { sendRequest } from '../state/session'
 import { chooseFile, download } from '../actions/file'
 import { openSheet, toast } from '../actions/window'
-import { fileName, plural } from '../text/format'
+import { fileName } from '../text/format'
 import { currentProgress, startLesson } from './lesson-store'
 import { resultsCsv } from './progress'
 
@@ -23,7 +25,7 @@ async function open(file: File): Promise<void> {
     openSheet(null)
     startLesson(answer.value.lesson)
   } catch (cause) {
-    toast('bad', `${file.name}: ${cause instanceof Error ? cause.message : String(cause)}`)
+    toast('bad', `${file.name}: ${messageOf(cause)}`)
   }
 }
 

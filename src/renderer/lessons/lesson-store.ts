@@ -12,6 +12,7 @@ import {
   startLessonRing,
   type Verdict
 } from '../../shared/formats/lesson-run'
+import { messageOf } from '../../shared/util/errors'
 import { startPicking, endAnswer, markAnswer } from '../state/quiz-pick'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
@@ -143,7 +144,7 @@ async function tryTo(mine: number, work: () => Promise<void>): Promise<void> {
     await work()
   } catch (cause) {
     if (mine !== turn) return
-    const message = cause instanceof Error ? cause.message : String(cause)
+    const message = messageOf(cause)
     patch({ problem: failureMessage({ message }), phase: store.get().run?.phase === 'doing' ? 'reading' : 'told' })
   }
 }

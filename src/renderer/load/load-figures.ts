@@ -3,7 +3,7 @@ import type { Request } from '../../shared/api/contract'
 import type { FaultEnd } from '../../shared/api/fault'
 import { namesOf } from '../../shared/api/fault'
 import { LOAD_FIGURES } from '../../shared/api/load'
-import { count } from '../text/format'
+import { count } from '../../shared/util/words'
 
 type LoadRequest = Request<'load.start'>
 type Figure = keyof typeof LOAD_FIGURES

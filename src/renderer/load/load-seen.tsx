@@ -1,10 +1,11 @@
 import { useMemo } from 'react'
 import type { WorkloadView } from '../../shared/api/load'
+import { count } from '../../shared/util/words'
 import { Card } from '../drawer/statistics-tab'
 import { lastSeconds } from '../drawer/statistics'
 import { secondsCard } from '../drawer/use-cards'
 import { useLab } from '../state/lab'
-import { count, millis, seconds } from '../text/format'
+import { millis, seconds } from '../text/format'
 import { LoadVerdict } from './load-verdict'
 
 const SHOWN_SECONDS = 60

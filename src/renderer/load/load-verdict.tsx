@@ -1,6 +1,6 @@
 import { Check, Minus, X } from 'lucide-react'
 import { unjudgedWords, type WorkloadView } from '../../shared/api/load'
-import { plural } from '../text/format'
+import { plural } from '../../shared/util/words'
 
 /** Whether one order explains what clients saw, once that is known; or why there was nothing to judge. */
 export function LoadVerdict({ workload }: { workload: WorkloadView }) {

@@ -2,10 +2,11 @@
 import { arcShare, idSpace, shortId } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
 import { type BehindView, isRingBehind } from '../../shared/model'
+import { count } from '../../shared/util/words'
 import type { Column } from '../controls/data-table'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { hasEnded, isForeign, type RingMember } from '../state/members'
-import { count, percent } from '../text/format'
+import { percent } from '../text/format'
 import { statusOf, stateWord } from '../text/node-status'
 
 export interface NodeRow {

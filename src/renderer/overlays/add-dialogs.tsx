@@ -1,10 +1,10 @@
 import { useState, type FormEvent } from 'react'
 import { MAX_NODES } from '../../shared/limits'
+import { count } from '../../shared/util/words'
 import { Dialog } from '../controls/dialog'
 import { addNode, addNodes } from '../actions/lab'
 import { useLab, useWindow } from '../state/lab'
 import { openSheet } from '../actions/window'
-import { count } from '../text/format'
 import { idProblem, machinesProblem, padRight, portProblem } from './checks'
 import { DialogFoot } from './dialog-foot'
 

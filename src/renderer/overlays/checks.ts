@@ -1,7 +1,8 @@
 /** Checks of what a person typed into a dialog; each returns a sentence, or null when there is nothing to say. */
 import { idSpace, parseId } from '../../shared/ids'
 import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/limits'
-import { count } from '../text/format'
+import { messageOf } from '../../shared/util/errors'
+import { count } from '../../shared/util/words'
 
 /** A number of things, 1 to `most`. */
 export function countProblem(text: string, what: string, most: number): string | null {
@@ -39,7 +40,7 @@ export function idProblem(text: string, bits: number): string | null {
     parseId(idSpace(bits), padRight(text, bits))
     return null
   } catch (error) {
-    return error instanceof Error ? error.message : String(error)
+    return messageOf(error)
   }
 }
 

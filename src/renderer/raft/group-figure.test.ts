@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { NodeState, NodeView } from '../../shared/model'
-import { leaderOf, type RaftView } from '../../shared/services/raft'
+import type { RaftView } from '../../shared/services/raft'
+import { leaderOf } from '../../shared/services/raft-members'
 import { behindWords, entryWords, type GroupFigure, groupFigure, groupSummary, memberWords } from './group-figure'
 
 const IDS = ['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']

@@ -2,8 +2,9 @@
 import { majorityOf } from '../../shared/consistency'
 import { type Id, shortId } from '../../shared/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../shared/model'
-import { firstMember, type RaftEntryView, type RaftView } from '../../shared/services/raft'
-import { plural } from '../text/format'
+import type { RaftEntryView, RaftView } from '../../shared/services/raft'
+import { plural } from '../../shared/util/words'
+import { firstMember } from '../../shared/services/raft-members'
 
 /** Entries that the panel has room for. */
 const SHOWN = 8

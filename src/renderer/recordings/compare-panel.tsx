@@ -1,9 +1,10 @@
 import { useState } from 'react'
 import type { Comparison, Difference } from '../../shared/recording/compare'
+import { plural } from '../../shared/util/words'
 import { Select } from '../controls/select'
 import { failureMessage } from '../actions/lab'
 import { useWindow } from '../state/lab'
-import { plural, seconds } from '../text/format'
+import { seconds } from '../text/format'
 import { aboutWords, valueWords } from './difference-words'
 import { compareThem, LIVING, recordNames, showSince } from './recording-actions'
 

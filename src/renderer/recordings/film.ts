@@ -1,7 +1,7 @@
 /** A film of the ring from a span of the record, made by the browser's own recorder while the span is drawn once. */
-import type { Batch } from '../../shared/api/contract'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState, LookupView } from '../../shared/model'
+import type { Batch } from '../../shared/api/stream'
 import { drawMoment, pictureCanvas } from '../ring/export-picture'
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'

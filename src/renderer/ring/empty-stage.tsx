@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from 'react'
+import { plural } from '../../shared/util/words'
 import { Kbd } from '../controls/kbd'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { shallowEqual } from '../state/store'
 import { startUsualRing, usualRing } from '../actions/settings'
-import { plural } from '../text/format'
 
 /** What stands in the ring before the first node. */
 export function EmptyStage() {

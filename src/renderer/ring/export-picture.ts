@@ -1,7 +1,8 @@
 /** The ring as a file: every layer, colours resolved, with its title, health and time. */
 import type { LabState, LookupView } from '../../shared/model'
+import { count } from '../../shared/util/words'
 import { shownLab, windowStore } from '../state/lab'
-import { clockTime, count } from '../text/format'
+import { clockTime } from '../text/format'
 import { behindById } from '../text/node-status'
 import { ringFigure } from './figure/ring-figure'
 import type { RingModel } from './figure/ring-model'

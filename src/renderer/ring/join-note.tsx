@@ -1,6 +1,7 @@
 import { useLab } from '../state/lab'
 import { shortId } from '../../shared/ids'
-import { percent, plural } from '../text/format'
+import { plural } from '../../shared/util/words'
+import { percent } from '../text/format'
 import { clockwise } from './geometry/polar'
 import type { PlacedRing } from './figure/ring-model'
 

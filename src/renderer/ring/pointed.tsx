@@ -1,6 +1,6 @@
 import { shortId } from '../../shared/ids'
+import { plural, count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
-import { count, plural } from '../text/format'
 import { stateSummary } from '../text/node-status'
 import type { PlacedRing } from './figure/ring-model'
 

@@ -1,7 +1,7 @@
 /** The ring of the store, drawn in place: layers over each other, none of them rebuilt when something changes. */
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Id } from '../../shared/ids'
-import { count } from '../text/format'
+import { count } from '../../shared/util/words'
 import { EmptyStage } from './empty-stage'
 import { registerPicture } from './export-picture'
 import { type PlacedRing, placeRing, type RingModel } from './figure/ring-model'

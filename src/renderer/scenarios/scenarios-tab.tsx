@@ -1,6 +1,8 @@
 import { Check, Circle, CircleStop, Play, X } from 'lucide-react'
 import { useEffect, useRef, useState, type RefObject } from 'react'
-import type { ScenarioIssue, ScenarioView, ShippedScenario } from '../../shared/formats/scenario'
+import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
+import { plural } from '../../shared/util/words'
+import type { ScenarioView } from '../../shared/model'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import {
   editScenario,
@@ -12,7 +14,7 @@ import {
   toggleRecording,
   useBench
 } from '../actions/scenario'
-import { plural, seconds } from '../text/format'
+import { seconds } from '../text/format'
 import './scenarios.css'
 
 /** Scenarios: those that the lab brings, the text of one with its flaws as it is written, and how its run goes. */

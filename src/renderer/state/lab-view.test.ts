@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Batch } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { NodeView } from '../../shared/model'
+import type { Batch } from '../../shared/api/stream'
 import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTape } from './lab-view'

@@ -1,10 +1,10 @@
 /** The lab as the window holds it, and the pure step from one update to the next. */
-import type { Batch, Update } from '../../shared/api/contract'
 import { TRAFFIC_TYPES, type Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import { foldBatch, inRingOrder } from '../../shared/lab-state'
 import type { SecondSample, Tape } from '../../shared/recording/types'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../shared/model'
+import type { Update, Batch } from '../../shared/api/stream'
 
 /** Bounds of what the window remembers. */
 export const MAX_EVENTS = 5_000

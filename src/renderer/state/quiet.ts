@@ -1,7 +1,7 @@
 /** Whether a batch tells of nothing but maintenance that found everything in place. */
-import type { Batch } from '../../shared/api/contract'
 import { isRoutine } from '../../shared/events'
 import type { HealthView, NodeView } from '../../shared/model'
+import type { Batch } from '../../shared/api/stream'
 import type { LabView } from './lab-view'
 
 /** True when a window that shows `view` may show the batch a second later without anybody missing anything. */

@@ -1,5 +1,6 @@
 /** Looking back: to a moment of the record, from event to event, and forward again as it happened. */
-import type { Batch, Responses } from '../../shared/api/contract'
+import type { Responses } from '../../shared/api/contract'
+import type { Batch } from '../../shared/api/stream'
 import { seconds } from '../text/format'
 import { sendRequest } from './session'
 import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from './lab'

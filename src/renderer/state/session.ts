@@ -1,6 +1,8 @@
 /** The door that the window uses: feeds the store, and carries every command. */
-import type { CommandName, Failure, LabConnection, Request, Responses, Update } from '../../shared/api/contract'
+import type { CommandName, Failure, LabConnection, Request, Responses } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
+import { messageOf } from '../../shared/util/errors'
+import type { Update } from '../../shared/api/stream'
 import { pacer } from './user-activity'
 import { readBack } from './backfill'
 import { type Applied, applyUpdate, backfilled, type LabView, withTape } from './lab-view'
@@ -102,7 +104,7 @@ export async function sendRequest<C extends CommandName>(command: C, request: Re
   } catch (error) {
     return {
       ok: false,
-      error: { code: 'unavailable', message: error instanceof Error ? error.message : String(error) }
+      error: { code: 'unavailable', message: messageOf(error) }
     }
   }
 }

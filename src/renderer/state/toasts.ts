@@ -1,5 +1,5 @@
 /** The short messages in the corner: the same said again is counted, and few stand there at once. Pure. */
-import { count } from '../text/format'
+import { count } from '../../shared/util/words'
 
 export interface Toast {
   toast: number

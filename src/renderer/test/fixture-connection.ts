@@ -1,15 +1,13 @@
 /** A lab made of a fixture ring: answers every command at once and deterministically, and tells what changed. */
 import { faultSchema, type FaultView, targetOf } from '../../shared/api/fault'
 import type {
-  Batch,
   CommandName,
   ConnectionStatus,
   FailureCode,
   LabConnection,
   Reply,
   Request,
-  Responses,
-  Update
+  Responses
 } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -21,6 +19,7 @@ import {
   type LookupView,
   type TransferView
 } from '../../shared/model'
+import type { Update, Batch } from '../../shared/api/stream'
 import { detailFrom } from '../state/truth'
 import { keyPage, recentRpcs, snapshotOf } from './fixture-answers'
 import { BITS, hashId, type FixtureKey, type FixtureNode, FixtureRing } from './fixture-ring'

@@ -1,8 +1,8 @@
 /** What it means to do something to several nodes at once, said before it is done. Pure. */
 import { LIVE_STATES, type NodeView } from '../../shared/model'
+import { plural, count } from '../../shared/util/words'
 import { longestRow } from '../state/multi-select'
 import { hasEnded } from '../state/members'
-import { count, plural } from './format'
 
 /** What can be done to several nodes at once. */
 export type ManyAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart' | 'cut'

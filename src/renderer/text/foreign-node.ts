@@ -1,6 +1,6 @@
 /** What a stranger is, what it cannot do, and which promises of ours do not hold for its keys: docs/torus.md, docs/own-node.md. */
 import type { ForeignNodeView } from '../../shared/model'
-import { plural } from './format'
+import { plural } from '../../shared/util/words'
 
 interface StrangerWords {
   is: string

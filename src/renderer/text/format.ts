@@ -26,14 +26,6 @@ export function ago(ms: number): string {
 /** A share of 1 as "5.0 %". */
 export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 
-/** Thousands set apart: "12,400". */
-export const count = (value: number): string => THOUSANDS.format(Math.round(value))
-// Making the format anew for each figure costs more than all else on a busy screen.
-const THOUSANDS = new Intl.NumberFormat('en-US')
-
-/** "1 key", "17 keys". */
-export const plural = (n: number, one: string, many = `${one}s`): string => `${count(n)} ${n === 1 ? one : many}`
-
 /** "512 B", "1.4 KiB". */
 export function bytes(size: number): string {
   if (size < 1024) return `${size} B`

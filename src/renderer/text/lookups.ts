@@ -2,7 +2,8 @@
 import { shortId } from '../../shared/ids'
 import type { Hop, LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
-import { millis, plural } from './format'
+import { plural } from '../../shared/util/words'
+import { millis } from './format'
 
 /** Nodes that answered along the way, the owner included: what a person sees as hops. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length

@@ -1,6 +1,6 @@
 /** Lost keys in words. */
 import type { HealthView, LossCause } from '../../shared/model'
-import { count, plural } from './format'
+import { plural, count } from '../../shared/util/words'
 
 /** What became of the last node that held the newest write of a key. */
 export const LOSS_REASONS: Readonly<Record<LossCause, string>> = {

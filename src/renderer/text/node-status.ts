@@ -4,8 +4,9 @@
  */
 import { shortId, type Id } from '../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../shared/model'
+import { plural } from '../../shared/util/words'
 import type { RingMember, MemberState } from '../state/members'
-import { plural, seconds } from './format'
+import { seconds } from './format'
 
 export type NodeStatus =
   | 'running'

@@ -1,8 +1,8 @@
 /** What becomes of a ring and its keys when another takes its place, said before it happens. Pure. */
 import type { Responses } from '../../shared/api/contract'
 import type { LabState } from '../../shared/model'
+import { plural, count } from '../../shared/util/words'
 import { hasEnded } from '../state/members'
-import { count, plural } from './format'
 
 type Ring = Pick<LabState, 'nodes' | 'keys' | 'aside'>
 type Size = NonNullable<LabState['aside']>

@@ -1,6 +1,7 @@
 /** Where the record does not have all calls, and why. Pure. */
 import type { RecordingSpan, SecondSample } from '../../shared/recording/types'
-import { clockTime, count } from '../text/format'
+import { count } from '../../shared/util/words'
+import { clockTime } from '../text/format'
 
 export interface RecordGap {
   fromMs: number

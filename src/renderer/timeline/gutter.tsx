@@ -1,5 +1,6 @@
 import { Flag, SkipBack, SkipForward } from 'lucide-react'
 import { memo } from 'react'
+import { plural, count } from '../../shared/util/words'
 import { command } from '../commands/commands'
 import { comboLabel } from '../commands/keys'
 import { runCommand } from '../commands/command'
@@ -8,7 +9,6 @@ import { isOneMoment, shallowEqual, useLab, useWindow } from '../state/lab'
 import { RATE_BUCKET_MS } from '../state/lab-view'
 import { isOnRing } from '../state/members'
 import { openSheet, showInDrawer } from '../actions/window'
-import { count, plural } from '../text/format'
 
 /** Names of the lanes with their present values. */
 export const Gutter = memo(function Gutter() {

@@ -1,9 +1,10 @@
 /** From the chronicle to what stands on a lane: positions in pixels from the start of the session, labels kept apart. */
 import { shortId } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
+import { plural } from '../../shared/util/words'
 import type { RateSample } from '../state/lab-view'
 import type { NodeStatus } from '../text/node-status'
-import { plural, seconds } from '../text/format'
+import { seconds } from '../text/format'
 import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './chronicle'
 
 /** A piece of session time and the pixels that it is drawn on. */

@@ -1,9 +1,10 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../shared/events'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
+import { count } from '../../shared/util/words'
 import { percentile } from '../drawer/statistics'
 import { NodeLink } from '../inspector/node-link'
-import { clockTime, count, millis } from '../text/format'
+import { clockTime, millis } from '../text/format'
 import { isCall } from './trace-list'
 
 /** One call: request and answer, what of it was wire, queue and handler, and how it stands among those of its kind. */

@@ -1,7 +1,7 @@
 /** Hops of many lookups beside what Chord expects of a ring of that size, and those that took the most. Pure. */
 import type { LookupView } from '../../shared/model'
+import { count } from '../../shared/util/words'
 import { filled, type Shape, stroked, text } from '../ring/figure/shape'
-import { count } from '../text/format'
 
 export interface HopsView {
   /** How many lookups took 0, 1, 2, … hops to the key's predecessor. */

@@ -1,10 +1,11 @@
 import { useMemo, useRef, useState } from 'react'
+import { plural, count } from '../../shared/util/words'
 import { Shapes } from '../ring/layers/shapes'
 import { useSize } from '../ring/use-media'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { selectLookup } from '../actions/window'
 import { lookupTitle } from '../text/lookups'
-import { count, millis, plural } from '../text/format'
+import { millis } from '../text/format'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { LOOKUPS, lookUpMany } from './look-up-many'
 

@@ -2,7 +2,8 @@
  * What both doors have in common on the window's side: how commands and updates travel, and how one subscription of
  * the wire is shared by any number of listeners. The preload and the browser door each bring only their wire.
  */
-import type { CommandName, ConnectionStatus, Failure, LabConnection, Reply, Request, Update } from './contract'
+import type { CommandName, ConnectionStatus, Failure, LabConnection, Reply, Request } from './contract'
+import type { Update } from './stream'
 
 /** Updates that main sends ahead of the window's acknowledgements; over that it waits and starts again from a `state`. */
 export const MAX_UPDATES_AHEAD = 64

@@ -8,9 +8,9 @@ import type { NodeDetail, UnfinishedLeave } from './responses'
 import type { Recorded } from '../events'
 import { attachCommands, type AttachResponses } from './attach'
 import { bulkCommands, type BulkResponses } from './bulk'
-import { faultCommands, type FaultResponses, type FaultView, type LatencyRule } from './fault'
-import { loadCommands, type LoadResponses, type WorkloadView } from './load'
-import { type BreakView, heldCommands, type HeldChange, type HeldResponses } from './held-messages'
+import { faultCommands, type FaultResponses } from './fault'
+import { loadCommands, type LoadResponses } from './load'
+import { heldCommands, type HeldResponses } from './held-messages'
 import { forkRequestSchema, type ForkResult } from './fork'
 import { keyCommands, type KeyResponses } from './key'
 import { lessonCommands, type LessonResponses } from '../formats/lesson'
@@ -26,7 +26,7 @@ import {
   MIN_CLOCK_RATE,
   MIN_WEIGHT
 } from '../limits'
-import type { CopiesView, HealthView, LabState, LoadView, LookupView, NodeView, TaskView, TransferView } from '../model'
+import type { LabState, LookupView, NodeView } from '../model'
 import type { Comparison } from '../recording/compare'
 import {
   EXPORT_FORMATS,
@@ -38,11 +38,12 @@ import {
   type Tape,
   type TraceView
 } from '../recording/types'
-import { scenarioCommands, type ScenarioResponses, type ScenarioView } from '../formats/scenario'
+import { scenarioCommands, type ScenarioResponses } from '../formats/scenario'
 import type { Snapshot } from '../formats/snapshot'
 import { type OrderAnswer, orderSchema } from '../services'
 import { settingsFields, type SettingsView } from './settings'
 import { quoted, shortened } from '../util/text'
+import type { Update, Batch } from './stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 /** A node is named by its full id, or by any unambiguous prefix of it, or by its port. */
@@ -290,42 +291,6 @@ export interface Responses
   'record.export': { name: string; mime: string; text: string }
   'record.compare': Comparison
   'events.page': { events: Recorded[]; oldestSeq: number }
-}
-
-/**
- * What the subscription delivers. First a `state`, then `batch`es, about 30 a second. A batch carries the newest view
- * of whatever changed (never dropped) and the events in between. `firstSeq` is the successor of the last batch's
- * `lastSeq`; where it is not, events were lost on the way and the next message is a fresh `state`.
- */
-export type Update = { kind: 'state'; state: LabState } | Batch
-
-export interface Batch {
-  kind: 'batch'
-  firstSeq: number
-  lastSeq: number
-  atMs: number
-  nodes: NodeView[]
-  removedNodes: string[]
-  transfers: TransferView[]
-  tasks: TaskView[]
-  events: Recorded[]
-  /** Traffic events of this batch that were counted and not sent. */
-  droppedPulses: number
-  /** RPCs that ended since the last batch, all of them. */
-  rpcs: number
-  health?: HealthView
-  clock?: LabState['clock']
-  faults?: FaultView[]
-  latency?: LatencyRule[]
-  held?: HeldChange
-  breaks?: BreakView[]
-  scenario?: ScenarioView
-  workload?: WorkloadView
-  settings?: LabState['settings']
-  keys?: number
-  density?: number[]
-  copies?: CopiesView
-  load?: LoadView
 }
 
 /**

@@ -3,7 +3,6 @@
  * a state and the batches after it, so that whoever shows the record shows a fork by the same means.
  */
 import { z } from 'zod'
-import type { Batch } from './contract'
 import { type Fault, type FaultKind, faultSchema } from './fault'
 import {
   MAX_FAULTS_AT_ONCE,
@@ -17,6 +16,7 @@ import {
 } from '../limits'
 import type { LabState } from '../model'
 import type { ServiceName } from '../services'
+import type { Batch } from './stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 

@@ -6,10 +6,10 @@ import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
 import { shortId, type Id } from '../ids'
 import { type Lesson, type LessonAct, type LessonNode, type Question, wholeId } from './lesson'
-import { leaderOf } from '../services/raft'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
 import { isRingBehind, LIVE_STATES, type LookupView, type NodeView } from '../model'
+import { leaderOf } from '../services/raft-members'
 
 /** The way to a lab, and to time. */
 export interface LessonIo {

@@ -25,6 +25,7 @@ import {
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
 } from '../limits'
+import type { ScenarioView } from '../model'
 
 export const SCENARIO_VERSION = 1
 /** Steps of one scenario at most, and characters of its file. */
@@ -194,21 +195,6 @@ export const scenarioSchema = z.strictObject({
 export type Scenario = z.output<typeof scenarioSchema>
 export type ScenarioStep = Scenario['steps'][number]
 export type Expectation = z.output<typeof expectSchema>
-
-/** A run as everybody sees it. */
-export interface ScenarioView {
-  name: string
-  seed: number
-  state: 'running' | 'passed' | 'failed' | 'cancelled'
-  /** The step that it is at, from 0, and how many there are. */
-  step: number
-  steps: number
-  caption: string
-  /** What was expected and is not so, a sentence each. */
-  failures: string[]
-  startedAtMs: number
-  tookMs: number | null
-}
 
 export interface ScenarioIssue {
   line: number

@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import type { Id } from '../ids'
 import { MAX_KEY_BYTES } from '../limits'
-import type { ServiceWords } from '../services'
 import { plural } from '../util/words'
+import type { ServiceWords } from './words'
 
 const id = z.string()
 const ms = z.number()

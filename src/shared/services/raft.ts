@@ -3,9 +3,8 @@ import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../limits'
-import type { Id } from '../ids'
-import { LIVE_STATES, type NodeView } from '../model'
-import type { ServiceWords } from '../services'
+import type { ServiceWords } from './words'
+import { membersUp, firstMember } from './raft-members'
 
 /** The longest time that a service stays without being named anew, ms: a day. */
 export const MAX_TTL_MS = 24 * 3_600_000
@@ -104,33 +103,4 @@ export function promiseOf(members: number): string {
   const majority = majorityOf(members)
   const survives = `${majority} of ${members} decide: it works on when ${members - majority} ${members - majority === 1 ? 'is' : 'are'} gone`
   return members % 2 === 0 ? `${survives}, as ${members - 1} do, which need one answer less.` : `${survives}.`
-}
-
-/** A node as far as it shows its group. */
-type Shown = Pick<NodeView, 'id' | 'state' | 'services'>
-
-/** The nodes that are up and in a group. */
-export const membersUp = <T extends Pick<Shown, 'state' | 'services'>>(nodes: readonly T[]): T[] =>
-  nodes.filter(({ state, services }) => LIVE_STATES.includes(state) && services?.raft !== undefined)
-
-/**
- * Who knows the most of the ring's group: whoever leads its highest term, or stands for election in it. Of several groups it is one
- * that has a leader: members may be left of one that is over. Null for none.
- */
-export function firstMember(nodes: readonly Shown[]): { readonly id: Id; readonly raft: RaftView } | null {
-  const all = nodes.flatMap(({ id, services }) => (services?.raft === undefined ? [] : [{ id, raft: services.raft }]))
-  const led = new Set(all.filter(({ raft }) => raft.role === 'leader').map(({ raft }) => raft.group))
-  const some = led.size === 0 ? all : all.filter(({ raft }) => led.has(raft.group))
-  const rank = ({ raft: { role, term, last } }: (typeof all)[number]): number =>
-    term * 1e6 + (role === 'leader' ? 1e5 : role === 'candidate' ? 5e4 : 0) + Math.min(last, 1e4)
-  return some.reduce<(typeof all)[number] | null>(
-    (best, one) => (best === null || rank(one) > rank(best) ? one : best),
-    null
-  )
-}
-
-/** Who leads the highest term among the nodes that are up; null while nobody does. */
-export function leaderOf(nodes: readonly Shown[]): Id | null {
-  const first = firstMember(membersUp(nodes))
-  return first?.raft.role === 'leader' ? first.id : null
 }

@@ -4,8 +4,8 @@ import { nodeName } from '../formats/condition'
 import type { FaultView } from '../api/fault'
 import type { Id } from '../ids'
 import { MAX_AGREEING } from '../limits'
-import type { ServiceWords } from '../services'
 import { seconds } from '../util/words'
+import type { ServiceWords } from './words'
 
 const id = z.string()
 const ms = z.number()

@@ -1,8 +1,14 @@
 /** Numbers and times as sentences say them. */
 
+// Building a format for each number would dominate the cost of a busy screen.
+const THOUSANDS = new Intl.NumberFormat('en-US')
+
+/** A whole number with thousands separators: `12,400`. */
+export const count = (value: number): string => THOUSANDS.format(Math.round(value))
+
 /** `1 node`, `16 nodes`, `100,000 keys`, `2 copies`. */
-export function plural(count: number, noun: string, nouns = `${noun}s`): string {
-  return `${count.toLocaleString('en-US')} ${count === 1 ? noun : nouns}`
+export function plural(n: number, noun: string, nouns = `${noun}s`): string {
+  return `${count(n)} ${n === 1 ? noun : nouns}`
 }
 
 /** One decimal and a space: `0.8 s`. */

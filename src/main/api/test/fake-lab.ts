@@ -1,6 +1,7 @@
-import type { Accepted, Batch, CommandName, Reply, Update } from '../../../shared/api/contract'
+import type { Accepted, CommandName, Reply } from '../../../shared/api/contract'
 import { refused } from '../../../shared/api/connection'
 import type { LabState } from '../../../shared/model'
+import type { Update, Batch } from '../../../shared/api/stream'
 import type { LabApi } from '../lab-api'
 
 /** A lab without a ring, for tests of the doors: it counts, remembers what it was asked, and tells what it is told to. */

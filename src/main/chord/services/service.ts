@@ -4,7 +4,7 @@
  */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import type { EventFields } from '../../../shared/services'
+import type { EventFields } from '../../../shared/services/words'
 import type { DisciplinedClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 

@@ -1,14 +1,9 @@
 /** The services of one node: each is made when somebody orders something of it or says something to it, or goes on after a crash. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import {
-  type OrderAnswer,
-  type ServiceName,
-  type ServiceOrder,
-  SERVICES,
-  type ServicesView
-} from '../../../shared/services'
+import { type OrderAnswer, type ServiceName, type ServiceOrder, SERVICES } from '../../../shared/services'
 import type { NodeEvent } from '../../../shared/events'
+import type { ServicesView } from '../../../shared/services/views'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
 import type { Peers } from '../peers'

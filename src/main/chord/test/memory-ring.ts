@@ -1,6 +1,5 @@
 /** A ring of real nodes over simulated time and network: what the core's own tests run on. */
-import { createHash } from 'node:crypto'
-import { clockwiseFrom, type Id, type IdSpace, SPACE_160, toId } from '../../../shared/ids'
+import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { NodeEvent } from '../../../shared/events'
 import { foldFingers, sameFingers } from '../routing/fingers'
@@ -17,6 +16,7 @@ import { MemoryNetwork } from '../../sim/memory-network'
 import { SimClock } from '../../sim/clock'
 import { SimRandom } from '../../sim/random'
 import { wireCheck } from '../../sim/wire-check'
+import { hashId } from '../../rpc/wire/hash'
 
 /** Looking at the whole ring after every event would cost more than the ring. */
 const LOOK_EVERY_MS = 1
@@ -63,7 +63,7 @@ export class MemoryRing {
 
   /** SHA-256 cut to the ring's bits. */
   hash(text: string): Id {
-    return toId(this.space, BigInt(`0x${createHash('sha256').update(text).digest('hex').slice(0, 40)}`))
+    return hashId(this.space, text)
   }
 
   /** Makes a node at `address`, at its hash or a chosen id, with what its disk holds; it does nothing yet. */

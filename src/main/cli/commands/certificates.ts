@@ -2,6 +2,7 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
+import { messageOf } from '../../../shared/util/errors'
 import { OptionError } from '../../startup/options'
 import {
   AUTHORITY_FILE,
@@ -56,7 +57,7 @@ export function revoke(folder: string, serial: string): void {
     const before = existsSync(file) ? read(folder, REVOKED) : ''
     writeNamed(file, `${before}${serial.toUpperCase()}\n`)
   } catch (cause) {
-    throw new OptionError(`certificate is not revoked: ${cause instanceof Error ? cause.message : String(cause)}`)
+    throw new OptionError(`certificate is not revoked: ${messageOf(cause)}`)
   }
 }
 
@@ -145,7 +146,5 @@ function writePair(folder: string, [certificate, key]: readonly [string, string]
 
 function unusable(folder: string, cause: unknown): OptionError {
   if (cause instanceof OptionError) return cause
-  return new OptionError(
-    `certificates cannot be used: ${folder}: ${cause instanceof Error ? cause.message : String(cause)}`
-  )
+  return new OptionError(`certificates cannot be used: ${folder}: ${messageOf(cause)}`)
 }

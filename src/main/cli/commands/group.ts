@@ -3,15 +3,9 @@ import type { Command } from 'commander'
 import type { NodeView } from '../../../shared/model'
 import { shortId } from '../../../shared/ids'
 import type { Order } from '../../../shared/services'
-import {
-  firstMember,
-  MAX_TTL_MS,
-  membersUp,
-  type RaftAnswer,
-  raftOrder,
-  type RaftOrder
-} from '../../../shared/services/raft'
+import { MAX_TTL_MS, type RaftAnswer, raftOrder, type RaftOrder } from '../../../shared/services/raft'
 import { describeIssue } from '../../../shared/api/contract'
+import { membersUp, firstMember } from '../../../shared/services/raft-members'
 import { EXIT } from '../../startup/exit-codes'
 import { OptionError } from '../../startup/options'
 import { parseDuration } from '../address'

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
+import { messageOf } from '../../../shared/util/errors'
 import { read } from '../../lab/import/read'
 import { compareFiles } from '../../lab/import/compare-files'
 import { OptionError } from '../../startup/options'
@@ -103,7 +104,7 @@ async function checkSnapshot(file: string, flags: { json?: boolean }): Promise<n
     else printLine(`${counts.nodes} nodes, ${counts.keys} keys, ${counts.events} events, exported ${exportedAt}`)
     return EXIT.done
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     if (flags.json === true) printJson({ ok: false, reason })
     else printLine(coloured(`no snapshot: ${oneLine(reason)}`, 'red'))
     return EXIT.failed

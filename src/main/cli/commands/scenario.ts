@@ -2,6 +2,7 @@
 import { basename } from 'node:path'
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
+import { messageOf } from '../../../shared/util/errors'
 import { createLab } from '../../lab/create-lab'
 import { labClient } from '../../lab/lab-client'
 import { flag, OptionError, readOptions, usageOf, valued, wholeNumber } from '../../startup/options'
@@ -102,7 +103,7 @@ function keepReport(file: string | undefined, report: () => string): boolean {
     writeNamed(file, report(), { makesFolder: true })
     return true
   } catch (cause) {
-    remark(`torus-lab: report cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`)
+    remark(`torus-lab: report cannot be written: ${messageOf(cause)}`)
     return false
   }
 }

@@ -4,6 +4,7 @@ import { type Id, idSpace, isId, type IdSpace, parseId } from '../../../shared/i
 import { DEFAULT_REPLICAS, MAX_PERIOD_MS, MIN_PERIOD_MS } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
+import { messageOf } from '../../../shared/util/errors'
 import { ChordError } from '../../chord/errors'
 import { apiAnnouncement } from '../../startup/api-options'
 import { copiesIn, OptionError, wholeNumber } from '../../startup/options'
@@ -265,7 +266,7 @@ function idOf(space: IdSpace, text: string): Id {
   try {
     return parseId(space, text)
   } catch (cause) {
-    throw new OptionError(`--id: ${cause instanceof Error ? cause.message : String(cause)}`)
+    throw new OptionError(`--id: ${messageOf(cause)}`)
   }
 }
 

@@ -7,7 +7,7 @@ import type { TraceView } from '../../../shared/recording/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { orderAnswer, SERVICES } from '../../../shared/services'
 import { TRACE_KINDS } from '../../../shared/recording/trace'
-import type { Batch, CommandName, Responses } from '../../../shared/api/contract'
+import type { CommandName, Responses } from '../../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../../shared/events'
 import { copiesView, keyChanges, keyCopies } from './key-answers'
 import { loadAnswers, workloadView } from './load-answers'
@@ -27,6 +27,7 @@ import type {
   TaskView,
   TransferView
 } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 import { count, id, ids, ms } from './schemas'
 
 const nothing = z.strictObject({})

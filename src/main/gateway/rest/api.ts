@@ -6,6 +6,7 @@ import { describeIssue } from '../../../shared/api/contract'
 import type { Id } from '../../../shared/ids'
 import { READ_TIMEOUT_MS } from '../../../shared/limits'
 import { quoted } from '../../../shared/util/text'
+import { messageOf } from '../../../shared/util/errors'
 import type { LabApi } from '../../api/lab-api'
 import { targetOf } from '../guard'
 import { refuseSocket } from '../listen'
@@ -254,7 +255,7 @@ async function bodyOf(
 
 function errorOf(cause: unknown): RestError {
   if (cause instanceof RestError) return cause
-  const message = cause instanceof Error ? cause.message : String(cause)
+  const message = messageOf(cause)
   return new RestError(500, GRPC.internal, `request failed: ${message}`)
 }
 

@@ -1,6 +1,7 @@
 /** Bodies in and out: JSON within a bound. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { jsonParts } from '../../../shared/formats/json-parts'
+import { messageOf } from '../../../shared/util/errors'
 import { Pace, paced } from '../../util/pace'
 import { refuse } from './errors'
 
@@ -14,7 +15,7 @@ export async function readJson(request: IncomingMessage, limitBytes: number): Pr
   try {
     return JSON.parse(text) as unknown
   } catch (cause) {
-    throw refuse.badRequest(`body is not JSON: ${cause instanceof Error ? cause.message : String(cause)}`)
+    throw refuse.badRequest(`body is not JSON: ${messageOf(cause)}`)
   } finally {
     // What a whole file is asked for takes its time too.
     await pace.rest()

@@ -3,8 +3,9 @@ import { TRACE_KINDS } from '../../../shared/recording/trace'
 import { z } from 'zod'
 import { conditionSchema } from '../../../shared/formats/condition'
 import { type FaultResponses, faultSchema, type FaultView } from '../../../shared/api/fault'
-import type { ScenarioResponses, ScenarioView } from '../../../shared/formats/scenario'
+import type { ScenarioResponses } from '../../../shared/formats/scenario'
 import type { BreakView, HeldResponses, HeldView } from '../../../shared/api/held-messages'
+import type { ScenarioView } from '../../../shared/model'
 import { count, id, ms } from './schemas'
 
 export const latency = z.array(z.strictObject({ from: id.nullable(), to: id.nullable(), ms }))

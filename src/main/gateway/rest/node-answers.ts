@@ -1,8 +1,8 @@
 /** Nodes and strangers as schemas for the OpenAPI document. */
 import { z } from 'zod'
 import type { NodeDetail } from '../../../shared/api/responses'
-import { servicesView } from '../../../shared/services'
 import type { FingerSpan, NodeView, ForeignNodeView } from '../../../shared/model'
+import { servicesView } from '../../../shared/services/views'
 import { count, id, ids, ms } from './schemas'
 
 const strangerKind = z.enum(['torus', 'own'])

@@ -1,9 +1,10 @@
 /** What the REST door speaks for: the nodes of a lab, or one node alone. */
-import type { Accepted, Batch, Reply } from '../../../shared/api/contract'
+import type { Accepted, Reply } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState, NodeView } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 import type { LabApi } from '../../api/lab-api'
 import { ringToCome } from '../../api/start-ring'
 

@@ -8,15 +8,7 @@ import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../failure'
 import type { HeldKey, KeyHistory } from './key-history'
 import { textOf } from './values'
-
-export interface SpanQuery {
-  /** Lab time of its start, ms; the present when it is left out. */
-  fromMs?: number | undefined
-  /** Lab time of its end, ms; the present when it is left out, or lies ahead. */
-  toMs?: number | undefined
-  /** With the copies at its start. They come too where not every change since `fromMs` is known. */
-  held: boolean
-}
+import type { SpanQuery } from '../protocol'
 
 /** What became of the copies in (fromMs, toMs]. `now` are those of the present. */
 export async function keySpanOf(

@@ -8,8 +8,8 @@ import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../failure'
 import type { HeldKey, KeyHistory, ThenKeys } from './key-history'
 import { type KeyEntry, rowOf } from './key-lists'
-import { type SpanQuery, keySpanOf } from './key-span'
-import type { KeyQuery, PastTime } from '../protocol'
+import { keySpanOf } from './key-span'
+import type { KeyQuery, PastTime, SpanQuery } from '../protocol'
 import { textOf } from './values'
 
 export class PastKeys {

@@ -6,11 +6,12 @@
 import { isRoutine } from '../../../shared/events'
 import type { NodeView } from '../../../shared/model'
 import { joinColumns, sortedColumns } from '../../../shared/recording/rpc-columns'
-import { withTimeout } from '../../util/timeout'
 import type { HostBatch, Timed } from '../protocol'
 import { CausalOrder, type EventClock } from './causal-order'
 import type { ReplicaChange } from '../keys/change-feed'
 import { isThread, type PoolHost } from './threads'
+import { withTimeout } from '../../chord/timers'
+import { REAL_TIMER } from '../real-timer'
 
 /** Who has more to do than it can is not waited for any longer, ms; what it tells later is told later. */
 const THREAD_BOUND_MS = 200
@@ -145,7 +146,7 @@ export class MergedStream {
       return Math.max(startMs, (answer?.atMs ?? 0) - member.errorMs)
     })
     const boundMs = asked.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
-    return Math.min(...((await withTimeout(Promise.all(times), boundMs)) ?? [startMs]))
+    return Math.min(...((await withTimeout(REAL_TIMER, Promise.all(times), boundMs)) ?? [startMs]))
   }
 
   /** Tells what there is and happened until then. */

@@ -4,15 +4,15 @@ import { MAX_PROCESSES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
-import type { Shown } from '../remote/enrollment'
 import { failureOf, LabFailure } from '../failure'
-import { withTimeout } from '../../util/timeout'
-import type { HostOp, HostRequest, HostResponse } from '../protocol'
+import type { HostOp, HostRequest, HostResponse, Shown } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
-import { type NodeOrder, ProcessHost, TakenId } from '../remote/process-host'
-import type { RemoteHost } from '../remote/remote-host'
+import { ProcessHost, TakenId } from '../remote/process-host'
+import type { RemoteHost, NodeOrder } from '../remote/remote-host'
 import { Attachment, settingsOf } from './attachment'
 import type { HostPool } from './host-pool'
+import { withTimeout } from '../../chord/timers'
+import { REAL_TIMER } from '../real-timer'
 
 /** Addresses that a process is given to join by. */
 const CONTACTS = 3
@@ -160,7 +160,7 @@ export class Processes {
   async handOver(): Promise<void> {
     if (!this.#pool.threads.live().some(({ state }) => state === 'running')) return
     const own = this.answering.filter((host) => host instanceof ProcessHost)
-    await withTimeout(Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
+    await withTimeout(REAL_TIMER, Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
   /** Ends the processes of this lab, and lets go of those of others. */

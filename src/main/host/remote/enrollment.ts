@@ -11,17 +11,12 @@ import { newKeys, RingTls, type TlsMaterial } from '../../rpc/security/ring-tls'
 import { routeTo } from '../../rpc/client/local-address'
 import { failureOf, LabFailure } from '../failure'
 import type { Enrolled, ProcessOps } from '../observer/commands'
+import type { Shown } from '../protocol'
 
 /** How long a node of the ring may take to vouch, ms; making a certificate takes it a tenth of a second. */
 const ANSWER_MS = 10_000
 /** How often certificates are made anew, ms: they hold for a day, and bring the list of those that hold no more. */
 const RENEW_MS = 3_600_000
-
-/** What the lab shows to the nodes of a ring that it is attached to. */
-export interface Shown {
-  token: string
-  tls?: TlsMaterial | undefined
-}
 
 /** Where a new member listens, 127.0.0.1 unless it says so, and what it shows to the others. */
 export interface EnrolledCredentials {

@@ -9,25 +9,16 @@ import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../failure'
 import type { ProcessOps } from '../observer/commands'
 import type { FaultsRequest, HostBatch, HostResponse } from '../protocol'
-import { withTimeout } from '../../util/timeout'
-import { RemoteHost, type RemoteHostOptions } from './remote-host'
-import { type Listening, NodeChild, type NodeProgram, type RingToEnter } from './child-process'
+import { RemoteHost, type RemoteHostOptions, type NodeOrder } from './remote-host'
+import { type Listening, NodeChild, type NodeProgram } from './child-process'
 import { RemoteNode } from './remote-node'
+import { withTimeout } from '../../chord/timers'
+import { REAL_TIMER } from '../real-timer'
 
 /** A joiner is no longer waited for after this, ms: a paused ring moves no ranges. */
 const READY_TIMEOUT_MS = 10_000
 /** How long a process may take until it says where it is, ms. */
 const SPAWN_TIMEOUT_MS = 60_000
-
-/** What a process is to know before its first word. */
-export interface NodeOrder {
-  id: Id | null
-  port: number
-  /** Addresses of nodes whose ring it joins; none to begin one. */
-  contacts: readonly string[]
-  /** The ring asks its nodes for something. */
-  ring?: RingToEnter | undefined
-}
 
 export interface ProcessHostOptions extends RemoteHostOptions {
   readonly program: NodeProgram
@@ -93,7 +84,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
       const request = known()[op]
       if (request !== undefined) await line.call(op, request)
     }
-    await withTimeout(child.running, READY_TIMEOUT_MS)
+    await withTimeout(REAL_TIMER, child.running, READY_TIMEOUT_MS)
     // This answer comes after all that the node did until then.
     await this.callProcess('sync', {})
   }
@@ -189,8 +180,8 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
 
 /** Where the process listens. Rejects when it ended before, says nothing, or has the id of another node. */
 async function soon(child: NodeChild, isTaken: (id: Id) => boolean): Promise<Listening> {
-  const found = await withTimeout(child.listening, SPAWN_TIMEOUT_MS)
-  if (found === undefined) throw new LabFailure('timeout', child.why(`it said nothing in ${SPAWN_TIMEOUT_MS / 1000} s`))
+  const found = await withTimeout(REAL_TIMER, child.listening, SPAWN_TIMEOUT_MS)
+  if (found === null) throw new LabFailure('timeout', child.why(`it said nothing in ${SPAWN_TIMEOUT_MS / 1000} s`))
   if (isTaken(found.id)) throw new TakenId(found.id)
   return found
 }

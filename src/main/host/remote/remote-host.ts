@@ -1,6 +1,7 @@
 /** A process with one node, on this machine or another one: a host that is asked over the network. */
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { LossCounts, NodeState, NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ids'
 import type { ProcessOps } from '../observer/commands'
 import {
   DEAD_STATES,
@@ -11,8 +12,8 @@ import {
   type HostResponse,
   type Timed
 } from '../protocol'
-import type { NodeOrder } from './process-host'
 import type { RemoteNode } from './remote-node'
+import type { RingToEnter } from './child-process'
 
 export interface RemoteHostOptions {
   /** Time of day at the zero of lab time, ms since 1970. */
@@ -135,4 +136,14 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     op: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']>
+}
+
+/** What a process is to know before its first word. */
+export interface NodeOrder {
+  id: Id | null
+  port: number
+  /** Addresses of nodes whose ring it joins; none to begin one. */
+  contacts: readonly string[]
+  /** The ring asks its nodes for something. */
+  ring?: RingToEnter | undefined
 }

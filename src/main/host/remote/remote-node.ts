@@ -7,12 +7,13 @@ import type { Answer__Output } from '../../rpc/generated/toruslab/Answer'
 import type { Told__Output } from '../../rpc/generated/toruslab/Told'
 import { ObserverClient } from '../../rpc/client/observer-client'
 import { failureOf, LabFailure } from '../failure'
-import { withTimeout } from '../../util/timeout'
 import type { ProcessOps } from '../observer/commands'
 import type { CopyPiece } from '../observer/journal'
 import type { HostBatch } from '../protocol'
 import { correctionOf, offsetOf, type Sample } from './clock-offset'
 import { readShifted, shiftCalls, writeShifted } from './time-shift'
+import { withTimeout } from '../../chord/timers'
+import { REAL_TIMER } from '../real-timer'
 
 /** Pauses between attempts to take a line up again, ms. */
 const FIRST_PAUSE_MS = 50
@@ -100,8 +101,8 @@ export class RemoteNode {
   ): Promise<ProcessOps[O]['response']> {
     const asked = this.#wholeAnswerOf(command, writeShifted(request, this.#shiftMs))
     do {
-      const text = await withTimeout(asked, SILENT_MS)
-      if (text !== undefined) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
+      const text = await withTimeout(REAL_TIMER, asked, SILENT_MS)
+      if (text !== null) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
     } while (!this.#isSilent)
     throw new LabFailure('unavailable', `process is silent: ${this.#options.address}`)
   }

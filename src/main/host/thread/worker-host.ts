@@ -1,5 +1,6 @@
 /** A host in a thread of its own, so that a storm of RPCs never freezes the main thread. */
 import { Worker } from 'node:worker_threads'
+import { messageOf } from '../../../shared/util/errors'
 import { LabFailure } from '../failure'
 import { ChunkedPort } from '../../util/chunked-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
@@ -40,7 +41,7 @@ export class WorkerHost implements HostConnection {
     // A reset must not come before the keys that somebody put until then.
     this.#thread = new ChunkedPort(this.#worker, (message) => this.#receive(message), true)
     this.#worker.on('error', (cause) => {
-      this.#failure = cause instanceof Error ? cause.message : String(cause)
+      this.#failure = messageOf(cause)
     })
     this.#worker.on('exit', (code) => this.#ended(this.#failure === '' ? `exit code ${code}` : this.#failure))
   }

@@ -3,12 +3,13 @@ import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
 import { failureOf } from '../failure'
 import { Host } from '../host'
-import { withTimeout } from '../../util/timeout'
 import { ChunkedPort } from '../../util/chunked-port'
 import { warmUp } from '../warm-up'
 import type { HostRequest } from '../protocol'
 import { STORED } from '../keys/store-budget'
 import type { FromHost, HostThreadData, ToHost } from './messages'
+import { withTimeout } from '../../chord/timers'
+import { REAL_TIMER } from '../real-timer'
 
 /** How long the thread waits for its sockets, ms. */
 const SOCKETS_BOUND_MS = 300
@@ -32,7 +33,7 @@ function main(): void {
     if (message.t === 'close') {
       void rehearsed
         .then(() => host.close())
-        .then(() => withTimeout(Promise.all(answering), ANSWERS_BOUND_MS))
+        .then(() => withTimeout(REAL_TIMER, Promise.all(answering), ANSWERS_BOUND_MS))
         .then(socketsGone)
         .finally(() => {
           port.postMessage({ t: 'closed' } satisfies FromHost)

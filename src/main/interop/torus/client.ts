@@ -58,3 +58,6 @@ export class TorusClient {
 function failureOf({ code, details }: ServiceError): ChordError {
   return errorOf(code, code === status.UNIMPLEMENTED ? `unimplemented: ${details}` : details)
 }
+
+/** Calls of Torus's nodes have this deadline, ms. */
+export const TORUS_TIMEOUT_MS = 5000

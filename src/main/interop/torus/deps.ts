@@ -26,6 +26,3 @@ export interface FacadeDeps {
   /** Where the node answers by HTTP; 0 for nowhere. */
   httpPort(): number
 }
-
-/** Calls of Torus's nodes have this deadline, ms. */
-export const TORUS_TIMEOUT_MS = 5000

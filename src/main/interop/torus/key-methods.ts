@@ -6,8 +6,9 @@ import { ChordError } from '../../chord/errors'
 import { isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import type { TorusMethods } from '../../rpc/server/torus-service'
-import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
+import type { FacadeDeps } from './deps'
 import { hexOf, idFromBytes, idFromHex } from './ids'
+import { TORUS_TIMEOUT_MS } from './client'
 
 type KeyMethod =
   | 'Get'

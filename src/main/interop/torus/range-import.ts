@@ -10,9 +10,9 @@ import { isVisible } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { lifeOf } from './ids'
-import { TORUS_TIMEOUT_MS } from './deps'
 import type { StoredItem, TorusPeer } from './peer'
 import type { UnnamedValueStore } from './unnamed-values'
+import { TORUS_TIMEOUT_MS } from './client'
 
 /** Records lent to nodes of Torus whose name and expiry are remembered, at most. */
 const MAX_LENT = 100_000

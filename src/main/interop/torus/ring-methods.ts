@@ -4,8 +4,9 @@ import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Neighbours } from '../../chord/messages'
 import type { TorusMethods } from '../../rpc/server/torus-service'
-import { type FacadeDeps, TORUS_TIMEOUT_MS } from './deps'
+import type { FacadeDeps } from './deps'
 import { idFromBytes, idToBytes, lifeOf, nodeFromWire, nodeToWire } from './ids'
+import { TORUS_TIMEOUT_MS } from './client'
 
 type RingMethod =
   | 'FindSuccessor'

@@ -1,5 +1,6 @@
 /** The command that shows the ring of other processes. */
 import { plural } from '../../../shared/util/words'
+import { messageOf } from '../../../shared/util/errors'
 import { readCertificate } from '../../rpc/security/certificate-folder'
 import { LabFailure } from '../../host/failure'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
@@ -14,7 +15,7 @@ function certificateIn(folder: string): TlsMaterial {
   try {
     return readCertificate(folder)
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     throw new LabFailure('invalid', `certificate cannot be read: ${folder}: ${why}`)
   }
 }

@@ -1,8 +1,9 @@
 /** Commands on scenarios: which there are, whether a text can be played, playing it, and writing one down. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAX_SCENARIO_CHARS, type Scenario, type ScenarioView } from '../../../shared/formats/scenario'
+import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
+import type { ScenarioView } from '../../../shared/model'
 import { ValidationError } from '../../util/commented-json'
 import { readTextFile } from '../../util/regular-file'
 import { failureOf, LabFailure } from '../../host/failure'

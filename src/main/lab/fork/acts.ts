@@ -1,7 +1,7 @@
 /** What happened to nodes in a recorded run, as acts of a fork. Pure. */
-import type { Batch } from '../../../shared/api/contract'
 import type { ForkAct } from '../../../shared/api/fork'
 import type { NodeState } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 
 const GONE: ReadonlySet<NodeState> = new Set(['crashed', 'left', 'failed'])
 

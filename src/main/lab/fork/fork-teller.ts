@@ -1,8 +1,8 @@
 /** What a fork tells: numbered events, the ring's condition, hand-offs, and the batches that carry them. */
-import type { Batch } from '../../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../../shared/events'
 import type { LabSettings, LabState, LossCounts, NodeView, TransferView } from '../../../shared/model'
 import { LIVE_STATES } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 import { HealthMonitor } from '../health/monitor'
 import { Transfers } from '../state/transfers'
 

@@ -2,13 +2,14 @@
  * The ring of a moment in the simulator: real nodes with the beliefs and the keys that they had then, over simulated time
  * and a network whose delays a seed decides. What it tells is what a lab tells, so that windows show it like one.
  */
-import type { Batch } from '../../../shared/api/contract'
 import type { LabEvent, NodeEvent } from '../../../shared/events'
 import type { ForkAct, ForkRun } from '../../../shared/api/fork'
 import { type Id, type IdSpace, idSpace, ownerOf } from '../../../shared/ids'
 import { inRingOrder } from '../../../shared/lab-state'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
 import type { LabSettings, LabState, NodeRef, NodeView } from '../../../shared/model'
+import { messageOf } from '../../../shared/util/errors'
+import type { Batch } from '../../../shared/api/stream'
 import { ChordNode } from '../../chord/node'
 import type { StoredRecord } from '../../chord/messages'
 import { NO_PAST, type View } from '../../chord/replication/view'
@@ -216,7 +217,7 @@ export class ForkWorld {
     if (contacts.length === 0) return chord.bootstrap()
     chord.join(contacts).catch((cause: unknown) => {
       if (node.life?.node !== chord) return
-      this.#end(node, 'failed', cause instanceof Error ? cause.message : String(cause))
+      this.#end(node, 'failed', messageOf(cause))
     })
   }
 

@@ -5,12 +5,12 @@ import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SavedRuns } from '../../../shared/recording/types'
 import { quoted } from '../../../shared/util/text'
 import { failureOf, LabFailure } from '../../host/failure'
-import type { SpanQuery } from '../../host/keys/key-span'
 import { isRun, RunWriter, savedRuns, runName } from '../../recorder/run-writer'
 import { keysLineOf } from '../../recorder/key-lines'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import type { LabModel } from '../state/model'
 import type { TextReader } from '../import/reader'
+import type { SpanQuery } from '../../host/protocol'
 
 /** Small enough that making room takes little of a run at once. */
 const FILE_BYTES = 8 * 1024 * 1024

@@ -1,6 +1,6 @@
 /** What changed in the lab's state since the last batch went out. */
-import type { Batch } from '../../../shared/api/contract'
 import { DENSITY_BINS } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 
 export type Changes = Pick<Batch, 'nodes' | 'removedNodes' | 'transfers' | 'tasks' | 'droppedPulses' | 'rpcs'> &
   Partial<

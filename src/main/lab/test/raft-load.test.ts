@@ -1,7 +1,7 @@
 /** A load on the settings of a group whose members are killed, frozen and cut off: what its clients saw has one order. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { unjudgedWords } from '../../../shared/api/load'
-import { leaderOf } from '../../../shared/services/raft'
+import { leaderOf } from '../../../shared/services/raft-members'
 import type { Lab } from '../lab'
 import { inlineLab, ok, refusal, settled } from './testing'
 

@@ -1,6 +1,7 @@
 /** A group of real nodes that keeps one log by Raft, by the orders that a window gives. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { leaderOf, type RaftOrder, type RaftView } from '../../../shared/services/raft'
+import type { RaftOrder, RaftView } from '../../../shared/services/raft'
+import { leaderOf } from '../../../shared/services/raft-members'
 import { TestPeer } from '../../interop/torus/test/test-peer'
 import type { Lab } from '../lab'
 import { inlineLab, ok, refusal, settled } from './testing'

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import type { Batch } from '../../../shared/api/contract'
 import type { FaultInput } from '../../../shared/api/fault'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState } from '../../../shared/model'
+import type { Batch } from '../../../shared/api/stream'
 import type { Lab } from '../lab'
 import { inlineLab, Listener, ok, send, refusal, settled } from './testing'
 

@@ -2,17 +2,16 @@
 import { fileURLToPath } from 'node:url'
 import { expect, vi } from 'vitest'
 import {
-  type Batch,
   type CommandName,
   type Failure,
   parseRequest,
   type Reply,
   type Request,
-  type Responses,
-  type Update
+  type Responses
 } from '../../../shared/api/contract'
 import { LongText, WrittenJson } from '../../../shared/formats/json-parts'
 import type { LabSettings, LabState, NodeView } from '../../../shared/model'
+import type { Update, Batch } from '../../../shared/api/stream'
 import { LabFailure } from '../../host/failure'
 import { InlineHost } from '../../host/inline-host'
 import type { HostOp, HostRequest, HostResponse } from '../../host/protocol'

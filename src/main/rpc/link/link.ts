@@ -10,11 +10,11 @@ import { flushSoon } from './flush-soon'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import type { FrameHead } from '../wire/frames'
 import { MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
-import type { MethodSpec } from '../wire/messages'
 import { PendingCalls } from './pending-calls'
 import { checkRelease } from './version-check'
 import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
+import type { MethodSpec } from '../wire/method-spec'
 
 /** What both kinds of gRPC stream have in common, as a link uses it. */
 export interface LinkStream {

@@ -4,7 +4,7 @@ import { ChordError } from '../../chord/errors'
 import { PROMPT_METHODS } from '../../chord/messages'
 import type { CallTrace } from '../../chord/tracing'
 import type { FrameHead } from '../wire/frames'
-import type { MethodSpec } from '../wire/messages'
+import type { MethodSpec } from '../wire/method-spec'
 
 /** Calls remembered after their deadline, for how late their answers come. */
 const MAX_OVERDUE = 64

@@ -9,9 +9,9 @@ import { decode } from './codec'
 import { FrameReader, FrameWriter, KIND } from './frames'
 import type { FrameHead } from './frames'
 import { METHOD_BY_NUMBER, METHODS } from './messages'
-import type { MethodSpec } from './messages'
 import { protos } from './protos'
 import { idWidth } from './protobuf'
+import type { MethodSpec } from './method-spec'
 
 const WIDTH = idWidth(SPACE_160)
 const NODE = { id: 'ab'.repeat(20), address: '127.0.0.1:50051' }

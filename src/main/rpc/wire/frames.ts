@@ -7,10 +7,11 @@ import type { Shape } from './fields'
 import type { Incoming, Served } from '../../chord/tracing'
 import { readServed, readTrace, writeServed, writeTrace } from './frame-trace'
 import { helloMessage } from './messages'
-import type { Hello, MethodSpec } from './messages'
+import type { Hello } from './messages'
 import { PROTOCOL_VERSION } from '../link/version-check'
 import { LENGTH, MAX_TEXT_BYTES, VARINT, WireReader, WireWriter } from './protobuf'
 import type { IdWidth } from './protobuf'
+import type { MethodSpec } from './method-spec'
 
 /** `Frame.Kind` of proto/ring.proto. */
 export const KIND = { hello: 1, request: 2, reply: 3, error: 4, cancel: 5, goodbye: 6 } as const

@@ -10,8 +10,8 @@ import { arbitraryMessages } from '../test/arbitrary-messages'
 import { decode, encode } from './codec'
 import type { Shape } from './fields'
 import { METHOD_BY_NUMBER, METHODS } from './messages'
-import type { MethodSpec } from './messages'
 import { protos } from './protos'
+import type { MethodSpec } from './method-spec'
 
 const NAMES = Object.keys(METHODS) as Method[]
 const ID = 'ab'.repeat(20)

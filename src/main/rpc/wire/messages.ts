@@ -10,14 +10,11 @@ import {
   type DataReply,
   type GivenRange,
   type Method,
-  type Methods,
   type Neighbours,
   type RecordPosition,
   type PushRequest,
   type ReplacedWrite,
   type ReplicaMethod,
-  type RequestOf,
-  type ResponseOf,
   type RouteReply,
   type StoredRecord,
   type Version,
@@ -45,19 +42,8 @@ import {
   oneOrNull
 } from './fields'
 import { sints, text, uint, value, valueInPlace } from './fields'
-import type { Shape } from './fields'
 import { services } from './service-messages'
-
-/** How a method stands on the wire. */
-export interface MethodSpec<M extends Method = Method> {
-  readonly name: M
-  /** Its number in a frame. */
-  readonly number: number
-  /** `/package.Service/Method`. */
-  readonly path: string
-  readonly request: Shape<RequestOf<M>>
-  readonly response: Shape<ResponseOf<M>>
-}
+import type { MethodSpec, Row } from './method-spec'
 
 const consistency = (number: number) => choice<Consistency>(number, CONSISTENCIES)
 
@@ -153,9 +139,6 @@ const ownerAndPath = message<{ owner: NodeRef; path: NodeRef[] }>({
   owner: one(1, nodeRef),
   path: many(2, nodeRef)
 })
-
-/** Number in a frame, request and response. */
-export type Row<M extends Method> = readonly [number, Shape<Methods[M]['request']>, Shape<Methods[M]['response']>]
 
 const neighbours = message<Neighbours>({
   node: one(1, nodeRef),

@@ -4,7 +4,7 @@ import type { Base, Content, Entry, RaftMember } from '../../chord/services/raft
 import type { AppendAnswer, RaftMethods, ClientRequest } from '../../chord/services/raft/messages'
 import type { Item } from '../../chord/services/raft/state-machine'
 import { address, bool, id, many, message, one, oneOf, text, texts, uint } from './fields'
-import type { Row } from './messages'
+import type { Row } from './method-spec'
 
 const member = message<RaftMember>({ id: id(1), address: address(2), cell: text(3), isLearner: bool(4) })
 const item = message<Item>({ name: text(1), value: text(2), ttlMs: uint(3), setAt: uint(4) })

@@ -2,8 +2,8 @@
 import type { ServiceMethod } from '../../chord/services/methods'
 import type { Reading } from '../../chord/services/time/messages'
 import { empty, id, idOrEmpty, many, message, nodeRef, one, uint } from './fields'
-import type { Row } from './messages'
 import { raft } from './raft-messages'
+import type { Row } from './method-spec'
 
 /** What nodes say to each other for the protocols beside the ring. */
 export const services: { [M in ServiceMethod]: Row<M> } = {

@@ -2,7 +2,7 @@
 import { DRIFT, GRAIN_MS, type Question, type Sample } from '../../chord/services/time/samples'
 import { TIME_STEPS, type TimeSteps } from '../../chord/services/time/time-service'
 import { SimRandom } from '../../sim/random'
-import type { Check } from './run'
+import type { Check } from './figures'
 
 /** Comparisons in one run, and ways that they may take, ms. */
 const COMPARISONS = 30

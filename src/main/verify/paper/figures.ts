@@ -120,3 +120,10 @@ export const QUICK: Budget = {
   machines: { machines: 50, places: [[5, 6]], keys: 500, variance: 0.4 },
   bounds: { path: 0.1, timeouts: 0.35, hops: 0.06, load: 0.15, doubling: 0.15 }
 }
+
+/** One figure held against its bound. */
+export interface Check {
+  readonly name: string
+  readonly ok: boolean
+  readonly text: string
+}

@@ -1,9 +1,9 @@
 /** docs/paper.md and its pictures: our figures laid beside the paper's. */
 import { clockSection } from './clocks'
-import { expectedHops, LOAD_STATED, TABLE_TWO } from './figures'
+import { expectedHops, LOAD_STATED, TABLE_TWO, type Check } from './figures'
 import { kademliaPlot, kademliaSection } from './kademlia-page'
 import { type Plot, type Point, svgOf } from './plot'
-import { chanceDistance, type Check, checksOf, fixed, HOPS_LISTS, off, type Results } from './run'
+import { chanceDistance, checksOf, fixed, HOPS_LISTS, off, type Results } from './run'
 
 /** A file of the page, by its path below the folder that the page is written to. */
 export interface PageFile {

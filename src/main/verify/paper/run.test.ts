@@ -1,10 +1,11 @@
-import { createHash } from 'node:crypto'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { SPACE_160 } from '../../../shared/ids'
 import { type Budget, FULL, QUICK } from './figures'
 import { pageOf } from './page'
 import { type Results, checksOf, runExperiments } from './run'
+import { hashId } from '../../rpc/wire/hash'
 
-const hash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 40)
+const hash = (text: string): string => hashId(SPACE_160, text)
 const run = (budget: Budget, seed: number): Promise<Results> => runExperiments(budget, seed, hash, () => {})
 
 const TINY: Budget = {

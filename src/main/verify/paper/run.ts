@@ -1,6 +1,6 @@
 /** All experiments of one budget, and the verdict on each figure. */
 import { clockChecks, type ClockResults, clockResults } from './clocks'
-import { type Budget, expectedHops, type Hash, TABLE_TWO } from './figures'
+import { type Budget, expectedHops, type Hash, TABLE_TWO, type Check } from './figures'
 import { type Agreement, compareWithNodes, type HopsRow, hopsRow } from './hops'
 import { bitsPerHop, type KademliaRow, kademliaRow, type Searches, searchesUnderChurn } from './kademlia'
 import { type LoadRow, loadRows } from './load'
@@ -63,13 +63,6 @@ export async function runExperiments(
   const clocks = clockResults(base.seed, budget.clocks.runs)
   const kademlia = { rows, searches }
   return { seed, budget, tableTwo, hops, agreement, machines, load, clocks, kademlia }
-}
-
-/** One figure held against its bound. */
-export interface Check {
-  readonly name: string
-  readonly ok: boolean
-  readonly text: string
 }
 
 export function checksOf(results: Results): Check[] {

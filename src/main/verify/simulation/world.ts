@@ -1,8 +1,8 @@
 /** A simulated ring: processes, disks and the network between them, and what the observer sees of it. */
-import { createHash } from 'node:crypto'
-import { clockwiseFrom, type Id, type IdSpace, SPACE_160, toId } from '../../../shared/ids'
+import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
 import type { NodeEvent } from '../../../shared/events'
 import { machineNumber } from '../../../shared/machines'
+import { messageOf } from '../../../shared/util/errors'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import type { Store } from '../../chord/ports'
@@ -25,6 +25,7 @@ import { TraceHash } from '../../sim/trace-hash'
 import { ViewChecker } from './view-checker'
 import { WatchedStore } from './watched-store'
 import { wireCheck } from '../../sim/wire-check'
+import { hashId } from '../../rpc/wire/hash'
 
 /** Slow maintenance period of simulated nodes, ms: that of the lab. */
 export const STABILIZE_INTERVAL_MS = 2000
@@ -100,8 +101,7 @@ export class World {
   hash(text: string): Id {
     let id = this.#hashes.get(text)
     if (id === undefined) {
-      const digest = BigInt(`0x${createHash('sha256').update(text).digest('hex').slice(0, 40)}`)
-      id = toId(this.space, digest >> BigInt(160 - this.space.bits))
+      id = hashId(this.space, text)
       this.#hashes.set(text, id)
     }
     return id
@@ -204,7 +204,7 @@ export class World {
     const attempt = (through: readonly Slot[]): void => {
       node.join(through.map((one) => one.ref)).catch((cause) => {
         if (slot.endpoint !== endpoint) return
-        this.log(`${name(slot)} could not join: ${cause instanceof Error ? cause.message : String(cause)}`)
+        this.log(`${name(slot)} could not join: ${messageOf(cause)}`)
         // Its contacts may be gone for good: whoever starts nodes then names others.
         endpoint?.process.deadline(STABILIZE_INTERVAL_MS, () => attempt(this.members().slice(0, 3)))
       })

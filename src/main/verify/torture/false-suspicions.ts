@@ -1,8 +1,8 @@
 /** Counts how often nodes took others for dead that lived, from the lab's own stream. */
 import type { Id } from '../../../shared/ids'
-import type { Batch, Update } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { NodeState } from '../../../shared/model'
+import type { Update, Batch } from '../../../shared/api/stream'
 
 /** Who was out of reach until so long before a verdict may be its reason, ms: the simulator counts the same way. */
 const AFTERMATH_MS = 5000

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import type { CommandName, Failure, Request, Responses } from '../../../shared/api/contract'
 import type { FaultInput } from '../../../shared/api/fault'
 import type { NodeView } from '../../../shared/model'
+import { messageOf } from '../../../shared/util/errors'
 import type { Lab } from '../../lab/lab'
 import type { SimRandom } from '../../sim/random'
 import { labClient } from '../../lab/lab-client'
@@ -120,7 +121,7 @@ export class Churn {
 
   #track(work: Promise<void>): void {
     const tracked = work
-      .catch((cause: unknown) => void this.errors.push(cause instanceof Error ? cause.message : String(cause)))
+      .catch((cause: unknown) => void this.errors.push(messageOf(cause)))
       .finally(() => this.#working.delete(tracked))
     this.#working.add(tracked)
   }

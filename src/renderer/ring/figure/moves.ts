@@ -1,5 +1,5 @@
 /** Arcs that change hands, and the curve along which their keys fly. */
-import { plural } from '../../text/format'
+import { plural } from '../../../shared/util/words'
 import { sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
 import type { Arc } from '../geometry/density'

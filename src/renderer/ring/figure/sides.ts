@@ -1,6 +1,6 @@
 /** A split: two tinted sides with one line between them, or, where they are not in one piece each, their colours alone. */
 import type { SideView } from '../../../shared/model'
-import { count, plural } from '../../text/format'
+import { plural, count } from '../../../shared/util/words'
 import { linePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, distanceBetween, type Point, pointAt, px, TAU } from '../geometry/polar'
 import type { PlacedNode, PlacedRing } from './ring-model'

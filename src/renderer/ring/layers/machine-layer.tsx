@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
+import { plural } from '../../../shared/util/words'
 import { useLab } from '../../state/lab'
 import { machinesOf, machineTitle, virtualNodesShown } from '../../state/machines'
-import { plural } from '../../text/format'
 import { machineFigure } from '../figure/machine'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'

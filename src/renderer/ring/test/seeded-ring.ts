@@ -1,25 +1,15 @@
 /** A ring that is the same in every run, for picture tests and measurements. */
 import { idSpace, SPACE_160, toId, turnOf } from '../../../shared/ids'
 import { DENSITY_BINS, type FingerSpan, type NodeView } from '../../../shared/model'
+import { mulberry32 } from '../../../shared/util/random'
 import { ringNodes } from '../figure/ring-node'
 import type { RingModel } from '../figure/ring-model'
 import { TRUE_SPACING } from '../geometry/spacing'
 import { DEFAULT_PREFERENCES } from '../../state/preferences'
 
-/** mulberry32: a small generator whose numbers depend on the seed alone. */
-export function seeded(seed: number): () => number {
-  let state = seed >>> 0
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state)
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32
-  }
-}
-
 /** `count` random ids, in ring order. */
 export function seededIds(count: number, seed = 7): string[] {
-  const random = seeded(seed)
+  const random = mulberry32(seed)
   const digits = (): string => Array.from({ length: 40 }, () => Math.floor(random() * 16).toString(16)).join('')
   return Array.from({ length: count }, digits).sort()
 }
@@ -58,7 +48,7 @@ function fingersOf(id: string, sorted: readonly string[]): FingerSpan[] {
 
 /** `keys` random keys as density bins. */
 export function seededDensity(keys: number, seed = 11): number[] {
-  const random = seeded(seed)
+  const random = mulberry32(seed)
   const bins = new Array<number>(DENSITY_BINS).fill(0)
   for (let key = 0; key < keys; key++) {
     const bin = Math.floor(random() * DENSITY_BINS)

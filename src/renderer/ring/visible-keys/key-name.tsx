@@ -1,6 +1,6 @@
 import { keyText } from '../../../shared/key-text'
+import { plural, count } from '../../../shared/util/words'
 import { useSelection } from '../../state/lab'
-import { count, plural } from '../../text/format'
 import type { PlacedRing } from '../figure/ring-model'
 import { keyMarks, type KeyMark } from './sight'
 import type { Sight } from './sight-key'

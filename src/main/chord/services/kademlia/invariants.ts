@@ -4,7 +4,7 @@
  */
 import type { Id } from '../../../../shared/ids'
 import type { KademliaView } from '../../../../shared/services/kademlia'
-import type { EventFields } from '../../../../shared/services'
+import type { EventFields } from '../../../../shared/services/words'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { BUCKET_SIZE } from './buckets'
 import { nearestTo, sharedBits } from './xor'

@@ -1,12 +1,12 @@
-import { createHash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import { type Id, idSpace, isId, toId } from '../../../../shared/ids'
+import { type Id, idSpace, isId, toId, SPACE_160 } from '../../../../shared/ids'
 import { KademliaRing } from '../../../verify/paper/kademlia-ring'
 import { SimRandom } from '../../../sim/random'
 import { BUCKET_SIZE, Table, TABLE_STEPS } from './buckets'
 import { idSharing, nearestTo, sharedBits, xor } from './xor'
+import { hashId } from '../../../rpc/wire/hash'
 
-const idOf = (text: string): Id => createHash('sha256').update(text).digest('hex').slice(0, 40)
+const idOf = (text: string): Id => hashId(SPACE_160, text)
 const idsOf = (count: number, name = 'node'): Id[] => Array.from({ length: count }, (_, i) => idOf(`${name} ${i}`))
 
 /** By arithmetic of its own: the four ids with the smallest XOR. */

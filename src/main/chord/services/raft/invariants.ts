@@ -4,8 +4,8 @@
  * before it; R4 a leader has all that was committed before its term; R5 nobody commits another entry at the same place.
  */
 import type { Id } from '../../../../shared/ids'
-import type { EventFields } from '../../../../shared/services'
 import type { RaftEntryView, RaftView } from '../../../../shared/services/raft'
+import type { EventFields } from '../../../../shared/services/words'
 import type { BrokenPredicate, InvariantChecker } from '../service'
 
 /** An entry that was committed, and the first term in which it was seen to be: not always its own. */

@@ -1,7 +1,7 @@
 /** What observers get to see of a member, and what it tells. */
 import type { Id } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
-import type { EventFields } from '../../../../shared/services'
+import type { EventFields } from '../../../../shared/services/words'
 import { type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 

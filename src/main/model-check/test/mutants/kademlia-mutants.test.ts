@@ -1,9 +1,10 @@
-import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { SPACE_160 } from '../../../../shared/ids'
 import { KademliaRing } from '../../../verify/paper/kademlia-ring'
 import { KADEMLIA_MUTANTS } from './kademlia-table'
+import { hashId } from '../../../rpc/wire/hash'
 
-const idOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 40)
+const idOf = (text: string): string => hashId(SPACE_160, text)
 
 test.each([...KADEMLIA_MUTANTS])('%s is caught', async (_name, { steps, breaks }) => {
   const ring = new KademliaRing(steps)
