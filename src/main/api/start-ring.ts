@@ -1,7 +1,7 @@
 import type { LabApi } from './lab-api'
-import type { RingOptions } from '../startup/options'
+import type { RingFlags } from '../startup/options'
 
-type Ring = Pick<RingOptions, 'nodes' | 'sampleKeys' | 'places'>
+type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'places'>
 
 /** What labs begin with, while it is on its way. */
 const starting = new WeakMap<LabApi, Promise<unknown>>()

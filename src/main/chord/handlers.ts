@@ -18,7 +18,7 @@ type DataMethod = 'write' | 'read' | 'bringHome'
 type ClientMethod = 'put' | 'get' | 'delete' | 'lookup'
 
 /** What clients ask for, done by this node on their behalf. */
-export interface ClientRequests {
+export interface ClientOperations {
   put(
     key: string,
     value: Uint8Array,
@@ -31,7 +31,7 @@ export interface ClientRequests {
 }
 
 /** All answers of a node; `requests` does what clients ask for. */
-export function answersOf(parts: NodeParts, requests: ClientRequests): RpcHandlers {
+export function answersOf(parts: NodeParts, requests: ClientOperations): RpcHandlers {
   return {
     ...ringAnswers(parts),
     ...dataAnswers(parts),
@@ -145,7 +145,7 @@ function serviceAnswers({ services }: NodeParts): Pick<RpcHandlers, ServiceMetho
   return Object.fromEntries(answers) as Pick<RpcHandlers, ServiceMethod>
 }
 
-function clientAnswers(parts: NodeParts, requests: ClientRequests): Pick<RpcHandlers, ClientMethod> {
+function clientAnswers(parts: NodeParts, requests: ClientOperations): Pick<RpcHandlers, ClientMethod> {
   const pathOf = (outcome: RequestOutcome): NodeRef[] => pathThrough(parts, outcome)
   const boundedMs = (timeoutMs: number): number => Math.min(timeoutMs, REQUEST_TIMEOUT_MS)
   return {

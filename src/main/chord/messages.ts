@@ -6,7 +6,7 @@ import type { Id } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import type { Incarnation } from './incarnation'
-import type { Accepted, Ballot, Verdict } from './replication/acceptor-steps'
+import type { AcceptedProposal, Ballot, AcceptorVerdict } from './replication/acceptor-steps'
 import type { ServiceMethods } from './services/methods'
 import type { View, ViewName } from './replication/view'
 
@@ -120,7 +120,7 @@ export interface WriteRequest {
 
 /** What a member answers who is asked for its support. `newer`: what holds for the arc instead, as far as it knows. */
 export interface ViewAnswer {
-  verdict: Verdict
+  verdict: AcceptorVerdict
   /** The ballot that it promised, if it did. */
   promised: Ballot | null
   newer: readonly View[]
@@ -200,7 +200,7 @@ export interface Methods extends ServiceMethods {
   /** Support nobody in this view any more, and tell what you accepted: a proposer's first question about the next one. */
   prepare: {
     request: { view: View; from: Incarnation; ballot: Ballot }
-    response: { answer: ViewAnswer; accepted: Accepted | null; ceilingMs: number }
+    response: { answer: ViewAnswer; accepted: AcceptedProposal | null; ceilingMs: number }
   }
   /** Accept these as the next views, unless you promised a higher ballot. */
   accept: {

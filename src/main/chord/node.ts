@@ -16,7 +16,7 @@ import { LIFE_DIGITS } from './incarnation'
 import type { Handler, Random } from './ports'
 import type { LeaveOptions, LeaveOutcome } from './replication/decommission'
 import type { Placed } from './ring/static-bootstrap'
-import type { MemberState } from './ring/membership-steps'
+import type { MembershipState } from './ring/membership-steps'
 import type { RingState } from './ring/steps'
 import { Rounds } from './rounds'
 import type { OrderAnswer, ServiceOrder } from '../../shared/services'
@@ -105,7 +105,7 @@ export class ChordNode implements Handler {
     if (ring.isOnRing && !this.#skipsAnnouncements) peers.send(peer, 'changed', positionOf(this.#parts))
   }
 
-  get state(): MemberState {
+  get state(): MembershipState {
     return this.#parts.membership.state
   }
 

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { coloured, guardTerminal, hasColours, oneLine, Progress, remark, table, visible } from './terminal'
+import { coloured, guardTerminal, hasColours, oneLine, ProgressLine, remark, table, visible } from './terminal'
 
 describe('for people', () => {
   test('tables are as wide as they need to be, and show what others wrote on one line', () => {
@@ -48,7 +48,7 @@ describe('a stream of the process', () => {
     const to = written(true)
     const undo = guardTerminal(to.stream)
     to.stream.write(`${coloured('ok', 'green', to.stream)} \u001b[2J\u001b]0;title\u0007\n`)
-    new Progress(to.stream).show('at work')
+    new ProgressLine(to.stream).show('at work')
     expect(to.text).toBe('\u001b[32mok\u001b[0m \\u001b[2J\\u001b]0;title\\u0007\n\r\u001b[Kat work')
     undo()
     to.stream.write('\u001b[2J')
@@ -65,7 +65,7 @@ describe('a stream of the process', () => {
   test('a line of progress is gone before the next line', () => {
     const terminal = Object.assign(new PassThrough(), { isTTY: true, columns: 80 })
     const written = vi.spyOn(process.stderr, 'write').mockImplementation((text) => terminal.write(text))
-    const progress = new Progress(terminal)
+    const progress = new ProgressLine(terminal)
     progress.show('handing over 42 keys')
     remark('still without a range')
     progress.end()

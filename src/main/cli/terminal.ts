@@ -93,7 +93,7 @@ export function remark(text: string): void {
 }
 
 /** A line that says how far long work has come; it is shown on a terminal only, and gone when the work ends. */
-export class Progress {
+export class ProgressLine {
   readonly #stream: Terminal
   #shown = false
 

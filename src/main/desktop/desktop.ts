@@ -12,7 +12,7 @@ import { handleDownloads } from './downloads'
 import { packed, unpacked } from './second-instance'
 import { serveIpc } from './ipc'
 import { lockDownContents, lockDownSession, stayOffline } from './lockdown'
-import { type Log, logLab, openLog } from './log'
+import { type Logger, logLab, openLog } from './log'
 import { installMenu } from './menu'
 import { OpenedFiles } from './opened-files'
 import { prepareProfile } from './profile'
@@ -80,7 +80,7 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
 function openConnection<T extends { port: number }>(
   opening: Promise<T>,
   { settings }: ApiStart,
-  log: Log
+  log: Logger
 ): Promise<T | null> {
   return opening.then(
     (door) => {
@@ -103,7 +103,7 @@ function keepIn(folder: string): void {
   app.setAppLogsPath(join(folder, 'logs'))
 }
 
-function whenReady(log: Log, devServer: string | undefined, onShown: () => void): Promise<BrowserWindow> {
+function whenReady(log: Logger, devServer: string | undefined, onShown: () => void): Promise<BrowserWindow> {
   return app.whenReady().then(() => {
     lockDownSession(session.defaultSession)
     handleDownloads(session.defaultSession)
@@ -153,7 +153,7 @@ function claimLinks(): void {
     app.setAsDefaultProtocolClient(scheme)
 }
 
-function startLab(lab: LabApi, { ring }: WindowStart, log: Log): void {
+function startLab(lab: LabApi, { ring }: WindowStart, log: Logger): void {
   startRing(lab, ring).then(
     (sentence) => {
       process.stdout.write(`${sentence}\n`)

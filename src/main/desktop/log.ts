@@ -8,14 +8,14 @@ import type { LabApi } from '../api/lab-api'
 const ROTATE_AT_BYTES = 1024 * 1024
 
 /** Lines of the app's log, each with its time. */
-export interface Log {
+export interface Logger {
   readonly file: string
   info(text: string): void
   error(text: string): void
 }
 
 /** Opens the log in `folder`. */
-export function openLog(folder: string): Log {
+export function openLog(folder: string): Logger {
   const file = join(folder, 'torus-lab.log')
   log.transports.console.level = false
   // It looks for the name on its way to a path of its own, which is not used, and does not find it everywhere.
@@ -32,7 +32,7 @@ export function openLog(folder: string): Log {
 }
 
 /** Writes down what a person did in the lab and what went wrong there. */
-export function logLab(lab: LabApi, { info, error }: Log): void {
+export function logLab(lab: LabApi, { info, error }: Logger): void {
   lab.subscribe((update) => {
     if (update.kind !== 'batch') return
     for (const event of update.events)

@@ -1,12 +1,12 @@
 import { Menu, type MenuItemConstructorOptions, shell } from 'electron'
 import { showAbout } from './about'
-import type { Log } from './log'
+import type { Logger } from './log'
 
 /**
  * The native menu. The window's own keys (single letters, Ctrl+K, Ctrl+E, Ctrl+Enter) have no accelerator here, or
  * the menu would swallow them.
  */
-export function installMenu(log: Log): void {
+export function installMenu(log: Logger): void {
   const isMac = process.platform === 'darwin'
   const template: MenuItemConstructorOptions[] = [
     ...(isMac ? [{ role: 'appMenu' } as const] : [{ label: '&File', submenu: [{ role: 'quit' } as const] }]),

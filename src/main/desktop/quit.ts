@@ -1,6 +1,6 @@
 import { app } from 'electron'
 import { messageOf } from '../../shared/util/errors'
-import type { Log } from './log'
+import type { Logger } from './log'
 
 /**
  * How long the lab may take to close before the app goes without it. It takes less than 2 s but for large rings on a busy
@@ -12,7 +12,7 @@ const CLOSE_BOUND_MS = 10_000
  * Quits in order: the first wish to quit is put off until the lab is closed (its nodes have left, its thread is gone),
  * then the app goes. `close` is called once.
  */
-export function quitInOrder(close: () => Promise<void>, log: Log): void {
+export function quitInOrder(close: () => Promise<void>, log: Logger): void {
   let stage: 'running' | 'closing' | 'closed' = 'running'
   app.on('before-quit', (event) => {
     if (stage === 'closed') return

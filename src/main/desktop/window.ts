@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { BrowserWindow, app, nativeTheme, screen } from 'electron'
-import type { Log } from './log'
+import type { Logger } from './log'
 import { APP_ORIGIN } from './protocol'
 import { type WindowBounds, broughtOn, saveBounds, readBounds } from './window-bounds'
 
@@ -66,7 +66,7 @@ function defaultSize(): { width: number; height: number } {
 }
 
 /** Writes down what goes wrong with the page, and loads it anew when its process has died: the lab lives elsewhere. */
-export function watchWindow(window: BrowserWindow, log: Log): void {
+export function watchWindow(window: BrowserWindow, log: Logger): void {
   let reloads = 0
   window.webContents.on('render-process-gone', (_event, { reason, exitCode }) => {
     log.error(`process of the window is gone: ${reason} (exit code ${exitCode})`)

@@ -5,7 +5,7 @@ import { ChordError } from '../chord/errors'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from '../chord/messages'
 import type { Clock, Transport } from '../chord/ports'
 import type { CallTrace } from '../chord/tracing'
-import type { Message } from './message'
+import type { FaultableMessage } from './message'
 import type { FaultTable } from './table'
 import type { HeldOutcome } from './held-messages'
 
@@ -107,7 +107,14 @@ class FaultyCall<M extends Method> {
     const { self, faults, clock, emit } = this.#options
     const to = this.#to
     const method = this.#method
-    const message: Message = { from: self.id, to: to.id, method, isAnswer: false, fields: request, call: this.#trace }
+    const message: FaultableMessage = {
+      from: self.id,
+      to: to.id,
+      method,
+      isAnswer: false,
+      fields: request,
+      call: this.#trace
+    }
     let copies = 1
     const caught = faults.catch(message)
     if (caught !== null) {
@@ -199,7 +206,7 @@ class FaultyCall<M extends Method> {
   }
 
   /** Waits for what somebody decides. With its deadline running, the call may end before: `late` then does what is left to do. */
-  async #held(message: Message, freeze: boolean, late: () => void, caughtBy?: string): Promise<HeldOutcome> {
+  async #held(message: FaultableMessage, freeze: boolean, late: () => void, caughtBy?: string): Promise<HeldOutcome> {
     const { faults, clock } = this.#options
     const sinceMs = clock.now()
     const decided = faults.heldMessages.hold(message, freeze, caughtBy)
@@ -222,7 +229,7 @@ class FaultyCall<M extends Method> {
     return Promise.race([decided, over])
   }
 
-  #answerOf(fields: unknown): Message {
+  #answerOf(fields: unknown): FaultableMessage {
     return {
       from: this.#to.id,
       to: this.#options.self.id,

@@ -5,7 +5,7 @@ import { MAX_HELD } from '../../shared/limits'
 import { traceKindOf } from '../../shared/recording/trace'
 import type { Clock } from '../chord/ports'
 import { fieldsOf } from './message-preview'
-import type { Message } from './message'
+import type { FaultableMessage } from './message'
 import { DeadlineSuspension } from './deadline-suspension'
 
 /** What becomes of a message that was held. */
@@ -45,7 +45,7 @@ export class HeldMessages {
   }
 
   /** Resolves to what somebody decided; at once to `deliver` when the tray is full. */
-  hold(message: Message, frozen: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
+  hold(message: FaultableMessage, frozen: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
     if (this.#all.size >= MAX_HELD) return Promise.resolve('deliver')
     const held = `h${++this.#count}`
     const { from, to, method, isAnswer, fields, call } = message

@@ -2,7 +2,7 @@
 import type { LinkFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { traceKindOf } from '../../shared/recording/trace'
-import { bytesOf, keyOf, type Message } from './message'
+import { bytesOf, keyOf, type FaultableMessage } from './message'
 import { bySpecificity, type LinkRule } from './rules'
 import type { SeededRandom } from './seeded-random'
 
@@ -36,14 +36,14 @@ export class LinkFaults {
   readonly #rules = new Map<Kind, LinkRule[]>()
   readonly #from: Id
   readonly #to: Id
-  readonly #spent: (fault: string, message: Message) => void
+  readonly #spent: (fault: string, message: FaultableMessage) => void
 
   /** `rules` are those of the whole table, oldest first; `spent` is told of a hold that takes no message any more. */
   constructor(
     from: Id,
     to: Id,
     rules: readonly LinkRule[],
-    spent: (fault: string, message: Message) => void = () => undefined
+    spent: (fault: string, message: FaultableMessage) => void = () => undefined
   ) {
     this.#from = from
     this.#to = to
@@ -58,7 +58,7 @@ export class LinkFaults {
   }
 
   /** What becomes of a message that is sent now. */
-  fate(message: Message, nowMs: number): Fate {
+  fate(message: FaultableMessage, nowMs: number): Fate {
     if (this.#one('cut', nowMs)?.met(true)) return LOST
     const { isAnswer, method } = message
     const spared = isAnswer ? 'requests' : 'answers'
@@ -76,7 +76,7 @@ export class LinkFaults {
     }
   }
 
-  #delayMs(message: Message, nowMs: number): number {
+  #delayMs(message: FaultableMessage, nowMs: number): number {
     let delayMs = 0
     const delay = this.#one('delay', nowMs)
     if (delay?.met(true)) delayMs += delay.what.jitterMs === 0 ? delay.what.ms : drawn(delay.what, this.#random(delay))
@@ -91,7 +91,7 @@ export class LinkFaults {
     return delayMs + kept.freeAtMs - nowMs
   }
 
-  #hold(message: Message, nowMs: number): OfKind<'hold'> | null {
+  #hold(message: FaultableMessage, nowMs: number): OfKind<'hold'> | null {
     // A connection that is tried is nobody's message.
     if (message.method === 'probe') return null
     for (const rule of this.#rules.get('hold') ?? []) {
@@ -118,7 +118,7 @@ export class LinkFaults {
   }
 }
 
-function wants({ method, key, trace, what }: OfKind<'hold'>, message: Message): boolean {
+function wants({ method, key, trace, what }: OfKind<'hold'>, message: FaultableMessage): boolean {
   if (what !== 'both' && (what === 'answers') !== message.isAnswer) return false
   if (method !== undefined && method !== message.method) return false
   if (trace !== undefined && !isOf(trace, message)) return false
@@ -126,7 +126,7 @@ function wants({ method, key, trace, what }: OfKind<'hold'>, message: Message): 
 }
 
 /** Whether a message belongs to a trace, or to one of a kind. */
-function isOf(trace: NonNullable<OfKind<'hold'>['trace']>, { call }: Message): boolean {
+function isOf(trace: NonNullable<OfKind<'hold'>['trace']>, { call }: FaultableMessage): boolean {
   return call !== undefined && (typeof trace === 'number' ? call.trace : traceKindOf(call.kind)) === trace
 }
 

@@ -2,7 +2,7 @@
 import type { Id } from '../../shared/ids'
 import type { CallTrace } from '../chord/tracing'
 
-export interface Message {
+export interface FaultableMessage {
   readonly from: Id
   readonly to: Id
   /** The method that it asks for or answers; `pull` for a stream of records, `probe` for a connection that is tried. */

@@ -3,7 +3,7 @@ import type { MessageCondition } from '../../shared/formats/condition'
 import type { NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import type { Clock } from '../chord/ports'
-import type { Message } from './message'
+import type { FaultableMessage } from './message'
 import { type ActiveFault, LinkRule, NodeRule, ruleOf } from './rules'
 import { HeldMessages } from './held-messages'
 import { type Caught, type Fate, LOST, LinkFaults } from './link-faults'
@@ -13,7 +13,7 @@ export interface MessageWatch {
   readonly name: string
   readonly message: MessageCondition
   /** Called before the message's fate is decided; with true it goes into the tray. */
-  readonly seen: (message: Message) => boolean
+  readonly seen: (message: FaultableMessage) => boolean
 }
 
 type OfKind<K extends NodeFault['kind']> = Extract<NodeFault, { kind: K }>
@@ -35,7 +35,7 @@ export class FaultTable {
   readonly #watches = new Map<string, MessageWatch>()
   readonly #waiting = new Map<Id, (() => void)[]>()
   /** Told of a hold that has taken the last message that it may. */
-  onSpent: (fault: string, message: Message) => void = () => undefined
+  onSpent: (fault: string, message: FaultableMessage) => void = () => undefined
   /** Whether anything is on at all: the common case costs one look. */
   #active = false
   readonly #listeners = new Set<() => void>()
@@ -80,14 +80,14 @@ export class FaultTable {
   }
 
   /** What becomes of a message that is sent now. */
-  fate(message: Message): Fate {
+  fate(message: FaultableMessage): Fate {
     const { from, to } = message
     if (this.#hung.has(from) || this.#hung.has(to) || this.isGone(to)) return LOST
     return this.#way(from, to).fate(message, this.#clock.now())
   }
 
   /** Who waited for this message and wants it in hand before its fate is decided; null for nobody. */
-  catch(message: Message): Caught | null {
+  catch(message: FaultableMessage): Caught | null {
     if (this.#watches.size === 0 || this.#hung.has(message.from)) return null
     const caughtBy = this.#notice(message)
     return caughtBy === null ? null : { caughtBy }
@@ -176,7 +176,7 @@ export class FaultTable {
   }
 
   /** Tells those who wait for this message; the name of one that wants it held. */
-  #notice(message: Message): string | null {
+  #notice(message: FaultableMessage): string | null {
     let caughtBy: string | null = null
     // Whoever is told may wait for the next one at once.
     for (const watch of [...this.#watches.values()]) {

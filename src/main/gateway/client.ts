@@ -10,7 +10,7 @@ import { dispatch } from '../api/dispatch'
 import { Subscription } from '../api/subscription'
 import type { LabApi } from '../api/lab-api'
 import { parseFrame } from '../api/messages'
-import { Pace } from '../util/pace'
+import { Pacer } from '../util/pace'
 
 /** Commands whose reply may be large: a page of keys or events, a value, the whole ring. */
 const LARGE: ReadonlySet<string> = new Set<CommandName>([
@@ -153,7 +153,7 @@ class Client {
 
   /** The same for what may be a hundred megabytes: the lab has its turns while it is written, and no more of it waits than is read. */
   async #sendLong(frame: SocketToWindow): Promise<void> {
-    const pace = new Pace()
+    const pace = new Pacer()
     let text = ''
     let hasBegun = false
     for (const part of jsonParts(frame)) {

@@ -3,13 +3,13 @@ import { SECRET_HEADER, secretOf } from '../../shared/api/connection'
 import type { Sessions } from './sessions'
 
 /** Why a request is turned away. */
-export interface Refusal {
+export interface HttpRefusal {
   status: 400 | 401 | 403 | 404 | 405 | 408 | 431 | 503
   message: string
 }
 
 /** What of a request's target is used. */
-export interface Target {
+export interface RequestTarget {
   path: string
   query: URLSearchParams
 }
@@ -41,7 +41,7 @@ export function sessionsOf(request: IncomingMessage, port: number): string[] {
  * The target of a request, or null for anything but a path with a query. Taken apart by hand: what `URL` makes of
  * `//[` is an exception, of `//a/b` another host, and of a key such as `..` nothing.
  */
-export function targetOf(request: IncomingMessage): Target | null {
+export function targetOf(request: IncomingMessage): RequestTarget | null {
   const target = request.url ?? ''
   if (!target.startsWith('/')) return null
   const mark = target.indexOf('?')
@@ -50,12 +50,12 @@ export function targetOf(request: IncomingMessage): Target | null {
 }
 
 /** The refusal of a target that is no path. */
-export function badTarget(request: IncomingMessage): Refusal {
+export function badTarget(request: IncomingMessage): HttpRefusal {
   return { status: 400, message: `request target is not a path: ${echo(request.url ?? '')}` }
 }
 
 /** Checks that a request is meant for this gateway and does not come from a foreign page. */
-export function checkAddress(request: IncomingMessage, port: number): Refusal | null {
+export function checkAddress(request: IncomingMessage, port: number): HttpRefusal | null {
   const hosts = headersNamed(request, 'host')
   // Node keeps the first of several; something on the way may have gone by the last.
   if (hosts.length > 1) return { status: 400, message: `more than one host: ${echo(hosts.join(', '))}` }
@@ -68,7 +68,7 @@ export function checkAddress(request: IncomingMessage, port: number): Refusal | 
 }
 
 /** Checks a WebSocket's opening request: a browser always names the page's origin, so one without is turned away too. */
-export function checkUpgrade(request: IncomingMessage, port: number, sessions: Sessions): Refusal | null {
+export function checkUpgrade(request: IncomingMessage, port: number, sessions: Sessions): HttpRefusal | null {
   const refusal = checkAddress(request, port)
   if (refusal !== null) return refusal
   if (request.headers.origin === undefined) return { status: 403, message: 'origin not allowed: none' }
@@ -82,17 +82,17 @@ export function checkUpgrade(request: IncomingMessage, port: number, sessions: S
 }
 
 /** Whether a request of the page, which can set headers, brings session and secret. */
-export function checkSecret(request: IncomingMessage, port: number, sessions: Sessions): Refusal | null {
+export function checkSecret(request: IncomingMessage, port: number, sessions: Sessions): HttpRefusal | null {
   const secret = request.headers[SECRET_HEADER]
   return sessions.admit(sessionsOf(request, port), typeof secret === 'string' ? secret : null) ? null : NO_SECRET
 }
 
-export const NO_SESSION: Refusal = {
+export const NO_SESSION: HttpRefusal = {
   status: 401,
   message: 'no session: open the link that the terminal shows'
 }
 
-const NO_SECRET: Refusal = {
+const NO_SECRET: HttpRefusal = {
   status: 401,
   message: 'no secret of the page: open the link that the terminal shows'
 }

@@ -2,7 +2,7 @@ import { type IncomingMessage, STATUS_CODES, type ServerResponse } from 'node:ht
 import { secretFragment } from '../../shared/api/connection'
 import { readAsset, securityHeaders } from '../api/assets'
 import {
-  type Refusal,
+  type HttpRefusal,
   NO_SESSION,
   badTarget,
   checkAddress,
@@ -28,7 +28,7 @@ export async function servePage(
   { port, rendererDir, sessions }: PagesOptions
 ): Promise<void> {
   const headers = { ...securityHeaders(ownHosts(port).map((host) => `ws://${host}`)), 'cache-control': 'no-store' }
-  const refuse = (refusal: Refusal) => sendRefusal(request, response, refusal, headers)
+  const refuse = (refusal: HttpRefusal) => sendRefusal(request, response, refusal, headers)
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return refuse({ status: 405, message: `method not allowed: ${request.method}` })
   const refusal = checkAddress(request, port)
@@ -61,7 +61,7 @@ export async function servePage(
   response.end(request.method === 'HEAD' ? undefined : asset.body)
 }
 
-function badToken(reason: 'unknown' | 'used'): Refusal {
+function badToken(reason: 'unknown' | 'used'): HttpRefusal {
   const what = reason === 'used' ? 'token already used: each link works once' : 'wrong token'
   return { status: 401, message: `${what}; open a new link of the terminal` }
 }
@@ -69,7 +69,7 @@ function badToken(reason: 'unknown' | 'used'): Refusal {
 function sendRefusal(
   request: IncomingMessage,
   response: ServerResponse,
-  { status, message }: Refusal,
+  { status, message }: HttpRefusal,
   headers: Record<string, string>
 ): void {
   const wantsPage = request.headers.accept?.includes('text/html') ?? false

@@ -5,7 +5,7 @@ import { MAX_DOCUMENTS_AT_ONCE, MAX_WINDOWS } from '../../shared/limits'
 import { Semaphore } from '../../shared/util/semaphore'
 import type { LabApi } from '../api/lab-api'
 import { type ClientContext, serveClient } from './client'
-import { type Refusal, checkUpgrade, echo } from './guard'
+import { type HttpRefusal, checkUpgrade, echo } from './guard'
 import { boundedServer, complain, listen, refuseSocket } from './listen'
 import { servePage } from './pages'
 import type { Rest } from './rest/rest'
@@ -86,7 +86,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   }
 }
 
-function checkRoom(sockets: WebSocketServer): Refusal | null {
+function checkRoom(sockets: WebSocketServer): HttpRefusal | null {
   if (sockets.clients.size < MAX_WINDOWS) return null
   return { status: 503, message: `too many windows: ${sockets.clients.size + 1}` }
 }

@@ -1,6 +1,6 @@
 /** The faults of a host's nodes: what the lab says of them goes into the table, and what the table sees goes to the lab. */
 import type { Decision } from '../../shared/api/held-messages'
-import type { Message } from '../faults/message'
+import type { FaultableMessage } from '../faults/message'
 import type { FaultTable } from '../faults/table'
 import type { NodeFactory } from './node-factory'
 import type { FaultsRequest, HostBatch, WatchHit, WatchRequest } from './protocol'
@@ -71,7 +71,7 @@ export class HostFaults {
     })
   }
 
-  #hit(name: string, { from, to, method }: Message): void {
+  #hit(name: string, { from, to, method }: FaultableMessage): void {
     this.#hits.push({ name, from, to, method, atMs: this.#factory.clock.now() + this.#clockAtMs })
     this.#changed()
   }

@@ -16,7 +16,7 @@ import { DataFolder } from './data/data-folder'
 import { Enrollment } from './remote/enrollment'
 import { failureOf, LabFailure } from './failure'
 import { hasherOf, machineDigits } from '../rpc/wire/hash'
-import type { HttpPorts, Shown } from './protocol'
+import type { HttpPorts, RingCredentials } from './protocol'
 import type { KeyIndex } from './keys/key-index'
 import { type NodeDeps, RunningNode } from './running-node'
 import { processNumbers } from './trace-ids'
@@ -67,7 +67,7 @@ export class NodeFactory {
   #folder: DataFolder | null = null
   #inMemory: boolean
   httpPorts: HttpPorts = { all: 0, own: [] }
-  #shown: Shown | undefined
+  #shown: RingCredentials | undefined
   #enrollment: Enrollment | null = null
 
   constructor(deps: NodeFactoryDeps) {
@@ -94,7 +94,7 @@ export class NodeFactory {
   }
 
   /** Nodes to come are members of the ring of others, which asks for what the lab shows to it. */
-  setRing(others: readonly NodeRef[], shown: Shown | undefined): void {
+  setRing(others: readonly NodeRef[], shown: RingCredentials | undefined): void {
     const nodes = others.map(({ address }) => address)
     if (shown === undefined) this.#enrollment = null
     else if (this.#enrollment !== null && isDeepStrictEqual(shown, this.#shown)) this.#enrollment.nodes = nodes

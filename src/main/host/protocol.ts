@@ -132,7 +132,7 @@ export interface FolderError {
 export interface Others {
   nodes: NodeRef[]
   ports?: number[] | undefined
-  shown?: Shown | undefined
+  shown?: RingCredentials | undefined
 }
 
 /** Request and response of everything that a host does. */
@@ -378,7 +378,7 @@ export interface HostConnection {
 export const DEAD_STATES: readonly NodeState[] = ['crashed', 'left', 'failed']
 
 /** What the lab shows to the nodes of a ring that it is attached to. */
-export interface Shown {
+export interface RingCredentials {
   token: string
   tls?: TlsMaterial | undefined
 }

@@ -27,7 +27,7 @@ export interface CheckOptions {
 export type CheckOutcome = 'clean' | 'safety' | 'liveness' | 'crash' | 'undecided'
 
 /** A predicate that does not hold, and the nodes that break it. */
-export interface BrokenPredicate {
+export interface PredicateFailure {
   readonly predicate: Predicate | PredecessorPredicate
   readonly nodes: readonly string[]
 }
@@ -44,7 +44,7 @@ export interface CheckReport {
   readonly quietIdeal: number
   /** States from which repair alone cannot reach Ideal; counted only when no safety predicate was broken. */
   readonly stuck: number
-  readonly broken: readonly BrokenPredicate[]
+  readonly broken: readonly PredicateFailure[]
   /** The shortest schedule to the violation, and the ring that it leads to. */
   readonly schedule: readonly Step[]
   readonly ring: readonly string[]

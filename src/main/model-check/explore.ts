@@ -25,7 +25,7 @@ export interface Exploration {
 }
 
 /** What a move throws that itself breaks what must hold. */
-export class Violation extends Error {}
+export class Counterexample extends Error {}
 
 /** The moves that led to a state, the last one first. */
 interface Way {
@@ -65,7 +65,7 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
           following.push({ world: move.world, path: { name: move.name, before: way } })
         }
       } catch (error) {
-        return report(error instanceof Violation ? 'safety' : 'crash', String(error), way)
+        return report(error instanceof Counterexample ? 'safety' : 'crash', String(error), way)
       }
     }
     layer = following

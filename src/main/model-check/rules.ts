@@ -2,7 +2,7 @@
  * The steps that a check enumerates: those of the protocol core, unchanged, or a mutant of them.
  */
 import {
-  type Answer,
+  type NeighboursReply,
   join,
   rectify,
   rectifyNeedsPing,
@@ -15,9 +15,9 @@ import type { Id, IdSpace } from '../../shared/ids'
 
 /** One node's decisions, as the checker calls them. */
 export interface Rules {
-  join(self: Id, member: Id, answer: Answer, r: number): RingState | null
-  stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: Answer, r: number): Stepped
-  stabilizeFromPredecessor(state: RingState, peer: Id, answer: Answer, r: number): Stepped
+  join(self: Id, member: Id, answer: NeighboursReply, r: number): RingState | null
+  stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: NeighboursReply, r: number): Stepped
+  stabilizeFromPredecessor(state: RingState, peer: Id, answer: NeighboursReply, r: number): Stepped
   rectifyNeedsPing(state: RingState, candidate: Id): boolean
   rectify(state: RingState, candidate: Id, predecessorAlive: boolean): RingState
   /** A timer that looks whether the predecessor lives. The 2001 protocol has one; the corrected protocol does not. */

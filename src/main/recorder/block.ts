@@ -30,7 +30,7 @@ export interface OpenedBlock {
 }
 
 /** A block as readers see it, finished or still being written. */
-export interface Piece {
+export interface BlockPiece {
   readonly bounds: Readonly<Bounds>
   readonly detail: Detail
   /** Throws when its bytes are damaged. */
@@ -47,7 +47,7 @@ const COMMA = Buffer.from(',')
 const END = Buffer.from(']}')
 
 /** The block that is being written. */
-export class BlockWriter implements Piece {
+export class BlockWriter implements BlockPiece {
   readonly bounds: Bounds
   readonly detail = 'whole'
   /** Characters of text so far, about its bytes. */
@@ -123,7 +123,7 @@ export class BlockWriter implements Piece {
 }
 
 /** A finished block: bytes, packed soon after. */
-export class Block implements Piece {
+export class Block implements BlockPiece {
   readonly bounds: Bounds
   readonly detail: Detail
   #body: Buffer

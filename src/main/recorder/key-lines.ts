@@ -2,7 +2,7 @@
 import { createHash, type Hash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { type KeySpan, keySpanSchema } from '../../shared/recording/key-span'
-import { Pace } from '../util/pace'
+import { Pacer } from '../util/pace'
 import { addPiece, inPieces, type Piece } from '../util/pieces'
 import { packNow, packParts, unpack, unpackLater } from './compression'
 
@@ -22,7 +22,7 @@ export async function keysLineOf(stretch: KeySpan): Promise<string[]> {
   const { fromMs, toMs } = stretch
   const keys = { version: VERSION, fromMs, toMs }
   const packed = await packParts(jsonParts(stretch))
-  const pace = new Pace()
+  const pace = new Pacer()
   const sum = beginSum(keys)
   const parts = [`{"keys":${JSON.stringify(keys)},"body":"`]
   for (let at = 0; at < packed.length; at += BODY_BYTES) {

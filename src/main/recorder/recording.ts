@@ -14,7 +14,7 @@ import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'
 import { TimelineWriter } from './timeline'
-import { Block, BlockWriter, type OpenedBlock, type Piece, wholeBatches } from './block'
+import { Block, BlockWriter, type OpenedBlock, type BlockPiece, wholeBatches } from './block'
 
 export interface RecordingOptions {
   /** A block ends after so long, ms, or at this size, bytes: whoever asks for a moment waits for a whole block to be opened. */
@@ -40,7 +40,7 @@ export class Recording {
   #writer: BlockWriter | null = null
   /** The state after the last batch. */
   #state: LabState
-  #opened: { piece: Piece; lastSeq: number; toMs: number; opened: OpenedBlock }[] = []
+  #opened: { piece: BlockPiece; lastSeq: number; toMs: number; opened: OpenedBlock }[] = []
   /** Bytes of the finished blocks, by the last count. */
   #bytes = 0
   #rpcs = 0
@@ -193,7 +193,7 @@ export class Recording {
   }
 
   /** Every block, oldest first, the one being written included. */
-  get #pieces(): Piece[] {
+  get #pieces(): BlockPiece[] {
     return this.#writer === null ? this.#blocks : [...this.#blocks, this.#writer]
   }
 
@@ -210,11 +210,11 @@ export class Recording {
   }
 
   /** The last block for which `begins` holds, or else the first one there is. */
-  #lastPiece(begins: (piece: Piece) => boolean): Piece | undefined {
+  #lastPiece(begins: (piece: BlockPiece) => boolean): BlockPiece | undefined {
     return [...this.#pieces].reverse().find(begins) ?? this.#pieces[0]
   }
 
-  #moment(piece: Piece | undefined, isPast: (batch: Batch) => boolean): Moment {
+  #moment(piece: BlockPiece | undefined, isPast: (batch: Batch) => boolean): Moment {
     if (piece === undefined) return { state: this.#state, detail: 'whole' }
     const { checkpoint, batches } = this.#open(piece)
     let state = checkpoint
@@ -227,7 +227,7 @@ export class Recording {
     return { state, detail: piece.detail }
   }
 
-  #open(piece: Piece): OpenedBlock {
+  #open(piece: BlockPiece): OpenedBlock {
     const { lastSeq, toMs } = piece.bounds
     const known = this.#opened.find((one) => one.piece === piece && one.lastSeq === lastSeq && one.toMs === toMs)
     if (known !== undefined) return known.opened
@@ -293,7 +293,7 @@ export class Recording {
 
   /** As `at`, for moments that are asked for in their order: each costs the batches since the one before. */
   #walk(): (atMs: number) => LabState {
-    let piece: Piece | undefined
+    let piece: BlockPiece | undefined
     let next = 0
     let state = this.#state
     return (atMs) => {

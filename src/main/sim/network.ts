@@ -7,7 +7,7 @@ import type { NodeRef } from '../../shared/model'
 import type { Handler } from '../chord/ports'
 import type { Neighbours } from '../chord/messages'
 import type { View } from '../chord/replication/view'
-import type { Message } from '../faults/message'
+import type { FaultableMessage } from '../faults/message'
 import type { FaultTable } from '../faults/table'
 import type { Process } from './process'
 import type { SimClock } from './clock'
@@ -138,7 +138,7 @@ export class SimNetwork {
   }
 
   /** Sends a message, which suffers the faults that are on. */
-  send(message: Message, sending: Sending): void {
+  send(message: FaultableMessage, sending: Sending): void {
     this.messages++
     const { faults } = this
     if (faults.quiet) return this.#deliver(message, sending)
@@ -147,7 +147,7 @@ export class SimNetwork {
     this.#hold(message, sending, { freeze: true, ...caught }, (copies) => this.#suffer(message, sending, copies))
   }
 
-  #suffer(message: Message, sending: Sending, copies: number): void {
+  #suffer(message: FaultableMessage, sending: Sending, copies: number): void {
     const { isLost, isBroken, isDoubled, delayMs, hold } = this.faults.fate(message)
     if (isLost) return sending.lost?.()
     if (isBroken) {
@@ -167,7 +167,7 @@ export class SimNetwork {
 
   /** Puts a message into the tray, until somebody decides; `then` gets the number of copies that go on. */
   #hold(
-    message: Message,
+    message: FaultableMessage,
     { lost, waiter }: Sending,
     { freeze, caughtBy = null }: { freeze: boolean; caughtBy?: string | null },
     then: (copies: number) => void
@@ -180,7 +180,7 @@ export class SimNetwork {
     })
   }
 
-  #deliver({ from, to }: Message, { arrive }: Sending): void {
+  #deliver({ from, to }: FaultableMessage, { arrive }: Sending): void {
     const { leastMs, mostMs, inOrder } = this.conditions
     let delayMs = leastMs + (mostMs - leastMs) * this.random.next()
     if (inOrder) {

@@ -5,7 +5,7 @@ import { ChordError, Unsent } from '../chord/errors'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from '../chord/messages'
 import type { Transport } from '../chord/ports'
 import type { CallTrace } from '../chord/tracing'
-import type { Message } from '../faults/message'
+import type { FaultableMessage } from '../faults/message'
 import { Pending } from './pending-call'
 import type { Process } from './process'
 import type { Adoption, Endpoint, SimNetwork } from './network'
@@ -60,7 +60,7 @@ export class SimTransport implements Transport {
     })
   }
 
-  #message(to: NodeRef, method: string, fields: unknown, call?: CallTrace): Message {
+  #message(to: NodeRef, method: string, fields: unknown, call?: CallTrace): FaultableMessage {
     return { from: this.#self.id, to: to.id, method, isAnswer: false, fields, call }
   }
 

@@ -7,7 +7,7 @@ import {
   OptionError,
   type Options,
   ringOptions,
-  type RingOptions,
+  type RingFlags,
   valued,
   type Values,
   wholeNumber
@@ -52,7 +52,7 @@ export const WINDOW_OPTIONS = {
 
 /** What the command line says of the lab itself. */
 export interface LabStart {
-  readonly ring: RingOptions
+  readonly ring: RingFlags
   readonly threads: number | undefined
   /** Folder in which nodes and keys are kept. */
   readonly data: string | undefined

@@ -99,7 +99,7 @@ export function oneOf<T extends string>(name: string, text: string, words: reado
 }
 
 /** What the command line says of the ring to start; what it leaves out is as kept in the settings. */
-export interface RingOptions {
+export interface RingFlags {
   nodes: number | undefined
   sampleKeys: number | undefined
   /** Copies of each record. */
@@ -114,7 +114,7 @@ export function ringOptions(
   sampleKeys: string | undefined,
   replicas: string | undefined,
   places?: string
-): RingOptions {
+): RingFlags {
   const count = wholeNumber('nodes', nodes, { least: 0, most: MAX_NODES, fallback: undefined })
   const keys = wholeNumber('sample-keys', sampleKeys, { least: 0, most: MAX_BULK_KEYS, fallback: undefined })
   if (count === 0 && keys !== undefined && keys > 0)

@@ -6,7 +6,7 @@ const WORK_MS = 8
 /** Lets everybody else have a turn. */
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-export class Pace {
+export class Pacer {
   #sinceMs = performance.now()
 
   /** The same when this work has gone on for a few ms. */
@@ -19,7 +19,7 @@ export class Pace {
 
 /** Does something with each of many, with turns for others between them. */
 export async function eachPaced<T>(items: Iterable<T>, work: (item: T) => void): Promise<void> {
-  const pace = new Pace()
+  const pace = new Pacer()
   let count = 0
   for (const item of items) {
     work(item)
@@ -30,7 +30,7 @@ export async function eachPaced<T>(items: Iterable<T>, work: (item: T) => void):
 
 /** The same parts, with turns for others between them. */
 export async function* paced<T>(parts: Iterable<T>): AsyncGenerator<T> {
-  const pace = new Pace()
+  const pace = new Pacer()
   for (const part of parts) {
     yield part
     await pace.rest()

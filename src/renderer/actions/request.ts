@@ -9,13 +9,13 @@ import { readOnlyReason, windowStore } from '../state/lab'
 import { failureMessage } from './lab'
 import { subscribeTraffic } from '../state/traffic'
 import { openSheet, selectLookup } from './window'
-import type { RequestForm, RequestOp, RequestOutcome } from '../state/window-state'
+import type { RequestForm, RequestOp, ShownRequest } from '../state/window-state'
 
 /** Changes fields of the form. */
 export const editRequest = (change: Partial<RequestForm>): void =>
   windowStore.update((state) => ({ ...state, request: { ...state.request, ...change } }))
 
-const settle = (outcome: RequestOutcome) => windowStore.update((state) => ({ ...state, outcome }))
+const settle = (outcome: ShownRequest) => windowStore.update((state) => ({ ...state, outcome }))
 
 const refuse = (message: string, isInDoubt = false): void =>
   settle({ state: 'failed', message, isInDoubt, afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0 })

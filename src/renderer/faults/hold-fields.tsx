@@ -5,7 +5,7 @@ import { TRACE_WORDS } from '../text/faults'
 import { Field } from './field'
 
 /** Which messages are held, as it was typed; empty for any. */
-export interface HeldWhich {
+export interface HoldFilter {
   method: string
   key: string
   trace: TraceKind | ''
@@ -15,7 +15,7 @@ export interface HeldWhich {
   freeze: boolean
 }
 
-export const ANY_MESSAGE: HeldWhich = { method: '', key: '', trace: '', next: '', what: 'requests', freeze: true }
+export const ANY_MESSAGE: HoldFilter = { method: '', key: '', trace: '', next: '', what: 'requests', freeze: true }
 
 const WHATS = [
   { value: 'requests', label: 'requests' },
@@ -28,7 +28,7 @@ const DEADLINES = [
 ]
 
 /** What narrows a hold: the method, the key, what the message belongs to, and how many. */
-export function HoldFields({ which, onChange }: { which: HeldWhich; onChange: (which: HeldWhich) => void }) {
+export function HoldFields({ which, onChange }: { which: HoldFilter; onChange: (which: HoldFilter) => void }) {
   const field = (name: 'method' | 'key' | 'next', label: string, placeholder: string) => (
     <Field
       id={`hold-${name}`}
@@ -46,7 +46,7 @@ export function HoldFields({ which, onChange }: { which: HeldWhich; onChange: (w
         label="Which"
         value={which.what}
         options={WHATS}
-        onChange={(what) => onChange({ ...which, what: what as HeldWhich['what'] })}
+        onChange={(what) => onChange({ ...which, what: what as HoldFilter['what'] })}
       />
       {field('method', 'Method', 'any')}
       {field('key', 'Key', 'any')}
@@ -58,7 +58,7 @@ export function HoldFields({ which, onChange }: { which: HeldWhich; onChange: (w
           { value: '', label: 'anything' },
           ...TRACE_KINDS.map((kind) => ({ value: kind, label: TRACE_WORDS[kind] }))
         ]}
-        onChange={(trace) => onChange({ ...which, trace: trace as HeldWhich['trace'] })}
+        onChange={(trace) => onChange({ ...which, trace: trace as HoldFilter['trace'] })}
       />
       {field('next', 'Only next', 'all of them')}
       <span className="soft">Deadlines</span>
@@ -74,7 +74,7 @@ export function HoldFields({ which, onChange }: { which: HeldWhich; onChange: (w
 
 const MOST_NEXT = 1000
 
-function problems({ method, next }: HeldWhich): Partial<Record<keyof HeldWhich, string>> {
+function problems({ method, next }: HoldFilter): Partial<Record<keyof HoldFilter, string>> {
   const isCount = /^\d+$/.test(next.trim()) && Number(next) >= 1 && Number(next) <= MOST_NEXT
   return {
     ...(/^[a-zA-Z]{0,40}$/.test(method.trim()) ? {} : { method: `Method is not a word such as notify: ${method}` }),
@@ -83,10 +83,10 @@ function problems({ method, next }: HeldWhich): Partial<Record<keyof HeldWhich, 
 }
 
 /** What is wrong with what was typed, or null. */
-export const holdProblem = (which: HeldWhich): string | null => Object.values(problems(which))[0] ?? null
+export const holdProblem = (which: HoldFilter): string | null => Object.values(problems(which))[0] ?? null
 
 /** The hold that was typed. */
-export function holdFault(from: FaultEnd, to: FaultEnd, which: HeldWhich): FaultInput {
+export function holdFault(from: FaultEnd, to: FaultEnd, which: HoldFilter): FaultInput {
   const { method, key, trace, next, what, freeze } = which
   return {
     kind: 'hold',

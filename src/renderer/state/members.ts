@@ -3,10 +3,10 @@ import type { NodeState, NodeView, ForeignNodeView } from '../../shared/model'
 import type { LabView } from './lab-view'
 
 /** `flawed` is a stranger that does something wrong. */
-export type MemberState = NodeState | 'stranger' | 'flawed'
+export type RingMemberState = NodeState | 'stranger' | 'flawed'
 
 /** A node as the ring and the list show it. */
-export type RingMember = Omit<NodeView, 'state'> & { state: MemberState }
+export type RingMember = Omit<NodeView, 'state'> & { state: RingMemberState }
 
 const known = new WeakMap<LabView, readonly RingMember[]>()
 
@@ -21,7 +21,7 @@ export function membersOf(lab: LabView): readonly RingMember[] {
 
 /** A node that has ended leaves the ring after so long; the table keeps it. */
 const GONE_AFTER_MS = 60_000
-const ENDED: ReadonlySet<MemberState> = new Set(['crashed', 'left', 'failed'])
+const ENDED: ReadonlySet<RingMemberState> = new Set(['crashed', 'left', 'failed'])
 
 export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
 
@@ -29,7 +29,7 @@ export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED
 export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
   !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS
 
-export const isForeign = (state: MemberState): state is 'stranger' | 'flawed' =>
+export const isForeign = (state: RingMemberState): state is 'stranger' | 'flawed' =>
   state === 'stranger' || state === 'flawed'
 
 /** What nobody knows of a stranger is nothing here. */

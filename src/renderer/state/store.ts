@@ -1,7 +1,7 @@
 /** A store of one immutable value, for React and for everything outside of React. */
 import { useRef, useSyncExternalStore } from 'react'
 
-export interface Store<T> {
+export interface ObservableStore<T> {
   get(): T
   /** Replaces the value by what `change` makes of it; listeners hear of it only when it is another object. */
   update(change: (value: T) => T): void
@@ -11,7 +11,7 @@ export interface Store<T> {
 export type IsEqual<T> = (a: T, b: T) => boolean
 
 /** A store that begins with `initial`. */
-export function createStore<T>(initial: T): Store<T> {
+export function createStore<T>(initial: T): ObservableStore<T> {
   let value = initial
   const listeners = new Set<() => void>()
   return {
@@ -30,7 +30,7 @@ export function createStore<T>(initial: T): Store<T> {
 }
 
 /** What `select` takes from the store; the component renders again only when that changed by `isEqual`. */
-export function useStore<T, S>(store: Store<T>, select: (value: T) => S, isEqual: IsEqual<S> = Object.is): S {
+export function useStore<T, S>(store: ObservableStore<T>, select: (value: T) => S, isEqual: IsEqual<S> = Object.is): S {
   const kept = useRef<{ value: S } | null>(null)
   const snapshot = () => {
     const next = select(store.get())

@@ -5,7 +5,7 @@ import type { Id } from '../../shared/ids'
 import { useLab, useWindow } from './lab'
 import { keyPage } from './sources'
 
-export interface KeyQuery {
+export interface KeyListQuery {
   search: string
   node?: Id
   sort: 'key' | 'id' | 'owner' | 'size'
@@ -30,7 +30,7 @@ interface Pages {
 }
 
 /** The keys that answer to a query. */
-export function useKeys(query: KeyQuery): KeyTable {
+export function useKeys(query: KeyListQuery): KeyTable {
   const { search, node, sort, descending } = query
   const file = useWindow((state) => state.snapshot)
   const name = `${search}\n${node ?? ''}\n${sort}\n${descending}\n${file?.fileName ?? ''}`

@@ -116,7 +116,7 @@ export interface RequestForm {
 }
 
 /** How the last request went. */
-export type RequestOutcome =
+export type ShownRequest =
   | { state: 'idle' }
   | { state: 'running'; startedAtMs: number }
   | { state: 'done'; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
@@ -151,7 +151,7 @@ export interface WindowState {
   addAtId: string
   inspectorTab: InspectorTab
   request: RequestForm
-  outcome: RequestOutcome
+  outcome: ShownRequest
   nodeFilter: string
   toasts: readonly Toast[]
   preferences: Preferences

@@ -5,7 +5,7 @@
 import { shortId, type Id } from '../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
-import type { RingMember, MemberState } from '../state/members'
+import type { RingMember, RingMemberState } from '../state/members'
 import { seconds } from './format'
 
 export type NodeStatus =
@@ -20,7 +20,7 @@ export type NodeStatus =
   | 'stranger'
   | 'flawed'
 
-const LOOKS: Record<MemberState, NodeStatus> = {
+const LOOKS: Record<RingMemberState, NodeStatus> = {
   starting: 'joining',
   joining: 'joining',
   running: 'running',

@@ -15,7 +15,7 @@ export interface Ballot {
 }
 
 /** What a member accepted: the next views, under the ballot of who proposed them. */
-export interface Accepted {
+export interface AcceptedProposal {
   readonly ballot: Ballot
   readonly next: readonly View[]
 }
@@ -25,7 +25,7 @@ export interface Acceptor {
   readonly view: View
   /** The highest ballot that it promised; then it is fenced: it supports the coordinator no more. */
   readonly promised: Ballot | null
-  readonly accepted: Accepted | null
+  readonly accepted: AcceptedProposal | null
   /** No version given in this view with this member's support has a later wall time. */
   readonly ceilingMs: number
 }
@@ -50,7 +50,7 @@ export interface ReplicaState {
 }
 
 /** What a member answers who is asked for its support, its promise, or its acceptance. */
-export type Verdict =
+export type AcceptorVerdict =
   | 'granted'
   /** The next view is being decided: this one is over, whatever comes of it. */
   | 'fenced'
@@ -64,10 +64,10 @@ export type Verdict =
   | 'stranger'
 
 /** A verdict with what the asker has to know beside it. */
-export interface Answer {
-  readonly verdict: Verdict
+export interface AcceptorReply {
+  readonly verdict: AcceptorVerdict
   readonly promised: Ballot | null
-  readonly accepted: Accepted | null
+  readonly accepted: AcceptedProposal | null
   readonly ceilingMs: number
   /** What holds for the arc as far as this node knows, when the view asked about does not. */
   readonly newer: readonly View[]
@@ -76,7 +76,7 @@ export interface Answer {
 /** What a member knows after a step, and what it answers. */
 export interface MemberStep {
   readonly state: ReplicaState
-  readonly answer: Answer
+  readonly answer: AcceptorReply
 }
 
 /** Views known at most; the oldest of those that this node is no member of go first. */
@@ -115,7 +115,7 @@ function rank(view: View): string {
   return `${textOf(view)} ${view.members.map((one) => `${one.id} ${one.life}`).join(',')}`
 }
 
-function answer(state: ReplicaState, verdict: Verdict, more: Partial<Answer> = {}): MemberStep {
+function answer(state: ReplicaState, verdict: AcceptorVerdict, more: Partial<AcceptorReply> = {}): MemberStep {
   return { state, answer: { verdict, promised: null, accepted: null, ceilingMs: 0, newer: [], ...more } }
 }
 

@@ -14,7 +14,7 @@ import type { ReplacedWrite, RequestOf, ResponseOf, StoredRecord, ViewAnswer } f
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import * as member from './acceptor-steps'
-import { type Answer, type Acceptor, noViews, type ReplicaState } from './acceptor-steps'
+import { type AcceptorReply, type Acceptor, noViews, type ReplicaState } from './acceptor-steps'
 import { recordsOf } from './anti-entropy'
 import { isForgotten } from './tombstones'
 import { coordinatorOf, isMember, type View, type ViewName } from './view'
@@ -121,7 +121,7 @@ export class Replica {
     return this.#toViewAnswer(answer)
   }
 
-  #support(from: Incarnation, view: ViewName, ceilingMs: number): Answer {
+  #support(from: Incarnation, view: ViewName, ceilingMs: number): AcceptorReply {
     const { onContact: heard, clock } = this.#deps
     heard(from)
     this.raiseVersionFloor(ceilingMs)
@@ -216,7 +216,7 @@ export class Replica {
     return { views: [...new Set(views)], hasSilent: this.#deps.hasSilent(), ceilingMs: this.ceilingMs }
   }
 
-  #apply({ state, answer }: member.MemberStep): Answer {
+  #apply({ state, answer }: member.MemberStep): AcceptorReply {
     this.#set(state)
     return answer
   }
@@ -228,7 +228,7 @@ export class Replica {
     this.#onChange(before)
   }
 
-  #toViewAnswer({ verdict, promised, newer }: Answer): ViewAnswer {
+  #toViewAnswer({ verdict, promised, newer }: AcceptorReply): ViewAnswer {
     return { verdict, promised, newer, life: this.incarnation.life }
   }
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { begin, type ViewChangeState, type ChangeEffect, type ChangeInput, isQuorum, step } from './view-change-steps'
 import {
   accept,
-  type Accepted,
+  type AcceptedProposal,
   type Ballot,
   install,
   noViews,
@@ -102,7 +102,7 @@ function run(change: ViewChangeState, ...inputs: ChangeInput[]): { state: ViewCh
   return { state, effects }
 }
 
-const promise = (id: string, accepted: Accepted | null = null, ceilingMs = 0): ChangeInput => ({
+const promise = (id: string, accepted: AcceptedProposal | null = null, ceilingMs = 0): ChangeInput => ({
   type: 'promised',
   from: member(id),
   accepted,

@@ -7,7 +7,7 @@
  */
 import { majorityOf } from '../../../shared/consistency'
 import { type Incarnation, sameIncarnation } from '../incarnation'
-import { type Accepted, TIE_ROUND, type Ballot, compareBallots } from './acceptor-steps'
+import { type AcceptedProposal, TIE_ROUND, type Ballot, compareBallots } from './acceptor-steps'
 import { coordinatorOf, isMember, type ViewMember, type View } from './view'
 
 /** What a proposer knows of its change. Never changed in place. */
@@ -22,7 +22,7 @@ export interface ViewChangeState {
   /** Members whose newer records are here. */
   readonly collected: readonly Incarnation[]
   /** Of all that was accepted before, that of the highest ballot. */
-  readonly best: Accepted | null
+  readonly best: AcceptedProposal | null
   readonly ceilingMs: number
   /** When it began by the proposer's clock, ms. */
   readonly wallMs: number
@@ -37,7 +37,7 @@ export interface ViewChangeState {
 
 /** What happens to a change: answers of members, and proof that one of them is dead. */
 export type ChangeInput =
-  | { type: 'promised'; from: Incarnation; accepted: Accepted | null; ceilingMs: number }
+  | { type: 'promised'; from: Incarnation; accepted: AcceptedProposal | null; ceilingMs: number }
   | { type: 'collected'; from: Incarnation }
   | { type: 'pushed'; to: Incarnation }
   /** A member to come cannot be reached now. */

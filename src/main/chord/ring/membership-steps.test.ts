@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { type MemberInput, type MemberState, nextState } from './membership-steps'
+import { type MemberInput, type MembershipState, nextState } from './membership-steps'
 
-const STATES: MemberState[] = ['starting', 'joining', 'running', 'leaving', 'stopped']
+const STATES: MembershipState[] = ['starting', 'joining', 'running', 'leaving', 'stopped']
 const INPUTS: MemberInput[] = ['placed', 'joined', 'serves', 'leaves', 'stays', 'stops']
 
 /** The table of docs/protocol.md §8; an empty field is no step. */

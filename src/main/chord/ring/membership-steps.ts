@@ -1,7 +1,7 @@
 /** The life of a node as one table: what it is, and what it becomes. Hung is seen from outside only. */
 
 /** `stopped` is final: nothing leads out of it. */
-export type MemberState = 'starting' | 'joining' | 'running' | 'leaving' | 'stopped'
+export type MembershipState = 'starting' | 'joining' | 'running' | 'leaving' | 'stopped'
 
 /** What happens to a node. */
 export type MemberInput =
@@ -16,7 +16,7 @@ export type MemberInput =
   | 'stays'
   | 'stops'
 
-const NEXT: Record<MemberState, Partial<Record<MemberInput, MemberState>>> = {
+const NEXT: Record<MembershipState, Partial<Record<MemberInput, MembershipState>>> = {
   starting: { placed: 'running', joined: 'joining', stops: 'stopped' },
   joining: { serves: 'running', leaves: 'leaving', stops: 'stopped' },
   running: { serves: 'running', leaves: 'leaving', stops: 'stopped' },
@@ -25,6 +25,6 @@ const NEXT: Record<MemberState, Partial<Record<MemberInput, MemberState>>> = {
 }
 
 /** What the node becomes, or null where the input does not fit its state: then nothing changes. */
-export function nextState(state: MemberState, input: MemberInput): MemberState | null {
+export function nextState(state: MembershipState, input: MemberInput): MembershipState | null {
   return NEXT[state][input] ?? null
 }

@@ -10,7 +10,7 @@ import { find, type Found, type LookupDeps } from '../routing/lookup'
 import type { Neighbours, RequestOf } from '../messages'
 import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
-import { type MemberInput, type MemberState, nextState } from './membership-steps'
+import { type MemberInput, type MembershipState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
 import { type Deferred, deferred, withTimeout, pause } from '../timers'
 import { RingMerge } from './ring-merge'
@@ -35,7 +35,7 @@ export interface MembershipDeps {
 
 export class Membership {
   readonly #deps: MembershipDeps
-  #state: MemberState = 'starting'
+  #state: MembershipState = 'starting'
   #whenServing: Deferred<void> | null = null
   readonly #reunion: RingMerge
   #saysGoodbye = false
@@ -47,7 +47,7 @@ export class Membership {
     this.#reunion = new RingMerge({ ...deps.lookup, transport: deps.transport })
   }
 
-  get state(): MemberState {
+  get state(): MembershipState {
     return this.#state
   }
 

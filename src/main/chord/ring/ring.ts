@@ -190,7 +190,7 @@ export class Ring {
   }
 
   /** A peer's neighbours in the form that the steps take. Asking oneself costs no message. */
-  async #askAbout(id: Id): Promise<steps.Answer> {
+  async #askAbout(id: Id): Promise<steps.NeighboursReply> {
     if (id === this.#options.self.id) return { pred: this.#state.pred, succ: this.#state.succ }
     if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'down'
     const answer = this.#takeAnnounced(id) ?? (await this.#ask(id))

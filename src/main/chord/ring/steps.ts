@@ -19,7 +19,7 @@ export interface RingState {
 }
 
 /** What a peer answers about itself; `down` stands for no answer. */
-export type Answer = { readonly pred: Id; readonly succ: readonly Id[] } | 'down'
+export type NeighboursReply = { readonly pred: Id; readonly succ: readonly Id[] } | 'down'
 
 /** What a node does after a step. */
 export type Next =
@@ -60,7 +60,7 @@ function listThrough(self: Id, head: Id, list: readonly Id[], r: number): Id[] {
  * join: `contact` answered, and the joiner lies between it and its first successor. The joiner takes the contact's whole
  * list, and the contact as predecessor. Null when the joiner does not belong there: look the place up again.
  */
-export function join(self: Id, contact: Id, answer: Answer, r: number): RingState | null {
+export function join(self: Id, contact: Id, answer: NeighboursReply, r: number): RingState | null {
   if (answer === 'down') return null
   const head = answer.succ[0]
   if (head === undefined || contact === self || !between(contact, self, head)) return null
@@ -84,7 +84,7 @@ export function dropHead(space: IdSpace, state: RingState, r: number): RingState
  * stabilize, step 1: the head of the list was asked. Down: drop it and try the next. Alive: adopt its list, and if its
  * predecessor lies between us, ask that one before adopting it; else notify the head.
  */
-export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: Answer, r: number): Stepped {
+export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
   if (answer === 'down') return { state: dropHead(space, state, r), next: { do: 'retry' } }
   const adopted = { ...state, succ: listThrough(state.self, head, answer.succ, r) }
@@ -96,7 +96,7 @@ export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer:
  * stabilize, step 2: `peer`, the head's predecessor, was asked. Adopted only if it answered and still lies between us and
  * the head; never unasked. A node whose list has shrunk to itself, and whose predecessor is down too, is alone.
  */
-export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: Answer, r: number): Stepped {
+export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
   if (answer === 'down' && head === state.self) return { state: alone(state.self), next: { do: 'notify', peer: head } }
   if (answer === 'down' || !between(state.self, peer, head)) return { state, next: { do: 'notify', peer: head } }

@@ -4,7 +4,7 @@ export const SHELLS = ['bash', 'zsh', 'fish'] as const
 export type Shell = (typeof SHELLS)[number]
 
 /** One command as a script needs it. */
-export interface Entry {
+export interface CompletionEntry {
   readonly name: string
   readonly description: string
   /** With their dashes. */
@@ -14,11 +14,11 @@ export interface Entry {
 }
 
 /** The script of a shell. */
-export function scriptFor(shell: Shell, entries: readonly Entry[]): string {
+export function scriptFor(shell: Shell, entries: readonly CompletionEntry[]): string {
   return { bash, zsh, fish }[shell](entries)
 }
 
-function bash(entries: readonly Entry[]): string {
+function bash(entries: readonly CompletionEntry[]): string {
   const cases = entries.map(({ name, options, words }) => `    ${name}) words="${[...words, ...options].join(' ')}" ;;`)
   return `# bash completion for torus-lab
 _torus_lab() {
@@ -41,7 +41,7 @@ complete -o filenames -F _torus_lab torus-lab
 `
 }
 
-function zsh(entries: readonly Entry[]): string {
+function zsh(entries: readonly CompletionEntry[]): string {
   const commands = entries.map(
     ({ name, description }) => `    ${quoted(`${name}:${description.replaceAll(':', '\\:')}`)}`
   )
@@ -71,7 +71,7 @@ fi
 `
 }
 
-function fish(entries: readonly Entry[]): string {
+function fish(entries: readonly CompletionEntry[]): string {
   const lines = entries.flatMap(({ name, description, options, words }) => [
     `complete -c torus-lab -n __fish_use_subcommand -f -a ${name} -d ${quoted(description)}`,
     ...words.map((word) => `complete -c torus-lab -n '__fish_seen_subcommand_from ${name}' -f -a ${word}`),

@@ -1,6 +1,6 @@
 /** `completion`: scripts that let a shell complete commands and options, made from the tree of commands. */
 import { type Command, Argument } from 'commander'
-import { SHELLS, type Entry, type Shell, scriptFor } from './completion-scripts'
+import { SHELLS, type CompletionEntry, type Shell, scriptFor } from './completion-scripts'
 import { EXIT } from '../../startup/exit-codes'
 
 /** Adds the command; `usageOf` gives the help text of a command that reads its arguments itself. */
@@ -33,7 +33,7 @@ async function print(
   return EXIT.done
 }
 
-async function entryOf(command: Command, usageOf: (name: string) => Promise<string | null>): Promise<Entry> {
+async function entryOf(command: Command, usageOf: (name: string) => Promise<string | null>): Promise<CompletionEntry> {
   const usage = await usageOf(command.name())
   const own = command.options.flatMap(({ long }) => (long == null ? [] : [long]))
   const children = command.commands.map((child) => child.name())

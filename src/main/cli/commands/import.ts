@@ -12,7 +12,7 @@ import { readInput } from '../input'
 import { untilStopRequested } from '../stop'
 import { type TargetFlags, onTarget, withTarget } from '../target/open'
 import type { Import } from '../target/target'
-import { oneLine, Progress, remark, printLine, printJson } from '../terminal'
+import { oneLine, ProgressLine, remark, printLine, printJson } from '../terminal'
 
 interface ImportFlags extends TargetFlags {
   yes?: boolean
@@ -34,7 +34,7 @@ async function importKeys(file: string, flags: ImportFlags): Promise<number> {
   })
   const stop = new AbortController()
   void untilStopRequested(() => 'what is stored by now stays').then(() => stop.abort())
-  const progress = new Progress()
+  const progress = new ProgressLine()
   let stake: Parameters<Import['agree']>[0] = { keys: 0, replaced: 0, notes: [] }
   const task = await onTarget(flags, (target) =>
     target.import({

@@ -11,7 +11,7 @@ import { writeNamed } from '../../util/write-whole'
 import { EXIT } from '../../startup/exit-codes'
 import { untilStopRequested } from '../stop'
 import { type TargetFlags, onTarget, withTarget } from '../target/open'
-import { coloured, oneLine, Progress, printLine, printJson, table } from '../terminal'
+import { coloured, oneLine, ProgressLine, printLine, printJson, table } from '../terminal'
 
 type Finish = (code: Promise<number>) => Promise<void>
 
@@ -78,7 +78,7 @@ async function watch(flags: TargetFlags): Promise<number> {
 type ExportFlags = TargetFlags & { record?: boolean }
 
 async function exportSnapshot(file: string | undefined, flags: ExportFlags): Promise<number> {
-  const progress = new Progress()
+  const progress = new ProgressLine()
   progress.show('exporting the ring')
   const text = await onTarget(flags, (target) => target.snapshot(flags.record === true)).finally(() => progress.end())
   if (file === undefined) process.stdout.write(text)

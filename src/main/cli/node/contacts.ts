@@ -8,7 +8,7 @@ import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
 import { objectionOf } from '../../rpc/link/link-proof'
 import { isAboutReleases } from '../../rpc/link/version-check'
-import { type Route, routeTo } from '../../rpc/client/local-address'
+import { type LocalRoute, routeTo } from '../../rpc/client/local-address'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusDetection } from '../../interop/torus/detection'
@@ -85,7 +85,7 @@ async function checkReached(
 }
 
 /** Why the ring of `contact`, which this machine reaches by `route`, reaches no node at the loopback address `self`; or null. */
-export function whyOutOfReach(self: string, contact: string, { own, other }: Route): string | null {
+export function whyOutOfReach(self: string, contact: string, { own, other }: LocalRoute): string | null {
   if (own === other || isLoopback(own)) return null
   const host = own.includes(':') ? `[${own}]` : own
   return `ring of ${contact} cannot reach a node at ${self}: --listen ${host}:0 names an address that it can`

@@ -18,7 +18,7 @@ import type { ManagedStore } from '../../store/managed-store'
 import type { Credentials } from '../../rpc/security/credentials'
 import type { RingServer } from '../../rpc/server/server'
 import { EXIT } from '../../startup/exit-codes'
-import { Progress, remark } from '../terminal'
+import { ProgressLine, remark } from '../terminal'
 
 /** How long calls under way may take to end when the node stops, ms. */
 const CLOSE_BOUND_MS = 200
@@ -70,7 +70,7 @@ export class NodeProcess {
   readonly #running: RunningNode
   readonly #server: RingServer
   readonly #isOnDisk: boolean
-  readonly #progress = new Progress()
+  readonly #progress = new ProgressLine()
   readonly #waitsMs: number
   readonly #tell: (told: NodeNotice) => void
   #successor: Id

@@ -6,7 +6,7 @@ import type { Recorded } from '../../../shared/events'
 import type { LookupView, NodeView, TaskView } from '../../../shared/model'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
-import type { Found, Happening, Import, RingStatus, Target, RequestRoute } from './target'
+import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } from './target'
 
 const POLL_MS = 250
 const PAGE = 2000
@@ -73,7 +73,7 @@ export class LabTarget implements Target {
     return this.#way(await this.call('key.put', { key, value: { encoding: 'base64', data }, ...ttl, consistency }))
   }
 
-  async get(key: string, consistency?: Consistency): Promise<Found> {
+  async get(key: string, consistency?: Consistency): Promise<FoundValue> {
     const { value, ...lookup } = await this.call('key.get', { key, consistency })
     const bytes = value === null ? null : Buffer.from(value.data, value.encoding)
     return { ...(await this.#way(lookup)), value: bytes, expiresAtMs: value?.expiresAt ?? null }

@@ -18,7 +18,7 @@ import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import { noNode } from '../no-node'
-import type { Found, Happening, Import, NodeStatus, RingStatus, Target, RequestRoute } from './target'
+import type { FoundValue, Happening, Import, NodeStatusRow, RingStatus, Target, RequestRoute } from './target'
 
 /** Nodes asked at once while a ring is walked. */
 const AT_ONCE = 16
@@ -70,7 +70,7 @@ export class NodeTarget implements Target {
     return timed(() => this.#client.put(key, value, ttlMs, consistency))
   }
 
-  async get(key: string, consistency?: Consistency): Promise<Found> {
+  async get(key: string, consistency?: Consistency): Promise<FoundValue> {
     const { found, value, expiresAtMs, ...way } = await timed(() => this.#client.get(key, consistency))
     return { ...way, value: found ? value : null, expiresAtMs: found && expiresAtMs > 0 ? expiresAtMs : null }
   }
@@ -151,8 +151,8 @@ export class NodeTarget implements Target {
   }
 
   /** Every node that is named by one that answers, from this one on. */
-  async #walk(): Promise<Map<Id, NodeStatus>> {
-    const seen = new Map<Id, NodeStatus>()
+  async #walk(): Promise<Map<Id, NodeStatusRow>> {
+    const seen = new Map<Id, NodeStatusRow>()
     const first = await this.#client.neighbours()
     seen.set(first.node.id, statusOf({ ...first, node: { ...first.node, address: this.#client.address } }))
     let named = refsIn(first)
@@ -171,7 +171,7 @@ export class NodeTarget implements Target {
     return seen
   }
 
-  async #askOther(ref: NodeRef): Promise<{ status: NodeStatus; refs: NodeRef[] }> {
+  async #askOther(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
     const client = new RingClient(ref.address, {
       space: this.#space,
       timeoutMs: 2000,
@@ -190,7 +190,7 @@ export class NodeTarget implements Target {
   }
 
   /** What does not answer us may answer as a node of Torus does. */
-  async #askStranger(ref: NodeRef): Promise<{ status: NodeStatus; refs: NodeRef[] }> {
+  async #askStranger(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
     const client = new TorusClient(this.#credentials.token)
     // A person asked for this ring, wherever its nodes are.
     allowNetworkOf(parseAddress(ref.address)?.host ?? ref.address)
@@ -211,7 +211,7 @@ function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {
   return [predecessor, ...successors].filter(({ address }) => address !== '')
 }
 
-function statusOf({ node, predecessor, successors, servedFrom }: Neighbours): NodeStatus {
+function statusOf({ node, predecessor, successors, servedFrom }: Neighbours): NodeStatusRow {
   const successor = successors[0]?.id ?? null
   return { ...node, state: 'running', predecessor: predecessor.id, successor, servedFrom, keys: null }
 }

@@ -12,7 +12,7 @@ export interface RequestRoute {
   readonly tookMs: number
 }
 
-export interface Found extends RequestRoute {
+export interface FoundValue extends RequestRoute {
   /** Null when there is no such key. */
   readonly value: Uint8Array | null
   /** Milliseconds since 1970; null for never. */
@@ -20,7 +20,7 @@ export interface Found extends RequestRoute {
 }
 
 /** One node, as far as it can be seen from outside. */
-export interface NodeStatus {
+export interface NodeStatusRow {
   readonly id: Id
   readonly address: string
   /** What the lab says of it; `running`, `torus` (a node of Torus), `refuses` or `silent` where only the ring was asked. */
@@ -36,7 +36,7 @@ export interface RingStatus {
   /** The lab's sentence; where only nodes were asked, what their pointers say. */
   readonly sentence: string
   readonly ok: boolean
-  readonly nodes: readonly NodeStatus[]
+  readonly nodes: readonly NodeStatusRow[]
 }
 
 /** Something that happened, for people and for programs. */
@@ -59,7 +59,7 @@ export interface Import {
 export interface Target {
   /** Without a consistency the lab's own holds; where a node is asked, `quorum`. */
   put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute>
-  get(key: string, consistency?: Consistency): Promise<Found>
+  get(key: string, consistency?: Consistency): Promise<FoundValue>
   delete(key: string, consistency?: Consistency): Promise<RequestRoute>
   /** The owner of a key, or of an id given as hex digits. */
   lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }>

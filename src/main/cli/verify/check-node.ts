@@ -7,7 +7,7 @@ import { RingClient } from '../../rpc/client/client'
 import { parseAddress } from '../address'
 import { EXIT } from '../../startup/exit-codes'
 import { noNode } from '../no-node'
-import { coloured, oneLine, Progress, printLine, printJson } from '../terminal'
+import { coloured, oneLine, ProgressLine, printLine, printJson } from '../terminal'
 import { ConformanceSession } from '../../interop/conformance/session'
 import { runChecks } from '../../interop/conformance/run-checks'
 
@@ -30,7 +30,7 @@ async function checkNode(text: string, isJson: boolean): Promise<number> {
   allowNetworkOf(place.host)
   await meet(address)
   const session = new ConformanceSession(address, { answerMs: PATIENCE_MS, doesWithinMs: PATIENCE_MS })
-  const progress = new Progress()
+  const progress = new ProgressLine()
   try {
     await runChecks(session, (name) => progress.show(`checking ${name}`))
   } finally {

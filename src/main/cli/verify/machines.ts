@@ -7,7 +7,7 @@ import { flag, OptionError, parseOptions, usageOf } from '../../startup/options'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
 import { remark, printLine } from '../terminal'
-import { end, type Machine, machine, makeHosts, setCable, start } from '../../verify/netns/hosts'
+import { end, type NetnsHost, machine, makeHosts, setCable, start } from '../../verify/netns/hosts'
 import { Writers } from '../../verify/netns/writers'
 
 const HOSTS = 4
@@ -99,7 +99,7 @@ async function play(short: boolean): Promise<number> {
 }
 
 /** Nodes at even distances, neighbours on different hosts: the copies of a record are then on as many hosts. */
-function placed(count: number): Machine[] {
+function placed(count: number): NetnsHost[] {
   const step = (1n << BigInt(SPACE_160.bits)) / BigInt(count)
   return Array.from({ length: count }, (_, i) =>
     machine((i % HOSTS) + 1, Math.floor(i / HOSTS), (BigInt(i) * step + 1n).toString(16).padStart(40, '0'))
@@ -108,15 +108,15 @@ function placed(count: number): Machine[] {
 
 /** The ring as its hosts are: what is done to it, and how long it takes to be as it should be. */
 class Ring {
-  readonly #nodes: readonly Machine[]
+  readonly #nodes: readonly NetnsHost[]
   #cut = 0
 
-  constructor(nodes: readonly Machine[]) {
+  constructor(nodes: readonly NetnsHost[]) {
     this.#nodes = nodes
   }
 
   /** Nodes that run, on hosts that are not cut off. */
-  reachable(): Machine[] {
+  reachable(): NetnsHost[] {
     return this.#nodes.filter(({ child, host }) => child !== null && host !== this.#cut)
   }
 
@@ -148,7 +148,7 @@ class Ring {
   }
 
   /** Restarts nodes, one after the other. */
-  async roll(nodes: readonly Machine[]): Promise<void> {
+  async roll(nodes: readonly NetnsHost[]): Promise<void> {
     const startedMs = performance.now()
     for (const node of nodes) {
       const code = await end(node, 'SIGTERM')
@@ -160,7 +160,7 @@ class Ring {
     await this.#ideal(`${nodes.length} nodes were restarted, one after the other`, startedMs)
   }
 
-  async #start(node: Machine): Promise<void> {
+  async #start(node: NetnsHost): Promise<void> {
     const others = this.reachable().slice(0, 2)
     const join = others.length === 0 ? [] : ['--join', ...others.map(({ address }) => address)]
     const ring = ['--replicas', String(REPLICAS), '--successors', String(SUCCESSORS), '--leave-within', LEAVE_WITHIN]
@@ -185,7 +185,7 @@ class Ring {
 }
 
 /** The first thing that is not as it should be, or null. */
-async function wrongOf(nodes: readonly Machine[]): Promise<string | null> {
+async function wrongOf(nodes: readonly NetnsHost[]): Promise<string | null> {
   const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1))
   const at = (i: number): string => sorted[(i + sorted.length) % sorted.length]?.id as string
   const found = await Promise.all(

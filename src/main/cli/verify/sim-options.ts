@@ -47,7 +47,7 @@ export const MAX_VIRTUAL_NODES = 8
 const MAX_SEED = 2 ** 31
 export const MAX_EVENTS = 10_000_000
 
-export interface Options {
+export interface SimOptions {
   /** Runs of groups, not of rings. */
   readonly group: boolean
   readonly first: number
@@ -71,7 +71,7 @@ export interface Options {
 }
 
 /** Reads a command line; throws OptionError. */
-export function readOptions(argv: string[]): Options {
+export function readOptions(argv: string[]): SimOptions {
   const values = parseOptions(argv, OPTIONS)
   const seed = { least: 0, most: MAX_SEED }
   const single = values.seed !== undefined

@@ -1,11 +1,11 @@
 /** `sim --group`: random runs of groups that keep one log by Raft. */
 import { EXIT } from '../../startup/exit-codes'
 import { runGroup } from '../../verify/simulation/raft/run'
-import type { Options } from './sim-options'
+import type { SimOptions } from './sim-options'
 import { printLine } from './sim-report'
 
 /** Runs the seeds, tells each that failed, and returns the exit code. */
-export async function runGroups({ first, count, limitMs, json }: Options): Promise<number> {
+export async function runGroups({ first, count, limitMs, json }: SimOptions): Promise<number> {
   const startedMs = performance.now()
   const sum = { seeds: 0, elections: 0, asked: 0, answered: 0 }
   const failures: object[] = []

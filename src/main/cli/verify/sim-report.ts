@@ -33,7 +33,7 @@ function commit(): string {
   }
 }
 
-export interface Summary {
+export interface SimSummary {
   readonly seeds: number
   readonly events: number
   readonly seconds: number
@@ -50,7 +50,7 @@ export interface Summary {
   readonly judgedReads: number
 }
 
-export function summaryOf(runs: readonly RunResult[], seconds: number): Summary {
+export function summaryOf(runs: readonly RunResult[], seconds: number): SimSummary {
   const sum = (of: (run: RunResult) => number): number => runs.reduce((total, run) => total + of(run), 0)
   const most = (of: (run: RunResult) => number): number => runs.reduce((top, run) => Math.max(top, of(run)), 0)
   const events = sum((run) => run.events)
@@ -87,7 +87,7 @@ export function printFailure(report: FailureReport): void {
   for (const line of report.faults) printLine(`    ${line}`)
 }
 
-export function printSummary(summary: Summary, asked: { first: number; count: number }, failed: number): void {
+export function printSummary(summary: SimSummary, asked: { first: number; count: number }, failed: number): void {
   const { seeds, events, seconds, eventsPerSecond } = summary
   printLine(`${seeds} seeds from ${asked.first}: ${events} events in ${seconds} s, ${eventsPerSecond} a second`)
   printLine(

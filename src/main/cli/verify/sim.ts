@@ -3,7 +3,7 @@ import { EXIT, EXIT_OF } from '../../startup/exit-codes'
 import { copiesOf, DEFAULT_CLIENTS, virtualNodesOf } from '../../verify/simulation/profile'
 import { shrink } from '../../verify/simulation/shrink'
 import { type RunOptions, type RunResult, simulate } from '../../verify/simulation/simulation'
-import { type Options, readOptions } from './sim-options'
+import { type SimOptions, readOptions } from './sim-options'
 import { runGroups } from './sim-raft'
 import { type FailureReport, reportOf, printLine, summaryOf, printFailure, printRun, printSummary } from './sim-report'
 import { loadTrace, saveTrace } from './sim-trace'
@@ -20,7 +20,7 @@ export async function run(argv: string[]): Promise<number> {
   return options.replay === null ? runSeeds(options) : replayTrace(options.replay, options)
 }
 
-async function runSeeds(options: Options): Promise<number> {
+async function runSeeds(options: SimOptions): Promise<number> {
   const startedMs = performance.now()
   const runs: RunResult[] = []
   const failures: FailureReport[] = []
@@ -58,7 +58,7 @@ function commandOf(seed: number, { events, replicas = 1, clients, places = 1, rp
   return `npm run sim -- --seed ${seed} --events ${events}${copies}${machines}${asking}${deadline}`
 }
 
-async function replayTrace(path: string, options: Options): Promise<number> {
+async function replayTrace(path: string, options: SimOptions): Promise<number> {
   const { trace, seed, ...asked } = loadTrace(path)
   const { events } = asked
   const result = await simulate(seed, { ...asked, logsAll: options.log })

@@ -15,7 +15,7 @@ import { Churn } from '../../verify/torture/nemesis'
 import { Clients } from '../../verify/torture/clients'
 import { judgeKey, type KeyVerdict } from '../../verify/torture/judge'
 import { readTorture, type TortureOptions } from './torture-options'
-import { type TortureOutcome, report, type Rest } from '../../verify/torture/report'
+import { type TortureOutcome, report, type QuietPhase } from '../../verify/torture/report'
 import { Verdicts } from '../../verify/torture/false-suspicions'
 
 export { USAGE } from './torture-options'
@@ -95,7 +95,7 @@ function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcom
 }
 
 /** Resolves when every list, predecessor, finger and range is right, or when that takes too long. */
-async function untilQuiet(lab: Lab, sinceMs: number): Promise<Rest> {
+async function untilQuiet(lab: Lab, sinceMs: number): Promise<QuietPhase> {
   for (;;) {
     const { health, transfers } = lab.model.state()
     const moving = transfers.filter((one) => one.state === 'moving').length

@@ -1,14 +1,14 @@
 /** What is read off the present state when Prometheus asks. */
 import type { Metric } from 'prom-client'
 import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model'
-import { family, type Sample } from './tally'
+import { family, type MetricSample } from './tally'
 
 const STATES: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed']
 const LEVELS = ['holds', 'healing', 'broken'] as const
 
 /** Gauges of nodes: of all of a lab, or of the one. */
 export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
-  const perNode = (value: (node: NodeView) => number) => (): Sample[] =>
+  const perNode = (value: (node: NodeView) => number) => (): MetricSample[] =>
     nodes().map((node) => ({ labels: { node: node.id, address: node.address }, value: value(node) }))
   return [
     family('torus_nodes', 'Nodes by state.', 'gauge', () => {
@@ -43,9 +43,9 @@ export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
 
 const isUp = (state: NodeState): number => (LIVE_STATES.includes(state) ? 1 : 0)
 
-type Gauge = [name: string, help: string, samples: (state: LabState) => Sample[]]
+type Gauge = [name: string, help: string, samples: (state: LabState) => MetricSample[]]
 
-const one = (value: number): Sample[] => [{ labels: {}, value }]
+const one = (value: number): MetricSample[] => [{ labels: {}, value }]
 
 /** What only somebody who sees the whole ring can tell. */
 const OF_LABS: Gauge[] = [

@@ -4,7 +4,7 @@ import type { Metric } from 'prom-client'
 export type Labels = Readonly<Record<string, string>>
 
 /** One line of Prometheus's text. */
-export interface Sample {
+export interface MetricSample {
   labels: Labels
   value: number
   metricName?: string
@@ -13,7 +13,7 @@ export interface Sample {
 type Kind = 'counter' | 'gauge' | 'histogram'
 
 /** A metric of the client library whose samples are worked out when they are asked for. */
-export function family(name: string, help: string, type: Kind, samples: () => Iterable<Sample>): Metric {
+export function family(name: string, help: string, type: Kind, samples: () => Iterable<MetricSample>): Metric {
   const get = async (): Promise<object> => ({ name, help, type, values: [...samples()], aggregator: 'sum' })
   return { name, help, type, get } as unknown as Metric
 }
@@ -29,7 +29,7 @@ export class Counts {
     else row.value += by
   }
 
-  samples(): Iterable<Sample> {
+  samples(): Iterable<MetricSample> {
     return this.#rows.values()
   }
 }
@@ -73,7 +73,7 @@ export class Histograms {
       }
   }
 
-  *samples(name: string): Iterable<Sample> {
+  *samples(name: string): Iterable<MetricSample> {
     for (const { labels, buckets, sum, count } of this.#rows.values()) {
       let below = 0
       for (const [i, bound] of this.#bounds.entries()) {

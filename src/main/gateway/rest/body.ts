@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { jsonParts } from '../../../shared/formats/json-parts'
 import { messageOf } from '../../../shared/util/errors'
-import { Pace, paced } from '../../util/pace'
+import { Pacer, paced } from '../../util/pace'
 import { refuse } from './errors'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
@@ -11,7 +11,7 @@ const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
 export async function readJson(request: IncomingMessage, limitBytes: number): Promise<unknown> {
   const text = await decode(await readBytes(request, limitBytes))
   if (text.trim() === '') return {}
-  const pace = new Pace()
+  const pace = new Pacer()
   try {
     return JSON.parse(text) as unknown
   } catch (cause) {
@@ -89,7 +89,7 @@ export async function sendJson(
   headers: Record<string, string>,
   value: unknown
 ): Promise<void> {
-  const pace = new Pace()
+  const pace = new Pacer()
   let text = ''
   for (const part of jsonParts(value)) {
     text += part

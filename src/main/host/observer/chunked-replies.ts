@@ -8,7 +8,7 @@ const PART_CHARS = 1024 * 1024
 /** Answers whose rest is kept; the oldest goes first. */
 const KEPT = 4
 
-export interface Part {
+export interface ReplyChunk {
   value: string
   /** Name of what is left; empty when nothing is. */
   rest: string
@@ -23,7 +23,7 @@ export class ChunkedReplies {
   }
 
   /** The first part of a value as JSON. Throws LabFailure when it is too long to be kept. */
-  begin(value: unknown): Part {
+  begin(value: unknown): ReplyChunk {
     const text = JSON.stringify(value)
     if (text.length > MAX_SNAPSHOT_CHARS)
       throw new LabFailure('invalid', `answer is too long: ${text.length} characters (limit ${MAX_SNAPSHOT_CHARS})`)
@@ -31,7 +31,7 @@ export class ChunkedReplies {
   }
 
   /** The next part. Throws LabFailure for a rest that is none, or is not kept any more. */
-  next(request: object): Part {
+  next(request: object): ReplyChunk {
     const { rest } = request as { rest?: unknown }
     const text = typeof rest === 'string' ? this.#kept.get(rest) : undefined
     if (text === undefined)
@@ -40,7 +40,7 @@ export class ChunkedReplies {
     return this.#cut(text)
   }
 
-  #cut(text: string): Part {
+  #cut(text: string): ReplyChunk {
     if (text.length <= this.#partChars) return { value: text, rest: '' }
     // A character of two units stays whole.
     const isPair = /[\uD800-\uDBFF]/.test(text[this.#partChars - 1] as string)

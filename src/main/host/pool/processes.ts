@@ -5,7 +5,7 @@ import type { NodeView } from '../../../shared/model'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
 import { failureOf, LabFailure } from '../failure'
-import type { HostOp, HostRequest, HostResponse, Shown } from '../protocol'
+import type { HostOp, HostRequest, HostResponse, RingCredentials } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
 import { ProcessHost, TakenId } from '../remote/process-host'
 import type { RemoteHost, NodeOrder } from '../remote/remote-host'
@@ -24,7 +24,7 @@ const HAND_OVER_MS = 5000
 export class Processes {
   readonly byId = new Map<Id, RemoteHost>()
   /** What the nodes of the ring that the lab is attached to are shown. */
-  shown: Shown | undefined
+  shown: RingCredentials | undefined
   readonly #pool: HostPool
   #attachment: Attachment | null = null
   /** Those that have not said yet who they are. */

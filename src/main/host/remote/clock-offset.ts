@@ -2,14 +2,14 @@
 import type { ClockOffset } from '../../../shared/api/responses'
 
 /** One question: when it left and when its answer came, by our time of day, and the answer's own time between, ms. */
-export interface Sample {
+export interface ClockSample {
   sentMs: number
   theirMs: number
   gotMs: number
 }
 
 /** The estimate of the quickest question: the answer was given within its round trip. */
-export function offsetOf(samples: readonly Sample[]): ClockOffset {
+export function offsetOf(samples: readonly ClockSample[]): ClockOffset {
   const [best = { sentMs: 0, theirMs: 0, gotMs: 0 }] = [...samples].sort(
     (a, b) => a.gotMs - a.sentMs - (b.gotMs - b.sentMs)
   )

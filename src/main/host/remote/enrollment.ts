@@ -11,7 +11,7 @@ import { newKeys, RingTls, type TlsMaterial } from '../../rpc/security/ring-tls'
 import { routeTo } from '../../rpc/client/local-address'
 import { failureOf, LabFailure } from '../failure'
 import type { Enrolled, ProcessOps } from '../observer/commands'
-import type { Shown } from '../protocol'
+import type { RingCredentials } from '../protocol'
 
 /** How long a node of the ring may take to vouch, ms; making a certificate takes it a tenth of a second. */
 const ANSWER_MS = 10_000
@@ -31,7 +31,7 @@ export class Enrollment {
   readonly #isSecure: boolean
   #terms: Promise<{ host?: string; token: string | null }> | null = null
 
-  constructor(nodes: readonly string[], { token, tls }: Shown) {
+  constructor(nodes: readonly string[], { token, tls }: RingCredentials) {
     this.nodes = nodes
     this.#isSecure = tls !== undefined
     this.#shown = Credentials.showing(token, tls === undefined ? null : new RingTls(tls))

@@ -10,7 +10,7 @@ import { failureOf, LabFailure } from '../failure'
 import type { ProcessOps } from '../observer/commands'
 import type { CopyPiece } from '../observer/journal'
 import type { HostBatch } from '../protocol'
-import { correctionOf, offsetOf, type Sample } from './clock-offset'
+import { correctionOf, offsetOf, type ClockSample } from './clock-offset'
 import { readShifted, shiftCalls, writeShifted } from './time-shift'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
@@ -140,7 +140,7 @@ export class RemoteNode {
   }
 
   async #compareClocks(): Promise<void> {
-    const samples: Sample[] = []
+    const samples: ClockSample[] = []
     for (let i = 0; i < CLOCK_QUESTIONS; i++) {
       const sentMs = wallNow()
       const { wallMs } = await this.#client.call('use', '{}', CLOCK_ANSWER_MS)

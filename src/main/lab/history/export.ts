@@ -4,7 +4,7 @@ import { jsonParts, LongText } from '../../../shared/formats/json-parts'
 import type { LabState } from '../../../shared/model'
 import { SNAPSHOT_VERSION, type Snapshot, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/failure'
-import { Pace, paced } from '../../util/pace'
+import { Pacer, paced } from '../../util/pace'
 import type { WrittenPart } from '../../recorder/exports/formats'
 import { withSum } from '../../recorder/checksum'
 import { keysLineOf } from '../../recorder/key-lines'
@@ -19,7 +19,7 @@ import { asTask } from '../tasks'
 export async function documentAt(source: RecordSource, atMs: number): Promise<{ snapshot: Snapshot; state: LabState }> {
   const { record } = source
   // Each of these opens blocks, which takes a while.
-  const pace = new Pace()
+  const pace = new Pacer()
   const { state } = record.at(atMs)
   await pace.rest()
   // The ring can be shown where its keys are not known any more, or are too many for a document.

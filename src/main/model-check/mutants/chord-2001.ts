@@ -3,7 +3,7 @@
  * reading of Zave (CCR 2012): the joiner takes one successor, a better successor is adopted unasked, a dead head is
  * dropped without padding, and a dead predecessor is forgotten.
  */
-import type { Answer, RingState, Stepped } from '../../chord/ring/steps'
+import type { NeighboursReply, RingState, Stepped } from '../../chord/ring/steps'
 import { between, type Id } from '../../../shared/ids'
 import type { Rules } from '../rules'
 
@@ -11,7 +11,7 @@ import type { Rules } from '../rules'
 export const UNSET: Id = ''
 
 /** join: one lookup gives the joiner its successor, and nothing else. */
-export function originalJoin(self: Id, member: Id, answer: Answer): RingState | null {
+export function originalJoin(self: Id, member: Id, answer: NeighboursReply): RingState | null {
   const head = answer === 'down' ? undefined : answer.succ[0]
   if (head === undefined || !between(member, self, head)) return null
   return { self, succ: [head], pred: UNSET }
@@ -39,7 +39,7 @@ export function forgetDeadPredecessor(state: RingState, predecessorAlive: boolea
 }
 
 /** stabilize as published: a better successor is adopted on hearsay. */
-function stabilize(state: RingState, answer: Answer, r: number): Stepped {
+function stabilize(state: RingState, answer: NeighboursReply, r: number): Stepped {
   const head = state.succ[0]
   if (head === undefined) return { state, next: { do: 'retry' } }
   if (answer === 'down') return { state: update(state), next: { do: 'retry' } }

@@ -2,7 +2,7 @@
  * Deliberate faults of the ring protocol, each a small change of one step. What the checker is worth shows in that it
  * catches every one of them.
  */
-import type { Answer, RingState, Stepped } from '../../chord/ring/steps'
+import type { NeighboursReply, RingState, Stepped } from '../../chord/ring/steps'
 import { between, type Id, type IdSpace, nextId, toId, toNumber } from '../../../shared/ids'
 import { CORRECT_RULES, type Rules } from '../rules'
 import { forgetDeadPredecessor, ORIGINAL_RULES, originalJoin, UNSET } from './chord-2001'
@@ -19,7 +19,7 @@ export interface Mutant {
 
 const { join, stabilizeFromSuccessor, stabilizeFromPredecessor, rectify, rectifyNeedsPing } = CORRECT_RULES
 
-type Alive = Exclude<Answer, 'down'>
+type Alive = Exclude<NeighboursReply, 'down'>
 type OnAlive = (state: RingState, answer: Alive, head: Id, r: number) => RingState
 
 /** Changes the join of a node that belongs where it asks. */
@@ -63,7 +63,7 @@ function following(next: (state: RingState, answer: Alive, head: Id) => Stepped[
 }
 
 /** Changes the beliefs after step 2. */
-function asking(change: (state: RingState, peer: Id, answer: Answer, r: number) => RingState): Partial<Rules> {
+function asking(change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState): Partial<Rules> {
   return {
     stabilizeFromPredecessor: (state, peer, answer, r) => {
       const stepped = stabilizeFromPredecessor(state, peer, answer, r)

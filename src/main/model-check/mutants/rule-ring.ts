@@ -3,7 +3,7 @@
  * a schedule is played exactly, with the steps of the protocol or with those of a mutant.
  */
 import type { Id, IdSpace } from '../../../shared/ids'
-import type { Answer, RingState } from '../../chord/ring/steps'
+import type { NeighboursReply, RingState } from '../../chord/ring/steps'
 import type { Rules } from '../rules'
 import { idealRing, type RingView } from '../../invariants/predicates'
 
@@ -70,7 +70,7 @@ export class RuleRing {
     this.#nodes.set(id, this.#rules.rectify(state, candidate, isAlive))
   }
 
-  #answer(id: Id): Answer {
+  #answer(id: Id): NeighboursReply {
     return this.#nodes.get(id) ?? 'down'
   }
 

@@ -11,7 +11,7 @@ import {
   change,
   compact,
   countAppend,
-  type Message,
+  type LeaderMessage,
   messageTo,
   propose
 } from '../../chord/services/raft/log-steps'
@@ -107,7 +107,7 @@ export class Moves {
     })
   }
 
-  #bring(world: World, name: string, message: Message): Move[] {
+  #bring(world: World, name: string, message: LeaderMessage): Move[] {
     const { request } = message
     const what = 'entries' in request ? request.entries.map((one) => one.term).join(' ') || 'nothing' : 'a base'
     return this.#exchange(world, `${name} ${what}`, request.to, {
@@ -117,7 +117,7 @@ export class Moves {
     })
   }
 
-  #take(to: Raft, message: Message): ReturnType<typeof answerAppend> {
+  #take(to: Raft, message: LeaderMessage): ReturnType<typeof answerAppend> {
     return message.method === 'raftAppend'
       ? this.#rules.answerAppend(to, message.request)
       : answerSnapshot(to, message.request)

@@ -3,10 +3,10 @@ import type { Id } from '../../../shared/ids'
 import type { RaftView } from '../../../shared/services/raft'
 import type { AppendAnswer, VoteAnswer, VoteRequest } from '../../chord/services/raft/messages'
 import { EMPTY_LOG, type RaftMember } from '../../chord/services/raft/log'
-import type { Message } from '../../chord/services/raft/log-steps'
+import type { LeaderMessage } from '../../chord/services/raft/log-steps'
 import { type PersistentState, type Raft, restart } from '../../chord/services/raft/state'
 import { viewOf } from '../../chord/services/raft/status'
-import { type History, NO_HISTORY } from '../../chord/services/raft/invariants'
+import { type RaftHistory, NO_HISTORY } from '../../chord/services/raft/invariants'
 
 export interface Node {
   readonly id: Id
@@ -19,8 +19,8 @@ export interface Node {
 export type Late =
   | { readonly type: 'vote request'; readonly request: VoteRequest }
   | { readonly type: 'vote answer'; readonly request: VoteRequest; readonly answer: VoteAnswer }
-  | { readonly type: 'log request'; readonly message: Message }
-  | { readonly type: 'log answer'; readonly message: Message; readonly answer: AppendAnswer }
+  | { readonly type: 'log request'; readonly message: LeaderMessage }
+  | { readonly type: 'log answer'; readonly message: LeaderMessage; readonly answer: AppendAnswer }
 
 /** What may still happen. */
 export interface Budget {
@@ -60,7 +60,7 @@ export interface World {
   readonly nodes: readonly Node[]
   readonly late: readonly Late[]
   readonly left: Budget
-  readonly history: History
+  readonly history: RaftHistory
   /** What the last move broke; empty for nothing. */
   readonly broken: string
 }

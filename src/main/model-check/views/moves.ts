@@ -6,10 +6,10 @@ import { majorityOf } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
 import type { Incarnation } from '../../chord/incarnation'
 import { begin, type ViewChangeState, type ChangeInput, step } from '../../chord/replication/view-change-steps'
-import { accept, type Answer, install, prepare, support } from '../../chord/replication/acceptor-steps'
+import { accept, type AcceptorReply, install, prepare, support } from '../../chord/replication/acceptor-steps'
 import { enough, type PlanInput, planOf } from '../../chord/replication/plan-steps'
 import { type ViewMember, sameView, type View } from '../../chord/replication/view'
-import { type Move as MoveOf, Violation } from '../explore'
+import { type Move as MoveOf, Counterexample } from '../explore'
 import {
   type Budget,
   coordinates,
@@ -49,7 +49,7 @@ export const RULES: ViewRules = {
 type Move = MoveOf<World>
 
 /** A decision that contradicts another one. */
-class TwoDecisions extends Violation {}
+class TwoDecisions extends Counterexample {}
 
 const AT = IDS.map((_, at) => at)
 const has = (parties: readonly Incarnation[], one: Incarnation): boolean =>
@@ -224,7 +224,7 @@ export class Moves {
   }
 
   /** What was asked for has happened; the answer arrives, or is lost. */
-  #answered(told: World, at: number, name: string, answer: Answer, input: ChangeInput): Move[] {
+  #answered(told: World, at: number, name: string, answer: AcceptorReply, input: ChangeInput): Move[] {
     const lost = told.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(told, 'losses') }]
     if (answer.verdict === 'granted') return [{ name, world: this.#apply(told, at, input) }, ...lost]
     if (answer.verdict === 'stranger') return []

@@ -51,14 +51,14 @@ export interface Budget {
 }
 
 /** What followed on a view. */
-export interface Decision {
+export interface ViewDecision {
   readonly of: ViewName
   readonly next: readonly View[]
 }
 
 export interface World {
   readonly nodes: readonly Node[]
-  readonly decisions: readonly Decision[]
+  readonly decisions: readonly ViewDecision[]
   readonly left: Budget
   /** n, the copies of the key. */
   readonly copies: number

@@ -3,7 +3,7 @@ import type { Recorded } from '../../../shared/events'
 import type { LabState } from '../../../shared/model'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
-export interface Evidence {
+export interface ReportEvidence {
   /** The program that writes. */
   writer: string
   /** Lab time, ms. */

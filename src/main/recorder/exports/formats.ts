@@ -7,7 +7,7 @@ import { Recording } from '../recording'
 import type { BlockParts } from '../recording-lines'
 import type { Searched } from '../traces'
 import { rpcCsv } from './csv'
-import type { Evidence, Pieces } from './evidence'
+import type { ReportEvidence, Pieces } from './evidence'
 import { otlpJson } from './otlp'
 import { htmlReport } from './report'
 import { shivizLog } from './shiviz'
@@ -21,7 +21,7 @@ type TextFormat = Exclude<ExportFormat, 'snapshot'>
 
 /** How each text is written, in about how many pieces for each call, and the kind and the ending of its file. */
 const TEXTS: {
-  readonly [F in TextFormat]: { write(evidence: Evidence): Pieces; perCall: number; mime: string; ending: string }
+  readonly [F in TextFormat]: { write(evidence: ReportEvidence): Pieces; perCall: number; mime: string; ending: string }
 } = {
   shiviz: { write: shivizLog, perCall: 4, mime: 'text/plain', ending: 'shiviz.log' },
   otlp: { write: otlpJson, perCall: 2, mime: 'application/json', ending: 'otlp.json' },
@@ -70,9 +70,9 @@ export function writeSpan(request: SpanRequest, tell: (part: WrittenPart) => voi
 }
 
 /** The calls and events of a span. Throws TextError when it holds more calls than a text may. */
-function spanOf(blocks: Searched, fromMs: number, toMs: number): Pick<Evidence, 'events' | 'rpcs'> {
+function spanOf(blocks: Searched, fromMs: number, toMs: number): Pick<ReportEvidence, 'events' | 'rpcs'> {
   const rpcs: TracedRpc[] = []
-  const events: Evidence['events'][number][] = []
+  const events: ReportEvidence['events'][number][] = []
   for (const block of blocks) {
     for (const event of block.events())
       if (event.type !== 'rpc' && event.atMs >= fromMs && event.atMs <= toMs) events.push(event)

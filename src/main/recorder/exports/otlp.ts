@@ -3,10 +3,10 @@ import type { Id } from '../../../shared/ids'
 import { type TracedRpc } from '../../../shared/recording/rpc-columns'
 import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/recording/trace'
 import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from './otlp-types'
-import { arrivedMs, type Evidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
+import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 
 /** An ExportTraceServiceRequest: a resource for each node, and a span for each trace, each call and each answer. */
-export function* otlpJson({ rpcs, state, writer }: Evidence): Pieces {
+export function* otlpJson({ rpcs, state, writer }: ReportEvidence): Pieces {
   const { startedAt } = state
   // Made when they are written: all spans at once take ten times the room of the calls.
   const byNode = new Map<Id, (() => Span)[]>()

@@ -4,7 +4,7 @@ import { idSpace } from '../../../shared/ids'
 import type { PredicateView } from '../../../shared/model'
 import { quantile } from '../../../shared/util/quantile'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
-import { arrivedMs, type Evidence, repliedMs, shortId } from './evidence'
+import { arrivedMs, type ReportEvidence, repliedMs, shortId } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
 
 /** Rows of the longest tables, at most. */
@@ -13,7 +13,7 @@ const SHOWN_TRACES = 3
 const MAX_BARS = 60
 
 /** The page as text. */
-export function htmlReport(evidence: Evidence): string {
+export function htmlReport(evidence: ReportEvidence): string {
   const { writer, fromMs, toMs, state, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
   const sections = [

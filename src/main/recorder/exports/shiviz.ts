@@ -3,7 +3,7 @@
  * happened. docs/past.md has the parser expression of such a log.
  */
 import type { Recorded } from '../../../shared/events'
-import { arrivedMs, type Evidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
+import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 
 interface Step {
   host: string
@@ -17,7 +17,7 @@ interface Step {
 }
 
 /** The log as text, events in an order in which no message arrives before it was sent. */
-export function* shivizLog({ rpcs, events }: Evidence): Pieces {
+export function* shivizLog({ rpcs, events }: ReportEvidence): Pieces {
   const steps: Step[] = []
   for (const rpc of rpcs) steps.push(...stepsOf(rpc))
   for (const event of events) steps.push(...stepOfEvent(event))
@@ -45,7 +45,7 @@ export function* shivizLog({ rpcs, events }: Evidence): Pieces {
   }
 }
 
-function stepsOf(rpc: Evidence['rpcs'][number]): Step[] {
+function stepsOf(rpc: ReportEvidence['rpcs'][number]): Step[] {
   const [from, to] = [shortId(rpc.from), shortId(rpc.to)]
   const [request, reply] = [`${rpc.rpc}?`, `${rpc.rpc}!`]
   const { method, kind, startedMs, tookMs, ok } = rpc

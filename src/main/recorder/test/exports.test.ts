@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { LabState, NodeView } from '../../../shared/model'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { rpcCsv } from '../exports/csv'
-import type { Evidence } from '../exports/evidence'
+import type { ReportEvidence } from '../exports/evidence'
 import { otlpJson } from '../exports/otlp'
 import { htmlReport } from '../exports/report'
 import { shivizLog } from '../exports/shiviz'
@@ -58,7 +58,7 @@ const STATE = {
   },
   nodes: [node(A, 'running'), node(B, 'running'), node(C, 'crashed')]
 } as unknown as LabState
-const EVIDENCE: Evidence = {
+const EVIDENCE: ReportEvidence = {
   writer: 'torus-lab 1.2.3',
   fromMs: 0,
   toMs: 200,

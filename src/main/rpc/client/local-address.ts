@@ -4,13 +4,13 @@ import { ChordError } from '../../chord/errors'
 import { parseAddress } from '../security/address'
 
 /** Hosts of the two ends of a connection, as addresses. */
-export interface Route {
+export interface LocalRoute {
   own: string
   other: string
 }
 
 /** Connects to `address` for as long as it takes to see how. Rejects with ChordError where nobody answers in time. */
-export function routeTo(address: string, timeoutMs: number): Promise<Route> {
+export function routeTo(address: string, timeoutMs: number): Promise<LocalRoute> {
   const { host, port } = parseAddress(address) ?? { host: '', port: 0 }
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, timeout: timeoutMs })

@@ -5,7 +5,7 @@ import type { Named, RingTls } from './ring-tls'
 import { isOpen, mayCall, type Role } from './roles'
 
 /** Why a call was turned away. */
-export interface Refusal {
+export interface AuthRefusal {
   readonly code: status
   /** One sentence that names the value, for the caller and for the log. */
   readonly details: string
@@ -107,7 +107,7 @@ export class Credentials {
   }
 
   /** Judges a call by what came with it, and by its caller's certificate in a ring that has them: null lets it through. */
-  refusal(path: string, metadata: Metadata, named?: Named | null): Refusal | null {
+  refusal(path: string, metadata: Metadata, named?: Named | null): AuthRefusal | null {
     if (isOpen(path)) return null
     if (named != null && !mayCall(named.role, path)) return notFor(named.role, path)
     if (this.#asked === null) return null
@@ -120,7 +120,7 @@ export class Credentials {
   }
 }
 
-function notFor(role: Role, path: string): Refusal {
+function notFor(role: Role, path: string): AuthRefusal {
   return { code: status.PERMISSION_DENIED, details: `role may not call ${path}: ${role}` }
 }
 

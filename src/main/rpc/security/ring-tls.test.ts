@@ -26,14 +26,14 @@ async function material(named: Named, by = authority, forMs = HOUR_MS): Promise<
   return { authority: authority.certificate, ...(await issue(by, named, forMs)), revoked: new Set() }
 }
 
-interface Member extends TestNode {
+interface TlsNode extends TestNode {
   tls: RingTls
   material: TlsMaterial
   refused: Refused[]
 }
 
 /** A member of the ring; its certificate is for `address` where that is not its own. */
-async function member(id: string, address?: string): Promise<Member> {
+async function member(id: string, address?: string): Promise<TlsNode> {
   const refused: Refused[] = []
   let own: { tls: RingTls; material: TlsMaterial } | undefined
   const credentials = Credentials.ofRing(null, async (bound) => {

@@ -2,7 +2,7 @@
 import { type Metadata, ServerInterceptingCall } from '@grpc/grpc-js'
 import type { ServerInterceptor } from '@grpc/grpc-js'
 import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../../shared/limits'
-import { Credentials, type Refusal } from '../security/credentials'
+import { Credentials, type AuthRefusal } from '../security/credentials'
 import { LINK_PATH, OBSERVER_PATHS } from '../wire/protos'
 import type { Named } from '../security/ring-tls'
 import { endWhenHalf, endWhenUnread } from './stalled-calls'
@@ -15,7 +15,7 @@ const IDLE_FACTOR = 6
 type Listener = (metadata: Metadata, pass: (metadata: Metadata) => void) => void
 
 /** A call that was turned away, and whose it was. */
-export interface Refused extends Refusal {
+export interface Refused extends AuthRefusal {
   readonly path: string
   /** `host:port` of the caller's end. */
   readonly peer: string

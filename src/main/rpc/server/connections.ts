@@ -24,7 +24,7 @@ export interface ServerTimeouts {
 }
 
 /** Whom a server with certificates lets in. */
-export interface Guard {
+export interface ConnectionGuard {
   readonly tls: RingTls
   /** Told of each connection that was turned away, with the other end's `host:port`. */
   readonly onRefused: (why: string, peer: string) => void
@@ -83,7 +83,7 @@ export class Connections {
     host: string,
     port: number,
     patience: ServerTimeouts,
-    certify: (port: number) => Promise<Guard | null>
+    certify: (port: number) => Promise<ConnectionGuard | null>
   ): Promise<Connections> {
     const server = createServer()
     server.maxConnections = MAX_NODE_CONNECTIONS
@@ -109,7 +109,7 @@ export class Connections {
     }
   }
 
-  private constructor(server: Server, port: number, patience: ServerTimeouts, guard: Guard | null) {
+  private constructor(server: Server, port: number, patience: ServerTimeouts, guard: ConnectionGuard | null) {
     const { halfMessageMs = HALF_MESSAGE_TIMEOUT_MS, readMs = READ_TIMEOUT_MS } = patience
     this.#server = server
     this.port = port
@@ -118,7 +118,7 @@ export class Connections {
   }
 
   /** Lets those in who show a certificate of the ring. */
-  #takeSecure({ tls, onRefused }: Guard, halfMessageMs: number, readMs: number): void {
+  #takeSecure({ tls, onRefused }: ConnectionGuard, halfMessageMs: number, readMs: number): void {
     const turnAway = (socket: Socket, why: string): void => {
       onRefused(why, `${socket.remoteAddress}:${socket.remotePort}`)
       socket.destroy()

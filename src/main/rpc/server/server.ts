@@ -19,7 +19,7 @@ import { Admission, type Refused } from './admission'
 import { MAX_MESSAGE_BYTES } from '../client/channel'
 import { decode, encode } from '../wire/codec'
 import { Connections } from './connections'
-import type { Guard, ServerTimeouts } from './connections'
+import type { ConnectionGuard, ServerTimeouts } from './connections'
 import type { Credentials } from '../security/credentials'
 import type { LinkTransport } from '../link/link-transport'
 import { MEMBERS_ONLY, METHODS } from '../wire/messages'
@@ -94,7 +94,7 @@ export class RingServer {
     const { port, host = LOOPBACK, timeouts: patience = {} } = options
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw new ChordError('invalid', `port not in 0..65535: ${port}`)
-    const certify = async (bound: number): Promise<Guard | null> => {
+    const certify = async (bound: number): Promise<ConnectionGuard | null> => {
       const tls = (await options.credentials?.listenAt(addressOf({ host, port: bound }))) ?? null
       const onRefused = (details: string, peer: string): void =>
         server.onRefused({ code: status.UNAUTHENTICATED, details, peer, path: '' })

@@ -20,7 +20,7 @@ import {
   type Version,
   type ViewAnswer
 } from '../../chord/messages'
-import type { Accepted, Ballot } from '../../chord/replication/acceptor-steps'
+import type { AcceptedProposal, Ballot } from '../../chord/replication/acceptor-steps'
 import { SERVICE_METHODS, type ServiceMethod } from '../../chord/services/methods'
 import type { ViewMember, View, ViewName } from '../../chord/replication/view'
 import {
@@ -186,7 +186,7 @@ const view = message<View>({
   partedMs: uint(9)
 })
 const ballot = message<Ballot>({ round: uint(1), proposer: text(2) })
-const accepted = message<Accepted>({ ballot: one(1, ballot), next: many(2, view) })
+const accepted = message<AcceptedProposal>({ ballot: one(1, ballot), next: many(2, view) })
 const viewAnswer = message<ViewAnswer>({
   verdict: choice(1, ['unknown', 'granted', 'fenced', 'outbid', 'superseded', 'stranger']),
   promised: oneOrNull(2, ballot),

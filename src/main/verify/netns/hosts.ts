@@ -10,7 +10,7 @@ const FIRST_PORT = 8441
 const KEPT_LINES = 20
 
 /** A node process on a host. */
-export interface Machine {
+export interface NetnsHost {
   readonly host: number
   readonly address: string
   readonly id: string
@@ -45,12 +45,12 @@ export async function setCable(host: number, state: 'up' | 'down'): Promise<void
 }
 
 /** The `index`th node of a host, not started yet. */
-export function machine(host: number, index: number, id: string): Machine {
+export function machine(host: number, index: number, id: string): NetnsHost {
   return { host, address: `${NETWORK}.${host}:${FIRST_PORT + index}`, id, child: null, lines: [] }
 }
 
 /** Starts the process of a node; resolves when it serves. Rejects with its last lines when it does not come up. */
-export async function start(node: Machine, program: readonly string[], args: readonly string[]): Promise<void> {
+export async function start(node: NetnsHost, program: readonly string[], args: readonly string[]): Promise<void> {
   const [command = '', ...rest] = program
   const all = ['node', '--json', '--listen', node.address, '--id', node.id, ...args]
   const child = spawn('nsenter', [`--net=/run/netns/host${node.host}`, command, ...rest, ...all], {
@@ -74,7 +74,7 @@ export async function start(node: Machine, program: readonly string[], args: rea
 }
 
 /** Ends the process of a node by a signal; resolves with its exit code when it is gone. */
-export async function end(node: Machine, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null> {
+export async function end(node: NetnsHost, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null> {
   const { child } = node
   if (child === null) return null
   const gone = new Promise<number | null>((resolve) => child.on('close', resolve))

@@ -1,5 +1,5 @@
 /** Clocks that are compared over a network, beside what is promised of them (Cristian 1989; Lundelius and Lynch 1984). */
-import { DRIFT, GRAIN_MS, type Question, type Sample } from '../../chord/services/time/samples'
+import { DRIFT, GRAIN_MS, type TimeProbe, type OffsetSample } from '../../chord/services/time/samples'
 import { TIME_STEPS, type TimeSteps } from '../../chord/services/time/time-service'
 import { SimRandom } from '../../sim/random'
 import type { Check } from './figures'
@@ -44,7 +44,7 @@ export function worstShare(random: SimRandom, steps: TimeSteps = TIME_STEPS): nu
   const aheadMs = (random.next() - 0.5) * 10_000
   const drift = (random.next() - 0.5) * 2 * 0.9 * DRIFT
   const truth = (atMs: number): number => aheadMs + atMs * drift
-  let samples: readonly Sample[] = []
+  let samples: readonly OffsetSample[] = []
   let atMs = 0
   let worst = 0
   for (let i = 0; i < COMPARISONS; i++) {
@@ -54,7 +54,7 @@ export function worstShare(random: SimRandom, steps: TimeSteps = TIME_STEPS): nu
     // Right after the answer, and before the next one, which may be long in coming.
     for (const laterMs of [0, random.magnitude(1000, 60_000)]) {
       atMs += laterMs
-      const best = steps.quickest(samples, atMs) as Sample
+      const best = steps.quickest(samples, atMs) as OffsetSample
       worst = Math.max(worst, Math.abs(best.aheadMs - truth(atMs)) / steps.withinAt(best, atMs))
     }
   }
@@ -67,7 +67,7 @@ function ask(random: SimRandom, atMs: number, truth: (atMs: number) => number) {
   const [there, inside, back] = [way(), random.next() * MOST_INSIDE_MS, way()]
   const theirs = (time: number): number => Math.floor(time + truth(time))
   const gotMs = atMs + there + inside + back
-  const asked: Question = { sentMs: Math.floor(atMs), gotMs: Math.floor(gotMs), atMs, tookMs: gotMs - atMs }
+  const asked: TimeProbe = { sentMs: Math.floor(atMs), gotMs: Math.floor(gotMs), atMs, tookMs: gotMs - atMs }
   const sentMs = theirs(atMs + there + inside)
   return { asked, reading: { receivedMs: theirs(atMs + there), sentMs, shownMs: sentMs, follows: '' } }
 }
@@ -80,7 +80,7 @@ function apartOf(nodes: number, random: SimRandom): number {
   const isWorst = random.next() < 0.5
   const way = (from: number, to: number): number => (isWorst ? (from < to ? u : 0) : random.next() * u)
   const shown = errors.map((mine, i) => {
-    const samples = errors.flatMap((theirs, j): Sample[] => {
+    const samples = errors.flatMap((theirs, j): OffsetSample[] => {
       if (i === j) return []
       const [there, back] = [way(i, j), way(j, i)]
       const receivedMs = there + theirs

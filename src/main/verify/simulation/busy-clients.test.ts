@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Version, WriteRequest } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import type { RequestOutcome } from '../../chord/routing/requests'
-import type { Message } from '../../faults/message'
+import type { FaultableMessage } from '../../faults/message'
 import { BusyClients } from './busy-clients'
 import { type BusyProfile, profileOf } from './profile'
 import type { Sending } from '../../sim/network'
@@ -35,7 +35,7 @@ test('a client that hears nothing tries again with the same operation, and the w
   const asked = new Map<string, number>()
   let answers = 0
   const send = world.network.send.bind(world.network)
-  world.network.send = (message: Message, sending: Sending): void => {
+  world.network.send = (message: FaultableMessage, sending: Sending): void => {
     const isWrite = message.method === 'write'
     if (isWrite && !message.isAnswer) {
       const { operation } = message.fields as WriteRequest

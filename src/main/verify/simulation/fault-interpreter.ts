@@ -6,7 +6,7 @@ import { isMessage, type MessageCondition } from '../../../shared/formats/condit
 import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
 import type { RingFacts } from '../../faults/conditions'
-import type { Message } from '../../faults/message'
+import type { FaultableMessage } from '../../faults/message'
 import { type FaultOrder, FaultSchedule } from '../../faults/schedule'
 import type { Slot } from './slot'
 import type { World } from './world'
@@ -75,7 +75,7 @@ export class SimFaults {
    * Calls `then` in an event of its own, once the `nth` message of a kind is on its way: nobody dies in the middle of a
    * line of code. Of one `name` the latest call waits.
    */
-  atMessage(name: string, message: MessageCondition, nth: number, then: (message: Message) => void): void {
+  atMessage(name: string, message: MessageCondition, nth: number, then: (message: FaultableMessage) => void): void {
     const { faults, clock } = this.#world
     faults.watch({
       name,

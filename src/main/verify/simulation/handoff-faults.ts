@@ -7,7 +7,7 @@ import type { MessageCondition } from '../../../shared/formats/condition'
 import type { Fault } from '../../../shared/api/fault'
 import type { Decision } from '../../../shared/api/held-messages'
 import type { Id } from '../../../shared/ids'
-import type { Message } from '../../faults/message'
+import type { FaultableMessage } from '../../faults/message'
 import type { PlannedFault, HandoffKind } from './profile'
 import { name, type Slot } from './slot'
 import type { World } from './world'
@@ -18,7 +18,7 @@ export interface Hands {
   /** Sets faults off for `ms`; `why` is put into the log behind them. */
   set(faults: readonly Fault[], ms: number, why: string): void
   /** Calls `then` when the `nth` message of a kind is on its way. */
-  atMessage(message: MessageCondition, nth: number, then: (message: Message) => void): void
+  atMessage(message: MessageCondition, nth: number, then: (message: FaultableMessage) => void): void
   leave(slot: Slot): boolean
 }
 

@@ -20,7 +20,7 @@ import { World } from './world'
 
 export type FailureKind = 'safety' | 'liveness' | 'crash'
 
-export interface Failure {
+export interface RunFailure {
   readonly kind: FailureKind
   /** `I2 SufficientPrincipals`, `L0 Ideal`, `K1 acknowledged write readable`, … */
   readonly predicate: string
@@ -46,7 +46,7 @@ export interface RunResult {
   readonly doubleOwners: number
   /** Answers to reads that were judged with all the operations on their keys. */
   readonly judgedReads: number
-  readonly failure: Failure | null
+  readonly failure: RunFailure | null
   /** What was done to the ring. */
   readonly log: readonly string[]
   /** The schedule that it followed. */
@@ -100,7 +100,7 @@ class Simulation {
   readonly #world: World
   readonly #player: Nemesis
   readonly #workload: Workload | BusyClients
-  #failure: Failure | null = null
+  #failure: RunFailure | null = null
   #bound: LivenessBound | null = null
 
   constructor(profile: Profile, { events, logsAll: logsAll = false, unguarded = false }: RunOptions) {

@@ -10,7 +10,7 @@ import type { VerdictCounts } from './false-suspicions'
 const MAX_TOLD = 10
 
 /** How the ring came to rest after the last fault. */
-export interface Rest {
+export interface QuietPhase {
   readonly tookMs: number
   /** What was not right when nobody waited any longer; null when all was. */
   readonly missing: string | null
@@ -22,7 +22,7 @@ export interface TortureOutcome {
   }
   readonly churn: Pick<Churn, 'counts' | 'errors' | 'excused'>
   readonly keys: readonly KeyVerdict[]
-  readonly rest: Rest
+  readonly rest: QuietPhase
   readonly verdicts: VerdictCounts
   /** What the lab itself says of each key that it ever counted as lost, oldest first. */
   readonly losses: ReadonlyMap<string, ReadonlySet<string>>
@@ -73,7 +73,7 @@ function verdictLine({ wrong, excused, calls }: VerdictCounts): string {
   return `${wrong} verdicts on living nodes in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just hung, frozen or been cut off`
 }
 
-function restLine({ tookMs, missing }: Rest): string {
+function restLine({ tookMs, missing }: QuietPhase): string {
   const seconds = (tookMs / 1000).toFixed(1)
   return missing === null
     ? `at rest ${seconds} s after the last fault`

@@ -3,7 +3,7 @@ import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import type { RangeView } from '../../../shared/model'
 import type { WriterArc } from '../../state/writers'
 import { trimmedArc } from '../geometry/arcs'
-import type { Arc } from '../geometry/density'
+import type { DensityArc } from '../geometry/density'
 import { shownTurn } from '../geometry/spacing'
 import type { PlacedRing } from './ring-model'
 import { circle, type Shape, stroked } from './shape'
@@ -11,7 +11,7 @@ import { circle, type Shape, stroked } from './shape'
 /** The second ring lies so far inside of the first, px: clear of the arrows to the neighbours and of the names of the ticks. */
 const INSIDE = 34
 
-function shown({ model }: PlacedRing, { start, end }: { start: Id; end: Id }): Arc {
+function shown({ model }: PlacedRing, { start, end }: { start: Id; end: Id }): DensityArc {
   const place = (id: Id) => shownTurn(model.spacing, turnOf(idSpace(model.bits), id))
   return { from: place(start), to: place(end) }
 }

@@ -3,7 +3,7 @@ import type { FingerSpan } from '../../../shared/model'
 import { idSpace, turnOf } from '../../../shared/ids'
 import { arcArrow, sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'
-import type { Arc } from '../geometry/density'
+import type { DensityArc } from '../geometry/density'
 import { clockwise, type Point } from '../geometry/polar'
 import { placeOnChords } from '../geometry/pills'
 import { shownTurn } from '../geometry/spacing'
@@ -11,14 +11,14 @@ import { clearance, isHandingOver, type PlacedNode, type PlacedRing } from './ri
 import { filled, type Run, type Shape, stroked, text } from './shape'
 
 /** The arc that a node owns, as shown: (served from, id], or from its predecessor while it serves nothing. */
-function ownedArc(ring: PlacedRing, placed: PlacedNode): Arc {
+function ownedArc(ring: PlacedRing, placed: PlacedNode): DensityArc {
   const start = placed.node.servedFrom ?? placed.node.predecessor
   return { from: shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), start)), to: placed.turn }
 }
 
 /** An arc that is lit, and the node at its end. */
 interface LitArc {
-  arc: Arc
+  arc: DensityArc
   end: PlacedNode
 }
 

@@ -2,14 +2,14 @@
 import { plural } from '../../../shared/util/words'
 import { sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
-import type { Arc } from '../geometry/density'
+import type { DensityArc } from '../geometry/density'
 import { placeOnChords } from '../geometry/pills'
 import { shownTurn } from '../geometry/spacing'
 import { clearance, type MovingArc, type PlacedRing } from './ring-model'
 import { filled, type Shape, stroked, text } from './shape'
 
 /** The arc of a move as shown. */
-export function movedArc(ring: PlacedRing, move: MovingArc): Arc {
+export function movedArc(ring: PlacedRing, move: MovingArc): DensityArc {
   return { from: shownTurn(ring.model.spacing, move.start), to: shownTurn(ring.model.spacing, move.end) }
 }
 

@@ -1,14 +1,14 @@
 /** The part of a node's view that the picture depends on. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import { LIVE_STATES, type FingerSpan } from '../../../shared/model'
-import type { RingMember, MemberState } from '../../state/members'
+import type { RingMember, RingMemberState } from '../../state/members'
 
 export type { Id } from '../../../shared/ids'
 
 export interface RingNode {
   id: Id
   address: string
-  state: MemberState
+  state: RingMemberState
   sinceMs: number
   predecessor: Id
   successors: readonly Id[]
@@ -18,7 +18,7 @@ export interface RingNode {
   turn: number
 }
 
-export const LIVE_STATES_SET: ReadonlySet<MemberState> = new Set([...LIVE_STATES, 'stranger', 'flawed'])
+export const LIVE_STATES_SET: ReadonlySet<RingMemberState> = new Set([...LIVE_STATES, 'stranger', 'flawed'])
 
 /**
  * Ring nodes of the newest views. A node whose picture did not change stays the identical object, and so does the whole

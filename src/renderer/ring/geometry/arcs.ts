@@ -2,7 +2,7 @@
 import { path } from 'd3-path'
 import { arc as arcShape } from 'd3-shape'
 import { arrowHead } from './chords'
-import { arcLength, type Arc } from './density'
+import { arcLength, type DensityArc } from './density'
 import { type Point, pointAt, px, shortestTurn, TAU, turnOfLength } from './polar'
 
 /** SVG path along a circle, clockwise from `from` over `length` turns; a negative length goes the other way. */
@@ -17,14 +17,14 @@ export function circlePath(centre: Point, radius: number, from: number, length: 
 }
 
 /** The arc at `radius`, with `atStart` and `atEnd` pixels left free for discs; empty when nothing remains. */
-export function trimmedArc(centre: Point, radius: number, arc: Arc, atStart: number, atEnd: number): string {
+export function trimmedArc(centre: Point, radius: number, arc: DensityArc, atStart: number, atEnd: number): string {
   const start = turnOfLength(atStart, radius)
   const length = arcLength(arc) - start - turnOfLength(atEnd, radius)
   return length <= 0 ? '' : circlePath(centre, radius, arc.from + start, length)
 }
 
 /** The ring-shaped sector of an arc between two radii. */
-export function sectorPath(centre: Point, inner: number, outer: number, arc: Arc): string {
+export function sectorPath(centre: Point, inner: number, outer: number, arc: DensityArc): string {
   const shape = arcShape<null>()
     .innerRadius(inner)
     .outerRadius(outer)

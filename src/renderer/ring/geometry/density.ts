@@ -4,7 +4,7 @@ import { clockwise, TAU, wrapTurn } from './polar'
 import { shownTurn, type Spacing } from './spacing'
 
 /** An arc of the picture, clockwise from `from` to `to`, in turns. */
-export interface Arc {
+export interface DensityArc {
   from: number
   to: number
 }
@@ -62,13 +62,13 @@ export function barWidth(frame: RingFrame, bins: number): number {
 }
 
 /** Whether `turn` lies in the arc; an arc that ends where it starts is the whole circle. */
-export function arcHolds(arc: Arc, turn: number): boolean {
+export function arcHolds(arc: DensityArc, turn: number): boolean {
   const length = arcLength(arc)
   return length >= 1 || clockwise(arc.from, turn) <= length
 }
 
 /** Length of the arc in turns, 0 < length ≤ 1. */
-export function arcLength(arc: Arc): number {
+export function arcLength(arc: DensityArc): number {
   const length = wrapTurn(arc.to - arc.from)
   return length === 0 ? 1 : length
 }

@@ -1,5 +1,5 @@
 import { memo, useMemo } from 'react'
-import type { MemberState } from '../../state/members'
+import type { RingMemberState } from '../../state/members'
 import type { Glyph } from '../figure/glyphs'
 import { pathNodes } from '../figure/lookup'
 import { nodeFigure } from '../figure/nodes'
@@ -10,7 +10,7 @@ import { Shapes } from './shapes'
 
 interface NodeProps {
   id: string
-  state: MemberState
+  state: RingMemberState
   x: number
   y: number
   glyph: Glyph

@@ -12,7 +12,7 @@ import type { Cancel } from '../../ports'
 import { Maintenance } from '../../ring/maintenance'
 import type { ServiceContext, Service } from '../service'
 import type { KademliaMethods } from './messages'
-import { found, type Query, QUERY_STEPS, type Question } from './query'
+import { found, type Query, QUERY_STEPS, type PendingRpc } from './query'
 import { type Ended, search } from './search'
 import { BUCKET_SIZE, Table, TABLE_STEPS } from './buckets'
 import { xor } from './xor'
@@ -209,6 +209,6 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   }
 }
 
-function questionView({ node, answer, named, ...rest }: Question): SearchView['questions'][number] {
+function questionView({ node, answer, named, ...rest }: PendingRpc): SearchView['questions'][number] {
   return { ...rest, node: node.id, answer: answer === 'slow' ? 'open' : answer, named: [...named] }
 }

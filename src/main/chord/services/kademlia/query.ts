@@ -10,7 +10,7 @@ export const AT_A_TIME = 3
 /** No search asks more, whatever it is told. */
 const MAX_QUESTIONS = 64
 
-export interface Question {
+export interface PendingRpc {
   readonly node: NodeRef
   /** Who named the node; whoever searches, for its own contacts. */
   readonly namedBy: Id
@@ -31,7 +31,7 @@ export interface Query {
   /** Everybody who was named, the nearest first. */
   readonly seen: readonly { readonly node: NodeRef; readonly namedBy: Id }[]
   /** In the order in which they were asked. */
-  readonly questions: readonly Question[]
+  readonly questions: readonly PendingRpc[]
 }
 
 /** Whoever searches may be one of the nearest itself: it has answered with its own contacts. */
@@ -41,7 +41,7 @@ export function begin(self: NodeRef, contacts: readonly NodeRef[], size: number,
 }
 
 /** The question to ask now; null while there is none. */
-export function next(query: Query): Question | null {
+export function next(query: Query): PendingRpc | null {
   const { questions, size } = query
   const open = questions.filter(({ answer }) => answer === 'open')
   if (open.length >= AT_A_TIME || questions.length >= MAX_QUESTIONS) return null
@@ -52,7 +52,7 @@ export function next(query: Query): Question | null {
   return { ...one, round, answer: 'open', tookMs: null, named: [] }
 }
 
-export function withPending(query: Query, question: Question): Query {
+export function withPending(query: Query, question: PendingRpc): Query {
   return { ...query, questions: [...query.questions, question] }
 }
 
@@ -60,7 +60,7 @@ export function withPending(query: Query, question: Question): Query {
 export function ended(
   query: Query,
   node: Id,
-  { answer, tookMs }: Pick<Question, 'answer' | 'tookMs'>,
+  { answer, tookMs }: Pick<PendingRpc, 'answer' | 'tookMs'>,
   nodes: readonly NodeRef[] = []
 ): Query {
   const named = nodes.map(({ id }) => id)
@@ -70,7 +70,7 @@ export function ended(
 
 /** The time is up: whoever has not answered is late. */
 export function expired(query: Query): Query {
-  const isOpen = ({ answer }: Question): boolean => answer === 'open' || answer === 'slow'
+  const isOpen = ({ answer }: PendingRpc): boolean => answer === 'open' || answer === 'slow'
   return { ...query, questions: query.questions.map((one) => (isOpen(one) ? { ...one, answer: 'late' } : one)) }
 }
 
@@ -94,7 +94,7 @@ export function found(query: Query): Id[] {
   return answered.slice(0, query.size).map(({ node }) => node.id)
 }
 
-function stateOf({ self, questions }: Query, node: Id): Question['answer'] | 'unasked' {
+function stateOf({ self, questions }: Query, node: Id): PendingRpc['answer'] | 'unasked' {
   if (node === self) return 'answered'
   return questions.find((one) => one.node.id === node)?.answer ?? 'unasked'
 }

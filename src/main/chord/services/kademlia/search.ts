@@ -2,10 +2,10 @@
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { Clock } from '../../ports'
-import { withPending, expired, type Query, type QuerySteps, type Question } from './query'
+import { withPending, expired, type Query, type QuerySteps, type PendingRpc } from './query'
 
 /** What came of a question. */
-export type Ended = Pick<Question, 'answer' | 'tookMs'> & { readonly nodes: readonly NodeRef[] }
+export type Ended = Pick<PendingRpc, 'answer' | 'tookMs'> & { readonly nodes: readonly NodeRef[] }
 
 export interface SearchDeps {
   readonly clock: Clock
@@ -34,7 +34,7 @@ export function search(
       query = steps.ended(query, node, { answer, tookMs }, nodes)
       goOn()
     }
-    const begin = ({ node }: Question): void => {
+    const begin = ({ node }: PendingRpc): void => {
       const isSlow = clock.deadline(slowMs(), () => end(node.id, { answer: 'slow', tookMs: null, nodes: [] }))
       void ask(node).then((ended) => {
         isSlow()

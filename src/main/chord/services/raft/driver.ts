@@ -8,7 +8,7 @@ import { AdaptiveTimeout } from '../../adaptive-timeout'
 import type { ServiceContext } from '../service'
 import { startPreVote, countVote, doubt, stand, voteRequest } from './election-steps'
 import { lastIndex, restoreLog, type RaftMember, membersOf } from './log'
-import { compact, countAppend, dismissed, isBehind, type Message, messageTo } from './log-steps'
+import { compact, countAppend, dismissed, isBehind, type LeaderMessage, messageTo } from './log-steps'
 import type { AppendAnswer, RaftMethods } from './messages'
 import { applied, type Registry } from './state-machine'
 import { type PersistentState, type Raft, restart, votersOf } from './state'
@@ -306,7 +306,7 @@ export class Driver {
     const name = `${this.#raft?.term} ${member.cell}`
     if (this.#asked.has(name)) return
     this.#asked.add(name)
-    for (let sent: Message | null = null; ;) {
+    for (let sent: LeaderMessage | null = null; ;) {
       const raft = this.#raft
       const progress = raft?.others.find((one) => one.member.cell === member.cell)
       if (raft === null || progress === undefined || name !== `${raft.term} ${member.cell}`) break
@@ -324,7 +324,7 @@ export class Driver {
     this.#asked.delete(name)
   }
 
-  #send(to: RaftMember, message: Message, timeoutMs: number): Promise<AppendAnswer> {
+  #send(to: RaftMember, message: LeaderMessage, timeoutMs: number): Promise<AppendAnswer> {
     return message.method === 'raftAppend'
       ? this.context.call(to, message.method, message.request, timeoutMs)
       : this.context.call(to, message.method, message.request, 4 * timeoutMs)

@@ -14,17 +14,17 @@ export interface Committed extends RaftEntryView {
 }
 
 /** What has to be remembered: who led, by term, and what was committed. Never changed in place. */
-export interface History {
+export interface RaftHistory {
   readonly leaders: Readonly<Record<number, Id>>
   readonly committed: readonly Committed[]
 }
 
-export const NO_HISTORY: History = { leaders: {}, committed: [] }
+export const NO_HISTORY: RaftHistory = { leaders: {}, committed: [] }
 
 type Views = ReadonlyMap<Id, RaftView>
 
 /** The history with what these views show of it. */
-export function remember({ leaders, committed }: History, views: Views): History {
+export function remember({ leaders, committed }: RaftHistory, views: Views): RaftHistory {
   let [led, done] = [leaders, committed]
   for (const [id, { role, term, commit, entries }] of views) {
     if (role === 'leader' && led[term] === undefined) led = { ...led, [term]: id }
@@ -42,7 +42,7 @@ export function remember({ leaders, committed }: History, views: Views): History
 }
 
 /** What these views break, where the history has taken them in and `before` has those of a moment ago. */
-export function brokenBy({ leaders, committed }: History, views: Views, before: Views): BrokenPredicate[] {
+export function brokenBy({ leaders, committed }: RaftHistory, views: Views, before: Views): BrokenPredicate[] {
   const broken: BrokenPredicate[] = []
   const found = (predicate: string, ...nodes: Id[]): void => void broken.push({ predicate, nodes })
   const all = [...views]
@@ -66,7 +66,7 @@ export function brokenBy({ leaders, committed }: History, views: Views, before: 
 
 /** Judges what nodes tell and what they look like, as both come; each group by itself. */
 export class RaftInvariants implements InvariantChecker<RaftView> {
-  readonly #histories = new Map<string, History>()
+  readonly #histories = new Map<string, RaftHistory>()
   #before: Views = new Map()
 
   onEvent(node: Id, _what: string, { group, role, term }: EventFields): readonly BrokenPredicate[] {

@@ -49,11 +49,11 @@ export function compact(raft: Raft, index = raft.commit): Raft {
 }
 
 /** What a leader says to another member next. */
-export type Message =
+export type LeaderMessage =
   | { readonly method: 'raftAppend'; readonly request: AppendRequest }
   | { readonly method: 'raftSnapshot'; readonly request: SnapshotRequest }
 
-export function messageTo(raft: Raft, { member, match, next }: Progress): Message {
+export function messageTo(raft: Raft, { member, match, next }: Progress): LeaderMessage {
   const { group, cell, term, log, commit, round } = raft
   const envelope = { group, from: cell, to: member.cell, term, round }
   const previousIndex = next - 1
@@ -65,7 +65,7 @@ export function messageTo(raft: Raft, { member, match, next }: Progress): Messag
 }
 
 /** Whether a member has yet to hear something that `sent`, the last message to it, did not say. */
-export function isBehind(raft: Raft, { next }: Progress, { request }: Message): boolean {
+export function isBehind(raft: Raft, { next }: Progress, { request }: LeaderMessage): boolean {
   const isTold = 'commit' in request && request.commit === raft.commit && request.round === raft.round
   return !isTold || next <= lastIndex(raft.log)
 }
@@ -94,7 +94,7 @@ export function answerSnapshot(before: Raft, request: SnapshotRequest): Answered
 }
 
 /** What a leader learns from the answer to entries, or to a base. */
-export function countAppend(raft: Raft, { request }: Message, answer: AppendAnswer): Raft {
+export function countAppend(raft: Raft, { request }: LeaderMessage, answer: AppendAnswer): Raft {
   if (answer.term > raft.term) return follow(raft, answer.term)
   if (raft.role !== 'leader' || request.term !== raft.term) return raft
   const heard = (one: Progress): Progress => {
@@ -111,7 +111,7 @@ export function countAppend(raft: Raft, { request }: Message, answer: AppendAnsw
 }
 
 /** Whoever is no member any more is told so, and then nothing. */
-function withoutLeft(raft: Raft, request: Message['request']): Raft {
+function withoutLeft(raft: Raft, request: LeaderMessage['request']): Raft {
   const isTold = 'commit' in request && request.commit >= changedAt(raft.log)
   const isMember = membersOf(raft.log).some((one) => one.cell === request.to)
   return isMember || !isTold ? raft : dismissed(raft, request.to)

@@ -13,7 +13,7 @@ export const GRAIN_MS = 1
 export const DRIFT = 1 / 1000
 
 /** How far another clock is ahead of this one. */
-export interface Sample {
+export interface OffsetSample {
   readonly aheadMs: number
   /** It is wrong by so much at most. */
   readonly withinMs: number
@@ -22,7 +22,7 @@ export interface Sample {
 }
 
 /** One question as the asking node saw it: by its wall clock without corrections, and on its monotonic clock, ms. */
-export interface Question {
+export interface TimeProbe {
   readonly sentMs: number
   readonly gotMs: number
   readonly atMs: number
@@ -30,7 +30,7 @@ export interface Question {
 }
 
 /** What one answer says: of the clock as it runs by itself, or as its node uses it (`isShown`). */
-export function sampleOf(question: Question, reading: Reading, isShown: boolean): Sample {
+export function sampleOf(question: TimeProbe, reading: Reading, isShown: boolean): OffsetSample {
   const { sentMs, gotMs, atMs, tookMs } = question
   const { receivedMs, sentMs: answeredMs, shownMs } = reading
   const correctedMs = isShown ? shownMs - answeredMs : 0
@@ -40,20 +40,20 @@ export function sampleOf(question: Question, reading: Reading, isShown: boolean)
 }
 
 /** By how much a sample may be wrong later on. */
-export function withinAt({ withinMs, atMs }: Sample, nowMs: number): number {
+export function withinAt({ withinMs, atMs }: OffsetSample, nowMs: number): number {
   return withinMs + (nowMs - atMs) * DRIFT
 }
 
 /** The samples to keep. Those that the new one contradicts were taken before somebody turned one of the two clocks. */
-export function withSample(before: readonly Sample[], sample: Sample): readonly Sample[] {
-  const agrees = (old: Sample): boolean =>
+export function withSample(before: readonly OffsetSample[], sample: OffsetSample): readonly OffsetSample[] {
+  const agrees = (old: OffsetSample): boolean =>
     Math.abs(old.aheadMs - sample.aheadMs) <= withinAt(old, sample.atMs) + sample.withinMs
   return [...before.filter(agrees), sample].slice(-KEPT)
 }
 
 /** The one that says most now; undefined when there is none. */
-export function quickest(samples: readonly Sample[], nowMs: number): Sample | undefined {
-  let best: Sample | undefined
+export function quickest(samples: readonly OffsetSample[], nowMs: number): OffsetSample | undefined {
+  let best: OffsetSample | undefined
   for (const one of samples) if (best === undefined || withinAt(one, nowMs) < withinAt(best, nowMs)) best = one
   return best
 }
@@ -68,8 +68,8 @@ export interface Goal {
  * The mean of this clock and of others, each as it runs by itself, so that all come to the same (Lundelius and Lynch 1984): two
  * of n clocks are apart by u(1 − 1/n) at most afterwards, where ways take longer than one another by u at most.
  */
-export function meanOf(samples: readonly Sample[], nowMs: number): Goal {
+export function meanOf(samples: readonly OffsetSample[], nowMs: number): Goal {
   const count = samples.length + 1
-  const sum = (of: (one: Sample) => number): number => samples.reduce((total, one) => total + of(one), 0) / count
+  const sum = (of: (one: OffsetSample) => number): number => samples.reduce((total, one) => total + of(one), 0) / count
   return { aheadMs: sum((one) => one.aheadMs), withinMs: sum((one) => withinAt(one, nowMs)) }
 }

@@ -7,7 +7,7 @@ import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
 import type { ServiceContext, Service } from '../service'
 import type { Reading, TimeMethods } from './messages'
-import { type Goal, meanOf, quickest, type Sample, sampleOf, withinAt, withSample } from './samples'
+import { type Goal, meanOf, quickest, type OffsetSample, sampleOf, withinAt, withSample } from './samples'
 
 type TimeOrder = PlacedOrder<OrderOf<'time'>>
 
@@ -32,7 +32,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
   readonly answers = { time: (): Reading => this.#reading(this.#seat.clock.uncorrectedWall()) }
   readonly #seat: ServiceContext<TimeMethods, Task | null>
   readonly #steps: TimeSteps
-  readonly #samples = new Map<Id, readonly Sample[]>()
+  readonly #samples = new Map<Id, readonly OffsetSample[]>()
   #task: Task | null
   #goal: (Goal & { readonly atMs: number }) | null = null
   #cancel: Cancel = () => {}

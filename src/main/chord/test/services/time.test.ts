@@ -8,7 +8,7 @@ import { MemoryRing } from '../memory-ring'
 import { inOrder } from '../ring-keys'
 import { SimRandom } from '../../../sim/random'
 import type { ChordNode } from '../../node'
-import type { Question } from '../../services/time/samples'
+import type { TimeProbe } from '../../services/time/samples'
 import { GRAIN_MS, sampleOf } from '../../services/time/samples'
 import { TimeInvariants } from '../../services/time/invariants'
 
@@ -42,7 +42,7 @@ describe('one answer', () => {
   test('is wrong by half of the way at most, and by half of what one way takes longer than the other', () => {
     fc.assert(
       fc.property(way, way, way, fc.double({ min: -1e9, max: 1e9, noNaN: true }), (there, inside, back, ahead) => {
-        const question: Question = { sentMs: 0, atMs: 0, gotMs: there + inside + back, tookMs: there + inside + back }
+        const question: TimeProbe = { sentMs: 0, atMs: 0, gotMs: there + inside + back, tookMs: there + inside + back }
         const reading = { receivedMs: there + ahead, sentMs: there + inside + ahead, shownMs: 0, follows: '' }
         const sample = sampleOf(question, reading, false)
         expect(Math.abs(sample.aheadMs - ahead)).toBeLessThanOrEqual(sample.withinMs)

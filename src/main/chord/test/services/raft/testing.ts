@@ -7,7 +7,7 @@ import {
   change,
   countAppend,
   isBehind,
-  type Message,
+  type LeaderMessage,
   messageTo,
   propose
 } from '../../../services/raft/log-steps'
@@ -71,7 +71,7 @@ export class Members {
   }
 
   /** One message from a leader to another member, and its answer where that is not lost. */
-  bring(from: string, to: string, isAnswerLost = false): Message {
+  bring(from: string, to: string, isAnswerLost = false): LeaderMessage {
     const leader = this.get(from)
     const progress = leader.others.find(({ member }) => member.cell === to)
     if (progress === undefined) throw new Error(`${from} has nothing for ${to}`)
@@ -101,7 +101,7 @@ export class Members {
     return messages
   }
 
-  readonly #told = new Map<string, Message>()
+  readonly #told = new Map<string, LeaderMessage>()
 
   #hasNews(from: string, to: string): boolean {
     const leader = this.get(from)
