@@ -50,7 +50,7 @@ it('tells from a run when the ring was ideal for good, and what that took', () =
     keysMoved: 5,
     keysLost: 2,
     live: 3,
-    sentence: '3 nodes'
+    summary: '3 nodes'
   })
   expect(figuresOf(run, 200)).toMatchObject({ idealAfterMs: null, rounds: null, rpcs: 20, keysMoved: 0, keysLost: 2 })
   expect(figuresOf({ state, batches: [] }, 1000)).toMatchObject({ idealAfterMs: 0, rounds: 0, rpcs: 0 })

@@ -4,7 +4,6 @@ import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../limits'
 import type { ServiceWords } from './words'
-import { membersUp, firstMember } from './raft-members'
 
 /** The longest time that a service stays without being named anew, ms: a day. */
 export const MAX_TTL_MS = 24 * 3_600_000

@@ -60,7 +60,7 @@ const faults = [0.1, 0.6].flatMap((a, i): PlannedFault[] => [
 /** What the simulator finds first in some seeds; null when all end well. */
 async function found(mutant: Mutant | null): Promise<string | null> {
   vi.resetModules()
-  const path = `../../chord/${mutant?.file}`
+  const path = `../../../chord/${mutant?.file}`
   if (mutant !== null) vi.doMock(path, async (importOriginal) => mutant.change({ ...(await importOriginal<object>()) }))
   try {
     const { simulate } = await import('../../../verify/simulation/simulation')

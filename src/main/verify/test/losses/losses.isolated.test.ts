@@ -9,7 +9,7 @@ afterEach(() => {
 /** Plays the schedule on a core of its own, with the rule or without it. */
 async function play({ without, schedule }: Loss, hasRule: boolean): Promise<string | null> {
   vi.resetModules()
-  const files = Object.entries(without).map(([file, change]) => ({ path: `../../chord/${file}`, change }))
+  const files = Object.entries(without).map(([file, change]) => ({ path: `../../../chord/${file}`, change }))
   try {
     for (const { path, change } of hasRule ? [] : files) {
       vi.doMock(path, async (importOriginal) => change({ ...(await importOriginal<object>()) }))
