@@ -2,7 +2,8 @@
  * What every node should believe, from the ids of the live nodes alone. The observer's own arithmetic: no node ever sees
  * it, and it shares no code with what nodes compute.
  */
-import { type Id, type IdSpace, addToId, distance, ownerOf } from '../../shared/ids'
+import { idealFingers, idealNeighbours } from '../../shared/ideal-ring'
+import { type Id, type IdSpace, ownerOf } from '../../shared/ids'
 import type { FingerSpan } from '../../shared/model'
 
 export class IdealRing {
@@ -10,18 +11,18 @@ export class IdealRing {
   readonly live: readonly Id[]
   readonly #space: IdSpace
   readonly #successorCount: number
-  readonly #places: Map<Id, number>
+  readonly #liveSet: Set<Id>
   readonly #fingerCache = new Map<Id, FingerSpan[]>()
 
   constructor(space: IdSpace, successorCount: number, live: Iterable<Id>) {
     this.#space = space
     this.#successorCount = successorCount
     this.live = [...live].sort()
-    this.#places = new Map(this.live.map((id, place) => [id, place]))
+    this.#liveSet = new Set(this.live)
   }
 
   isLive(id: Id): boolean {
-    return this.#places.has(id)
+    return this.#liveSet.has(id)
   }
 
   /** The first live node at or after `id`. */
@@ -31,9 +32,7 @@ export class IdealRing {
 
   /** The live node before `id`, whether `id` lives or not; `id` itself when there is no other. */
   predecessorOf(id: Id): Id {
-    const place = this.#places.get(id) ?? this.live.findIndex((other) => other > id)
-    const at = place <= 0 ? this.live.length - 1 : place - 1
-    return this.live[at] ?? id
+    return idealNeighbours(this.live, id, 0).predecessor
   }
 
   /**
@@ -41,26 +40,12 @@ export class IdealRing {
    * its own successor.
    */
   successorsOf(id: Id): Id[] {
-    const place = this.#places.get(id)
-    if (place !== undefined && this.live.length === 1) return [id]
-    const others = this.live.length - (place === undefined ? 0 : 1)
-    const next = place === undefined ? this.live.findIndex((other) => other > id) : place + 1
-    const first = next === -1 ? 0 : next
-    const count = Math.min(this.#successorCount, others)
-    return Array.from({ length: count }, (_, i) => this.live[(first + i) % this.live.length] as Id)
+    return idealNeighbours(this.live, id, this.#successorCount).successors
   }
 
   /** The whole finger table that belongs to an id, whether that lives or not: finger e is the owner of id + 2^e. */
   fingersOf(id: Id): FingerSpan[] {
-    const cached = this.#fingerCache.get(id)
-    if (cached !== undefined) return cached
-    const spans: FingerSpan[] = []
-    for (let from = 0; from < this.#space.bits;) {
-      const node = this.ownerOf(addToId(this.#space, id, 1n << BigInt(from))) ?? id
-      const to = node === id ? this.#space.bits - 1 : distance(this.#space, id, node).toString(2).length - 1
-      spans.push({ from, to, node })
-      from = to + 1
-    }
+    const spans = this.#fingerCache.get(id) ?? idealFingers(this.#space, this.live, id)
     this.#fingerCache.set(id, spans)
     return spans
   }

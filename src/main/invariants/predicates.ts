@@ -5,6 +5,7 @@
  * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem holds
  * from r + 1 live nodes on: in the bootstrap regime I2 does not apply, and a list may be as short as the ring.
  */
+import { idealNeighbours } from '../../shared/ideal-ring'
 import { between, type Id } from '../../shared/ids'
 
 /** What one live node believes. A RingState of the protocol core is one. */
@@ -179,24 +180,22 @@ export function disconnected(ring: RingView, ringNodes: ReadonlySet<Id>): Id[] {
 /** L0: nodes whose list is not the next live nodes or whose predecessor is not the one before; empty when Ideal. */
 export function notIdeal(ring: RingView, r: number): Id[] {
   const order = [...ring.keys()].sort()
-  const wanted = Math.min(r, order.length - 1)
-  return order.filter((id, at) => {
+  return order.filter((id) => {
     const { succ, pred } = ring.get(id)!
-    if (order.length === 1) return pred !== id || succ.length !== 1 || succ[0] !== id
-    if (pred !== order[(at + order.length - 1) % order.length] || succ.length !== wanted) return true
-    return succ.some((entry, i) => entry !== order[(at + 1 + i) % order.length])
+    const { predecessor, successors } = idealNeighbours(order, id, r)
+    return pred !== predecessor || succ.length !== successors.length || succ.some((entry, i) => entry !== successors[i])
   })
 }
 
 /** The one Ideal ring of these nodes. */
 export function idealRing(live: Iterable<Id>, r: number): Map<Id, Belief> {
   const order = [...live].sort()
-  const ring = new Map<Id, Belief>()
-  order.forEach((id, at) => {
-    const around = [...order.slice(at + 1), ...order.slice(0, at)]
-    ring.set(id, around.length === 0 ? { succ: [id], pred: id } : { succ: around.slice(0, r), pred: around.at(-1)! })
-  })
-  return ring
+  return new Map(
+    order.map((id) => {
+      const { predecessor, successors } = idealNeighbours(order, id, r)
+      return [id, { succ: successors, pred: predecessor }]
+    })
+  )
 }
 
 /** Whether the ring is Ideal (L0). */

@@ -2,6 +2,7 @@
 import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { KademliaView, SearchView } from '../../../shared/services/kademlia'
+import { idealNeighbours } from '../../../shared/ideal-ring'
 import { Kademlia, KADEMLIA_STEPS } from '../../chord/services/kademlia/kademlia'
 import type { KademliaMethods } from '../../chord/services/kademlia/messages'
 import { KademliaInvariants } from '../../chord/services/kademlia/invariants'
@@ -9,7 +10,7 @@ import type { ServiceContext } from '../../chord/services/service'
 import { DisciplinedClock } from '../../chord/disciplined-clock'
 import type { Handler } from '../../chord/ports'
 import { MemoryNetwork } from '../../sim/memory-network'
-import { fingerTargets, firstAtOrAfter, placeAfter } from './placed-ring'
+import { fingerTargets } from './placed-ring'
 import { SimClock } from '../../sim/clock'
 import { SimRandom } from '../../sim/random'
 
@@ -109,9 +110,10 @@ export class KademliaRing {
   #neighboursOf(id: Id): NodeRef[] {
     const known = this.#neighbours.get(id)
     if (known !== undefined) return known
-    const place = firstAtOrAfter(this.ids, id)
-    const near = Array.from({ length: SUCCESSORS + 2 }, (_, i) => placeAfter(this.ids, place, i - 1))
-    const refs = [...new Set([...near, ...fingerTargets(this.ids, id)])].filter((one) => one !== id).map(refOf)
+    const { predecessor, successors } = idealNeighbours(this.ids, id, SUCCESSORS)
+    const refs = [...new Set([predecessor, ...successors, ...fingerTargets(this.ids, id)])]
+      .filter((one) => one !== id)
+      .map(refOf)
     this.#neighbours.set(id, refs)
     return refs
   }

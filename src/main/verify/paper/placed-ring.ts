@@ -2,7 +2,8 @@
  * A ring of real nodes put exactly where they belong, with no maintenance: the paper's experiments look at lookups in a
  * ring that is right at the start, or was right before some of it died (Stoica et al., ToN §V).
  */
-import { fingerStart, type Id, SPACE_160 } from '../../../shared/ids'
+import { idealFingers, idealNeighbours } from '../../../shared/ideal-ring'
+import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordNode } from '../../chord/node'
 import { MemoryStore } from '../../store/memory-store'
@@ -10,23 +11,13 @@ import { MemoryNetwork } from '../../sim/memory-network'
 import { SimClock } from '../../sim/clock'
 import { SimRandom } from '../../sim/random'
 
+export { firstAtOrAfter } from '../../../shared/ideal-ring'
+
 /** One way of a message, ms: half the round trip measured on a link between two nodes of one machine. */
 const LATENCY_MS = 0.015
 const RPC_TIMEOUT_MS = 500
 /** A lookup of the paper's size takes well under a simulated second; one that takes a minute hangs. */
 const LIMIT_MS = 60_000
-
-/** The first of `sorted` at or after `id` on the circle. */
-export function firstAtOrAfter(sorted: readonly Id[], id: Id): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sorted[middle] as Id) < id) low = middle + 1
-    else high = middle
-  }
-  return low === sorted.length ? 0 : low
-}
 
 /** The entry `steps` places after `index` on the circle. */
 export function placeAfter(sorted: readonly Id[], index: number, steps: number): Id {
@@ -36,15 +27,10 @@ export function placeAfter(sorted: readonly Id[], index: number, steps: number):
 
 /** The distinct nodes that the fingers of `self` name (§4.2): for each exponent the first node at or after its start. */
 export function fingerTargets(sorted: readonly Id[], self: Id): Id[] {
-  const targets = new Set<Id>()
-  for (let exponent = SPACE_160.bits - 1; exponent >= 0; exponent--) {
-    const target = sorted[firstAtOrAfter(sorted, fingerStart(SPACE_160, self, exponent))] as Id
-    targets.add(target)
-    // All starts before this one lie before the first successor.
-    if (target === placeAfter(sorted, firstAtOrAfter(sorted, self), 1)) break
-  }
-  targets.delete(self)
-  return [...targets]
+  return idealFingers(SPACE_160, sorted, self)
+    .map(({ node }) => node)
+    .filter((node) => node !== self)
+    .reverse()
 }
 
 export class PlacedRing {
@@ -81,12 +67,13 @@ export class PlacedRing {
         emit: () => {}
       }
     )
-    const index = firstAtOrAfter(this.ids, id)
     const ref = (one: Id): NodeRef => ({ id: one, address: `node ${one}` })
-    const predecessor = ref(placeAfter(this.ids, index, -1))
-    const successors = Array.from({ length: this.#successors }, (_, i) => ref(placeAfter(this.ids, index, i + 1)))
+    const { predecessor, successors } = idealNeighbours(this.ids, id, this.#successors)
     const others = fingerTargets(this.ids, id).map(ref)
-    node.place({ predecessor, successors, others, servedFrom: predecessor.id }, false)
+    node.place(
+      { predecessor: ref(predecessor), successors: successors.map(ref), others, servedFrom: predecessor },
+      false
+    )
     this.network.serve(self.address, node)
     this.nodes.set(id, node)
     return node

@@ -3,9 +3,10 @@
  * protocol core, and the walk is the one that real nodes make when all of them are alive. For rings that would be heavy
  * as full nodes; that both take the same way is tested and shown.
  */
+import { idealNeighbours } from '../../../shared/ideal-ring'
 import { between, type Id, SPACE_160 } from '../../../shared/ids'
 import { closestPreceding, foldFingers, type Route, routesOf } from '../../chord/routing/fingers'
-import { fingerTargets, firstAtOrAfter, placeAfter } from './placed-ring'
+import { fingerTargets } from './placed-ring'
 
 interface Tables {
   readonly predecessor: Id
@@ -41,14 +42,9 @@ export class TableRing {
   #at(id: Id): Tables {
     const known = this.#tables.get(id)
     if (known !== undefined) return known
-    const index = firstAtOrAfter(this.ids, id)
-    const successors = Array.from({ length: this.#successors }, (_, i) => placeAfter(this.ids, index, i + 1))
+    const { predecessor, successors } = idealNeighbours(this.ids, id, this.#successors)
     const spans = foldFingers(SPACE_160, id, [...successors, ...fingerTargets(this.ids, id)])
-    const tables = {
-      predecessor: placeAfter(this.ids, index, -1),
-      successor: successors[0] as Id,
-      routes: routesOf(id, spans, successors)
-    }
+    const tables = { predecessor, successor: successors[0] as Id, routes: routesOf(id, spans, successors) }
     this.#tables.set(id, tables)
     return tables
   }

@@ -2,11 +2,11 @@
  * Table II of the paper (Stoica et al., ToN §V-D): nodes die at once, nobody stabilizes, and lookups must still find the
  * right owner. The nodes are the product's, and so are the lookups.
  */
-import type { Id } from '../../../shared/ids'
+import { type Id, ownerOf } from '../../../shared/ids'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import { SimRandom } from '../../sim/random'
 import type { Hash } from './figures'
-import { firstAtOrAfter, PlacedRing } from './placed-ring'
+import { PlacedRing } from './placed-ring'
 
 export interface TableTwoOptions {
   readonly seed: string
@@ -99,7 +99,7 @@ async function lookups(experiment: Experiment, remembers: boolean): Promise<Look
         .lookup(key, true)
         .catch(() => null)
     )
-    if (outcome === null || outcome.owner.id !== live[firstAtOrAfter(live, key)]) sum.failed++
+    if (outcome === null || outcome.owner.id !== ownerOf(live, key)) sum.failed++
     if (outcome !== null) {
       sum.path += outcome.hops
       sum.timeoutsToOwner += outcome.timeouts
