@@ -3,7 +3,9 @@ import type { Accepted } from '../../../shared/api/contract'
 import type { WorkloadView } from '../../../shared/api/load'
 import { quantile } from '../../../shared/util/quantile'
 import { SeededRandom } from '../../faults/seeded-random'
-import { judge, type Operation, type Value } from '../../invariants/linearizability'
+import { judge, type Value } from '../../invariants/linearizability'
+import { ClosedLoop } from './closed-loop'
+import { History } from './history'
 import { StaleReads } from './stale-reads'
 
 /** Operations that are kept for judging, of one key and of all. */
@@ -34,12 +36,6 @@ export interface ClientAnswer {
   readonly value: Value
 }
 
-interface History {
-  readonly operations: Operation[]
-  /** From here on nothing was kept: what began later is unknown to the judge. */
-  untilMs: number
-}
-
 export class LoadRun {
   readonly ended: Promise<void>
   readonly #world: LoadWorld
@@ -48,19 +44,18 @@ export class LoadRun {
   readonly #random: SeededRandom
   readonly #prefix: string
   readonly #weights: number[]
-  readonly #histories = new Map<string, History>()
+  readonly #history = new History(MAX_OPERATIONS, MAX_OPERATIONS_OF_KEY)
+  readonly #clients = new ClosedLoop()
   readonly #freshness = new StaleReads()
   #staleReads = 0
   readonly #latencies: number[] = []
   readonly #errors: Record<string, number> = {}
   readonly #startMs: number
   readonly #startedAtMs: number
-  #operations = 0
   #writes = 0
   #begun = 0
   #answered = 0
   #failed = 0
-  #isStopped = false
   #isOver = false
   #second: { atMs: number; ended: number; rate: number }
   #tookMs = 0
@@ -87,7 +82,7 @@ export class LoadRun {
 
   /** No request begins any more. */
   stop(): void {
-    this.#isStopped = true
+    this.#clients.stop()
   }
 
   view(state: WorkloadView['state'] = 'running'): WorkloadView {
@@ -118,13 +113,13 @@ export class LoadRun {
 
   async #run(from: readonly string[]): Promise<void> {
     void this.#keepTelling()
-    const clients = Array.from({ length: this.#options.inFlight }, () => this.#client(from))
-    await Promise.all(clients)
+    this.#clients.start(this.#options.inFlight, () => this.#step(from))
+    await this.#clients.ended()
     this.#isOver = true
     this.#tookMs = this.#world.now() - this.#startMs
     this.#tell(this.view('judging'))
     await this.#judge()
-    this.#tell(this.view(this.#isStopped ? 'stopped' : 'done'))
+    this.#tell(this.view(this.#clients.isStopped ? 'stopped' : 'done'))
   }
 
   async #keepTelling(): Promise<void> {
@@ -135,18 +130,19 @@ export class LoadRun {
     }
   }
 
-  async #client(from: readonly string[]): Promise<void> {
+  /** Makes the next request when the rate allows it; false once the time is up. */
+  async #step(from: readonly string[]): Promise<boolean> {
     const { forMs, ratePerSecond } = this.#options
     const world = this.#world
-    while (!this.#isStopped && world.now() - this.#startMs < forMs) {
-      const n = this.#begun++
-      if (ratePerSecond !== undefined) {
-        const pauseMs = this.#startMs + (n * 1000) / ratePerSecond - world.now()
-        if (world.now() + pauseMs > this.#startMs + forMs) return
-        if (pauseMs > 0) await world.pause(pauseMs)
-      }
-      await this.#request(from)
+    if (world.now() - this.#startMs >= forMs) return false
+    const n = this.#begun++
+    if (ratePerSecond !== undefined) {
+      const pauseMs = this.#startMs + (n * 1000) / ratePerSecond - world.now()
+      if (world.now() + pauseMs > this.#startMs + forMs) return false
+      if (pauseMs > 0) await world.pause(pauseMs)
     }
+    await this.#request(from)
+    return true
   }
 
   async #request(from: readonly string[]): Promise<void> {
@@ -157,7 +153,7 @@ export class LoadRun {
     const startMs = this.#world.now()
     const isStale = op === 'get' ? this.#freshness.reads(key) : null
     const wrote = op === 'get' ? null : this.#freshness.writes(key, data, startMs)
-    const isKept = this.#keeps(key, startMs)
+    const end = this.#history.begin(key, startMs)
     const { code, value: read } = await this.#world.request(start, op, key, data)
     const endMs = this.#world.now()
     this.#note(endMs - startMs, code)
@@ -165,24 +161,7 @@ export class LoadRun {
       wrote?.(endMs)
       if (isStale?.(read) === true) this.#staleReads++
     }
-    if (!isKept) return
-    const operations = this.#histories.get(key)?.operations
-    // A write that failed may have taken effect, or may yet.
-    if (op !== 'get') operations?.push({ kind: 'write', value: data, startMs, endMs: code === null ? endMs : Infinity })
-    else if (code === null) operations?.push({ kind: 'read', value: read, startMs, endMs })
-  }
-
-  /** Whether an operation that begins now is kept; the first that is not ends the history of its key. */
-  #keeps(key: string, startMs: number): boolean {
-    let history = this.#histories.get(key)
-    if (history === undefined) this.#histories.set(key, (history = { operations: [], untilMs: Infinity }))
-    if (history.untilMs !== Infinity) return false
-    if (this.#operations < MAX_OPERATIONS && history.operations.length < MAX_OPERATIONS_OF_KEY) {
-      this.#operations++
-      return true
-    }
-    history.untilMs = startMs
-    return false
+    end(op === 'get' ? 'read' : 'write', op === 'get' ? read : data, code === null ? endMs : null)
   }
 
   #note(tookMs: number, code: string | null): void {
@@ -201,8 +180,8 @@ export class LoadRun {
   async #judge(): Promise<void> {
     const verdict = { keys: 0, operations: 0, wrongReads: 0, undecidedKeys: 0, sample: [] as string[] }
     let judgedReads = 0
-    for (const [key, history] of this.#histories) {
-      const operations = judged(history)
+    for (const key of this.#history.keys()) {
+      const operations = this.#history.checkable(key)
       // What nobody answered is known to the search, and proves nothing.
       const answered = operations.filter(({ endMs }) => endMs !== Infinity)
       if (answered.length === 0) continue
@@ -246,12 +225,4 @@ function weightsOf({ distribution, keys }: Accepted<'load.start'>): number[] {
   if (distribution !== 'zipf') return []
   let sum = 0
   return Array.from({ length: keys }, (_, i) => (sum += 1 / (i + 1)))
-}
-
-/** What the judge may know: what began, and for reads ended, before anything was left out. */
-function judged({ operations, untilMs }: History): Operation[] {
-  return operations
-    .filter(({ kind, startMs, endMs }) => startMs < untilMs && (kind === 'write' || endMs < untilMs))
-    .map((one) => (one.endMs < untilMs ? one : { ...one, endMs: Infinity }))
-    .sort((a, b) => a.startMs - b.startMs)
 }

@@ -1,12 +1,8 @@
 /** Clients that write all the while, and what each key must hold in the end. */
 import { setTimeout as pause } from 'node:timers/promises'
 import { RingClient } from '../../rpc/client/client'
-
-interface Key {
-  /** The newest value that the ring acknowledged, and the newest that it was asked to keep. */
-  acknowledged: number
-  asked: number
-}
+import { ClosedLoop } from '../../scenario/load/closed-loop'
+import { History } from '../../scenario/load/history'
 
 const ANSWER_MS = 5000
 const PAUSE_MS = 5
@@ -16,10 +12,9 @@ export class Writers {
   acknowledged = 0
   failed = 0
   readonly #addresses: () => readonly string[]
-  readonly #keys = new Map<string, Key>()
+  readonly #history = new History()
   readonly #clients = new Map<string, RingClient>()
-  #running: Promise<void>[] = []
-  #stopped = false
+  readonly #loop = new ClosedLoop()
 
   /** `addresses`: the nodes that are asked, as they are at the moment. */
   constructor(addresses: () => readonly string[]) {
@@ -27,25 +22,26 @@ export class Writers {
   }
 
   start(writers: number, keysOfEach: number): void {
-    this.#running = Array.from({ length: writers }, (_, i) => this.#write(i, keysOfEach))
+    this.#loop.start(writers, (writer, n) => this.#write(writer, n, keysOfEach))
   }
 
   async stop(): Promise<void> {
-    this.#stopped = true
-    await Promise.all(this.#running)
+    this.#loop.stop()
+    await this.#loop.ended()
   }
 
   /** Reads every key until it answers, for at most `withinMs` each, and says which lack what was acknowledged. */
   async lost(withinMs: number): Promise<string[]> {
     const found: string[] = []
-    for (const [name, { acknowledged, asked }] of this.#keys) {
+    for (const name of this.#history.keys()) {
+      const writes = this.#history.of(name)
+      const acknowledged = Number(writes.filter(({ endMs }) => endMs !== Infinity).at(-1)?.value ?? 0)
+      const sent = Number(writes.at(-1)?.value)
       if (acknowledged === 0) continue
       const value = await this.#read(name, withinMs)
       // A write that failed may have been kept all the same.
-      if (!(value >= acknowledged && value <= asked))
-        found.push(
-          `${name}: ${Number.isNaN(value) ? 'no answer' : value}, acknowledged ${acknowledged}, asked ${asked}`
-        )
+      if (!(value >= acknowledged && value <= sent))
+        found.push(`${name}: ${Number.isNaN(value) ? 'no answer' : value}, acknowledged ${acknowledged}, asked ${sent}`)
     }
     return found
   }
@@ -54,21 +50,18 @@ export class Writers {
     for (const client of this.#clients.values()) client.close()
   }
 
-  async #write(writer: number, keys: number): Promise<void> {
-    for (let n = 1; !this.#stopped; n++) {
-      const name = `machine-${writer}-${n % keys}`
-      const key = this.#keys.get(name) ?? { acknowledged: 0, asked: 0 }
-      this.#keys.set(name, key)
-      key.asked = n
-      try {
-        await this.#any(n + writer).put(name, Buffer.from(String(n)))
-        key.acknowledged = n
-        this.acknowledged++
-      } catch {
-        this.failed++
-      }
-      await pause(PAUSE_MS)
+  async #write(writer: number, n: number, keys: number): Promise<void> {
+    const name = `machine-${writer}-${n % keys}`
+    const end = this.#history.begin(name, performance.now())
+    try {
+      await this.#any(n + writer).put(name, Buffer.from(String(n)))
+      end('write', String(n), performance.now())
+      this.acknowledged++
+    } catch {
+      end('write', String(n), null)
+      this.failed++
     }
+    await pause(PAUSE_MS)
   }
 
   async #read(name: string, withinMs: number): Promise<number> {

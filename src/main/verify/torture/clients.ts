@@ -5,6 +5,8 @@ import type { Lab } from '../../lab/lab'
 import type { Operation, Value } from '../../invariants/linearizability'
 import type { SimRandom } from '../../sim/random'
 import { labClient } from '../../lab/lab-client'
+import { ClosedLoop } from '../../scenario/load/closed-loop'
+import { History } from '../../scenario/load/history'
 import { DirectWrites, GrpcNodeAccess } from './direct'
 
 /** Mean pause of a client between two requests, ms. */
@@ -14,7 +16,7 @@ const HOT_KEYS = 4
 
 /** What was seen of one key. */
 export interface Seen {
-  readonly history: Operation[]
+  readonly history: readonly Operation[]
   /** When a request on the key failed that no success followed yet, ms; null while it answers. */
   failingSinceMs: number | null
   /** How long it was out of reach in all, ms. */
@@ -26,8 +28,8 @@ export class Clients {
   readonly #random: SimRandom
   readonly #way: GrpcNodeAccess
   readonly direct: DirectWrites
-  readonly #running: Promise<void>[] = []
-  #stopped = false
+  readonly #loop = new ClosedLoop()
+  readonly #history = new History()
   #writes = 0
   readonly keys: ReadonlyMap<string, Seen>
   acknowledged = 0
@@ -42,30 +44,31 @@ export class Clients {
     this.#way = new GrpcNodeAccess(() => this.#nodes())
     this.direct = new DirectWrites(this.#way, random)
     this.keys = new Map(
-      Array.from({ length: keys }, (_, i) => [`torture:${i}`, { history: [], failingSinceMs: null, awayMs: 0 }])
+      Array.from({ length: keys }, (_, i) => `torture:${i}`).map((key) => [
+        key,
+        { history: this.#history.of(key), failingSinceMs: null, awayMs: 0 }
+      ])
     )
   }
 
   start(count: number): void {
-    for (let i = 0; i < count; i++) this.#running.push(this.#client())
+    const keys = [...this.keys.keys()]
+    this.#loop.start(count, () => this.#step(keys))
   }
 
   /** Resolves when the last requests have ended. */
   async stop(): Promise<void> {
-    this.#stopped = true
-    await Promise.all(this.#running)
+    this.#loop.stop()
+    await this.#loop.ended()
     this.#way.close()
   }
 
-  async #client(): Promise<void> {
-    const keys = [...this.keys.keys()]
-    while (!this.#stopped) {
-      const key = this.#random.pick(this.#random.chance(0.5) ? keys.slice(0, HOT_KEYS) : keys)
-      const kind = this.#random.next()
-      if (kind < 0.5) await this.read(key)
-      else await this.#write(key, kind < 0.92 ? `${++this.#writes}` : null)
-      await new Promise((resolve) => setTimeout(resolve, 2 * THINK_MS * this.#random.next()))
-    }
+  async #step(keys: readonly string[]): Promise<void> {
+    const key = this.#random.pick(this.#random.chance(0.5) ? keys.slice(0, HOT_KEYS) : keys)
+    const kind = this.#random.next()
+    if (kind < 0.5) await this.read(key)
+    else await this.#write(key, kind < 0.92 ? `${++this.#writes}` : null)
+    await new Promise((resolve) => setTimeout(resolve, 2 * THINK_MS * this.#random.next()))
   }
 
   /** Those that take requests. */
@@ -86,7 +89,7 @@ export class Clients {
     this.#ended(key, startMs, reply.ok)
     if (!reply.ok) return undefined
     const value = reply.value.value?.data ?? null
-    this.#note(key, { kind: 'read', value, startMs, endMs: performance.now() })
+    this.#history.begin(key, startMs)('read', value, performance.now())
     return value
   }
 
@@ -96,8 +99,7 @@ export class Clients {
     const isDone = this.#random.chance(0.5)
       ? await this.direct.write(key, value)
       : await this.#writeThroughNode(key, value)
-    // Nobody knows whether a write that failed has been done, or will be.
-    this.#note(key, { kind: 'write', value, startMs, endMs: isDone ? performance.now() : Infinity })
+    this.#history.begin(key, startMs)('write', value, isDone ? performance.now() : null)
     if (isDone) this.acknowledged++
     this.#ended(key, startMs, isDone)
   }
@@ -126,10 +128,6 @@ export class Clients {
 
   /** A node died between these moments with the only copy of a key's newest write. */
   lost(key: string, startMs: number, endMs: number): void {
-    if (this.keys.has(key)) this.#note(key, { kind: 'loss', value: null, startMs, endMs })
-  }
-
-  #note(key: string, operation: Operation): void {
-    this.keys.get(key)?.history.push(operation)
+    if (this.keys.has(key)) this.#history.begin(key, startMs)('loss', null, endMs)
   }
 }
