@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { CLEAN_KINDS, DEFAULT_CLIENTS, DISK_KINDS, PLANNED_KINDS, type PlannedKind, profileOf } from './profile'
-import { REGRESSIONS } from '../test/regressions'
+import { EXTRA_SEEDS } from '../test/seeds'
 import { shrink } from './shrink'
 import { type RunResult, simulate } from './simulation'
 
@@ -71,10 +71,11 @@ describe('a node stands still, and the one behind it, which knew that, crashes',
   })
 })
 
-describe('every seed that ever failed', () => {
-  test.each(REGRESSIONS)('$why', async ({ seeds, ...asked }) => {
-    const failures: (string | null)[] = []
-    for (const seed of seeds) failures.push(failureOf(await simulate(seed, { blackouts: false, ...asked })))
-    expect(failures.filter((failure) => failure !== null)).toEqual([])
-  })
-})
+describe.each(EXTRA_SEEDS.map(({ seeds, ...options }) => ({ seeds, options })))(
+  'with $options',
+  ({ seeds, options }) => {
+    test.each(seeds)('seed %i violates no predicate', async (seed) => {
+      expect(failureOf(await simulate(seed, { blackouts: false, ...options }))).toBeNull()
+    })
+  }
+)
