@@ -5,7 +5,7 @@ import { connect } from './state/session'
 import { openSystemFile } from './actions/file'
 import { openSystemLink } from './state/links'
 
-const door = openConnection()
-connect(throttledConnection(door))
+const connection = openConnection()
+connect(throttledConnection(connection))
 mount()
-door.onFile?.((opened) => void ('link' in opened ? openSystemLink(opened.link) : openSystemFile(opened)))
+connection.onFile?.((opened) => void ('link' in opened ? openSystemLink(opened.link) : openSystemFile(opened)))

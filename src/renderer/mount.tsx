@@ -3,7 +3,7 @@ import { createRoot } from 'react-dom/client'
 import { App } from './frame/app'
 import './styles'
 
-/** Puts the window into the page. */
+/** Renders the app into the page. */
 export function mount(): void {
   const root = document.getElementById('root')
   if (root === null) throw new Error('element missing: #root')

@@ -1,4 +1,4 @@
-/** The window's part of each protocol that nodes run beside the ring: its panel, and its layer of the picture. */
+/** The UI of each service that nodes run on top of Chord: its panel and its layer on the ring. */
 import type { ComponentType } from 'react'
 import type { ServiceName } from '../shared/services'
 import { ClocksLayer } from './clocks/clocks-layer'
@@ -27,7 +27,7 @@ export function ServicePanel({ service }: { service: ServiceName }) {
   return <Panel />
 }
 
-/** What the service adds to the ring whose panel is open. */
+/** The ring layer of the service whose panel is open. */
 export function ServiceLayer({ ring }: { ring: PlacedRing }) {
   const service = useWindow(({ pinned }) => (pinned?.kind === 'service' ? pinned.service : null))
   if (service === null) return null

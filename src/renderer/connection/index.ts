@@ -3,12 +3,12 @@ import { socketConnection } from './websocket'
 
 declare global {
   interface Window {
-    /** Put there by the desktop app's preload; absent in a browser. */
+    /** Set by the desktop app's preload script; absent in a browser. */
     torusLab?: LabConnection
   }
 }
 
-/** The way to the lab that this page has: the desktop app's, or else the browser's. Call it once. */
+/** Opens this page's connection to the lab: the desktop app's if present, otherwise a WebSocket. Call it once. */
 export function openConnection(): LabConnection {
   return window.torusLab ?? socketConnection()
 }

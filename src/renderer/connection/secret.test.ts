@@ -1,32 +1,32 @@
 import { expect, it } from 'vitest'
 import { SECRET_KEY, takeSecret } from './secret'
 
-/** Notes what the address bar is told. */
-function bar() {
-  const told: string[] = []
+/** Records the URLs written to the address bar. */
+function fakeHistory() {
+  const urls: string[] = []
   return {
-    told,
-    replaceState: (_state: unknown, _unused: string, url?: string | URL | null) => void told.push(String(url))
+    urls,
+    replaceState: (_state: unknown, _unused: string, url?: string | URL | null) => void urls.push(String(url))
   }
 }
 
 const page = (hash: string) => ({ hash, pathname: '/', search: '' })
 
-it('comes out of the address, which forgets it, and stays for the next load', () => {
-  const kept = new Map<string, string>()
+it('takes the secret from the URL, clears it there, and saves it for the next load', () => {
+  const saved = new Map<string, string>()
   const storage = {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value)
+    getItem: (key: string) => saved.get(key) ?? null,
+    setItem: (key: string, value: string) => void saved.set(key, value)
   }
-  const history = bar()
+  const history = fakeHistory()
   expect(takeSecret(page('#door=s3cret'), history, storage)).toBe('s3cret')
-  expect(history.told).toEqual(['/'])
-  expect(kept.get(SECRET_KEY)).toBe('s3cret')
+  expect(history.urls).toEqual(['/'])
+  expect(saved.get(SECRET_KEY)).toBe('s3cret')
   expect(takeSecret(page('#/node/4f'), history, storage)).toBe('s3cret')
-  expect(history.told).toEqual(['/'])
+  expect(history.urls).toEqual(['/'])
 })
 
-it('is used where nothing can be kept, and is empty where there is none', () => {
+it('uses the secret even without storage, and returns an empty one if there is none', () => {
   const full = {
     getItem: () => {
       throw new Error('forbidden')
@@ -35,7 +35,7 @@ it('is used where nothing can be kept, and is empty where there is none', () => 
       throw new Error('full')
     }
   }
-  expect(takeSecret(page('#door=s3cret'), bar(), full)).toBe('s3cret')
-  expect(takeSecret(page(''), bar(), full)).toBe('')
-  expect(takeSecret(page(''), bar(), null)).toBe('')
+  expect(takeSecret(page('#door=s3cret'), fakeHistory(), full)).toBe('s3cret')
+  expect(takeSecret(page(''), fakeHistory(), full)).toBe('')
+  expect(takeSecret(page(''), fakeHistory(), null)).toBe('')
 })

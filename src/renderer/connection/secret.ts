@@ -1,26 +1,26 @@
 import { secretIn } from '../../shared/api/connection'
 
-/** Where the secret stays over a reload and for a second tab: browsers keep this by port, unlike cookies. */
+/** The localStorage key that saves the secret for reloads and other tabs. Unlike cookies, it is scoped by port. */
 export const SECRET_KEY = 'torus-lab.door'
 
-/** The secret of the lab that this page came from: out of the address, which then forgets it, or as kept; '' when there is none. */
+/** The lab's secret: from the URL, which is then cleared of it, or else from storage; '' if there is none. */
 export function takeSecret(
-  place: Pick<Location, 'hash' | 'pathname' | 'search'>,
+  url: Pick<Location, 'hash' | 'pathname' | 'search'>,
   history: Pick<History, 'replaceState'>,
-  kept: Pick<Storage, 'getItem' | 'setItem'> | null
+  storage: Pick<Storage, 'getItem' | 'setItem'> | null
 ): string {
-  const given = secretIn(place.hash)
-  if (given === null) return read(kept)
-  history.replaceState(null, '', place.pathname + place.search)
+  const given = secretIn(url.hash)
+  if (given === null) return read(storage)
+  history.replaceState(null, '', url.pathname + url.search)
   try {
-    kept?.setItem(SECRET_KEY, given)
+    storage?.setItem(SECRET_KEY, given)
   } catch {
-    // Full or forbidden: this page has it all the same, until it is loaded again.
+    // Storage is full or forbidden. The page still has the secret until it reloads.
   }
   return given
 }
 
-/** The storage of this page's origin, or null where the browser forbids it. */
+/** This origin's storage, or null if the browser forbids it. */
 export function secretStorage(): Storage | null {
   try {
     return globalThis.localStorage ?? null
@@ -29,9 +29,9 @@ export function secretStorage(): Storage | null {
   }
 }
 
-function read(kept: Pick<Storage, 'getItem'> | null): string {
+function read(storage: Pick<Storage, 'getItem'> | null): string {
   try {
-    return kept?.getItem(SECRET_KEY) ?? ''
+    return storage?.getItem(SECRET_KEY) ?? ''
   } catch {
     return ''
   }

@@ -1,25 +1,25 @@
 import type { LabConnection } from '../../shared/api/contract'
 import type { Update } from '../../shared/api/stream'
 
-/** Faster than this nobody sees updates one by one, ms. */
+/** The user cannot distinguish updates that come faster than this, ms. */
 export const PACE_MS = 50
-/** Slower than this a window seems to stand still, ms. */
+/** The window seems stuck if updates come slower than this, ms. */
 const SLOWEST_MS = 250
-/** Taking updates in, drawing included, may take at most one part of so many of the window's time. */
+/** Applying and drawing updates may take at most 1/SHARE of the window's time. */
 const SHARE = 6
 
 /**
- * The same door, with what arrives handed on together, twenty times a second at most, and less often where that takes long. When the window is slow, updates pile up in the browser's queue
- * and come back to back; drawing after each would keep everything else waiting, and React gives up on a page that never
- * gets to its other work. An answer still finds all that came before it handed on.
+ * Wraps a connection to deliver updates in groups: at most 20 times a second, and less often when delivery is slow. In
+ * a slow window, updates pile up in the browser's queue and arrive back to back. Drawing after each would starve other
+ * work, and React gives up on such a page. Earlier updates are still delivered before any reply.
  */
-export function throttledConnection(door: LabConnection): LabConnection {
+export function throttledConnection(connection: LabConnection): LabConnection {
   const flushes = new Set<() => void>()
   return {
-    kind: door.kind,
-    resync: () => door.resync(),
+    kind: connection.kind,
+    resync: () => connection.resync(),
     async call(command, request) {
-      const reply = await door.call(command, request)
+      const reply = await connection.call(command, request)
       for (const flush of flushes) flush()
       return reply
     },
@@ -38,11 +38,11 @@ export function throttledConnection(door: LabConnection): LabConnection {
           notBeforeMs = startMs + Math.min(SLOWEST_MS, Math.max(PACE_MS, SHARE * (endMs - startMs)))
         }
         taken()
-        // What is drawn because of them is drawn as this turn ends.
+        // Rendering happens at the end of this task, so measure again after it.
         queueMicrotask(() => queueMicrotask(taken))
       }
       flushes.add(flush)
-      const stop = door.subscribe(
+      const stop = connection.subscribe(
         (update) => {
           waiting.push(update)
           timer ??= setTimeout(flush, Math.max(0, notBeforeMs - performance.now()))

@@ -14,16 +14,16 @@ import { secretStorage, takeSecret } from './secret'
 const FIRST_RETRY_MS = 250
 const SLOWEST_RETRY_MS = 4000
 
-/** What the browser door needs of its surroundings; tests bring their own. */
+/** The WebSocket connection's dependencies, which tests replace. */
 export interface SocketConnectionOptions {
   /** Opens a WebSocket to the lab. */
   connect(): WebSocket
-  /** Whether the lab still knows this page: `gone` when its session ended for good, `away` when nobody answers. */
+  /** Checks the page's session: `gone` if it has ended for good, `away` if the lab does not answer. */
   checkSession(): Promise<'valid' | 'gone' | 'away'>
 }
 
-/** The door of the page that runs: session by cookie, and the secret that only this page's origin can read. */
-function here(): SocketConnectionOptions {
+/** The options for the current page: a session cookie, and a secret that only this origin can read. */
+function pageOptions(): SocketConnectionOptions {
   const secret = takeSecret(location, history, secretStorage())
   return {
     connect: () => new WebSocket(`ws://${location.host}/door`, socketProtocols(secret)),
@@ -38,11 +38,11 @@ function here(): SocketConnectionOptions {
   }
 }
 
-/** The lab over a WebSocket, which opens again by itself when it was lost. */
-export function socketConnection(options: SocketConnectionOptions = here()): LabConnection & { close(): void } {
+/** A WebSocket connection to the lab that reconnects automatically. */
+export function socketConnection(options: SocketConnectionOptions = pageOptions()): LabConnection & { close(): void } {
   let close = () => {}
-  const door = createConnection((events) => {
-    const socket = new DoorSocket(options, events)
+  const connection = createConnection((events) => {
+    const socket = new ReconnectingSocket(options, events)
     close = () => socket.close()
     return {
       kind: 'browser',
@@ -50,10 +50,10 @@ export function socketConnection(options: SocketConnectionOptions = here()): Lab
       send: (message) => socket.send(message)
     }
   })
-  return { ...door, close: () => close() }
+  return { ...connection, close: () => close() }
 }
 
-class DoorSocket {
+class ReconnectingSocket {
   readonly #options: SocketConnectionOptions
   readonly #events: WireEvents
   readonly #pending = new Map<number, { command: string; resolve: (reply: Reply) => void }>()
@@ -62,7 +62,7 @@ class DoorSocket {
   #retryMs = FIRST_RETRY_MS
   #lastCall = 0
   #isClosed = false
-  /** Whether the next attempt is only a matter of time, or of somebody asking for it. */
+  /** Whether the socket is waiting to reconnect, on a timer or on request. */
   #isWaiting = false
 
   constructor(options: SocketConnectionOptions, events: WireEvents) {
@@ -104,7 +104,7 @@ class DoorSocket {
       this.#events.status({ state: 'open' })
     })
     socket.addEventListener('message', ({ data }) => this.#take(JSON.parse(String(data)) as SocketToWindow))
-    // The close event follows and tells the rest.
+    // A close event follows and is handled below.
     socket.addEventListener('error', () => {})
     socket.addEventListener('close', ({ reason }) => void this.#lost(reason))
   }
@@ -118,7 +118,7 @@ class DoorSocket {
   async #lost(reason: string): Promise<void> {
     this.#socket = null
     for (const { command, resolve } of this.#pending.values())
-      resolve(refused('unavailable', `connection to the lab lost: ${command} may or may not have been done`))
+      resolve(refused('unavailable', `connection to the lab lost: ${command} may or may not have run`))
     this.#pending.clear()
     const because = reason || 'connection to the lab lost'
     if (this.#isClosed) return this.#events.status({ state: 'closed', reason: 'closed by this page', final: true })
@@ -127,8 +127,8 @@ class DoorSocket {
     if (this.#isClosed) return
     this.#isWaiting = true
     if (session === 'gone') {
-      const sentence = 'this page belongs to a lab that has ended: open the new link that the terminal shows'
-      this.#events.status({ state: 'closed', reason: sentence, final: true })
+      const message = 'this page’s lab has stopped: open the new link shown in the terminal'
+      this.#events.status({ state: 'closed', reason: message, final: true })
       return
     }
     this.#timer = setTimeout(() => this.#open(), this.#retryMs)

@@ -16,13 +16,13 @@ function copyBySelection(text: string): boolean {
   area.className = 'unseen'
   document.body.append(area)
   area.select()
-  // The only way left where a page may not use the clipboard.
+  // The only fallback when a page may not use the Clipboard API.
   const done = document.execCommand('copy')
   area.remove()
   return done
 }
 
-/** Rows as CSV, with a line of heads, as spreadsheets take them without making something else of a text. */
+/** Rows as CSV with a header line, escaped so that spreadsheets do not reinterpret text. */
 export function toCsv(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   return [heads, ...rows].map(csvRow).join('\n')
 }

@@ -2,7 +2,7 @@ import { type Consistency, consistencyOf, majorityOf, promise, reach } from '../
 import { Segmented, type Choice } from './segmented'
 import { Select } from './select'
 
-/** How many copies writes and reads have to do with. */
+/** How many replicas a write and a read must reach. */
 export interface Consistencies {
   writes: Consistency
   reads: Consistency
@@ -11,8 +11,8 @@ export interface Consistencies {
 type Kind = 'one' | 'quorum' | 'all' | 'custom'
 
 const KINDS: readonly Choice<Kind>[] = [
-  { value: 'one', label: 'one copy' },
-  { value: 'quorum', label: 'most' },
+  { value: 'one', label: 'one' },
+  { value: 'quorum', label: 'quorum' },
   { value: 'all', label: 'all' },
   { value: 'custom', label: 'W+R' }
 ]
@@ -22,7 +22,7 @@ function kindOf({ writes, reads }: Consistencies): Kind {
   return KINDS.find((one) => one.value === writes)?.value ?? 'custom'
 }
 
-/** One, quorum, all, or numbers of one's own; `ConsistencyPromise` says what that promises. */
+/** Picks one, quorum, all, or custom W and R. `ConsistencyPromise` shows the resulting guarantee. */
 export function ConsistencyField(props: {
   value: Consistencies
   copies: number
@@ -59,7 +59,7 @@ export function ConsistencyField(props: {
   )
 }
 
-/** What is promised, in a sentence that is there at once. */
+/** The guarantee that the chosen levels give, updated as they change. */
 export function ConsistencyPromise({ value, copies }: { value: Consistencies; copies: number }) {
   return (
     <p className="promise hint" role="status" data-testid="promise">

@@ -1,4 +1,4 @@
-/** A table of any length that draws only the rows in sight: sortable heads, one active row, keyboard. */
+/** A virtualized table with sortable headers, one active row and keyboard navigation. */
 import { useVirtualizer } from '@tanstack/react-virtual'
 import { ArrowDown, ArrowUp } from 'lucide-react'
 import {
@@ -30,13 +30,13 @@ interface Props<R> {
   label: string
   columns: readonly Column<R>[]
   count: number
-  /** The row at a place, or null while it is on its way. */
+  /** The row at an index, or null while it is loading. */
   rowAt: (index: number) => R | null
   keyOf: (row: R) => string
   selected: string | null
-  /** Rows that are marked besides the selected one. */
+  /** Rows to highlight in addition to the selected one. */
   isMarked?: (row: R) => boolean
-  /** Place of the row that is to be in sight. */
+  /** The index of the row to scroll into view. */
   reveal?: number
   onSelect: (row: R, keys?: MouseEvent) => void
   onRange?: (from: number, to: number) => void
@@ -59,7 +59,7 @@ export function DataTable<R>(props: Props<R>) {
     getScrollElement: () => box.current,
     estimateSize: () => ROW,
     overscan: 8,
-    // The head scrolls with the rows and sticks over them.
+    // The sticky header is inside the scrolled element.
     scrollMargin: HEAD,
     scrollPaddingStart: HEAD
   })
@@ -157,7 +157,7 @@ function Row<R>(props: {
   )
 }
 
-/** What stands in a table without rows, as a row, which is all that a grid may hold. */
+/** The placeholder of an empty table. It is a row because an ARIA grid may contain only rows. */
 const EmptyRow = ({ children }: { children: ReactNode }) => (
   <div role="row" className="data-empty">
     <div role="gridcell">{children}</div>

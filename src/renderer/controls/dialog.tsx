@@ -2,7 +2,7 @@ import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 
-/** A modal dialog with a head and a close button. */
+/** A modal dialog with a title and a close button. */
 export function Dialog(props: {
   open: boolean
   onClose: () => void
@@ -27,7 +27,7 @@ export function Dialog(props: {
         </Ariakit.DialogHeading>
       </header>
       {children}
-      {/* Last, so that a dialog begins at its first field, where Enter does what it is for. */}
+      {/* Last, so that the first field gets the focus and Enter submits the dialog. */}
       <Ariakit.DialogDismiss className="button bare icon small dialog-close" aria-label="Close">
         <X size={16} strokeWidth={1.75} />
       </Ariakit.DialogDismiss>

@@ -1,4 +1,4 @@
-/** A key or a combination, as it stands on a keyboard. Decoration: the shortcut is named by `aria-keyshortcuts`. */
+/** A key or key combination. Decorative: `aria-keyshortcuts` announces the shortcut. */
 export function Kbd({ children }: { children: string }) {
   return (
     <kbd className="kbd" aria-hidden="true">

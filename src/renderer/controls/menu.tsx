@@ -1,4 +1,4 @@
-/** A menu in a button, or joined to one; thin clothes around Ariakit's. */
+/** Menu buttons and menu items: thin wrappers around Ariakit's. */
 import * as Ariakit from '@ariakit/react'
 import { Check } from 'lucide-react'
 import type { ReactNode } from 'react'
@@ -38,7 +38,7 @@ export function MenuItem(props: {
   return (
     <Ariakit.MenuItem
       className="menu-item"
-      // Once the menu is gone and its button has the focus again: what opens gives the focus back to that.
+      // Wait until the menu closes and its button regains focus, so that a dialog returns the focus there.
       onClick={() => setTimeout(onRun)}
       disabled={disabled}
       title={reason ?? undefined}
@@ -55,7 +55,7 @@ export function MenuItem(props: {
   )
 }
 
-/** One of a few in a menu. */
+/** A radio item in a menu. */
 export function MenuChoice(props: { children: ReactNode; checked: boolean; onRun: () => void; shortcut?: string }) {
   const { children, checked, onRun, shortcut } = props
   return (

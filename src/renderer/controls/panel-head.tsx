@@ -1,7 +1,7 @@
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 
-/** Head of a panel at the left: its name, and the way out. `what` is closed, in the words of the button. */
+/** The header of a left panel: its title and a close button labelled "Close `what`". */
 export function PanelHead(props: { title: string; glyph?: ReactNode; what: string; onClose: () => void }) {
   const { title, glyph, what, onClose } = props
   return (

@@ -6,7 +6,7 @@ export interface Choice<T extends string> {
   label: string
 }
 
-/** As with the radio buttons of a browser, Enter is for the form that they stand in. */
+/** Enter submits the enclosing form, as it does for native radio buttons. */
 function submit(event: KeyboardEvent<HTMLInputElement>): void {
   const { form } = event.currentTarget
   if (event.key !== 'Enter' || form === null) return
@@ -14,7 +14,7 @@ function submit(event: KeyboardEvent<HTMLInputElement>): void {
   form.requestSubmit()
 }
 
-/** One of a few, always all in sight: a radio group in one box. */
+/** A segmented control: a radio group with all choices visible. */
 export function Segmented<T extends string>(props: {
   label: string
   choices: readonly Choice<T>[]

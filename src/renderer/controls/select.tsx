@@ -7,7 +7,7 @@ export interface Option {
   label: ReactNode
 }
 
-/** One of many, in a box that opens. */
+/** A drop-down list. */
 export function Select(props: {
   label: string
   value: string

@@ -2,7 +2,7 @@ import type { HealthView } from '../../shared/model'
 
 type Level = HealthView['level'] | 'split'
 
-/** The dot before the health sentence. */
+/** The dot before the health summary. */
 export function HealthGlyph({ level }: { level: Level }) {
   return (
     <svg className={TONE[level]} width={14} height={14} viewBox="-7 -7 14 14" aria-hidden="true">

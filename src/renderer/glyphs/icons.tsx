@@ -1,4 +1,4 @@
-/** Icons of the top bar that the picture draws in its own way. */
+/** Custom icons of the top bar. */
 
 const FRAME = { width: 16, height: 16, viewBox: '0 0 16 16', 'aria-hidden': true } as const
 const LINE = {

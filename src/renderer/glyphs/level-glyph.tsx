@@ -3,5 +3,5 @@ import { HealthGlyph } from './health-glyph'
 
 const SHAPES = { holds: 'ideal', healing: 'healing', broken: 'lost' } as const
 
-/** The glyph of a predicate's level, in the shapes of the health dot: check, half disc, diamond. */
+/** The glyph for a predicate's level. It reuses the health dot's shapes: check, half disc, diamond. */
 export const LevelGlyph = ({ level }: { level: PredicateView['level'] }) => <HealthGlyph level={SHAPES[level]} />

@@ -1,4 +1,4 @@
-/** The mark: a ring that a node is joining. */
+/** The logo: a node joining a ring. */
 export function Mark() {
   return (
     <svg width={18} height={18} viewBox="0 0 18 18" aria-hidden="true">

@@ -1,11 +1,11 @@
-/** Node states as shapes first, colours second; the same shapes on the ring, in lists and in the timeline. */
+/** Glyphs for node states, distinguished by shape first and colour second. The ring, lists and timeline share them. */
 import type { NodeStatus } from '../text/node-status'
 
-/** The glyph around 0,0 for use inside a drawing; `r` is the radius of the disc. */
-export function NodeGlyphShape({ status: look, r }: { status: NodeStatus; r: number }) {
+/** The glyph centred on 0,0 for use inside an SVG; `r` is the radius of the disc. */
+export function NodeGlyphShape({ status, r }: { status: NodeStatus; r: number }) {
   const stroke = Math.max(1.25, r * 0.28)
   const common = { fill: 'none', stroke: 'currentColor', strokeWidth: stroke }
-  switch (look) {
+  switch (status) {
     case 'running':
       return <circle r={r} fill="currentColor" />
     case 'settling':
@@ -54,7 +54,7 @@ export function NodeGlyphShape({ status: look, r }: { status: NodeStatus; r: num
       )
     case 'stranger':
     case 'flawed':
-      return <SquareShape r={r * 0.85} stroke={stroke} half={look === 'flawed'} />
+      return <SquareShape r={r * 0.85} stroke={stroke} half={status === 'flawed'} />
     case 'crashed': {
       const arm = r * 0.38
       return (
@@ -67,7 +67,7 @@ export function NodeGlyphShape({ status: look, r }: { status: NodeStatus; r: num
   }
 }
 
-/** Strangers have corners; `half` of the square is filled where something is wrong. */
+/** Foreign nodes are squares. `half` fills only half of the square, to mark a rule violation. */
 const SquareShape = ({ r, stroke, half }: { r: number; stroke: number; half: boolean }) => (
   <>
     <rect x={-r} y={-r} width={half ? r : 2 * r} height={2 * r} fill="currentColor" />
@@ -82,7 +82,7 @@ const SquareShape = ({ r, stroke, half }: { r: number; stroke: number; half: boo
   </>
 )
 
-/** The tone class that goes with a look. */
+/** The colour class for each status. */
 export const STATUS_TONE: Record<NodeStatus, string> = {
   running: 'soft',
   settling: 'soft',
@@ -96,18 +96,18 @@ export const STATUS_TONE: Record<NodeStatus, string> = {
   flawed: 'tone-warn'
 }
 
-/** The glyph by itself; words beside it carry the meaning, so it is hidden from screen readers. */
-export function NodeGlyph({ status: look, size = 12, tone }: { status: NodeStatus; size?: number; tone?: string }) {
+/** A standalone glyph. Screen readers skip it because the adjacent text carries the meaning. */
+export function NodeGlyph({ status, size = 12, tone }: { status: NodeStatus; size?: number; tone?: string }) {
   const r = size / 2
   return (
     <svg
-      className={tone ?? STATUS_TONE[look]}
+      className={tone ?? STATUS_TONE[status]}
       width={size}
       height={size}
       viewBox={`${-r} ${-r} ${size} ${size}`}
       aria-hidden="true"
     >
-      <NodeGlyphShape status={look} r={r} />
+      <NodeGlyphShape status={status} r={r} />
     </svg>
   )
 }

@@ -6,7 +6,7 @@ import { MenuButton, MenuItem } from '../controls/menu'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { addNode } from '../actions/lab'
 
-/** Adds a node, in one of several ways. In the past nothing can be added, and the button is not there. */
+/** The Add node button and its menu. It is hidden while the window shows the past. */
 export const AddNode = memo(function AddNode() {
   const reason = useReadOnlyReason()
   const isPast = useWindow((state) => state.rewound !== null || state.snapshot !== null)
@@ -41,8 +41,8 @@ export const AddNode = memo(function AddNode() {
             </MenuItem>
             <MenuItem onRun={run('node.addAt')}>At a chosen id…</MenuItem>
             <MenuItem onRun={run('node.place')}>Place on the ring…</MenuItem>
-            <MenuItem onRun={run('node.addProcess')}>One, in a process of its own</MenuItem>
-            <MenuItem onRun={run('ring.attach')}>Those of a ring that runs already…</MenuItem>
+            <MenuItem onRun={run('node.addProcess')}>One, in its own process</MenuItem>
+            <MenuItem onRun={run('ring.attach')}>Attach to a running ring…</MenuItem>
           </>
         }
       >

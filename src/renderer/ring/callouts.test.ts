@@ -4,12 +4,12 @@ import { ALL_DONE, afterEvents, isDone, THINGS, withThing } from './callouts'
 
 const user = (action: string): Recorded => ({ type: 'user', action, text: '', nodes: [], seq: 1, atMs: 0 })
 
-it('knows what was done, in any order', () => {
+it('tracks completed items in any order', () => {
   const crashed = afterEvents(0, [user('node.crash')])
   expect(THINGS.filter((thing) => isDone(crashed, thing))).toEqual(['crash'])
   expect(withThing(withThing(crashed, 'look'), 'get')).toBe(ALL_DONE)
 })
 
-it('heeds nothing else', () => {
+it('ignores other events', () => {
   expect(afterEvents(0, [user('node.restart'), user('clock.set')])).toBe(0)
 })

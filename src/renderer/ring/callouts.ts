@@ -1,21 +1,21 @@
-/** The three things to try of the first run: what they are, and what shows that one was done. Pure. */
+/** The first-run checklist: its three items and the events that complete them. Pure. */
 import type { Recorded } from '../../shared/events'
 
 export const THINGS = ['look', 'get', 'crash'] as const
 type Thing = (typeof THINGS)[number]
 
-/** The preference when nothing is left to show: one bit for each thing. */
+/** The preference value when all items are done: one bit per item. */
 export const ALL_DONE = (1 << THINGS.length) - 1
 
-/** Whether a thing was done. */
+/** Whether an item is done. */
 export const isDone = (done: number, thing: Thing): boolean => (done & bitOf(thing)) !== 0
 
-/** `done` with one thing more. */
+/** `done` with one more item. */
 export const withThing = (done: number, thing: Thing): number => done | bitOf(thing)
 
 const bitOf = (thing: Thing): number => 1 << THINGS.indexOf(thing)
 
-/** `done` with the things that these events show somebody did. */
+/** `done` with the items that these events complete. */
 export const afterEvents = (done: number, events: readonly Recorded[]): number =>
   events.reduce((bits, event) => {
     if (event.type === 'lookup' && event.lookup.op === 'get') return withThing(bits, 'get')

@@ -9,20 +9,20 @@ import type { WindowState } from '../state/window-state'
 import { seconds } from '../text/format'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
 
-/** The last row of the legend stands beside the caption, px. */
+/** Space for the legend's last row beside the caption, px. */
 const LEGEND_PX = 100
 const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
 const MOST_CELLS = 40
 
-/** Under the ring: what just happened, why, and what follows from it; its time leads to the moment. */
+/** The caption under the ring: what just happened, why, and its consequence. The time links to that moment. */
 export function Caption({ frame }: { frame: RingFrame }) {
-  const told = useLatestNarrative()
-  const refused = useWindow((state) => refusalOf(state, told?.narrative ?? null))
+  const latest = useLatestNarrative()
+  const refused = useWindow((state) => refusalOf(state, latest?.narrative ?? null))
   const waiting = useWaiting()
-  const isAsked = useHasOpenQuestion()
-  if (isAsked || (told === null && refused === null && waiting === null)) return null
+  const hasQuestion = useHasOpenQuestion()
+  if (hasQuestion || (latest === null && refused === null && waiting === null)) return null
   const free = 2 * Math.min(frame.middle - frame.from - LEGEND_PX, frame.to - frame.middle - EDGE_PX)
   return (
     <div
@@ -32,43 +32,43 @@ export function Caption({ frame }: { frame: RingFrame }) {
     >
       {waiting !== null ? (
         <p>
-          <b>{waiting}</b> Esc stops waiting for it.
+          <b>{waiting}</b> Press Esc to stop waiting.
         </p>
       ) : refused !== null ? (
         <p role="alert">
           {refused.isInDoubt === true ? <b>Outcome unknown · </b> : null}
           {refused.message}
         </p>
-      ) : told === null ? null : (
-        <Words caption={told.caption} space={free} />
+      ) : latest === null ? null : (
+        <Words caption={latest.caption} space={free} />
       )}
-      {told === null || refused !== null || waiting !== null ? null : <Cells narrative={told.narrative} />}
+      {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
     </div>
   )
 }
 
-/** Nobody reads of a request that takes less, ms. */
+/** Faster requests get no waiting message, ms. */
 const SOON_MS = 500
 
-/** A request that is under way for a while, and for how long. */
+/** The message for a slow pending request, with its elapsed time. */
 function useWaiting(): string | null {
   const waitedMs = useWaitedMs(useWindow(({ outcome }) => (outcome.state === 'running' ? outcome.startedAtMs : null)))
   const key = useWindow(({ request }) => `${request.op} ${request.key}`)
-  return waitedMs < SOON_MS ? null : `No answer yet to ${key}, for ${seconds(waitedMs)}.`
+  return waitedMs < SOON_MS ? null : `No answer to ${key} after ${seconds(waitedMs)}.`
 }
 
-/** What became of a request that nothing was recorded of: it never left the window, or nobody can say. */
-function refusalOf({ outcome, request }: WindowState, story: Narrative | null) {
+/** The failure of a request that left no event: it was never sent, or its outcome is unknown. */
+function refusalOf({ outcome, request }: WindowState, narrative: Narrative | null) {
   if (outcome.state !== 'failed') return null
-  if (story === null || outcome.isInDoubt === true) return outcome
-  const isTold = story.kind === 'request' && !story.lookup.ok && story.lookup.key === request.key
-  return isTold || story.seq > outcome.afterSeq ? null : outcome
+  if (narrative === null || outcome.isInDoubt === true) return outcome
+  const isNarrated = narrative.kind === 'request' && !narrative.lookup.ok && narrative.lookup.key === request.key
+  return isNarrated || narrative.seq > outcome.afterSeq ? null : outcome
 }
 
-/** Where there is no room for all sentences, they drop from the end. */
-function Words({ caption, space: room }: { caption: Sentences; space: number }) {
+/** Drops sentences from the end if they do not all fit. */
+function Words({ caption, space }: { caption: Sentences; space: number }) {
   const { atMs, seq, what, why, follows } = caption
-  const letters = (room - TIME_PX) / LETTER_PX
+  const letters = (space - TIME_PX) / LETTER_PX
   const hasWhy = what.length + why.length < letters
   const hasMore = hasWhy && what.length + why.length + follows.length < letters
   return (
@@ -81,9 +81,9 @@ function Words({ caption, space: room }: { caption: Sentences; space: number }) 
   )
 }
 
-/** One cell a key while a node takes over what it will own. */
-function Cells({ narrative: story }: { narrative: Narrative }) {
-  const [newcomer, ...others] = story.kind === 'join' ? story.newcomers : []
+/** A progress bar with one cell per key, while a joining node takes over its range. */
+function Cells({ narrative }: { narrative: Narrative }) {
+  const [newcomer, ...others] = narrative.kind === 'join' ? narrative.newcomers : []
   const owned = newcomer?.state === 'joining' && others.length === 0 ? newcomer.owned : null
   if (owned === null || owned.total === 0) return null
   const cells = Math.min(MOST_CELLS, owned.total)

@@ -5,7 +5,7 @@ import { useReadOnlyReason, useWindow } from '../state/lab'
 import { shallowEqual } from '../state/store'
 import { startUsualRing, usualRing } from '../actions/settings'
 
-/** What stands in the ring before the first node. */
+/** The welcome text inside the ring before the first node starts. */
 export function EmptyStage() {
   const reason = useReadOnlyReason()
   const usual = useWindow(usualRing, shallowEqual)
@@ -15,7 +15,7 @@ export function EmptyStage() {
     void startUsualRing().finally(() => setStarting(false))
   }
   const button = useRef<HTMLButtonElement>(null)
-  // Enter starts the lab from anywhere that has no use for it, without taking the focus.
+  // Enter starts the ring when no element has the focus, so the button need not take it.
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.key === 'Enter' && event.target === document.body && !event.ctrlKey && !event.metaKey)
@@ -30,7 +30,7 @@ export function EmptyStage() {
       <p>
         Every node is a real server with its own port.
         <br />
-        A hash of its address sets its place on the ring.
+        A hash of its address sets its ring position.
         <br />
         Add keys, crash nodes, and watch the ring repair itself.
       </p>

@@ -1,6 +1,6 @@
-/** The ring as a file: every layer, colours resolved, with its title, health and time. */
+/** Exports the ring as an image file with all layers, resolved colours, a title, the health and the time. */
 import type { LabState, LookupView } from '../../shared/model'
-import { count } from '../../shared/util/words'
+import { plural } from '../../shared/util/words'
 import { shownLab, windowStore } from '../state/lab'
 import { clockTime } from '../text/format'
 import { behindById } from '../text/node-status'
@@ -16,7 +16,7 @@ const PNG_SCALE = 2
 
 let present: (() => { model: RingModel; palette: Palette }) | null = null
 
-/** The mounted stage says here what it shows; the returned function takes it back. */
+/** Registers the mounted stage as the source of exports. The returned function unregisters it. */
 export function registerPicture(read: () => { model: RingModel; palette: Palette }): () => void {
   present = read
   return () => {
@@ -24,7 +24,7 @@ export function registerPicture(read: () => { model: RingModel; palette: Palette
   }
 }
 
-/** The whole ring as it is shown, as an SVG file or a PNG of twice its size. Throws when no ring is on screen. */
+/** The displayed ring as an SVG file or a PNG at twice the size. Throws if no ring is on screen. */
 export async function exportPicture(kind: 'svg' | 'png'): Promise<Blob> {
   const svg = new Blob([pictureSvg()], { type: 'image/svg+xml' })
   return kind === 'svg' ? svg : rasterized(svg)
@@ -50,7 +50,7 @@ function svgOf(model: RingModel, palette: Palette, lab: Captioned): string {
     palette,
     caption: {
       title: 'Torus Lab',
-      lines: [lab.health.sentence, `${count(lab.keys)} keys · ${clockTime(lab.atMs)}`]
+      lines: [lab.health.sentence, `${plural(lab.keys, 'key')} · ${clockTime(lab.atMs)}`]
     }
   })
 }
@@ -66,7 +66,7 @@ async function rasterized(svg: Blob): Promise<Blob> {
   )
 }
 
-/** A canvas that holds a picture of the ring, `scale` times its size. */
+/** A canvas for an image of the ring, at `scale` times the normal size. */
 export function pictureCanvas(scale: number): HTMLCanvasElement {
   const canvas = document.createElement('canvas')
   canvas.width = WIDTH * scale
@@ -74,7 +74,7 @@ export function pictureCanvas(scale: number): HTMLCanvasElement {
   return canvas
 }
 
-/** Draws the ring of another moment, in the way in which it is on screen. */
+/** Draws the ring at another moment, with the current display settings. */
 export function drawMoment(canvas: HTMLCanvasElement, state: LabState, lookup: LookupView | null): Promise<void> {
   const { model, palette } = onScreen()
   const nodes = ringNodes(state.nodes, state.settings.bits, [])

@@ -12,19 +12,19 @@ import { afterEvents, ALL_DONE, isDone, THINGS, withThing } from './callouts'
 import type { RingFrame } from './geometry/frame'
 import './first-steps.css'
 
-/** Inside a smaller ring the list would lie over the nodes, px. */
+/** In a smaller ring the list would cover the nodes, px. */
 const LEAST_RADIUS_PX = 150
 
-/** Inside the ring of somebody new: three things to try, until they are done or hidden, or the ring has something to show. */
+/** A checklist for new users inside the ring, until it is done or hidden, or the ring has something else to show. */
 export function FirstSteps({ frame }: { frame: RingFrame }) {
   const done = usePreference('callout')
   const blocked = useReadOnlyReason() !== null
   const isBusy = useWindow(hasMoreToShow)
-  // A lesson says itself what to do next.
-  const isTaught = useLessonRun() !== null
+  // A lesson gives its own instructions.
+  const inLesson = useLessonRun() !== null
   useWatch(done)
-  const hasRoom = frame.radius >= LEAST_RADIUS_PX
-  if (done === ALL_DONE || blocked || isBusy || isTaught || !hasRoom) return null
+  const fits = frame.radius >= LEAST_RADIUS_PX
+  if (done === ALL_DONE || blocked || isBusy || inLesson || !fits) return null
   return (
     <section className="first-steps" aria-label="Three things to try" style={{ left: frame.middle }}>
       <h2>Three things to try</h2>
@@ -58,7 +58,7 @@ function hasMoreToShow(state: WindowState): boolean {
 
 const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
   look: 'Click a node to see what it knows',
-  get: <Ask />,
+  get: <GetStep />,
   crash: (
     <>
       Crash a node with <Kbd>X</Kbd> and watch
@@ -66,9 +66,9 @@ const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
   )
 }
 
-function Ask() {
+function GetStep() {
   const key = useExampleKey()
-  if (key === null) return 'Put a key above, and get it'
+  if (key === null) return 'Put a key above, then get it'
   return (
     <>
       Type <b className="mono">{key}</b> above and get it
@@ -76,16 +76,16 @@ function Ask() {
   )
 }
 
-/** Notes what somebody does while it is still on the list. */
+/** Ticks off items as the user completes them. */
 function useWatch(done: number): void {
-  const isLooking = useWindow((state) => state.selection?.kind === 'node')
+  const isNodeSelected = useWindow((state) => state.selection?.kind === 'node')
   useEffect(() => {
     if (done === ALL_DONE) return
-    if (isLooking && !isDone(done, 'look')) prefer({ callout: withThing(done, 'look') })
+    if (isNodeSelected && !isDone(done, 'look')) prefer({ callout: withThing(done, 'look') })
     return subscribeTraffic(({ events }) => {
       const before = windowStore.get().preferences.callout
       const after = afterEvents(before, events)
       if (after !== before) prefer({ callout: after })
     })
-  }, [done, isLooking])
+  }, [done, isNodeSelected])
 }

@@ -11,7 +11,7 @@ const SQUARE = [
 describe('the lasso', () => {
   afterEach(() => void endLasso())
 
-  it('knows what it encloses, bays left out', () => {
+  it('finds the points it encloses, excluding concavities', () => {
     expect(encloses(SQUARE, { x: 5, y: 5 })).toBe(true)
     expect(encloses(SQUARE, { x: 15, y: 5 })).toBe(false)
     expect(encloses(SQUARE, { x: -1, y: 5 })).toBe(false)
@@ -20,7 +20,7 @@ describe('the lasso', () => {
     expect(encloses(bay, { x: 1, y: 7 })).toBe(true)
   })
 
-  it('is put away by its end, and tells nothing of a mere click', () => {
+  it('disarms when it ends, and returns nothing for a click', () => {
     armLasso(true)
     beginLasso({ x: 0, y: 0 })
     expect(extendLasso({ x: 1, y: 1 })).toBe(true)

@@ -1,22 +1,22 @@
-/** The lasso: a closed line drawn on the stage; what lies inside of it is chosen. */
+/** The lasso: a closed line drawn on the stage that selects the nodes inside it. */
 import { createStore, useStore } from '../state/store'
 import type { PlacedRing } from './figure/ring-model'
 import { distanceBetween, type Point, px } from './geometry/polar'
 import type { Id } from '../../shared/ids'
 
 interface Lasso {
-  /** The next drag draws, without Shift held. */
+  /** The next drag draws a lasso even without Shift. */
   armed: boolean
-  /** The line so far; null while none is drawn. */
+  /** The line so far; null when not drawing. */
   line: readonly Point[] | null
 }
 
 const lasso = createStore<Lasso>({ armed: false, line: null })
 
-/** Points closer than this to the last one add nothing, px. */
+/** Points closer than this to the previous one are skipped, px. */
 const STEP = 4
 
-/** Arms the lasso for the next drag, or puts it away. */
+/** Arms or disarms the lasso for the next drag. */
 export const armLasso = (armed: boolean): void =>
   lasso.update((state) => (state.armed === armed ? state : { armed, line: null }))
 
@@ -32,7 +32,7 @@ export const useLassoLine = (): readonly Point[] | null => useStore(lasso, (stat
 /** Begins a line. */
 export const beginLasso = (at: Point): void => lasso.update((state) => ({ ...state, line: [at] }))
 
-/** Draws on to a point; false while no line is drawn. */
+/** Extends the line to a point. Returns false when not drawing. */
 export function extendLasso(to: Point): boolean {
   const { line } = lasso.get()
   if (line === null) return false
@@ -42,18 +42,18 @@ export function extendLasso(to: Point): boolean {
   return true
 }
 
-/** Ends the line and puts the lasso away; null when there was none, or one that encloses nothing. */
+/** Ends the line and disarms the lasso. Returns null if there was no line or it encloses nothing. */
 export function endLasso(): readonly Point[] | null {
   const { line } = lasso.get()
   lasso.update(() => ({ armed: false, line: null }))
   return line !== null && line.length >= 3 ? line : null
 }
 
-/** The nodes whose discs lie inside of a line, in ring order. */
+/** The nodes whose discs lie inside a line, in ring order. */
 export const nodesInside = (ring: PlacedRing, line: readonly Point[]): Id[] =>
   ring.nodes.filter(({ point }) => encloses(line, point)).map(({ node }) => node.id)
 
-/** Whether a closed line goes around a point: a ray from it crosses the line an odd number of times. */
+/** Whether a closed line encloses a point: a ray from the point crosses it an odd number of times. */
 export function encloses(line: readonly Point[], { x, y }: Point): boolean {
   let inside = false
   for (const [index, a] of line.entries()) {

@@ -10,18 +10,18 @@ import type { KeyState } from './visible-keys/sight-key'
 import { litArc } from './figure/focus'
 import { isHandingOver, type PlacedRing } from './figure/ring-model'
 
-/** What a glyph is called, and what it means; in the order in which they are explained. */
-const LOOKS: readonly (readonly [NodeStatus, word: string, meaning: string])[] = [
-  ['crashed', 'Crashed', 'It stopped at once, and told nobody'],
-  ['hung', 'Frozen', 'It accepts requests and never answers'],
-  ['joining', 'Joining', 'It takes over the keys of its arc'],
-  ['leaving', 'Leaving', 'It hands its keys over, then stops'],
-  ['left', 'Left', 'It handed its keys over and stopped'],
-  ['behind', 'Behind', 'Its neighbours are other ones than it believes'],
-  ['settling', 'Fingers settling', 'Its shortcuts are not up to date yet; lookups take longer'],
-  ['flawed', 'Flawed stranger', 'No node of ours, and it does something wrong'],
-  ['stranger', 'Stranger', 'No node of ours'],
-  ['running', 'Node', 'A server that runs and knows its neighbours']
+/** The name and meaning of each glyph, in legend order. */
+const STATUSES: readonly (readonly [NodeStatus, word: string, meaning: string])[] = [
+  ['crashed', 'Crashed', 'It stopped without warning'],
+  ['hung', 'Hung', 'It accepts requests but never answers'],
+  ['joining', 'Joining', 'It is taking over the keys in its range'],
+  ['leaving', 'Leaving', 'It hands over its keys, then stops'],
+  ['left', 'Left', 'It handed over its keys and stopped'],
+  ['behind', 'Behind', 'Its neighbour pointers are out of date'],
+  ['settling', 'Fingers settling', 'Its fingers are out of date, so lookups take longer'],
+  ['flawed', 'Faulty foreign node', 'Another program’s node that violates the protocol'],
+  ['stranger', 'Foreign node', 'Another program’s node'],
+  ['running', 'Node', 'A running server that knows its neighbours']
 ]
 
 type Mark =
@@ -45,42 +45,42 @@ type Mark =
 
 type Explained = readonly [Mark, word: string, meaning: string]
 
-const BARS: Explained = ['bars', 'Keys', 'The longer the bar, the more keys lie there']
+const BARS: Explained = ['bars', 'Keys', 'A longer bar means more keys']
 
-/** Single keys, by where they are. */
+/** The legend entries for individual keys, by state. */
 const KEYS: readonly (readonly [KeyState, Explained])[] = [
-  ['held', ['single', 'Key', 'A key at its place']],
-  ['waiting', ['waiting', 'Key that waits to move', 'It will lie on another node']],
-  ['arrived', ['arrived', 'Key that arrived', 'It lies on its new node']],
-  ['astray', ['astray', 'Key not at its owner', 'It lies where it does not belong']]
+  ['held', ['single', 'Key', 'A key stored at its owner']],
+  ['waiting', ['waiting', 'Key waiting to move', 'It will move to another node']],
+  ['arrived', ['arrived', 'Key that arrived', 'It is on its new node']],
+  ['astray', ['astray', 'Key not at its owner', 'It is stored on the wrong node']]
 ]
 
-/** What is drawn besides the nodes. */
-function marksOf(ring: PlacedRing, isDark: boolean, isKept: boolean, hasMachine: boolean): readonly Explained[] {
+/** The legend entries for everything except nodes. */
+function marksOf(ring: PlacedRing, isDark: boolean, showsCopies: boolean, hasMachine: boolean): readonly Explained[] {
   const { model } = ring
   const marks: Explained[] = []
-  if (hasMachine) marks.push(['machine', 'Places of one machine', 'They come and go together'])
-  if (isDark) marks.push(['dark', 'Nobody can write here', 'Too few copies of these keys are within reach'])
+  if (hasMachine) marks.push(['machine', 'Virtual nodes', 'They share a machine, and start and stop together'])
+  if (isDark) marks.push(['dark', 'Cannot be written', 'Too few copies of these keys are reachable'])
   if (model.sight?.keys != null) {
     const states = new Set(model.sight.keys.map(({ state }) => state))
     return [...marks, ...KEYS.filter(([state]) => states.has(state)).map(([, mark]) => mark)]
   }
   if (model.sides !== undefined && model.sides.length > 0)
-    return [...marks, ['split', 'Nothing gets across', 'No message of one side reaches the other'], BARS]
+    return [...marks, ['split', 'Partition', 'No messages pass between the sides'], BARS]
   if (isHandingOver(model))
     marks.push(
-      ['arc', 'Changes hands', 'Another node will answer for these keys'],
-      ['flight', 'Key on its way', 'From the node that has it to the one that will']
+      ['arc', 'Changing owner', 'Another node will serve these keys'],
+      ['flight', 'Key in transit', 'From its old node to its new one']
     )
   else if (model.lookup !== null)
     marks.push(
-      ['hop', 'Step, in order', 'Who was asked, one after the other'],
-      ['key', 'The key', 'And its way to its owner']
+      ['hop', 'Hop, in order', 'The nodes that were asked, in order'],
+      ['key', 'The key', 'And the arc to its owner']
     )
   else marks.push(...marksOfArc(ring), ...marksOfPointers(ring))
   if (model.moves.length > 0 && !isHandingOver(model))
-    marks.push(['flight', 'Copy on its way', 'To a node that keeps it for its owner'])
-  if (isKept && model.selected !== null) marks.push(['kept', 'Copies it keeps', 'Arcs of which it has a copy'])
+    marks.push(['flight', 'Copy in transit', 'To a node that stores it for the owner'])
+  if (showsCopies && model.selected !== null) marks.push(['kept', 'Copies it holds', 'Ranges that it holds copies of'])
   return model.layers.keys ? [...marks, BARS] : marks
 }
 
@@ -89,11 +89,11 @@ function marksOfArc(ring: PlacedRing): readonly Explained[] {
   if (lit === null) return []
   const { live, node } = lit.end
   return live
-    ? [['owned', `Owned by ${shortId(node.id)}`, 'It answers for the keys that lie here']]
-    : [['owned', 'Served by the next node', `It answers in the place of ${shortId(node.id)}`]]
+    ? [['owned', `Owned by ${shortId(node.id)}`, 'It serves the keys in this range']]
+    : [['owned', 'Served by the next node', `It took over from ${shortId(node.id)}`]]
 }
 
-/** What the selected node knows, as far as it is drawn. */
+/** The legend entries for the selected node's visible pointers. */
 function marksOfPointers({ model, byId }: PlacedRing): readonly Explained[] {
   const placed = byId.get(model.selected ?? '')
   if (placed?.live !== true) return []
@@ -106,11 +106,10 @@ function marksOfPointers({ model, byId }: PlacedRing): readonly Explained[] {
   ]
   const marks: Explained[] = []
   if (layers.fingers && fingers.some(({ node }) => node !== successors[0]))
-    marks.push(['finger', 'Finger', 'A shortcut that it knows'])
-  if (layers.successors || layers.predecessors)
-    marks.push(['neighbour', 'Neighbour', 'The next node, or the one before'])
+    marks.push(['finger', 'Finger', 'A shortcut across the ring'])
+  if (layers.successors || layers.predecessors) marks.push(['neighbour', 'Neighbour', 'Its successor or predecessor'])
   if (known.some((id) => byId.get(id)?.live === false))
-    marks.push(['stale', 'Stale pointer', 'It names a node that is gone'])
+    marks.push(['stale', 'Stale pointer', 'It points to a node that is gone'])
   return marks
 }
 
@@ -145,27 +144,27 @@ function MarkIcon({ mark }: { mark: Mark }) {
   )
 }
 
-const NOBODY: ReadonlySet<string> = new Set()
+const NO_NODES: ReadonlySet<string> = new Set()
 const ROW_PX = 20
 const WIDTH_PX = 150
 
-/** What the picture is made of, as far as it is there; behind a button where the ring leaves no room. */
+/** Explains the marks that are currently drawn. It collapses into a button when space is short. */
 export function Legend({ ring }: { ring: PlacedRing }) {
   const isDark = useLab((lab) => unwritableArcs(lab.nodes).length > 0)
-  const isKept = usePreference('layers').copies
-  const { selected, chosen = NOBODY, lookup, moves } = ring.model
+  const showsCopies = usePreference('layers').copies
+  const { selected, chosen = NO_NODES, lookup, moves } = ring.model
   const hasMachine = useLab((lab) => virtualNodesShown(lab.nodes, selected, chosen).length > 0)
-  const marks = marksOf(ring, isDark, isKept, hasMachine && lookup === null && moves.length === 0)
+  const marks = marksOf(ring, isDark, showsCopies, hasMachine && lookup === null && moves.length === 0)
   const glyphs = new Set(ring.nodes.map(({ glyph }) => glyph))
   const isSplit = (ring.model.sides ?? []).length > 0
-  // On the sides of a split everybody is behind, and has the colour of its side instead.
-  const looks = LOOKS.filter(([look]) => glyphs.has(look) && !(isSplit && look === 'behind'))
+  // In a partition every node is behind, and is drawn in the colour of its side instead.
+  const statuses = STATUSES.filter(([status]) => glyphs.has(status) && !(isSplit && status === 'behind'))
   const list = (
     <ul className="legend-list">
-      {looks.map(([look, word, meaning]) => (
-        <li key={look} title={meaning}>
+      {statuses.map(([status, word, meaning]) => (
+        <li key={status} title={meaning}>
           <span className="legend-mark">
-            <NodeGlyph status={look} size={11} />
+            <NodeGlyph status={status} size={11} />
           </span>
           {word}
         </li>
@@ -178,7 +177,7 @@ export function Legend({ ring }: { ring: PlacedRing }) {
       ))}
     </ul>
   )
-  if (hasRoom(ring, looks.length + marks.length)) return <div className="legend">{list}</div>
+  if (fits(ring, statuses.length + marks.length)) return <div className="legend">{list}</div>
   return (
     <Ariakit.PopoverProvider placement="top-start">
       <Ariakit.PopoverDisclosure className="button over legend">
@@ -192,8 +191,8 @@ export function Legend({ ring }: { ring: PlacedRing }) {
   )
 }
 
-/** Whether the upper right corner of so many rows stays clear of the ring's labels. */
-function hasRoom({ frame }: PlacedRing, rows: number): boolean {
+/** Whether the top right corner of a legend with this many rows clears the ring's labels. */
+function fits({ frame }: PlacedRing, rows: number): boolean {
   const corner = { x: frame.from + 12 + WIDTH_PX, y: frame.height - 12 - rows * ROW_PX }
   const away = Math.hypot(corner.x - frame.centre.x, corner.y - frame.centre.y)
   return corner.y > frame.height / 2 && (away > frame.labelLine || frame.zoom > 1)

@@ -1,4 +1,4 @@
-/** "Place a node on the ring": while it is on, a ghost follows the pointer and a click adds a node there. */
+/** The mode "Place a node on the ring": a ghost follows the pointer, and a click adds a node there. */
 import { createStore, useStore } from '../state/store'
 
 const placing = createStore<{ on: boolean }>({ on: false })

@@ -1,5 +1,5 @@
 import { shortId } from '../../shared/ids'
-import { plural, count } from '../../shared/util/words'
+import { plural } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 import { stateSummary } from '../text/node-status'
 import type { PlacedRing } from './figure/ring-model'
@@ -7,7 +7,7 @@ import type { PlacedRing } from './figure/ring-model'
 const WIDTH = 292
 const HEIGHT = 84
 
-/** What there is to say of the node that is pointed at, in two sentences, towards the middle of the ring. */
+/** A two-sentence tooltip for the hovered node, offset towards the centre of the ring. */
 export function Pointed({ ring }: { ring: PlacedRing }) {
   const { hovered, selected, lookup } = ring.model
   const placed = selected === null && lookup === null ? ring.byId.get(hovered ?? '') : undefined
@@ -25,7 +25,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
             <b>{`${name} owns ${plural(node.keys, 'key')}`}</b>
             {node.servedFrom === null ? '.' : `, from ${shortId(node.servedFrom)} up to itself.`}
           </p>
-          {node.copies === undefined ? null : <p>{`It also keeps copies of ${count(node.copies)} others.`}</p>}
+          {node.copies === undefined ? null : <p>{`It also holds copies of ${plural(node.copies, 'other')}.`}</p>}
         </>
       ) : (
         <p>
@@ -33,7 +33,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
           {`: ${stateSummary(node, undefined, [], ring.model.atMs)}.`}
         </p>
       )}
-      <p className="hint">Click for more, right click to act</p>
+      <p className="hint">Click for more, right-click for actions</p>
     </div>
   )
 }

@@ -13,15 +13,15 @@ import { isMarked, type PlacedNode, type PlacedRing } from './figure/ring-model'
 
 const STEPS: Record<string, number | undefined> = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }
 
-/** The ring as a list: for screen readers, and for the keyboard in ring order. The picture shows where the focus is. */
+/** The ring as a list, for screen readers and keyboard navigation in ring order. The picture shows the focus. */
 export const RingList = memo(function RingList(props: {
   ring: PlacedRing
   active: Id | null
   onActive: (id: Id | null) => void
-  /** Where a node stands on the screen, for its menu. */
-  placeOf: (id: Id) => { x: number; y: number }
+  /** A node's screen position, for its context menu. */
+  pointOf: (id: Id) => { x: number; y: number }
 }) {
-  const { ring, active, onActive, placeOf } = props
+  const { ring, active, onActive, pointOf } = props
   const { nodes, model } = ring
   const at = Math.max(
     0,
@@ -29,7 +29,7 @@ export const RingList = memo(function RingList(props: {
   )
   const list = useRef<HTMLUListElement>(null)
   const current = nodes[at]
-  // Keys come and go faster than anybody reads: they are counted anew once a second.
+  // Key counts change faster than the user can read, so refresh them once a second.
   useNow(1000)
   const keys = keysByNode()
   // A node that went away must not keep the focus.
@@ -47,7 +47,7 @@ export const RingList = memo(function RingList(props: {
       tabIndex={0}
       aria-label="Nodes in ring order"
       aria-activedescendant={`ring-${current.node.id}`}
-      onKeyDown={(event) => onKey(event, { ring, current, at, onActive, placeOf })}
+      onKeyDown={(event) => onKey(event, { ring, current, at, onActive, pointOf })}
       onFocus={() => list.current?.matches(':focus-visible') === true && onActive(current.node.id)}
       onBlur={() => onActive(null)}
       data-testid="ring-list"
@@ -63,17 +63,17 @@ export const RingList = memo(function RingList(props: {
   )
 })
 
-interface Place {
+interface ListContext {
   ring: PlacedRing
   current: PlacedNode
   at: number
   onActive: (id: Id | null) => void
-  placeOf: (id: Id) => { x: number; y: number }
+  pointOf: (id: Id) => { x: number; y: number }
 }
 
-/** Arrows move the focus, with Shift they choose; Enter and Space select. */
-function onKey(event: KeyboardEvent, list: Place): void {
-  const { ring, current, at, onActive, placeOf } = list
+/** Arrows move the focus, and with Shift extend the selection. Enter and Space select. */
+function onKey(event: KeyboardEvent, list: ListContext): void {
+  const { ring, current, at, onActive, pointOf } = list
   const { nodes, model } = ring
   const step = STEPS[event.key]
   const next =
@@ -97,7 +97,7 @@ function onKey(event: KeyboardEvent, list: Place): void {
       )
   } else if (event.key === 'Enter' || event.key === ' ') clickNode(current.node.id, event, 'ring')
   else if (event.key === 'ContextMenu' || (event.shiftKey && event.key === 'F10'))
-    openContextMenu({ kind: 'node', id: current.node.id }, placeOf(current.node.id))
+    openContextMenu({ kind: 'node', id: current.node.id }, pointOf(current.node.id))
   else return
   event.preventDefault()
   event.stopPropagation()

@@ -1,4 +1,4 @@
-/** From a place on the stage to what lies there: a node, the ring, or nothing. */
+/** Hit testing: finds whether a point on the stage is on a node, on the ring, or on neither. */
 import { idSpace, toId, type Id } from '../../shared/ids'
 import type { PlacedNode, PlacedRing } from './figure/ring-model'
 import { distanceBetween, type Point, turnAt } from './geometry/polar'
@@ -27,7 +27,7 @@ export function onRing(ring: PlacedRing, point: Point): boolean {
   return away >= radius - 16 && away <= sectorOuter
 }
 
-/** The identifier at the angle of the point: what stands there by the present spacing. */
+/** The id at the point's angle, under the current spacing. */
 export function idAt(ring: PlacedRing, point: Point): Id {
   const { bits, spacing } = ring.model
   const space = idSpace(bits)

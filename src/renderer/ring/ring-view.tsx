@@ -1,4 +1,4 @@
-/** The ring of the store, drawn in place: layers over each other, none of them rebuilt when something changes. */
+/** The ring view: stacked layers that read the store and update in place. */
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Id } from '../../shared/ids'
 import { count } from '../../shared/util/words'
@@ -39,15 +39,15 @@ import { useZoom, type ZoomControl } from './use-zoom'
 
 interface FreeSpace {
   size: Size
-  /** What panels cover at the sides, px. */
+  /** The width that panels cover on each side, px. */
   left: number
   right: number
   isCentred: boolean
 }
 
 /** The ring with its controls, for a stage of a known size. */
-export function RingView(room: FreeSpace) {
-  const { size } = room
+export function RingView(space: FreeSpace) {
+  const { size } = space
   useNarratives()
   const data = useRingData()
   const still = useReducedMotion()
@@ -57,12 +57,12 @@ export function RingView(room: FreeSpace) {
   const motion = useRef<HTMLCanvasElement>(null)
   const zoom = useZoom(svg, size, still)
   const [focused, setFocused] = useState<Id | null>(null)
-  const ring = usePlacedRing({ data, space: room, zoom, still, arcs: moves.arcs, focused })
+  const ring = usePlacedRing({ data, space, zoom, still, arcs: moves.arcs, focused })
   const meter = useMotion(motion, { ring, palette, traffic: data.layers.traffic, still }, moves.board)
   const pointer = usePointer(svg, ring)
   useStageHandle(zoom, ring)
   useEffect(() => registerPicture(() => ({ model: ring.model, palette })), [ring.model, palette])
-  const placeOf = useCallback(
+  const pointOf = useCallback(
     (id: Id) => {
       const box = svg.current?.getBoundingClientRect()
       const point = ring.byId.get(id)?.point ?? { x: 0, y: 0 }
@@ -96,7 +96,7 @@ export function RingView(room: FreeSpace) {
         <ServiceLayer ring={ring} />
         <LassoLine />
       </svg>
-      {empty ? null : <RingList ring={ring} active={focused} onActive={setFocused} placeOf={placeOf} />}
+      {empty ? null : <RingList ring={ring} active={focused} onActive={setFocused} pointOf={pointOf} />}
       {empty && data.loaded ? <EmptyStage /> : null}
       {empty ? null : <Around ring={ring} meter={meter} />}
       {empty ? null : <Caption frame={ring.frame} />}
@@ -105,7 +105,7 @@ export function RingView(room: FreeSpace) {
   )
 }
 
-/** What stands in the corners beside a ring, and in it. */
+/** The overlays in the corners of the stage and inside the ring. */
 function Around({ ring, meter }: { ring: PlacedRing; meter: ReturnType<typeof useMotion> }) {
   return (
     <>
@@ -137,8 +137,8 @@ function usePlacedRing(input: {
   arcs: RingModel['moves']
   focused: Id | null
 }): PlacedRing {
-  const { data, space: room, zoom, still, arcs, focused } = input
-  const { size, left, right, isCentred } = room
+  const { data, space, zoom, still, arcs, focused } = input
+  const { size, left, right, isCentred } = space
   const { nodes, behind, selected, chosen, holders, lookup, heir, sides, layers, labels, density, bits, atMs } = data
   const spacing = useSpacing(nodes, data.spacing, still)
   const hovered = data.hovered ?? focused

@@ -1,4 +1,4 @@
-/** The stage: the ring with everything that lies over it. */
+/** The stage: the ring and its overlays. */
 import { type CSSProperties, useRef } from 'react'
 import type { Covered } from './geometry/frame'
 import { RingView } from './ring-view'
@@ -7,7 +7,7 @@ import './ring.css'
 
 const NOTHING: Covered = { left: 0, right: 0 }
 
-/** Fills its grid cell and reads the store itself. `isCentred`: the ring stays in the middle whatever covers the sides. */
+/** Fills its grid cell and reads the store. With `isCentred`, the ring stays centred whatever covers the sides. */
 export function Stage({ covered = NOTHING, isCentred = false }: { covered?: Covered; isCentred?: boolean }) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)

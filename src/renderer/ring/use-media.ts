@@ -1,7 +1,7 @@
 import { type RefObject, useEffect, useLayoutEffect, useState } from 'react'
 import { usePreference } from '../state/lab'
 
-/** Whether a media query holds, kept up to date. */
+/** Whether a media query currently matches. */
 export function useMedia(query: string): boolean {
   const [holds, setHolds] = useState(() => matchMedia(query).matches)
   useEffect(() => {
@@ -14,7 +14,7 @@ export function useMedia(query: string): boolean {
   return holds
 }
 
-/** Whether the person asked for no motion, here or of the system. */
+/** Whether the user prefers reduced motion, in the lab's preferences or the system's. */
 export function useReducedMotion(): boolean {
   const motion = usePreference('motion')
   const system = useMedia('(prefers-reduced-motion: reduce)')
@@ -45,7 +45,7 @@ export function useSize(target: RefObject<Element | null>): Size | null {
   return size
 }
 
-/** How many pixels of the screen one of ours has; another one when the window moved to another screen. */
+/** The device pixel ratio, which can change when the window moves to another screen. */
 export function usePixelRatio(): number {
   const [ratio, setRatio] = useState(() => devicePixelRatio)
   useEffect(() => {

@@ -7,7 +7,7 @@ import { MotionDriver } from './motion/motion-driver'
 import type { MoveBoard } from './motion/move-board'
 import type { Meter } from './motion/traffic-meter'
 
-/** Runs the motion canvas. Returns the traffic counts while not all of it is drawn, else null. */
+/** Runs the motion canvas. Returns the traffic counts while some traffic is not drawn, otherwise null. */
 export function useMotion(
   canvas: RefObject<HTMLCanvasElement | null>,
   scene: { ring: PlacedRing; palette: Palette; traffic: boolean; still: boolean },
@@ -24,7 +24,7 @@ export function useMotion(
     if (canvas.current !== null) current.show({ canvas: canvas.current, ring, palette, traffic, still })
   }, [canvas, current, ring, palette, traffic, still, ratio])
   useEffect(() => {
-    const unsubscribe = subscribeTraffic((pulses) => current.take(pulses))
+    const unsubscribe = subscribeTraffic((batch) => current.take(batch))
     const timer = setInterval(() => {
       const next = current.read()
       setMeter((before) =>

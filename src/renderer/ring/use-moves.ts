@@ -12,7 +12,7 @@ export interface ShownMoves {
 
 const NO_ARCS: readonly MovingArc[] = []
 
-/** How often a move is looked at whose keys are all there, ms. */
+/** How often to poll once all keys have landed, ms. */
 const RESTING_MS = 100
 
 /** The moves on the stage, and their arcs for the picture. */
@@ -26,7 +26,7 @@ export function useMoves(still: boolean): ShownMoves {
   const [arcs, setArcs] = useState(NO_ARCS)
 
   const isPast = useWindow(isPastShown)
-  // What another ring or another moment told of is over: it does not play again.
+  // Do not replay the moves of another ring or another moment.
   useEffect(() => () => current.clear(), [startedAt, isPast, current])
   useEffect(() => {
     current.take(transfers, performance.now())
@@ -35,10 +35,10 @@ export function useMoves(still: boolean): ShownMoves {
     const step = (): void => {
       current.advance(performance.now(), still)
       setArcs((before) =>
-        sameOr(before, describe(current, bits, before.find(({ isNarrated: told }) => told)?.transfer ?? null))
+        sameOr(before, describe(current, bits, before.find(({ isNarrated }) => isNarrated)?.transfer ?? null))
       )
       if (!current.busy) return
-      // What only stays for a while needs no frames.
+      // Finished moves are static and need no animation frames.
       if (current.shown().every((move) => move.endedAtMs !== null)) timer = setTimeout(step, RESTING_MS)
       else frame = requestAnimationFrame(step)
     }
@@ -51,16 +51,16 @@ export function useMoves(still: boolean): ShownMoves {
   return { board: current, arcs }
 }
 
-/** Arcs of the moves beside the told one go out soon after their keys are there. */
+/** Arcs other than the narrated one disappear this soon after their keys land. */
 const AFTERGLOW_MS = 600
 
-function describe(board: MoveBoard, bits: number, told: string | null): readonly MovingArc[] {
+function describe(board: MoveBoard, bits: number, narrated: string | null): readonly MovingArc[] {
   const space = idSpace(bits)
   const moves = board.shown()
   const now = performance.now()
   const primary = primaryOf(
     moves.filter(({ view }) => isHandedOver(view)),
-    told
+    narrated
   )
   const lit = moves.filter((move) => move === primary || move.endedAtMs === null || now - move.endedAtMs < AFTERGLOW_MS)
   return lit.map((move) => ({
@@ -77,18 +77,18 @@ function describe(board: MoveBoard, bits: number, told: string | null): readonly
   }))
 }
 
-/** Whether the arc has another owner afterwards; older labs told of joins and leaves alone by their cause. */
+/** Whether the arc changes owner. Older versions do not send `brings`, so fall back to the cause. */
 const isHandedOver = ({ brings, cause }: TransferView): boolean =>
   brings === undefined ? cause !== 'repair' : brings === 'ownership'
 
-/** The names stay with a move until that is over; then they go to the one furthest on, or rest on the last. */
-function primaryOf(moves: readonly Move[], told: string | null): Move | undefined {
-  const current = moves.find((move) => move.view.transfer === told)
+/** The move to label: the current one until it ends, then the one furthest along, or else the last. */
+function primaryOf(moves: readonly Move[], narrated: string | null): Move | undefined {
+  const current = moves.find((move) => move.view.transfer === narrated)
   if (current !== undefined && current.endedAtMs === null) return current
   const running = moves.filter((move) => move.endedAtMs === null)
   return running.find((move) => move.launched > 0) ?? running[0] ?? current ?? moves.at(-1)
 }
 
-/** Keeps the old arcs where nothing on screen changed. */
+/** Keeps the previous array if nothing visible changed. */
 const sameOr = (before: readonly MovingArc[], next: readonly MovingArc[]): readonly MovingArc[] =>
   before.length === next.length && before.every((arc, at) => shallowEqual(arc, next[at])) ? before : next

@@ -1,9 +1,9 @@
-/** The tokens of the theme, resolved for canvases and files. */
+/** The theme's colour tokens, resolved for canvases and exports. */
 import { useEffect, useState } from 'react'
 import { TOKENS } from './figure/shape'
 import type { Palette } from './figure/standalone'
 
-/** Reads the tokens as they are on <html> now. */
+/** Reads the current token values from <html>. */
 export function readPalette(): Palette {
   const style = getComputedStyle(document.documentElement)
   return Object.fromEntries(

@@ -1,4 +1,4 @@
-/** Pointer on the ring: hover, select, choose several, menus, placing. One listener for the whole picture. */
+/** Pointer handling for the ring: hover, selection, lasso, menus and placing. One listener serves the whole picture. */
 import { type MouseEvent, type PointerEvent, type RefObject, useMemo, useRef, useState } from 'react'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { addNode } from '../actions/lab'
@@ -23,7 +23,7 @@ export interface PointerHandlers {
   onContextMenu: (event: MouseEvent) => void
 }
 
-/** What the pointer does, what it is over (for the cursor), and where a ghost stands. */
+/** The pointer handlers, what the pointer is over (for the cursor), and the ghost's position. */
 export function usePointer(
   svg: RefObject<SVGSVGElement | null>,
   ring: PlacedRing
@@ -38,7 +38,7 @@ export function usePointer(
   const [ghost, setGhost] = useState<Point | null>(null)
   const [key, setKey] = useState<KeyMark | null>(null)
   const lassoArmed = useLassoArmed()
-  // The click that ends a line is no click on what lies there.
+  // The click that ends a lasso must not select what is under it.
   const drawn = useRef(false)
   const latest = useRef(ring)
   latest.current = ring
@@ -95,7 +95,7 @@ export function usePointer(
   return { handlers, over: placing ? 'placing' : lassoArmed ? 'lasso' : over, ghost: placing ? ghost : null, key }
 }
 
-/** A drag with Shift, or with the lasso armed, draws a line; its end chooses what lies inside. */
+/** Dragging with Shift or an armed lasso draws a line. Releasing selects the nodes inside. */
 function lassoHandlers(on: {
   pointOf: (event: MouseEvent) => Point
   latest: RefObject<PlacedRing>

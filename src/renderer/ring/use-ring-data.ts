@@ -1,4 +1,4 @@
-/** What the stage reads from the store. This is its only door to the rest of the window. */
+/** Everything that the stage reads from the window's store. */
 import { useEffect, useMemo, useRef, useState } from 'react'
 import type { BehindView, LookupView, NodeView, SideView } from '../../shared/model'
 import type { Id } from '../../shared/ids'
@@ -28,7 +28,7 @@ export interface RingData {
   layers: Layers
   labels: Labels
   spacing: Spacing
-  /** Lab time, fresh enough for the ages that the labels name. */
+  /** Lab time, precise enough for the ages in the labels. */
   atMs: number
 }
 
@@ -39,10 +39,10 @@ export function useRingData(): RingData {
   const loaded = useLab((lab) => lab.loaded)
   const behindList = useLab((lab) => lab.health.behind)
   const density = useLab((lab) => lab.density)
-  const kept = useRef<readonly RingNode[]>([])
-  const all = useMemo(() => ringNodes(views, bits, kept.current), [views, bits])
+  const previous = useRef<readonly RingNode[]>([])
+  const all = useMemo(() => ringNodes(views, bits, previous.current), [views, bits])
   useEffect(() => {
-    kept.current = all
+    previous.current = all
   }, [all])
   const atMs = useFailureClock(all)
   const nodes = useStillThere(all, atMs)
@@ -58,7 +58,7 @@ export function useRingData(): RingData {
     chosen: useWindow((state) => state.chosen),
     holders: useHolders(views),
     hovered: useWindow((state) => state.hovered),
-    lookup: useWay(),
+    lookup: useRoute(),
     heir: useHeir(atMs),
     sides: useLab((lab) => lab.health.sides ?? NO_SIDES),
     layers: usePreference('layers'),
@@ -68,23 +68,24 @@ export function useRingData(): RingData {
   }
 }
 
-/** The way of the shown request. */
-function useWay(): LookupView | null {
+/** The path of the displayed request. */
+function useRoute(): LookupView | null {
   const lookup = useShownLookup()
   return useMemo(() => (lookup === null ? null : farthestPath(lookup)), [lookup])
 }
 
-/** Who answers in the place of a node that went, while that is news; a new object only for somebody else. */
+/** The node that recently took over from a departed one. The object changes only when the nodes do. */
 function useHeir(atMs: number): Heir | null {
-  const story = useLatestNarrative()?.narrative
-  const isNews = story !== undefined && atMs - story.atMs < HEIR_NEWS_MS
-  const [id, of] = isNews && 'heir' in story && story.end !== 'back' ? [story.heir, story.node] : [null, '']
+  const narrative = useLatestNarrative()?.narrative
+  const isRecent = narrative !== undefined && atMs - narrative.atMs < HEIR_SHOWN_MS
+  const [id, of] =
+    isRecent && 'heir' in narrative && narrative.end !== 'back' ? [narrative.heir, narrative.node] : [null, '']
   return useMemo(() => (id === null ? null : { id, of }), [id, of])
 }
 
-const HEIR_NEWS_MS = 15_000
+const HEIR_SHOWN_MS = 15_000
 const NO_SIDES: readonly SideView[] = []
-/** The nodes without those that ended a while ago. */
+/** Omits the nodes that ended a while ago. */
 function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingNode[] {
   const gone = nodes
     .filter((node) => !isOnRing(node, atMs))
@@ -97,7 +98,7 @@ function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingN
   }, [nodes, gone])
 }
 
-/** Who holds copies of the selected key. */
+/** The nodes that hold replicas of the selected key. */
 function useHolders(nodes: readonly Pick<NodeView, 'views'>[]): ReadonlySet<Id> {
   const selection = useSelection()
   const keyId = selection?.kind === 'key' ? selection.id : null
@@ -111,19 +112,19 @@ function useHolders(nodes: readonly Pick<NodeView, 'views'>[]): ReadonlySet<Id> 
 }
 
 /**
- * The moment that is shown. It ticks only while a label shows the age of a failure: ten times a second at first, once a
- * second up to a minute; in the past it moves with the moment alone.
+ * The displayed time. It ticks only while a label shows the age of a failure: ten times a second at first, then once a
+ * second up to a minute. In the past it follows the displayed moment.
  */
 function useFailureClock(nodes: readonly RingNode[]): number {
   const [now, setNow] = useState(labNowMs)
   const pastMs = useWindow((state) => (isPast(state) ? labNowMs(state) : null))
-  const stands = pastMs !== null
+  const isFixed = pastMs !== null
   const newest = nodes.reduce(
     (latest, node) => (hasEnded(node) || node.state === 'hung' ? Math.max(latest, node.sinceMs) : latest),
     -Infinity
   )
   useEffect(() => {
-    if (stands) return
+    if (isFixed) return
     let timer: ReturnType<typeof setTimeout> | undefined
     const tick = (): void => {
       const at = labNowMs()
@@ -133,6 +134,6 @@ function useFailureClock(nodes: readonly RingNode[]): number {
     }
     tick()
     return () => clearTimeout(timer)
-  }, [newest, stands])
+  }, [newest, isFixed])
   return pastMs ?? now
 }

@@ -5,15 +5,15 @@ import { evenSpacing, mixSpacing, type Spacing, trueAnchors } from './geometry/s
 import { easeMove, MOVE_MS } from './motion/ease'
 
 /**
- * The spacing of the picture. It follows the choice and the nodes in 240 ms; a new node starts at the place that its
- * id had a moment ago.
+ * The picture's spacing. It animates over 240 ms when the preference or the nodes change. A new node starts where its
+ * id was last displayed.
  */
 export function useSpacing(nodes: readonly RingNode[], choice: SpacingChoice, still: boolean): Spacing {
-  const places = nodes.map((node) => node.turn).join(' ')
+  const positions = nodes.map((node) => node.turn).join(' ')
   const target = useMemo(() => {
-    const turns = places === '' ? [] : places.split(' ').map(Number)
+    const turns = positions === '' ? [] : positions.split(' ').map(Number)
     return choice === 'even' ? evenSpacing(turns) : trueAnchors(turns)
-  }, [places, choice])
+  }, [positions, choice])
   const [mixed, setMixed] = useState<{ target: Spacing; spacing: Spacing } | null>(null)
   const shown = useRef(target)
   const from = useRef<Spacing | null>(null)
@@ -22,8 +22,8 @@ export function useSpacing(nodes: readonly RingNode[], choice: SpacingChoice, st
   useEffect(() => {
     const start = started.current === target ? null : shown.current
     started.current = target
-    // A change of nodes in true spacing moves nothing; only even spacing, or the choice itself, does.
-    if (start === null || still || samePlaces(start, target)) {
+    // With true spacing, a membership change moves nothing. Only even spacing or a preference change does.
+    if (start === null || still || samePositions(start, target)) {
       shown.current = target
       setMixed(null)
       return
@@ -40,12 +40,12 @@ export function useSpacing(nodes: readonly RingNode[], choice: SpacingChoice, st
   }, [target, still])
 
   if (mixed !== null && mixed.target === target) return mixed.spacing
-  // The first frame after a change still shows the old picture, or the nodes would jump there and back.
-  if (started.current !== target && !still && !samePlaces(shown.current, target))
+  // The first frame after a change must show the old positions, or the nodes would jump ahead and back.
+  if (started.current !== target && !still && !samePositions(shown.current, target))
     return mixSpacing(shown.current, target, 0)
   return target
 }
 
-function samePlaces(from: Spacing, to: Spacing): boolean {
+function samePositions(from: Spacing, to: Spacing): boolean {
   return mixSpacing(from, to, 0).every((anchor, index) => Math.abs(anchor.shown - (to[index]?.shown ?? 0)) < 1e-9)
 }

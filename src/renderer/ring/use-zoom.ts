@@ -1,4 +1,4 @@
-/** Zoom and pan by d3-zoom, which owns the listeners of one node and nothing else. */
+/** Zoom and pan with d3-zoom, which only attaches listeners to one element. */
 import { select } from 'd3-selection'
 import 'd3-transition'
 import { zoom, type ZoomBehavior, zoomIdentity } from 'd3-zoom'
@@ -15,11 +15,11 @@ export interface ZoomControl {
   state: ZoomState
   zoomBy(factor: number): void
   fit(): void
-  /** Brings a point of the stage to its middle. */
+  /** Centres the stage on a point. */
   centreOn(point: Point): void
 }
 
-/** The zoom of the SVG in `target`. `easing` 0 ms for reduced motion. */
+/** The zoom of the SVG in `target`. With `still` (reduced motion) there are no transitions. */
 export function useZoom(target: RefObject<SVGSVGElement | null>, size: Size, still: boolean): ZoomControl {
   const [state, setState] = useState<ZoomState>(NO_ZOOM)
   const behavior = useRef<ZoomBehavior<SVGSVGElement, unknown> | null>(null)

@@ -24,7 +24,7 @@ const COMMANDS: readonly (readonly [id: string, words: string, shortcut?: string
   ['choose.dialog', 'By number or arc…'],
   ['choose.all', 'All nodes', 'Ctrl A'],
   ['choose.third', 'Every third node'],
-  ['choose.others', 'The others instead'],
+  ['choose.others', 'Invert the choice'],
   ['choose.none', 'None', 'Esc'],
   'Beside the ring',
   ...SERVICES.map((service) => [`view.service.${service}`, SERVICE_WORDS[service].title] as const),
@@ -34,7 +34,7 @@ const COMMANDS: readonly (readonly [id: string, words: string, shortcut?: string
   ['view.fit', 'Whole ring', '0']
 ]
 
-/** How the ring is drawn, which of its nodes are meant, and how near one stands. */
+/** The View menu: spacing, layers, selection, services and zoom. */
 export function ViewMenu() {
   return (
     <MenuButton label="View" className="over view" items={<Items />}>
@@ -49,7 +49,7 @@ function Items() {
   const layers = usePreference('layers')
   return (
     <>
-      <MenuTitle>Nodes stand at</MenuTitle>
+      <MenuTitle>Node positions</MenuTitle>
       <MenuChoice checked={spacing === 'true'} onRun={() => setSpacing('true')} shortcut="A">
         True angle
       </MenuChoice>

@@ -1,4 +1,4 @@
-/** Reads back what the lab recorded before this window listened, page by page, newest first. */
+/** Fetches the events that the lab recorded before this window subscribed, in pages, newest first. */
 import type { LabConnection } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 
@@ -6,18 +6,18 @@ const PAGE = 2_000
 const MOST_PAGES = 10
 
 /**
- * Recorded events that come before `beforeSeq` and after `afterSeq`, told in pages as they arrive. Ends at the oldest
- * one, at the bound, or when `wanted` says that nobody waits any more.
+ * Passes the recorded events between `afterSeq` and `beforeSeq` to `onPage`, page by page. It stops at the oldest
+ * event, at the page limit, or when `wanted` returns false.
  */
 export async function readBack(
-  door: LabConnection,
+  connection: LabConnection,
   range: { afterSeq: number; beforeSeq: number },
   onPage: (events: readonly Recorded[]) => void,
   wanted: () => boolean
 ): Promise<void> {
   let beforeSeq = range.beforeSeq
   for (let page = 0; page < MOST_PAGES && wanted(); page++) {
-    const answer = await door.call('events.page', { beforeSeq, limit: PAGE })
+    const answer = await connection.call('events.page', { beforeSeq, limit: PAGE })
     if (!answer.ok || !wanted()) return
     const events = answer.value.events.filter((event) => event.seq > range.afterSeq)
     const first = events[0]

@@ -1,27 +1,27 @@
-/** Bookmarks of moments, kept by the browser for as long as the lab's run is the same. */
+/** Timeline bookmarks, saved in localStorage for the current run of the lab. */
 import type { Bookmark } from './window-state'
 
-const NAME = 'torus-lab.bookmarks'
+const STORAGE_KEY = 'torus-lab.bookmarks'
 export const MAX_BOOKMARKS = 50
 
-/** The bookmarks of the run that started at `startedAt`; none where nothing usable is kept. */
+/** The bookmarks of the run that started at `startedAt`; empty if nothing valid is saved. */
 export function readBookmarks(startedAt: number): Bookmark[] {
   try {
-    const kept: unknown = JSON.parse(localStorage.getItem(NAME) ?? 'null')
-    if (typeof kept !== 'object' || kept === null) return []
-    const { run, bookmarks } = kept as { run?: unknown; bookmarks?: unknown }
+    const saved: unknown = JSON.parse(localStorage.getItem(STORAGE_KEY) ?? 'null')
+    if (typeof saved !== 'object' || saved === null) return []
+    const { run, bookmarks } = saved as { run?: unknown; bookmarks?: unknown }
     return run === startedAt && Array.isArray(bookmarks) ? bookmarks.filter(isBookmark).slice(-MAX_BOOKMARKS) : []
   } catch {
     return []
   }
 }
 
-/** Keeps the bookmarks of the run; those of other runs are forgotten. */
+/** Saves a run's bookmarks, replacing those of any other run. */
 export function keepBookmarks(startedAt: number, bookmarks: readonly Bookmark[]): void {
   try {
-    localStorage.setItem(NAME, JSON.stringify({ run: startedAt, bookmarks: bookmarks.slice(-MAX_BOOKMARKS) }))
+    localStorage.setItem(STORAGE_KEY, JSON.stringify({ run: startedAt, bookmarks: bookmarks.slice(-MAX_BOOKMARKS) }))
   } catch {
-    // A browser that keeps nothing: they last as long as the window.
+    // Without storage, the bookmarks last until the window closes.
   }
 }
 

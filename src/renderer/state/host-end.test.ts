@@ -11,18 +11,18 @@ const node = (id: string, state: NodeState, reason?: string, startedAtMs = 0) =>
     ...(reason === undefined ? {} : { reason })
   })
 
-test('a host that ended is told by the nodes that went down with it', () => {
+test('a host exit is detected from the nodes that went down with it', () => {
   const down = [node('a', 'crashed', 'host ended: out of memory'), node('b', 'crashed', 'host ended: out of memory')]
   expect(hostEnd([...down, node('c', 'left')])).toEqual({ reason: 'out of memory', nodes: 2, isPartial: false })
 })
 
-test('nodes that crashed by themselves, or a ring that lives again, tell of no end', () => {
+test('no exit is reported for ordinary crashes, or once the ring is running again', () => {
   expect(hostEnd([])).toBeNull()
   expect(hostEnd([node('a', 'crashed')])).toBeNull()
   expect(hostEnd([node('a', 'crashed', 'host ended: exit code 1'), node('b', 'running', undefined, 60)])).toBeNull()
 })
 
-test('nodes of other threads go on, and those of the thread that ended can come back', () => {
+test('nodes on other threads keep running, and those of the exited thread can restart', () => {
   const down = node('a', 'crashed', 'host ended: exit code 1')
   expect(hostEnd([down, node('b', 'running')])).toEqual({ reason: 'exit code 1', nodes: 1, isPartial: true })
 })

@@ -1,4 +1,4 @@
-/** What the window makes of the end of a thread of the host: its nodes went down with it, and can come back. */
+/** Detects that a host thread has exited and taken its nodes down, and restarts them. */
 import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model'
 import { windowStore } from './lab'
 import { requestOrToast } from '../actions/lab'
@@ -7,11 +7,11 @@ export interface HostEnd {
   reason: string
   /** How many nodes went down with it. */
   nodes: number
-  /** Nodes of other threads go on. */
+  /** Nodes on other threads are still running. */
   isPartial: boolean
 }
 
-/** Why a thread ended, while no node is live that came after that; null otherwise. */
+/** Describes a thread's exit. Null if there was none, or if a live node has started since. */
 export function hostEnd(nodes: readonly NodeView[]): HostEnd | null {
   const [first, ...more] = downWithHost(nodes)
   if (first === undefined) return null
@@ -24,7 +24,7 @@ export function hostEnd(nodes: readonly NodeView[]): HostEnd | null {
 const downWithHost = (nodes: readonly NodeView[]): NodeView[] =>
   nodes.filter((node) => node.state === 'crashed' && node.reason?.startsWith(HOST_ENDED))
 
-/** Starts a new thread and brings the nodes back that went with the last one, in waves that double the ring. */
+/** Starts a new thread and restarts the nodes of the one that exited, in waves that double in size. */
 export async function restartHost(): Promise<void> {
   const rest = downWithHost(windowStore.get().live.nodes)
   for (let wave = 1; rest.length > 0; wave *= 2) {

@@ -1,8 +1,8 @@
-/** Who keeps the copies of a key, by the word of the node that coordinates them. */
+/** Finds a key's replicas, as reported by the node that coordinates them. */
 import { type Id, inArc } from '../../shared/ids'
 import type { NodeView, RangeView } from '../../shared/model'
 
-/** The newest view of an id that any node tells of; null where each key has one copy, or nobody serves it. */
+/** The newest view that any node reports for an id; null without replication, or if no node serves it. */
 export function viewOf(nodes: readonly Pick<NodeView, 'views'>[], keyId: Id): RangeView | null {
   let newest: RangeView | null = null
   for (const { views = [] } of nodes)

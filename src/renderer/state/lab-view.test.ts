@@ -6,8 +6,8 @@ import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTape } from './lab-view'
 
-const door = new FixtureConnection(await picturedRing(4, 20))
-const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...door.state(), seq: 10, atMs: 1_000 } }, 5).view
+const connection = new FixtureConnection(await picturedRing(4, 20))
+const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...connection.state(), seq: 10, atMs: 1_000 } }, 5).view
 
 const user = (seq: number): Recorded => ({ seq, atMs: seq, type: 'user', action: 'add', text: `add ${seq}`, nodes: [] })
 const rpc = (seq: number): Recorded => ({
@@ -46,25 +46,29 @@ describe('a state', () => {
 
   it('keeps the events of the same lab and remembers the gap', () => {
     const before = applyUpdate(start, batch([user(11)]), 6).view
-    const after = applyUpdate(before, { kind: 'state', state: { ...door.state(), seq: 20 } }, 7).view
+    const after = applyUpdate(before, { kind: 'state', state: { ...connection.state(), seq: 20 } }, 7).view
     expect(after.events).toEqual([user(11)])
-    expect(after.gaps).toEqual([{ afterSeq: 11, beforeSeq: 21, atMs: door.atMs }])
+    expect(after.gaps).toEqual([{ afterSeq: 11, beforeSeq: 21, atMs: connection.atMs }])
   })
 
   it('forgets the events of another lab', () => {
     const before = applyUpdate(start, batch([user(11)]), 6).view
-    const after = applyUpdate(before, { kind: 'state', state: { ...door.state(), seq: 20, startedAt: 1 } }, 7).view
+    const after = applyUpdate(
+      before,
+      { kind: 'state', state: { ...connection.state(), seq: 20, startedAt: 1 } },
+      7
+    ).view
     expect(after.events).toEqual([])
     expect(after.gaps).toEqual([])
   })
 })
 
 describe('a batch', () => {
-  it('is refused before a state, which it asks for', () => {
+  it('is refused before the first state, and requests one', () => {
     expect(applyUpdate(EMPTY_LAB, batch([user(1)]), 0)).toMatchObject({ gap: true, fresh: [] })
   })
 
-  it('continues the numbers, events parted from traffic', () => {
+  it('continues the sequence, and separates events from traffic', () => {
     const { view, fresh, gap } = applyUpdate(start, batch([user(11), rpc(12), user(13)]), 6)
     expect(gap).toBe(false)
     expect(fresh.map((event) => event.seq)).toEqual([11, 12, 13])
@@ -74,7 +78,7 @@ describe('a batch', () => {
     expect(view.atMs).toBe(1_100)
   })
 
-  it('after a gap changes nothing and says so', () => {
+  it('after a gap changes nothing and reports the gap', () => {
     const { view, gap } = applyUpdate(start, batch([user(12)]), 6)
     expect(gap).toBe(true)
     expect(view).toBe(start)
@@ -122,7 +126,7 @@ describe('a batch', () => {
     expect(view.traffic).toHaveLength(MAX_TRAFFIC)
   })
 
-  it('counts RPCs by quarters of a second, quiet ones as none', () => {
+  it('counts RPCs per quarter second, and quiet buckets as zero', () => {
     const at = (view: LabView, atMs: number, rpcs: number) => applyUpdate(view, batch([], { atMs, rpcs }), 6).view
     const view = at(at(at(at(start, 1_010, 4), 1_200, 2), 1_260, 7), 2_000, 1)
     expect(view.rates).toEqual([
@@ -136,7 +140,7 @@ describe('a batch', () => {
 })
 
 describe('seconds', () => {
-  it('count RPCs, requests, bytes and what was not sent, and keep each lateness once', () => {
+  it('count RPCs, requests, bytes and dropped events, and store each lag sample once', () => {
     const lag = { atMs: 900, p50Ms: 1, p99Ms: 2, maxMs: 3 }
     const at = (view: LabView, atMs: number, requests: number, bytes: number) =>
       applyUpdate(view, batch([], { atMs, rpcs: 2, droppedPulses: 1, load: { bytes, requests, lag } }), 6).view
@@ -150,8 +154,8 @@ describe('seconds', () => {
   })
 })
 
-describe('history read back', () => {
-  it('comes before what is known, each event once, lookups among them', () => {
+describe('backfilled history', () => {
+  it('precedes the known events, without duplicates and including lookups', () => {
     const found = { type: 'lookup', lookup: { lookup: 'l1' } } as Extract<LabEvent, { type: 'lookup' }>
     const now = applyUpdate(start, batch([user(11)]), 6).view
     const view = backfilled(now, [user(3), { ...found, seq: 4, atMs: 4 }, rpc(5), user(11)])
@@ -162,7 +166,7 @@ describe('history read back', () => {
   })
 })
 
-it('takes in what was counted before it began to listen, and keeps its own seconds', () => {
+it('merges samples from before the subscription, and keeps its own seconds', () => {
   const second = (atMs: number, rpcs: number) => ({ atMs, rpcs, requests: 0, bytes: 0, dropped: 0 })
   const view = { ...EMPTY_LAB, seconds: [second(2000, 7)], rateOpen: { atMs: 1500, rpcs: 0 } }
   const filled = withTape(view, { seconds: [second(0, 4), second(1000, 8), second(2000, 9)], lags: [], events: [] })

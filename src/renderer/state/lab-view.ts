@@ -1,4 +1,4 @@
-/** The lab as the window holds it, and the pure step from one update to the next. */
+/** The window's copy of the lab state, and the pure reducer that applies updates to it. */
 import { TRAFFIC_TYPES, type Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import { foldBatch, inRingOrder } from '../../shared/lab-state'
@@ -6,7 +6,7 @@ import type { SecondSample, Tape } from '../../shared/recording/types'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../shared/model'
 import type { Update, Batch } from '../../shared/api/stream'
 
-/** Bounds of what the window remembers. */
+/** Limits on the history that the window retains. */
 export const MAX_EVENTS = 5_000
 export const MAX_TRAFFIC = 1_500
 export const MAX_LOOKUPS = 1_000
@@ -28,20 +28,20 @@ export interface Gap {
   atMs: number
 }
 
-/** Everything the window shows of a ring, live or read from a file. */
+/** Everything the window shows about a ring, live or from a file. */
 export interface LabView extends LabState {
-  /** False until the first state arrived; everything else is empty then. */
+  /** False until the first state arrives. All other fields are empty until then. */
   loaded: boolean
-  /** `performance.now()` when `atMs` was the present. */
+  /** The value of `performance.now()` at lab time `atMs`. */
   receivedAtMs: number
   /** Nodes in ring order, clockwise from 0. */
   nodes: NodeView[]
   byId: ReadonlyMap<Id, NodeView>
-  /** Everything but traffic, oldest first. */
+  /** All events except traffic, oldest first. */
   events: readonly Recorded[]
-  /** The last RPCs, records and rounds, oldest first. */
+  /** Recent RPC, record and stabilization events, oldest first. */
   traffic: readonly Recorded[]
-  /** Requests that ended, oldest first. */
+  /** Completed requests, oldest first. */
   lookups: readonly LookupView[]
   /** RPCs in the ring over time, oldest first; the bucket still open is `rateOpen`. */
   rates: readonly RateSample[]
@@ -49,16 +49,16 @@ export interface LabView extends LabState {
   /** Closed seconds, oldest first, and the one still open. */
   seconds: readonly SecondSample[]
   secondOpen: SecondSample
-  /** How late the host ran, a sample a second at most, oldest first. */
+  /** The host's event-loop lag, at most one sample a second, oldest first. */
   lags: readonly LagView[]
   /** `rpcPerSecond` of each node, one sample a second, oldest first. */
   nodeRates: ReadonlyMap<Id, readonly number[]>
-  /** Traffic events that were counted and not sent, since the window opened. */
+  /** Traffic events that were counted but not sent, since the window opened. */
   droppedPulses: number
   gaps: readonly Gap[]
 }
 
-/** A lab of which nothing is known yet. */
+/** The view before any state has arrived. */
 export const EMPTY_LAB: LabView = {
   loaded: false,
   receivedAtMs: 0,
@@ -106,14 +106,14 @@ export const EMPTY_LAB: LabView = {
   gaps: []
 }
 
-/** What an update made of the view. `fresh` are events not seen before; with `gap` the view needs a fresh state. */
+/** The result of an update. `fresh` holds the new events. If `gap` is set, the view needs a resync. */
 export interface Applied {
   view: LabView
   fresh: readonly Recorded[]
   gap: boolean
 }
 
-/** Applies one message of the subscription. Pure: `nowMs` is the reader's monotonic clock. */
+/** Applies one message of the subscription. Pure: `nowMs` is the caller's monotonic clock. */
 export function applyUpdate(view: LabView, update: Update, nowMs: number): Applied {
   return update.kind === 'state' ? applyState(view, update.state, nowMs) : applyBatch(view, update, nowMs)
 }
@@ -127,7 +127,7 @@ function applyState(view: LabView, state: LabState, nowMs: number): Applied {
     view: {
       ...past,
       ...state,
-      // Left out once one's own ring is back.
+      // The field is absent once the user's ring is back, so the spread would not clear it.
       aside: state.aside,
       loaded: true,
       receivedAtMs: nowMs,
@@ -158,12 +158,12 @@ function applyBatch(view: LabView, batch: Batch, nowMs: number): Applied {
     ...countRates(view, batch),
     ...countSeconds(view, batch),
     droppedPulses: view.droppedPulses + batch.droppedPulses,
-    health: keptHealth(view.health, state.health)
+    health: stableHealth(view.health, state.health)
   }
   return { view: next, fresh, gap: false }
 }
 
-/** The view with events that were recorded before it began to listen, or lost on the way. Pure; what it has stays. */
+/** Merges in events that predate the subscription or were lost in transit, and keeps the existing ones. Pure. */
 export function backfilled(view: LabView, recorded: readonly Recorded[]): LabView {
   const isTraffic = (event: Recorded) => TRAFFIC_TYPES.has(event.type)
   const log = merged(
@@ -180,7 +180,7 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
   }
 }
 
-/** The view with what was counted before it began to listen. Pure; seconds that it counted itself stay. */
+/** Merges in samples that predate the subscription, and keeps the seconds that the view counted itself. Pure. */
 export function withTape(before: LabView, { seconds, lags, events }: Tape): LabView {
   const view = backfilled(before, events)
   const countedMs = view.seconds[0]?.atMs ?? view.secondOpen.atMs
@@ -208,7 +208,7 @@ function merged(have: readonly Recorded[], more: readonly Recorded[], max: numbe
   return [...added, ...have].sort((a, b) => a.seq - b.seq).slice(-max)
 }
 
-/** The nodes of a state that may come from elsewhere, in ring order. */
+/** Sorts and indexes a state's nodes, which may come from a file. */
 function placed(nodes: readonly NodeView[]): Pick<LabView, 'nodes' | 'byId'> {
   const sorted = inRingOrder(nodes)
   return { nodes: sorted, byId: indexed(sorted) }
@@ -218,8 +218,8 @@ function indexed(nodes: readonly NodeView[]): LabView['byId'] {
   return new Map(nodes.map((node) => [node.id, node]))
 }
 
-/** The old object where the new one says the same: the lab looks often, and mostly finds all as it was. */
-function keptHealth(before: HealthView, health: HealthView): HealthView {
+/** Reuses the old object if the new one is equal. The lab checks health often and rarely finds a change. */
+function stableHealth(before: HealthView, health: HealthView): HealthView {
   if (before.sentence !== health.sentence || before.behind.length !== health.behind.length) return health
   return JSON.stringify(before) === JSON.stringify(health) ? before : health
 }
@@ -237,7 +237,7 @@ function countRates(view: LabView, batch: Batch): Pick<LabView, 'rates' | 'rateO
   const open = view.rateOpen
   const bucket = Math.max(open.atMs, bucketOf(batch.atMs))
   const closed = bucket > open.atMs ? [open] : []
-  // Buckets without a batch were quiet, not unknown.
+  // A bucket without a batch means no traffic, not missing data.
   for (let at = open.atMs + RATE_BUCKET_MS; at < bucket && closed.length < MAX_RATES; at += RATE_BUCKET_MS)
     closed.push({ atMs: at, rpcs: 0 })
   const newSecond = Math.floor(bucket / 1000) !== Math.floor(open.atMs / 1000)
@@ -253,17 +253,17 @@ function countRates(view: LabView, batch: Batch): Pick<LabView, 'rates' | 'rateO
   }
 }
 
-/** RPCs of a batch by when they ended, as far as it tells; the rest by when it was made. */
+/** Buckets a batch's RPCs by their end time. RPCs without an event use the batch's time. */
 function rpcsByBucket(batch: Batch): ReadonlyMap<number, number> {
   const buckets = new Map<number, number>()
   const add = (atMs: number, rpcs: number) => buckets.set(bucketOf(atMs), (buckets.get(bucketOf(atMs)) ?? 0) + rpcs)
-  let untold = batch.rpcs
+  let remaining = batch.rpcs
   for (const event of batch.events) {
-    if (event.type !== 'rpc' || untold === 0) continue
-    untold--
+    if (event.type !== 'rpc' || remaining === 0) continue
+    remaining--
     add(event.atMs, 1)
   }
-  if (untold > 0) add(batch.atMs, untold)
+  if (remaining > 0) add(batch.atMs, remaining)
   return buckets
 }
 

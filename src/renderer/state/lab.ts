@@ -1,4 +1,4 @@
-/** The window's one store, and the hooks through which components read it. */
+/** The window's store, and the hooks that components use to read it. */
 import type { LookupView } from '../../shared/model'
 import type { LabView } from './lab-view'
 import type { Preferences } from './preferences'
@@ -10,36 +10,36 @@ export { shallowEqual } from './store'
 
 export const windowStore = createStore<WindowState>(initialWindow(readPreferences()))
 
-/** The ring that the window shows: a moment of the record while one looks back, the file while one is open, else the living one. */
+/** The displayed ring: a past moment during a rewind, else the open file, else the live ring. */
 export const shownLab = (state: WindowState): LabView => pastLab(state) ?? state.live
 
-/** The ring of the file or of the moment that is shown; null while the window shows the present. */
+/** The ring of the displayed file or past moment; null while the window shows the present. */
 export const pastLab = (state: WindowState): LabView | null => state.rewound?.lab ?? state.snapshot?.lab ?? null
 
-/** Whether the window shows something else than the present. */
+/** Whether the window shows anything other than the present. */
 export const isPast = (state: WindowState): boolean => pastLab(state) !== null
 
-/** The record in which one goes back, as requests name it: that of the file that is open, else the living one. */
+/** The request fields that name the recording to rewind in: the open file's, else the live one. */
 export const recordShown = (state: WindowState = windowStore.get()): { of?: string } =>
   state.snapshot === null || state.snapshot.record === null ? {} : { of: state.snapshot.record.of }
 
-/** Whether what is open shows one moment and no more. */
+/** Whether the open file holds only a single moment. */
 export const isOneMoment = ({ snapshot }: WindowState): boolean => snapshot !== null && snapshot.record === null
 
-/** The lab whose whole session the timeline shows: the file's, or the living one also while one looks back. */
+/** The lab whose session the timeline shows: the open file's, else the live one, even during a rewind. */
 export const sessionLab = (state: WindowState): LabView => state.snapshot?.lab ?? state.live
 
-/** What `select` takes of the ring that is shown. */
+/** Selects from the displayed ring. */
 export function useLab<T>(select: (lab: LabView) => T, isEqual?: IsEqual<T>): T {
   return useStore(windowStore, (state) => select(shownLab(state)), isEqual)
 }
 
-/** What `select` takes of the lab whose session the timeline shows. */
+/** Selects from the lab whose session the timeline shows. */
 export function useSession<T>(select: (lab: LabView) => T, isEqual?: IsEqual<T>): T {
   return useStore(windowStore, (state) => select(sessionLab(state)), isEqual)
 }
 
-/** What `select` takes of the whole window. */
+/** Selects from the whole window state. */
 export function useWindow<T>(select: (state: WindowState) => T, isEqual?: IsEqual<T>): T {
   return useStore(windowStore, select, isEqual)
 }
@@ -47,34 +47,34 @@ export function useWindow<T>(select: (state: WindowState) => T, isEqual?: IsEqua
 /** What is selected, or null. */
 export const useSelection = (): Selection | null => useWindow((state) => state.selection)
 
-/** The lookup whose path lies on the ring, or null. */
+/** The lookup whose path is drawn on the ring, or null. */
 export const useShownLookup = (): LookupView | null => useWindow((state) => state.shownLookup)
 
 export function usePreference<K extends keyof Preferences>(name: K): Preferences[K] {
   return useWindow((state) => state.preferences[name])
 }
 
-/** Why nothing can be changed now ("Read-only: a snapshot is open."), or null when everything can. */
+/** Why the window is read-only ("Read-only: a snapshot is open."), or null if it is not. */
 export const readOnlyReason = (state: WindowState): string | null => {
   if (state.snapshot !== null) return 'Read-only: a snapshot is open.'
   if (state.rewound !== null) return 'Read-only in the past.'
-  if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'The lab does not answer.'
+  if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'The lab is not responding.'
   if (!state.live.loaded) return 'Connecting to the lab.'
   return null
 }
 
-/** The reason of `readOnlyReason`, for components. */
+/** `readOnlyReason` as a hook. */
 export const useReadOnlyReason = (): string | null => useWindow(readOnlyReason)
 
-/** Milliseconds of lab time at the moment that is shown; the live clock runs on between batches, a file stands still. */
+/** The displayed lab time, ms. The live clock is extrapolated between batches; a file's clock is fixed. */
 export function labNowMs(state: WindowState = windowStore.get()): number {
   return state.rewound?.atMs ?? presentMs(state)
 }
 
-/** Milliseconds of lab time at the end of what can be shown: now, or where the file that is open ends. */
+/** The latest lab time that can be shown, ms: now, or the end of the open file. */
 export function presentMs(state: WindowState = windowStore.get()): number {
   const { live, snapshot } = state
-  // A document is written a moment after the last batch of its record.
+  // A snapshot is written shortly after the last batch of its recording.
   if (snapshot !== null) return Math.min(snapshot.lab.atMs, snapshot.record?.toMs ?? Infinity)
   if (!live.loaded || state.connection.state !== 'open') return live.atMs
   return live.atMs + Math.max(0, performance.now() - live.receivedAtMs)

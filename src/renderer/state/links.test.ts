@@ -38,7 +38,7 @@ describe('a link', () => {
     (text) => expect(parseLink(text)).toBeNull()
   )
 
-  it('says what it is about', () => {
+  it('describes its target', () => {
     expect(linkWords({ kind: 'node', id: ID })).toBe('node 8f22')
     expect(linkWords({ kind: 'lookup', lookup: '3', run: 'x' })).toBe('lookup 3')
     const moment = parseLink(linkToMoment(220_100.7, lab, 'app://lab'))
@@ -47,11 +47,11 @@ describe('a link', () => {
   })
 })
 
-describe('while a file with a record is open, a link', () => {
+describe('while a file with a recording is open, a link', () => {
   const lookup = { lookup: '7', op: 'get', key: 'k' }
   const recorded = [event, { type: 'lookup', lookup, seq: 89, atMs: 0 }] as unknown as Recorded<LabEvent>[]
-  /** The file's record has two events, the living one has none. */
-  const door = {
+  /** The file's recording has two events, and the live one has none. */
+  const connection = {
     call: async (command: string, request: Request<'events.page'> & Request<'record.lookup'>) => {
       if (request.of !== 'opened-1') return { ok: true, value: { events: [], oldestSeq: 0 } }
       if (command === 'record.info') return { ok: true, value: { fromMs: 12_000 } }
@@ -68,7 +68,7 @@ describe('while a file with a record is open, a link', () => {
   }
   let disconnect: () => void
   beforeEach(() => {
-    disconnect = connect(door as unknown as LabConnection)
+    disconnect = connect(connection as unknown as LabConnection)
     const snapshot = { lab: { ...EMPTY_LAB, ...lab, atMs: 220_100 }, record: { of: 'opened-1', toMs: 220_100 } }
     windowStore.update(() => ({ ...initialWindow(), snapshot }) as unknown as WindowState)
   })
@@ -83,29 +83,29 @@ describe('while a file with a record is open, a link', () => {
     return windowStore.get()
   }
 
-  it('to an event or a lookup is followed in its record', async () => {
+  it('to an event or a lookup is resolved in that recording', async () => {
     expect((await open('event/88')).selection).toEqual({ kind: 'event', event })
     expect((await open('lookup/7')).selection).toEqual({ kind: 'lookup', lookup })
   })
 
-  it('to a moment of it shows the lab as it was', async () => {
+  it('to a moment shows the lab as it was', async () => {
     await open('moment/20000')
     await expect.poll(() => windowStore.get().rewound?.atMs).toBe(20_000)
   })
 
   it.each([
-    ['event/5', 'Event 5 is not there: the record reaches from 00:12.0 to 03:40.1'],
-    ['lookup/5', 'Lookup 5 is not there: the record reaches from 00:12.0 to 03:40.1'],
-    ['moment/11000', 'Moment 00:11.0 is not there: the record reaches from 00:12.0 to 03:40.1'],
-    ['moment/300000', 'Moment 05:00.0 is not there: the record reaches from 00:12.0 to 03:40.1']
-  ])('out of its reach, %s, says what there is', async (path, words) => {
+    ['event/5', 'Event 5 not found: the recording covers 00:12.0 to 03:40.1'],
+    ['lookup/5', 'Lookup 5 not found: the recording covers 00:12.0 to 03:40.1'],
+    ['moment/11000', 'Moment 00:11.0 not found: the recording covers 00:12.0 to 03:40.1'],
+    ['moment/300000', 'Moment 05:00.0 not found: the recording covers 00:12.0 to 03:40.1']
+  ])('outside the recording, %s, reports the available range', async (path, words) => {
     const { selection, toasts } = await open(path)
     expect(selection).toBeNull()
     expect(toasts.at(-1)?.text).toBe(words)
   })
 
-  it('says of a file without a record that it shows one moment', async () => {
+  it('reports that a file without a recording shows only one moment', async () => {
     windowStore.update((state) => ({ ...state, snapshot: state.snapshot && { ...state.snapshot, record: null } }))
-    expect((await open('event/5')).toasts.at(-1)?.text).toBe('Event 5 is not there: the file shows 03:40.1 alone')
+    expect((await open('event/5')).toasts.at(-1)?.text).toBe('Event 5 not found: the file shows only 03:40.1')
   })
 })

@@ -1,4 +1,4 @@
-/** Links to what can be selected: written for the clipboard, read from the address, the palette or anywhere else. */
+/** Deep links to anything selectable: writes them to the clipboard, and parses them from the URL or the palette. */
 import { withShortIds } from '../../shared/caption'
 import { shortId } from '../../shared/ids'
 import { LINK_SCHEME } from '../../shared/limits'
@@ -14,7 +14,7 @@ import { keyRow } from './sources'
 import { select, toast } from '../actions/window'
 import type { Selection } from './window-state'
 
-/** What a link names. Lookups, events and moments are those of one run of the lab, which `run` tells apart. */
+/** A link's target. Lookups, events and moments belong to one run of the lab, identified by `run`. */
 export type LinkTarget =
   | { kind: 'node'; id: string }
   | { kind: 'key'; key: string }
@@ -24,7 +24,7 @@ export type LinkTarget =
 
 const SCHEME = `${LINK_SCHEME}//`
 
-/** The run of a lab, as links write it. */
+/** A lab's run id in links. */
 const runOf = (lab: Pick<LabView, 'startedAt'>): string => Math.round(lab.startedAt).toString(36)
 
 /** The path of a link: `node/8f22…`, `key/user%3A0013`, `lookup/12@m3x…`, `event/88@m3x…`. */
@@ -41,16 +41,16 @@ export function linkPath(selection: Selection, lab: Pick<LabView, 'startedAt'>):
   }
 }
 
-/** The link as it is copied: an address in a browser, one of our own scheme in the desktop app. */
-export const linkTo = (selection: Selection, lab: Pick<LabView, 'startedAt'>, place: string): string =>
-  linkAt(linkPath(selection, lab), place)
+/** The link to copy: a URL in a browser, or one with the lab's scheme in the desktop app. */
+export const linkTo = (selection: Selection, lab: Pick<LabView, 'startedAt'>, origin: string): string =>
+  linkAt(linkPath(selection, lab), origin)
 
-/** The link to a lab time, `moment/220100@m3x…`, as it is copied. */
-export const linkToMoment = (atMs: number, lab: Pick<LabView, 'startedAt'>, place: string): string =>
-  linkAt(`moment/${Math.floor(atMs)}@${runOf(lab)}`, place)
+/** The link to copy for a lab time: `moment/220100@m3x…`. */
+export const linkToMoment = (atMs: number, lab: Pick<LabView, 'startedAt'>, origin: string): string =>
+  linkAt(`moment/${Math.floor(atMs)}@${runOf(lab)}`, origin)
 
-const linkAt = (path: string, place: string): string =>
-  place.startsWith('http') ? `${place}/#/${path}` : `${SCHEME}${path}`
+const linkAt = (path: string, origin: string): string =>
+  origin.startsWith('http') ? `${origin}/#/${path}` : `${SCHEME}${path}`
 
 /** Copies a link to what the inspector shows. */
 export async function copyLink(): Promise<void> {
@@ -70,10 +70,10 @@ async function copy(link: string): Promise<void> {
   else toast('bad', `The link could not be copied: ${link}`)
 }
 
-/** Opens a link that the system handed over. One followed while the ring starts is for what is about to be there. */
+/** Opens a link from the operating system. While the ring is starting, it waits for the target to appear. */
 export async function openSystemLink(link: string): Promise<void> {
   const target = parseLink(link)
-  if (target === null) return toast('bad', `Link is none of the lab’s: ${link.slice(0, 120)}`)
+  if (target === null) return toast('bad', `Not a Torus Lab link: ${link.slice(0, 120)}`)
   let found = await find(target)
   while (typeof found === 'string' && isYoung()) {
     await change()
@@ -82,17 +82,17 @@ export async function openSystemLink(link: string): Promise<void> {
   show(found)
 }
 
-/** A ring stands so long after its lab began, ms of lab time. */
+/** How long a new lab may take to start its ring, ms of lab time. */
 const YOUNG_MS = 15_000
-const LOOK_AGAIN_MS = 250
-/** Of the past nothing more is about to be there. */
+const POLL_MS = 250
+/** Whether the target may still appear. It cannot in the past. */
 const isYoung = (): boolean => {
   const state = windowStore.get()
   return !isPast(state) && (!state.live.loaded || labNowMs(state) < YOUNG_MS)
 }
-const change = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS))
+const change = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, POLL_MS))
 
-/** What a text links to, or null when it is no link of ours. */
+/** Parses a link; null if the text is not a lab link. */
 export function parseLink(text: string): LinkTarget | null {
   const trimmed = text.trim()
   const mark = trimmed.indexOf('#/')
@@ -113,7 +113,7 @@ export function parseLink(text: string): LinkTarget | null {
   return kind === 'event' ? { kind, seq: Number(name), run } : null
 }
 
-/** What a link is about, in words: "node 8f22", "key user:0013". */
+/** Describes a link's target: "node 8f22", "key user:0013". */
 export function linkWords(target: LinkTarget): string {
   if (target.kind === 'node') return `node ${shortId(target.id)}`
   if (target.kind === 'key') return `key ${keyText(target.key)}`
@@ -121,12 +121,12 @@ export function linkWords(target: LinkTarget): string {
   return target.kind === 'lookup' ? `lookup ${target.lookup}` : `event ${target.seq}`
 }
 
-/** Shows what a link names, or says by name that it is not there. */
+/** Shows a link's target, or reports that it was not found. */
 export async function openLink(target: LinkTarget): Promise<void> {
   show(await find(target))
 }
 
-/** A moment that is there, as lab time. */
+/** A moment that the recording covers, in lab time. */
 interface FoundMoment {
   atMs: number
 }
@@ -142,8 +142,8 @@ async function find(target: LinkTarget): Promise<Selection | FoundMoment | strin
   switch (target.kind) {
     case 'node': {
       const [node, other] = membersOf(lab).filter((one) => one.id.startsWith(target.id))
-      if (node === undefined) return `Node is not on the list: ${withShortIds(target.id)}`
-      return other === undefined ? { kind: 'node', id: node.id } : `Node is named by too few digits: ${target.id}`
+      if (node === undefined) return `Unknown node: ${withShortIds(target.id)}`
+      return other === undefined ? { kind: 'node', id: node.id } : `Ambiguous node id: ${target.id}`
     }
     case 'key': {
       const row = await keyRow(target.key)
@@ -151,7 +151,7 @@ async function find(target: LinkTarget): Promise<Selection | FoundMoment | strin
     }
     case 'lookup': {
       if (target.run !== runOf(lab)) return otherRun(target)
-      // The window may know more of the session than of the moment that it shows.
+      // The session may hold lookups that the displayed moment does not.
       const known = [...lab.lookups, ...sessionLab(windowStore.get()).lookups]
       const lookup = known.find((one) => one.lookup === target.lookup) ?? (await recordedLookup(target.lookup))
       return lookup === null ? notThere(target) : { kind: 'lookup', lookup }
@@ -176,15 +176,15 @@ const otherRun = (target: LinkTarget): string => `The link belongs to another ru
 
 async function notThere(target: LinkTarget): Promise<string> {
   const words = linkWords(target)
-  return `${words.charAt(0).toUpperCase()}${words.slice(1)} is not there: ${await reachWords()}`
+  return `${words.charAt(0).toUpperCase()}${words.slice(1)} not found: ${await reachWords()}`
 }
 
-/** Opens the link in the page's address, now and whenever it changes, until the returned function is called. */
+/** Opens the link in the page's URL, now and whenever it changes, until the returned function is called. */
 export function followAddress(): () => void {
   const follow = () => {
     const target = parseLink(location.hash)
     if (target === null) return
-    // The same link may be opened again.
+    // Clear the hash so that the same link can be opened again.
     history.replaceState(null, '', location.pathname + location.search)
     void openLink(target)
   }

@@ -12,7 +12,7 @@ const nodes = [
   node('5', 'm2', 9, 'crashed')
 ]
 
-test('keys of each machine beside what its live places would hold if all had as many', () => {
+test('each machine has a key count and a fair share for its live virtual nodes', () => {
   expect(machinesOf(nodes).map(({ name, keys, fair }) => [name, keys, fair])).toEqual([
     ['m2', 30, 20],
     ['m10', 5, 10]
@@ -20,7 +20,7 @@ test('keys of each machine beside what its live places would hold if all had as 
   expect(machineTitle('m10')).toBe('Machine 10')
 })
 
-test('a choice is a machine when it is all of its places, and one place stands for them', () => {
+test('selecting one or all of its virtual nodes selects a machine', () => {
   const second = nodes.filter(({ machine }) => machine === 'm2')
   expect(machineOfAll(second, nodes)).toBe('m2')
   expect(machineOfAll(second.slice(1), nodes)).toBeNull()
@@ -36,7 +36,7 @@ test('a choice is a machine when it is all of its places, and one place stands f
   ])
 })
 
-test('more places spread the keys more evenly', () => {
+test('more virtual nodes spread the keys more evenly', () => {
   const density = Array.from({ length: 1440 }, () => 1)
   const [one, many] = [withVirtualNodes(density, 4, 1), withVirtualNodes(density, 4, 64)]
   expect(many.most - many.least).toBeLessThan(one.most - one.least)

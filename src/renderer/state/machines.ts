@@ -1,4 +1,4 @@
-/** Machines with several places, as the window shows them: how many keys each has, and what other numbers of places would do. */
+/** Machines with several virtual nodes: their key counts, and estimates for other numbers of virtual nodes. */
 import type { Id } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
@@ -6,16 +6,16 @@ import { LIVE_STATES, type NodeView } from '../../shared/model'
 export interface Machine {
   name: string
   virtualNodes: readonly NodeView[]
-  /** Keys that its places own. */
+  /** The keys that its virtual nodes own. */
   keys: number
-  /** Its share of all keys, by how many places it has among the live ones. */
+  /** Its fair share of the keys, in proportion to its live virtual nodes. */
   fair: number
 }
 
-/** `Machine 2`, as `m2` is called in sentences. */
+/** The display name: `Machine 2` for `m2`. */
 export const machineTitle = (name: string): string => `Machine ${machineNumber(name) ?? name}`
 
-/** All machines with several places, in the order of their numbers. */
+/** All machines with several virtual nodes, sorted by number. */
 export function machinesOf(nodes: readonly NodeView[]): Machine[] {
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const all = live.reduce((sum, { keys }) => sum + keys, 0)
@@ -23,22 +23,22 @@ export function machinesOf(nodes: readonly NodeView[]): Machine[] {
   for (const node of nodes)
     if (node.machine !== undefined) byName.set(node.machine, [...(byName.get(node.machine) ?? []), node])
   return [...byName]
-    .map(([name, places]): Machine => {
-      const up = places.filter((one) => live.includes(one))
+    .map(([name, vnodes]): Machine => {
+      const up = vnodes.filter((one) => live.includes(one))
       const keys = up.reduce((sum, one) => sum + one.keys, 0)
-      return { name, virtualNodes: places, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
+      return { name, virtualNodes: vnodes, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
     })
     .sort((a, b) => (machineNumber(a.name) ?? 0) - (machineNumber(b.name) ?? 0))
 }
 
-/** The machine whose places are exactly these nodes; null when there is none. */
+/** The machine whose virtual nodes are exactly `chosen`, or null. */
 export function machineOfAll(chosen: readonly NodeView[], nodes: readonly NodeView[]): string | null {
   const name = chosen[0]?.machine
   if (name === undefined || chosen.some(({ machine }) => machine !== name)) return null
   return nodes.filter(({ machine }) => machine === name).length === chosen.length ? name : null
 }
 
-/** The places of the machine that is selected, by one of them or by all; none where each machine has one. */
+/** The virtual nodes of the machine that has one or all of them selected; empty without virtual nodes. */
 export function virtualNodesShown(
   nodes: readonly NodeView[],
   selected: Id | null,
@@ -49,19 +49,19 @@ export function virtualNodesShown(
   return name == null ? [] : nodes.filter(({ machine }) => machine === name)
 }
 
-/** Places on the circle that are as good as any: the same each time, so that the figures stand still. */
+/** Pseudo-random positions on the circle. They are deterministic so that the estimates do not flicker. */
 function spreadTurns(count: number, seed: number): number[] {
   let state = seed
   return Array.from({ length: count }, () => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647)
 }
 
-/** Keys of the emptiest and of the fullest of so many machines, had each so many places; `density` is that of the keys now. */
+/** Estimates the fewest and most keys per machine if each had `vnodes` virtual nodes, from the current `density`. */
 export function withVirtualNodes(
   density: readonly number[],
   machines: number,
-  places: number
+  vnodes: number
 ): { least: number; most: number } {
-  const owners = spreadTurns(machines * places, 7 + places)
+  const owners = spreadTurns(machines * vnodes, 7 + vnodes)
     .map((turn, i) => ({ bin: turn * density.length, machine: i % machines }))
     .sort((a, b) => a.bin - b.bin)
   const keys = Array.from({ length: machines }, () => 0)

@@ -1,8 +1,8 @@
-/** All members of the ring that is shown: the lab's own nodes, and strangers by their own word. Pure. */
+/** All members of the displayed ring: lab nodes, and foreign nodes as they describe themselves. Pure. */
 import type { NodeState, NodeView, ForeignNodeView } from '../../shared/model'
 import type { LabView } from './lab-view'
 
-/** `flawed` is a stranger that does something wrong. */
+/** `stranger` is a foreign node, and `flawed` is one that violates a rule. */
 export type RingMemberState = NodeState | 'stranger' | 'flawed'
 
 /** A node as the ring and the list show it. */
@@ -10,7 +10,7 @@ export type RingMember = Omit<NodeView, 'state'> & { state: RingMemberState }
 
 const known = new WeakMap<LabView, readonly RingMember[]>()
 
-/** In ring order. Without strangers it is the very list of nodes. */
+/** In ring order. Without foreign nodes it returns `lab.nodes` itself. */
 export function membersOf(lab: LabView): readonly RingMember[] {
   const { strangers = [] } = lab.health
   if (strangers.length === 0) return lab.nodes
@@ -19,20 +19,20 @@ export function membersOf(lab: LabView): readonly RingMember[] {
   return members
 }
 
-/** A node that has ended leaves the ring after so long; the table keeps it. */
+/** How long an ended node stays on the ring. It remains in the table. */
 const GONE_AFTER_MS = 60_000
 const ENDED: ReadonlySet<RingMemberState> = new Set(['crashed', 'left', 'failed'])
 
 export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
 
-/** Whether a member stands on the ring at a lab time: whoever ended a while ago is in nobody's way any more. */
+/** Whether a member is drawn at a lab time. Nodes that ended a while ago are hidden. */
 export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
   !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS
 
 export const isForeign = (state: RingMemberState): state is 'stranger' | 'flawed' =>
   state === 'stranger' || state === 'flawed'
 
-/** What nobody knows of a stranger is nothing here. */
+/** Fields that a foreign node does not report are left empty. */
 function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): RingMember {
   return {
     id,

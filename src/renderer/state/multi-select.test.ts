@@ -14,25 +14,25 @@ import {
 const IDS = ['10', '20', '30', '40', '50', '60', '70', '80']
 
 describe('a choice of several nodes', () => {
-  it('takes nodes in and out, the selected one counted', () => {
+  it('toggles nodes, counting the selected one', () => {
     expect(toggled(NO_CHOICE, '10', '30')).toEqual({ ids: ['10', '30'], selected: '30' })
     expect(toggled(choiceOf(['10', '30']), '30', '30')).toEqual({ ids: ['10'], selected: '10' })
     expect(toggled(NO_CHOICE, null, '30')).toEqual({ ids: ['30'], selected: '30' })
     expect(toggled(NO_CHOICE, '30', '30')).toEqual({ ids: [], selected: null })
   })
 
-  it('is none while fewer than two are in it', () => {
+  it('is empty with fewer than two nodes', () => {
     expect(choiceOf(['10'])).toBe(NO_CHOICE)
     expect(choiceOf(['10', '10'])).toBe(NO_CHOICE)
     expect([...choiceOf(['10', '20'])]).toEqual(['10', '20'])
   })
 
-  it('spans the list either way, and the ring clockwise', () => {
+  it('spans the list in either direction, and the ring clockwise', () => {
     expect(between(IDS, '30', '50')).toEqual(['30', '40', '50'])
     expect(between(IDS, '50', '30')).toEqual(['30', '40', '50'])
     expect(clockwiseThrough(IDS, '70', '20')).toEqual(['70', '80', '10', '20'])
     expect(clockwiseThrough(IDS, '30', '30')).toEqual(['30'])
-    // The node where it began has gone meanwhile.
+    // The anchor node has since been removed.
     expect(between(IDS, '99', '50')).toEqual(['50'])
     expect(clockwiseThrough(IDS, '99', '50')).toEqual(['50'])
   })
@@ -43,7 +43,7 @@ describe('a choice of several nodes', () => {
     expect(stretched(IDS, choiceOf(['20', '30', '40']), '40', '30')).toEqual(['20', '30'])
   })
 
-  it('takes every third, from a node on', () => {
+  it('takes every third node from a starting node', () => {
     expect(everyNth(IDS, 3)).toEqual(['10', '40', '70'])
     expect(everyNth(IDS, 3, '20')).toEqual(['20', '50', '80'])
     expect(everyNth(IDS, 4, '70')).toEqual(['30', '70'])
@@ -56,7 +56,7 @@ describe('a choice of several nodes', () => {
     expect(ofArc(IDS, '70', '70')).toEqual(IDS)
   })
 
-  it('knows the longest row of neighbours, past the top of the ring too', () => {
+  it('finds the longest run of neighbours, including across the top of the ring', () => {
     expect(longestRow(IDS, new Set(['10', '30', '50']))).toBe(1)
     expect(longestRow(IDS, new Set(['80', '10', '20', '50']))).toBe(3)
     expect(longestRow(IDS, new Set(IDS))).toBe(8)

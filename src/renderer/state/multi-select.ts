@@ -1,18 +1,18 @@
-/** Several nodes at once: the ways to say which. Pure; ids come and go in ring order. */
+/** Operations for selecting several nodes. Pure; ids are passed and returned in ring order. */
 import { inArc, type Id } from '../../shared/ids'
 
-/** The chosen nodes; none when there are fewer than two. */
+/** A multiple selection; empty when fewer than two nodes are selected. */
 export type Choice = ReadonlySet<Id>
 
 export const NO_CHOICE: Choice = new Set()
 
-/** `ids` as a choice: of one node there is none, the selection says it already. */
+/** `ids` as a multiple selection. A single node gives an empty one, because the ordinary selection covers it. */
 export const choiceOf = (ids: Iterable<Id>): Choice => {
   const chosen = new Set(ids)
   return chosen.size < 2 ? NO_CHOICE : chosen
 }
 
-/** What is chosen after a Ctrl click on `id`: it comes in or goes out; the selected node was in already. */
+/** The selection after a Ctrl+click toggles `id`. The selected node counts as already included. */
 export function toggled(choice: Choice, selected: Id | null, id: Id): { ids: Id[]; selected: Id | null } {
   const before = choice.size > 0 ? [...choice] : selected === null ? [] : [selected]
   if (!before.includes(id)) return { ids: [...before, id], selected: id }
@@ -20,7 +20,7 @@ export function toggled(choice: Choice, selected: Id | null, id: Id): { ids: Id[
   return { ids, selected: selected === id ? (ids.at(-1) ?? null) : selected }
 }
 
-/** From the one to the other as they stand in the list, whichever comes first. */
+/** The ids between `a` and `b` in list order, whichever comes first. */
 export function between(ids: readonly Id[], a: Id, b: Id): Id[] {
   const [i, j] = [ids.indexOf(a), ids.indexOf(b)]
   return i === -1 || j === -1 ? [b] : ids.slice(Math.min(i, j), Math.max(i, j) + 1)
@@ -42,14 +42,14 @@ export function everyNth(ids: readonly Id[], step: number, first: Id | null = nu
 /** The nodes of the arc (after, upTo]; an arc that ends where it starts is the whole ring. */
 export const ofArc = (ids: readonly Id[], after: Id, upTo: Id): Id[] => ids.filter((id) => inArc(after, id, upTo))
 
-/** After Shift and an arrow from one node to the next: that one comes in; coming back over one lets go of the node left. */
+/** The selection after Shift+arrow: adds `to`, or removes `from` when moving back to a selected node. */
 export function stretched(ids: readonly Id[], choice: Choice, from: Id, to: Id): Id[] {
   const before = choice.size > 0 ? choice : new Set([from])
   const isBack = before.has(to)
   return ids.filter((id) => (isBack ? before.has(id) && id !== from : before.has(id) || id === to))
 }
 
-/** The longest row of neighbours among the chosen, going around: as many must a successor list bear. */
+/** The longest circular run of adjacent selected nodes, which a successor list must be able to skip. */
 export function longestRow(ids: readonly Id[], choice: ReadonlySet<Id>): number {
   if (ids.length > 0 && ids.every((id) => choice.has(id))) return ids.length
   let longest = 0

@@ -1,4 +1,4 @@
-/** What just happened, told of the ring that is shown: folded out of its events as they come, or out of those of a moment. */
+/** The captions' store: narratives of recent events on the displayed ring, folded from live or past events. */
 import { useEffect, useMemo } from 'react'
 import { type Caption, captionOf } from '../../shared/caption'
 import type { Recorded } from '../../shared/events'
@@ -9,51 +9,51 @@ import { subscribeTraffic } from './traffic'
 import { createStore, useStore } from './store'
 
 interface NarrativeState {
-  /** Which ring, and which moment of it. */
+  /** Identifies the ring and the moment. */
   source: string
   lastSeq: number
   narratives: Narratives
 }
 
 const NOTHING: NarrativeState = { source: '', lastSeq: 0, narratives: NO_NARRATIVES }
-const told = createStore<NarrativeState>(NOTHING)
+const store = createStore<NarrativeState>(NOTHING)
 
-/** Of a ring that is met anew, so many of the newest events are read. */
+/** How many recent events to read when the ring changes. */
 const MOST_EVENTS = 1_500
 
-/** Hears what happens, for all who tell of it: for one place of the window, or what comes would count twice. */
+/** Keeps the narratives up to date. Call it from one component only, or events would count twice. */
 export function useNarratives(): void {
   useEffect(listen, [])
   const past = useWindow((state) => state.rewound?.lab ?? state.snapshot?.lab ?? null)
   useEffect(() => grow([]), [past])
 }
 
-/** The newest story, and its caption; null where nothing has happened yet. */
+/** The newest narrative and its caption; null if nothing has happened yet. */
 export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
-  const story = useStore(told, ({ narratives: stories }) => stories.all.at(-1))
-  return useMemo(() => (story === undefined ? null : { narrative: story, caption: captionOf(story) }), [story])
+  const narrative = useStore(store, ({ narratives }) => narratives.all.at(-1))
+  return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
 }
 
 function listen(): () => void {
-  // Copies that are written are traffic, which the log does not keep: they are heard on the way.
-  const heard: Recorded[] = []
-  const deafen = subscribeTraffic(({ events }) => {
-    for (const event of events) if (event.type === 'record-written' && event.cause === 'copy') heard.push(event)
+  // Replica writes are traffic events, which the log omits, so collect them as they arrive.
+  const received: Recorded[] = []
+  const stopTraffic = subscribeTraffic(({ events }) => {
+    for (const event of events) if (event.type === 'record-written' && event.cause === 'copy') received.push(event)
   })
-  const leave = pacer.subscribe(() => grow(heard.splice(0)))
+  const stopTicks = pacer.subscribe(() => grow(received.splice(0)))
   return () => {
-    leave()
-    deafen()
+    stopTicks()
+    stopTraffic()
   }
 }
 
-function grow(heard: readonly Recorded[]): void {
+function grow(received: readonly Recorded[]): void {
   const state = windowStore.get()
   const { events, startedAt } = shownLab(state)
   const source = `${state.snapshot?.fileName ?? ''} ${startedAt} ${state.rewound?.atMs ?? ''}`
-  told.update((before) => {
+  store.update((before) => {
     const base = before.source === source ? before : NOTHING
-    const fresh = [...heard, ...newerThan(events, base.lastSeq)].sort((a, b) => a.seq - b.seq)
+    const fresh = [...received, ...newerThan(events, base.lastSeq)].sort((a, b) => a.seq - b.seq)
     if (fresh.length === 0 && base === before) return before
     return {
       source,
@@ -63,7 +63,7 @@ function grow(heard: readonly Recorded[]): void {
   })
 }
 
-/** Events are in order. */
+/** `events` must be in order. */
 function newerThan(events: readonly Recorded[], seq: number): readonly Recorded[] {
   let from = events.length
   while (from > 0 && events.length - from < MOST_EVENTS && (events[from - 1]?.seq ?? 0) > seq) from--

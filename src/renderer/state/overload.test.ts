@@ -6,7 +6,7 @@ import { overloadMs } from './overload'
 const lags = (...maxMs: number[]): LagView[] =>
   maxMs.map((ms, i) => ({ atMs: i * 1000, maxMs: ms, p50Ms: 0, p99Ms: ms }))
 
-it('tells of lateness that lasts, and no more once it is over for good', () => {
+it('reports sustained lag until it has ended', () => {
   const five = [900, 400, 300, 300, 300]
   expect(overloadMs([], 0)).toBeNull()
   expect(overloadMs(lags(...five.slice(1)), 4000)).toBeNull()
@@ -16,6 +16,6 @@ it('tells of lateness that lasts, and no more once it is over for good', () => {
   expect(overloadMs(lags(...five), 60_000)).toBeNull()
 })
 
-it('does not come and go with every second', () => {
+it('does not flap from second to second', () => {
   expect(overloadMs(lags(900, 10, 900, 10, 900, 10, 900, 10), 8000)).toBeNull()
 })

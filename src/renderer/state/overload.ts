@@ -1,15 +1,15 @@
-/** Whether the host has more to do than it can: its event loop keeps running late. Pure. */
+/** Detects an overloaded host from sustained event-loop lag. Pure. */
 import type { LagView } from '../../shared/model'
 
-/** A second is late when the loop was held up for so long once, or half of the time for so long, ms. */
+/** A second counts as late if its maximum lag reaches `WORST_MS` or its median reaches `OFTEN_MS`. */
 const WORST_MS = 250
 const OFTEN_MS = 50
 /** Older samples say nothing about the present, ms. */
 const STALE_MS = 5_000
-/** So many seconds in a row begin it, and end it: what comes and goes is not worth a word. */
+/** Hysteresis: this many consecutive seconds start or end an overload. */
 const LASTING = 5
 
-/** The lateness to tell of while it lasts, else null. */
+/** The lag to report during an overload; otherwise null. */
 export function overloadMs(lags: readonly LagView[], nowMs: number): number | null {
   let isOn = false
   let row: LagView[] = []

@@ -14,7 +14,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.useRealTimers())
 
-test('ticks ten times a second while somebody is there, then on every second second of the lab', () => {
+test('ticks ten times a second while the user is active, then every two seconds of lab time', () => {
   vi.advanceTimersByTime(1000)
   expect(ticks.length).toBeGreaterThanOrEqual(9)
   vi.advanceTimersByTime(ATTENDED_MS)
@@ -39,7 +39,7 @@ test('wakes at once, and rests again when nothing follows', () => {
   expect(pacer.isResting).toBe(true)
 })
 
-test('no timer is left when nobody listens', () => {
+test('leaves no timer without listeners', () => {
   const other = new Pacer({ nowMs: () => Date.now(), labNowMs: () => 0 })
   const before = vi.getTimerCount()
   const stop = other.subscribe(() => {})

@@ -1,21 +1,21 @@
 /**
- * The window's one beat. A quiet ring is never still, for every node looks after its pointers now and then, and to draw
- * that as it happens keeps a processor busy. So while nobody is at the window and nothing else goes on, the window rests:
- * it shows every two seconds what happened since, in one frame.
+ * The window's redraw clock. Even an idle ring runs periodic maintenance, and drawing that live keeps a CPU busy. So
+ * while the user is inactive and nothing else happens, the window rests: every two seconds it draws what has happened
+ * in a single frame.
  */
 
-/** A person who touched the window is taken to be looking at it for so long, ms. */
+/** How long the user counts as active after the last input, ms. */
 export const ATTENDED_MS = 15_000
-/** After anything but maintenance happened the window stays awake for so long, ms. */
+/** How long the window stays awake after any event other than maintenance, ms. */
 export const STIRRED_MS = 4_000
 const TICK_MS = 100
 const BEAT_MS = 2_000
 const EARLY_MS = 1
 
 export interface PacerClock {
-  /** The window's own monotonic time, ms. */
+  /** The window's monotonic time, ms. */
   nowMs(): number
-  /** Lab time, ms: beats fall on every second one of its whole seconds. */
+  /** Lab time, ms. A resting window ticks on its even seconds. */
   labNowMs(): number
 }
 
@@ -49,7 +49,7 @@ export class Pacer {
     if (this.#wasResting) this.#tick()
   }
 
-  /** Calls `listener` on every tick, in the order in which the listeners came, until the returned function is called. */
+  /** Calls `listener` on every tick, in subscription order, until the returned function is called. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
     if (this.#timer === null) this.#arm()
@@ -71,7 +71,7 @@ export class Pacer {
     this.#wasResting = this.isResting
     this.#tickedAtMs = this.#clock.labNowMs()
     const stepMs = this.#wasResting ? BEAT_MS : TICK_MS
-    // A timer may be a little early; the next beat is meant then, not this one once more.
+    // A timer may fire slightly early. Skip to the next tick then, instead of repeating this one.
     const inMs = stepMs - (Math.max(0, this.#tickedAtMs) % stepMs) + EARLY_MS
     this.#timer = setTimeout(this.#tick, inMs < stepMs / 10 ? inMs + stepMs : inMs)
   }

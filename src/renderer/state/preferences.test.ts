@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest'
 import { DEFAULT_PREFERENCES, keepPreferences, readPreferences } from './preferences'
 
-const kept = (text: string | null) => ({ getItem: () => text })
+const saved = (text: string | null) => ({ getItem: () => text })
 
-it('begins with the usual preferences', () => {
-  expect(readPreferences(kept(null))).toEqual(DEFAULT_PREFERENCES)
+it('starts with the default preferences', () => {
+  expect(readPreferences(saved(null))).toEqual(DEFAULT_PREFERENCES)
 })
 
-it('reads back what it kept', () => {
+it('reads back what it saved', () => {
   let text = ''
   const preferences = { ...DEFAULT_PREFERENCES, theme: 'light', drawerHeight: 320 } as const
   keepPreferences(preferences, { setItem: (_, value) => void (text = value) })
-  expect(readPreferences(kept(text))).toEqual(preferences)
+  expect(readPreferences(saved(text))).toEqual(preferences)
 })
 
-it('of a damaged record takes what is sound', () => {
+it('keeps the valid fields of damaged data', () => {
   const text = JSON.stringify({
     theme: 'pink',
     spacing: 'even',
@@ -22,15 +22,15 @@ it('of a damaged record takes what is sound', () => {
     drawerHeight: 'high',
     layers: { keys: false, arcs: 3 }
   })
-  expect(readPreferences(kept(text))).toEqual({
+  expect(readPreferences(saved(text))).toEqual({
     ...DEFAULT_PREFERENCES,
     spacing: 'even',
     layers: { ...DEFAULT_PREFERENCES.layers, keys: false }
   })
-  expect(readPreferences(kept('{'))).toEqual(DEFAULT_PREFERENCES)
+  expect(readPreferences(saved('{'))).toEqual(DEFAULT_PREFERENCES)
 })
 
-it('does without a storage that refuses', () => {
+it('works when the storage throws', () => {
   const forbidden = () => {
     throw new Error('forbidden')
   }

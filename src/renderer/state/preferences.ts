@@ -1,8 +1,8 @@
-/** What the window remembers between runs. */
+/** The window's preferences, saved between runs. */
 export type Theme = 'system' | 'dark' | 'light'
 export type Spacing = 'true' | 'even'
 export type Motion = 'system' | 'full' | 'reduced'
-/** Which nodes are named on the ring: as many as fit, those that something is the matter with or that are looked at, none. */
+/** Which nodes get labels: as many as fit, only notable or selected ones, or none. */
 export type Labels = 'fit' | 'few' | 'none'
 
 /** What the ring shows besides the nodes. */
@@ -13,7 +13,7 @@ export interface Layers {
   keys: boolean
   traffic: boolean
   arcs: boolean
-  /** The arcs of which the selected node keeps copies, as a second ring. */
+  /** The ranges that the selected node replicates, as a second ring. */
   copies: boolean
 }
 
@@ -23,19 +23,19 @@ export interface Preferences {
   spacing: Spacing
   labels: Labels
   layers: Layers
-  /** The panel over the left side of the ring, by its id; none where it is empty. */
+  /** The id of the panel over the left side of the ring; empty for none. */
   leftPanel: string
-  /** The panel that is there while no other one is. */
+  /** The panel to show when no other is open. */
   pinnedPanel: string
   /** The panel that the drawer shows, or showed last. */
   drawerPanel: string
   drawerOpen: boolean
   fingersOpen: boolean | null
-  /** Height that the person dragged; null follows the panel. */
+  /** The height that the user dragged the drawer to; null for the panel's default. */
   drawerHeight: number | null
-  /** Single keys without Ctrl act. */
+  /** Whether single-key shortcuts (without Ctrl) are enabled. */
   singleKeys: boolean
-  /** Steps of the first run that were done or skipped, a bit for each. */
+  /** The first-run steps that were done or skipped, one bit each. */
   callout: number
 }
 
@@ -55,28 +55,31 @@ export const DEFAULT_PREFERENCES: Preferences = {
   callout: 0
 }
 
-const PLACE = 'torus-lab.preferences'
+const STORAGE_KEY = 'torus-lab.preferences'
 
-/** Reads what was kept, field by field, so that an older or damaged record costs only its own fields. */
-export function readPreferences(storage: Pick<Storage, 'getItem'> | null = place()): Preferences {
+/** Reads the saved preferences field by field, so that an outdated or damaged field does not affect the others. */
+export function readPreferences(storage: Pick<Storage, 'getItem'> | null = defaultStorage()): Preferences {
   try {
-    const kept: unknown = JSON.parse(storage?.getItem(PLACE) ?? '{}')
-    return isObject(kept) ? sameShape(DEFAULT_PREFERENCES, kept) : DEFAULT_PREFERENCES
+    const saved: unknown = JSON.parse(storage?.getItem(STORAGE_KEY) ?? '{}')
+    return isObject(saved) ? sameShape(DEFAULT_PREFERENCES, saved) : DEFAULT_PREFERENCES
   } catch {
     return DEFAULT_PREFERENCES
   }
 }
 
-/** Keeps the preferences; a full or forbidden storage is no reason to stop. */
-export function keepPreferences(preferences: Preferences, storage: Pick<Storage, 'setItem'> | null = place()): void {
+/** Saves the preferences. Full or forbidden storage is ignored. */
+export function keepPreferences(
+  preferences: Preferences,
+  storage: Pick<Storage, 'setItem'> | null = defaultStorage()
+): void {
   try {
-    storage?.setItem(PLACE, JSON.stringify(preferences))
+    storage?.setItem(STORAGE_KEY, JSON.stringify(preferences))
   } catch {
     return
   }
 }
 
-function place(): Storage | null {
+function defaultStorage(): Storage | null {
   try {
     return globalThis.localStorage ?? null
   } catch {
@@ -93,10 +96,10 @@ const CHOICES: Partial<Record<keyof Preferences, readonly unknown[]>> = {
   labels: ['fit', 'few', 'none']
 }
 
-function sameShape(model: Preferences, kept: Record<string, unknown>): Preferences {
+function sameShape(model: Preferences, saved: Record<string, unknown>): Preferences {
   const result: Record<string, unknown> = { ...model }
   for (const [name, standard] of Object.entries(model)) {
-    const value = kept[name]
+    const value = saved[name]
     const allowed = CHOICES[name as keyof Preferences]
     if (allowed !== undefined) {
       if (allowed.includes(value)) result[name] = value
@@ -109,11 +112,11 @@ function sameShape(model: Preferences, kept: Record<string, unknown>): Preferenc
   return result as unknown as Preferences
 }
 
-function onlyBooleans(model: object, kept: unknown): Record<string, boolean> {
-  if (!isObject(kept)) return {}
+function onlyBooleans(model: object, saved: unknown): Record<string, boolean> {
+  if (!isObject(saved)) return {}
   return Object.fromEntries(
     Object.keys(model)
-      .filter((name) => typeof kept[name] === 'boolean')
-      .map((name) => [name, kept[name] as boolean])
+      .filter((name) => typeof saved[name] === 'boolean')
+      .map((name) => [name, saved[name] as boolean])
   )
 }

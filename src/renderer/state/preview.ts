@@ -1,10 +1,10 @@
-/** What something would touch, shown on the ring while somebody points at it. */
+/** The nodes that a hovered action would affect, for highlighting on the ring. */
 import type { Id } from '../../shared/ids'
 import { createStore, useStore } from './store'
 
 export interface Preview {
   nodes: readonly Id[]
-  /** Under the name of a single node: "would freeze". */
+  /** Shown with the id of a single node: "would hang". */
   words: string
 }
 

@@ -6,15 +6,15 @@ import { picturedRing } from '../test/fixture-ring'
 import { applyUpdate, EMPTY_LAB } from './lab-view'
 import { isQuiet } from './quiet'
 
-const door = new FixtureConnection(await picturedRing(8, 40))
+const connection = new FixtureConnection(await picturedRing(8, 40))
 let view = EMPTY_LAB
-door.subscribe(
+connection.subscribe(
   (update) => (view = applyUpdate(view, update, 0).view),
   () => {}
 )
 const [first, second] = view.nodes.map((node) => node.id) as [string, string]
 
-const told = (events: readonly LabEvent[] = [], change: Partial<Batch> = {}): Batch => ({
+const recorded = (events: readonly LabEvent[] = [], change: Partial<Batch> = {}): Batch => ({
   kind: 'batch',
   firstSeq: view.seq + 1,
   lastSeq: view.seq + events.length,
@@ -46,23 +46,25 @@ const round = (changed: boolean): LabEvent => ({
 })
 
 describe('a quiet batch', () => {
-  it('is maintenance that found all in place, and what it cost', () => {
+  it('contains only maintenance that changed nothing, and its load figures', () => {
     const busier = view.nodes.map((node) => ({ ...node, rpcPerSecond: node.rpcPerSecond + 3 }))
-    expect(isQuiet(view, told([rpc('ping'), round(false)], { nodes: busier, health: { ...view.health } }))).toBe(true)
+    expect(isQuiet(view, recorded([rpc('ping'), round(false)], { nodes: busier, health: { ...view.health } }))).toBe(
+      true
+    )
   })
 
   it.each([
-    ['a lookup', told([rpc('route')])],
-    ['a call that failed', told([rpc('ping', false)])],
-    ['a round that changed something', told([round(true)])],
-    ['a person', told([{ type: 'user', action: 'x', text: 'x', nodes: [] }])],
-    ['another sentence', told([], { health: { ...view.health, sentence: 'Healing 0.1 s' } })],
-    ['another state of a node', told([], { nodes: [{ ...view.nodes[0]!, state: 'crashed' }] })],
-    ['keys that came', told([], { nodes: [{ ...view.nodes[0]!, keys: 999 }] })],
-    ['a node that nobody knew', told([], { nodes: [{ ...view.nodes[0]!, id: 'f'.repeat(40) }] })],
-    ['a node that went', told([], { removedNodes: [first] })],
-    ['events that were left out', told([], { droppedPulses: 1 })],
-    ['another clock', told([], { clock: { rate: 0.25, paused: false } })]
+    ['a lookup', recorded([rpc('route')])],
+    ['a call that failed', recorded([rpc('ping', false)])],
+    ['a round that changed something', recorded([round(true)])],
+    ['a person', recorded([{ type: 'user', action: 'x', text: 'x', nodes: [] }])],
+    ['another sentence', recorded([], { health: { ...view.health, sentence: 'Healing 0.1 s' } })],
+    ['another state of a node', recorded([], { nodes: [{ ...view.nodes[0]!, state: 'crashed' }] })],
+    ['keys that came', recorded([], { nodes: [{ ...view.nodes[0]!, keys: 999 }] })],
+    ['a node that nobody knew', recorded([], { nodes: [{ ...view.nodes[0]!, id: 'f'.repeat(40) }] })],
+    ['a node that went', recorded([], { removedNodes: [first] })],
+    ['events that were left out', recorded([], { droppedPulses: 1 })],
+    ['another clock', recorded([], { clock: { rate: 0.25, paused: false } })]
   ])('is not %s', (_, batch) => {
     expect(isQuiet(view, batch)).toBe(false)
   })

@@ -1,10 +1,10 @@
-/** Whether a batch tells of nothing but maintenance that found everything in place. */
+/** Detects batches that contain only maintenance that changed nothing. */
 import { isRoutine } from '../../shared/events'
 import type { HealthView, NodeView } from '../../shared/model'
 import type { Batch } from '../../shared/api/stream'
 import type { LabView } from './lab-view'
 
-/** True when a window that shows `view` may show the batch a second later without anybody missing anything. */
+/** Whether a window that shows `view` can delay the batch without the user missing anything. */
 export function isQuiet(view: LabView, batch: Batch): boolean {
   const {
     removedNodes,
@@ -30,17 +30,17 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
   return (
     changes === 0 &&
     isSame &&
-    (health === undefined || saysTheSame(view.health, health)) &&
+    (health === undefined || isSameHealth(view.health, health)) &&
     batch.nodes.every((node) => isAsBefore(view.byId.get(node.id), node)) &&
     batch.events.every(isRoutine)
   )
 }
 
-/** Pointers need no look: an event tells of each that changed. */
+/** Pointers need no check, because each change to one has an event. */
 function isAsBefore(before: NodeView | undefined, node: NodeView): boolean {
   return before?.state === node.state && before.keys === node.keys && before.servedFrom === node.servedFrom
 }
 
-function saysTheSame(before: HealthView, health: HealthView): boolean {
+function isSameHealth(before: HealthView, health: HealthView): boolean {
   return before.level === health.level && before.sentence === health.sentence
 }

@@ -1,36 +1,36 @@
-/** A question that is answered on the ring: by a click on a place or on a node. The ring draws the answer and the truth. */
+/** A lesson question that the user answers by clicking a position or a node. The ring marks both answers. */
 import type { Id } from '../../shared/ids'
 import { createStore, useStore } from './store'
 
 export interface Answering {
-  /** What a click on the ring means; null: what it always means. */
+  /** What a click on the ring picks; null for normal behaviour. */
   want: 'place' | 'node' | null
   guess: Id | null
-  /** Told when the question is answered. */
+  /** The correct answer, set once the user has answered. */
   truth: Id | null
 }
 
 const NONE: Answering = { want: null, guess: null, truth: null }
 const answering = createStore<Answering>(NONE)
-let tell: (id: Id) => void = () => undefined
+let listener: (id: Id) => void = () => undefined
 
-/** From now on clicks on the ring answer a question; `onPick` hears of each. */
+/** Makes clicks on the ring answer a question, and calls `onPick` for each. */
 export function startPicking(want: 'place' | 'node', onPick: (id: Id) => void): void {
-  tell = onPick
+  listener = onPick
   answering.update(() => ({ want, guess: null, truth: null }))
 }
 
-/** Shows what was answered, and the truth once it is known: from then on clicks mean what they always mean. */
+/** Shows the user's answer, and the correct one once known. After that, clicks behave normally again. */
 export const markAnswer = (guess: Id | null, truth: Id | null): void =>
   answering.update(({ want }) => ({ want: truth === null ? want : null, guess, truth }))
 
-/** The question is over. */
+/** Ends the question. */
 export const endAnswer = (): void => answering.update(() => NONE)
 
-/** What a click on the ring means at the moment. */
+/** What a click on the ring currently picks. */
 export const wantedOnRing = (): Answering['want'] => answering.get().want
 
-/** Answers with a place or a node. */
-export const pickOnRing = (id: Id): void => tell(id)
+/** Answers with a position or a node. */
+export const pickOnRing = (id: Id): void => listener(id)
 
 export const useAnswering = (): Answering => useStore(answering, (state) => state)

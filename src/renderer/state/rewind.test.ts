@@ -17,7 +17,7 @@ const event = (seq: number, atMs: number): Recorded<LabEvent> => ({
   atMs
 })
 
-test('a moment is a lab view of then: its state, the events before it, rates until it', () => {
+test('the view of a moment has its state, and the events and rates up to it', () => {
   const node = (id: string): NodeView => ({ id, state: 'running' }) as NodeView
   const { nodes: _, ...rest } = EMPTY_LAB
   const state = { ...rest, seq: 7, atMs: 1000, nodes: [node('b'), node('a')] } as LabState
@@ -33,18 +33,18 @@ test('a moment is a lab view of then: its state, the events before it, rates unt
 
 test('a moment that arrives after the return to the present is not shown', async () => {
   const replies: ((reply: unknown) => void)[] = []
-  const door = {
+  const connection = {
     call: () => new Promise((resolve) => replies.push(resolve)),
     subscribe: () => () => undefined
   }
-  // Tests of other files may have left a question open, or a snapshot.
+  // Tests in other files may have left a confirmation or a snapshot open.
   vi.resetModules()
   const [{ connect }, { windowStore: store }, { goTo, returnToPresent }] = await Promise.all([
     import('./session'),
     import('./lab'),
     import('./rewind')
   ])
-  const disconnect = connect(door as unknown as LabConnection)
+  const disconnect = connect(connection as unknown as LabConnection)
   store.update((before) => ({ ...before, live: { ...EMPTY_LAB, loaded: true, atMs: 5000 } }))
   goTo(1000)
   returnToPresent()
@@ -56,11 +56,11 @@ test('a moment that arrives after the return to the present is not shown', async
   disconnect()
 })
 
-test('bookmarks are kept for their run alone, and nonsense is read as none', () => {
-  const kept = new Map<string, string>()
+test('bookmarks are saved only for their run, and invalid data reads as none', () => {
+  const saved = new Map<string, string>()
   const storage = {
-    getItem: (name: string) => kept.get(name) ?? null,
-    setItem: (name: string, text: string) => kept.set(name, text)
+    getItem: (name: string) => saved.get(name) ?? null,
+    setItem: (name: string, text: string) => saved.set(name, text)
   }
   Object.defineProperty(globalThis, 'localStorage', { value: storage, configurable: true })
   const bookmarks = Array.from({ length: MAX_BOOKMARKS + 5 }, (_, i) => ({ atMs: i, name: `mark ${i}` }))
@@ -68,12 +68,12 @@ test('bookmarks are kept for their run alone, and nonsense is read as none', () 
   expect(readBookmarks(77)).toEqual(bookmarks.slice(5))
   expect(readBookmarks(78)).toEqual([])
   for (const text of ['{', '[]', '{"run":77,"bookmarks":[{"atMs":-1,"name":"x"},{"atMs":1}, null]}']) {
-    kept.set('torus-lab.bookmarks', text)
+    saved.set('torus-lab.bookmarks', text)
     expect(readBookmarks(77)).toEqual([])
   }
 })
 
-test('a file whose document was written after its last batch ends where its record ends', () => {
+test('a file written after its last batch ends where its recording ends', () => {
   const record = { of: 'opened-1', toMs: 990 }
   const lab = { ...EMPTY_LAB, loaded: true, atMs: 1000 }
   const state = { ...windowStore.get(), rewound: null, snapshot: { lab, record } } as unknown as WindowState

@@ -1,4 +1,4 @@
-/** Looking back: to a moment of the record, from event to event, and forward again as it happened. */
+/** Rewinding: jumps to a moment of the recording, steps between events, and plays forward. */
 import type { Responses } from '../../shared/api/contract'
 import type { Batch } from '../../shared/api/stream'
 import { seconds } from '../text/format'
@@ -11,56 +11,56 @@ import { readBookmarks, keepBookmarks } from './bookmarks'
 import { selectEvent, toast } from '../actions/window'
 import type { Rewound } from './window-state'
 
-/** Events that come with a moment: the calls that the inspectors and the traces show; the log knows more. */
+/** How many events to fetch with a moment, for the calls in inspectors and traces. The log goes further back. */
 const EVENTS = 500
-/** While somebody drags, less is enough; the rest comes when the hand rests. */
+/** Fewer suffice during a drag. The rest are fetched when it ends. */
 const EVENTS_DRAGGING = 100
 
-interface Wish {
+interface Seek {
   atMs: number
-  /** The event whose moment is meant: what came with it was told a little later than it happened. */
+  /** The event to go to. Its batch is stamped slightly later than the event itself. */
   seq?: number
   events: number
 }
 
-let wish: Wish | null = null
+let pending: Seek | null = null
 let isReading = false
-/** Grows with each return to the present: an answer that was asked for before shows nothing any more. */
+/** Incremented on each return to the present, so that replies to earlier requests are ignored. */
 let returns = 0
-/** Whoever presses play while a moment is being read means that moment: how fast, or null. */
+/** The playback rate if the user pressed play while a moment was loading; playback then starts there. */
 let playThere: number | null = null
 
-/** Shows the lab as it was at `atMs`; the present, when that is now. While `isDragging`, with less of what came before. */
+/** Shows the lab as it was at `atMs`, or the present if that is now. `isDragging` fetches less history. */
 export function goTo(atMs: number, isDragging = false): void {
   go({ atMs: Math.max(0, atMs), events: isDragging ? EVENTS_DRAGGING : EVENTS })
 }
 
-/** Shows the lab as it was when the batch of an event had come. */
+/** Shows the lab as it was after the batch that contains an event. */
 export function goToEvent({ atMs, seq }: { atMs: number; seq: number }): void {
   go({ atMs, seq, events: EVENTS })
 }
 
-function go(there: Wish): void {
+function go(there: Seek): void {
   if (isOneMoment(windowStore.get())) return
   if (there.atMs >= presentMs() - 1) return returnToPresent()
   stop()
-  wish = there
-  if (!isReading) void readWishes()
+  pending = there
+  if (!isReading) void runSeeks()
 }
 
-/** One question at a time: a hand moves faster than moments can be read, and only where it is now matters. */
-async function readWishes(): Promise<void> {
+/** Sends one request at a time. A drag outruns the replies, and only its latest position matters. */
+async function runSeeks(): Promise<void> {
   isReading = true
-  while (wish !== null) {
-    const { atMs, seq, events } = wish
-    wish = null
-    const asked = returns
-    const place = seq === undefined ? { atMs } : { seq }
-    const answer = await sendRequest('record.moment', { ...place, events, ...recordShown() })
-    if (asked !== returns) continue
+  while (pending !== null) {
+    const { atMs, seq, events } = pending
+    pending = null
+    const generation = returns
+    const position = seq === undefined ? { atMs } : { seq }
+    const answer = await sendRequest('record.moment', { ...position, events, ...recordShown() })
+    if (generation !== returns) continue
     if (answer.ok) show(answer.value, atMs)
     else if (answer.error.code === 'not-found') await goToOldest(events)
-    else toast('bad', `Going back failed: ${answer.error.message}`)
+    else toast('bad', `Rewind failed: ${answer.error.message}`)
   }
   isReading = false
   const rate = playThere
@@ -68,14 +68,14 @@ async function readWishes(): Promise<void> {
   if (rate !== null) togglePlay(rate)
 }
 
-/** Before the record begins there is its beginning. */
+/** A time before the start of the recording goes to its start. */
 async function goToOldest(events: number): Promise<void> {
-  const asked = returns
+  const generation = returns
   const info = await sendRequest('record.info', recordShown())
-  if (!info.ok || asked !== returns) return
+  if (!info.ok || generation !== returns) return
   const { fromMs } = info.value
   const answer = await sendRequest('record.moment', { atMs: fromMs, events, ...recordShown() })
-  if (answer.ok && asked === returns) show(answer.value, fromMs)
+  if (answer.ok && generation === returns) show(answer.value, fromMs)
 }
 
 function show(moment: Responses['record.moment'], atMs: number): void {
@@ -92,23 +92,23 @@ function show(moment: Responses['record.moment'], atMs: number): void {
   })
 }
 
-/** Back to the present, which went on all the time. */
+/** Returns to the live lab, which kept running. */
 export function returnToPresent(): void {
   stop()
   returns++
-  wish = playThere = null
+  pending = playThere = null
   windowStore.update((state) => (state.rewound === null ? state : { ...state, rewound: null, shownLookup: null }))
 }
 
-/** Moves the moment that is shown by so many ms; from the present it goes back only. */
+/** Moves the displayed moment by `ms`. From the present it can only move back. */
 export function scrubBy(ms: number): void {
   const state = windowStore.get()
   if (isOneMoment(state) || (state.rewound === null && ms > 0)) return
-  // What was wished for last and is not there yet is where the hand is.
-  goTo((wish?.atMs ?? labNowMs(state)) + ms)
+  // Start from the pending target, if any, because the display lags behind it.
+  goTo((pending?.atMs ?? labNowMs(state)) + ms)
 }
 
-/** Selects the event before (−1) or after (1) the one that is selected or shown, and shows the lab as it was then. */
+/** Selects the previous (−1) or next (1) event and shows the lab as it was then. */
 export async function stepEvent(steps: -1 | 1): Promise<void> {
   const state = windowStore.get()
   const { events, seq: shownSeq } = shownLab(state)
@@ -121,10 +121,10 @@ export async function stepEvent(steps: -1 | 1): Promise<void> {
   selectEvent(event)
 }
 
-/** Steps of playback: the speeds at which the past can be looked at. */
+/** The playback speeds. */
 export const PLAY_RATES = [1, 1 / 2, 1 / 4, 1 / 10] as const
 
-/** Plays forward from the moment that is shown, or stops there. */
+/** Starts or stops playback at the displayed moment. */
 export function togglePlay(rate: number = lastRate): void {
   const { rewound } = windowStore.get()
   if (isReading) return void (playThere = playThere === null ? rate : null)
@@ -137,7 +137,7 @@ export function togglePlay(rate: number = lastRate): void {
 
 let lastRate = 1
 let playing = 0
-/** So much of what comes is read ahead, ms of lab time, and asked for again when less than half of it is left. */
+/** How far playback reads ahead, ms of lab time. It fetches more when less than half remains. */
 const AHEAD_MS = 4000
 
 function stop(): void {
@@ -151,12 +151,12 @@ const setRewound = (rewound: Rewound): void => windowStore.update((state) => ({ 
 async function play(mine: number): Promise<void> {
   const queue: Batch[] = []
   let readToMs = windowStore.get().rewound?.lab.atMs ?? 0
-  let asking = false
+  let isFetching = false
   const more = async (): Promise<void> => {
-    asking = true
+    isFetching = true
     const toMs = Math.min(readToMs + AHEAD_MS, presentMs())
     const answer = await sendRequest('record.batches', { afterMs: readToMs, toMs, ...recordShown() })
-    asking = false
+    isFetching = false
     if (!answer.ok || playing !== mine) return
     queue.push(...answer.value.batches)
     readToMs = answer.value.more ? (answer.value.batches.at(-1)?.atMs ?? toMs) : toMs
@@ -168,7 +168,7 @@ async function play(mine: number): Promise<void> {
     if (playing !== mine || rewound === null || rewound.rate === null) return
     const toMs = Math.min(rewound.atMs + Math.max(0, nowMs - lastMs) * rewound.rate, readToMs)
     lastMs = nowMs
-    if (readToMs - toMs < AHEAD_MS / 2 && !asking) void more()
+    if (readToMs - toMs < AHEAD_MS / 2 && !isFetching) void more()
     if (toMs >= presentMs() - 50) return returnToPresent()
     advance(rewound, queue, toMs)
     requestAnimationFrame(frame)
@@ -176,7 +176,7 @@ async function play(mine: number): Promise<void> {
   requestAnimationFrame(frame)
 }
 
-/** Applies what happened until `toMs`, and lets it be seen. */
+/** Applies the batches up to `toMs` and publishes their traffic. */
 function advance(rewound: Rewound, queue: Batch[], toMs: number): void {
   let { lab } = rewound
   const played: Batch[] = []
@@ -190,7 +190,7 @@ function advance(rewound: Rewound, queue: Batch[], toMs: number): void {
     publishTraffic({ events, dropped, atMs, resting: false })
 }
 
-/** Remembers the moment that is shown. */
+/** Bookmarks the displayed moment. */
 export function bookmark(): void {
   const state = windowStore.get()
   const { startedAt } = shownLab(state)
@@ -203,7 +203,7 @@ export function bookmark(): void {
   toast('info', `Bookmarked ${seconds(atMs)} as “${name}”`)
 }
 
-/** The bookmarks of the run that is shown, from when the window last showed it. */
+/** Loads the saved bookmarks of the displayed run. */
 export function recallBookmarks(): void {
   windowStore.update((state) => ({ ...state, bookmarks: readBookmarks(sessionLab(state).startedAt) }))
 }

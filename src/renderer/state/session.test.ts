@@ -11,59 +11,59 @@ import { editRequest, requestProblem, runRequest } from '../actions/request'
 import { select, selectNeighbour, selectNode } from '../actions/window'
 import { initialWindow } from './window-state'
 
-let door: FixtureConnection
+let connection: FixtureConnection
 let disconnect: () => void
 
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
-  door = new FixtureConnection(await picturedRing(8, 40))
-  disconnect = connect(door)
+  connection = new FixtureConnection(await picturedRing(8, 40))
+  disconnect = connect(connection)
 })
 afterEach(() => disconnect())
 
 const live = () => windowStore.get().live
 const idOf = (place: number) => live().nodes[place]?.id ?? ''
 
-describe('the window at a door', () => {
+describe('a connected window', () => {
   it('shows the state, then what batches bring', async () => {
     expect(live().nodes).toHaveLength(8)
     const id = await addNode({ id: '40'.padEnd(40, '0') })
     expect(live().byId.has(id ?? '')).toBe(true)
   })
 
-  it('asks once for a fresh state after a gap', () => {
-    door.seq += 5
-    door.emit([])
-    door.emit([])
-    expect(door.resyncs).toBe(1)
-    expect(live().seq).toBe(door.seq)
+  it('requests one resync after a gap', () => {
+    connection.seq += 5
+    connection.emit([])
+    connection.emit([])
+    expect(connection.resyncs).toBe(1)
+    expect(live().seq).toBe(connection.seq)
   })
 
-  it('hands fresh events to what moves', () => {
-    const heard: Traffic[] = []
-    const stop = subscribeTraffic((pulses) => heard.push(pulses))
-    door.emit([{ type: 'error', text: 'x', nodes: [] }], { droppedPulses: 2 })
+  it('passes new events to the animations', () => {
+    const received: Traffic[] = []
+    const stop = subscribeTraffic((traffic) => received.push(traffic))
+    connection.emit([{ type: 'error', text: 'x', nodes: [] }], { droppedPulses: 2 })
     stop()
-    door.emit([{ type: 'error', text: 'y', nodes: [] }])
-    expect(heard).toHaveLength(1)
-    expect(heard[0]).toMatchObject({ dropped: 2, events: [{ type: 'error', text: 'x' }] })
+    connection.emit([{ type: 'error', text: 'y', nodes: [] }])
+    expect(received).toHaveLength(1)
+    expect(received[0]).toMatchObject({ dropped: 2, events: [{ type: 'error', text: 'x' }] })
   })
 
-  it('takes a quiet ring in every two seconds when nobody is there, and everything else at once', () => {
-    // The timers' clock begins at 0, and the window was touched at a real time before.
+  it('applies quiet batches every two seconds while the user is inactive, and all others immediately', () => {
+    // The fake clock starts at 0, but the window's last activity has an earlier, real timestamp.
     const touchedMs = performance.now()
     vi.useFakeTimers()
     try {
       disconnect()
-      disconnect = connect(door)
+      disconnect = connect(connection)
       vi.advanceTimersByTime(touchedMs + ATTENDED_MS + STIRRED_MS)
-      const heard: Traffic[] = []
-      const stop = subscribeTraffic((pulses) => heard.push(pulses))
+      const received: Traffic[] = []
+      const stop = subscribeTraffic((traffic) => received.push(traffic))
       const before = live()
       const [from, to] = [idOf(0), idOf(1)]
       const ping = { type: 'rpc', from, to, method: 'ping', startedMs: 0, tookMs: 1, ok: true } as const
       const round = { type: 'stabilized', node: from, successor: to, changed: false, tookMs: 1 } as const
-      // The fixture's door tells everything anew each time; a lab tells what changed.
+      // The fixture sends the full state each time, whereas a lab sends only changes.
       const only = {
         transfers: [],
         keys: undefined,
@@ -73,15 +73,15 @@ describe('the window at a door', () => {
         held: undefined,
         breaks: undefined
       }
-      door.emit([ping], only as object)
-      door.emit([round], only as object)
+      connection.emit([ping], only as object)
+      connection.emit([round], only as object)
       expect(live()).toBe(before)
       vi.advanceTimersByTime(2100)
-      expect(live().seq).toBe(door.seq)
-      expect(heard).toMatchObject([{ resting: true, events: [ping, round] }])
-      door.emit([ping], only as object)
-      door.emit([{ type: 'error', text: 'x', nodes: [] }])
-      expect(heard.slice(1)).toMatchObject([
+      expect(live().seq).toBe(connection.seq)
+      expect(received).toMatchObject([{ resting: true, events: [ping, round] }])
+      connection.emit([ping], only as object)
+      connection.emit([{ type: 'error', text: 'x', nodes: [] }])
+      expect(received.slice(1)).toMatchObject([
         { resting: false, events: [ping] },
         { resting: false, events: [{ type: 'error' }] }
       ])
@@ -98,15 +98,15 @@ describe('the window at a door', () => {
     expect(live().nodes).toEqual(before)
   })
 
-  it('knows that the door closed, and refuses to act', async () => {
-    door.close('the main process stopped')
+  it('becomes read-only when the connection closes', async () => {
+    connection.close('the main process stopped')
     expect(windowStore.get().connection).toMatchObject({ state: 'closed', reason: 'the main process stopped' })
-    const calls = door.calls.length
+    const calls = connection.calls.length
     await addNode()
-    expect(door.calls).toHaveLength(calls)
+    expect(connection.calls).toHaveLength(calls)
   })
 
-  it('asks before the last live node goes', async () => {
+  it('asks for confirmation before stopping the last live node', async () => {
     for (const { id } of live().nodes.slice(1)) await crashNode(id)
     await crashNode(idOf(0))
     expect(live().nodes[0]?.state).toBe('running')
@@ -125,11 +125,11 @@ describe('the selection', () => {
     expect(windowStore.get().selection).toEqual({ kind: 'node', id: idOf(7) })
   })
 
-  it('passes over nodes that left the ring a while ago, and so does a choice of all', async () => {
+  it('skips nodes that left the ring a while ago, as does choosing all', async () => {
     await crashNode(idOf(0))
     await expect.poll(() => live().nodes[0]?.state).toBe('crashed')
-    door.atMs += 61_000
-    door.emit([])
+    connection.atMs += 61_000
+    connection.emit([])
     select(null)
     selectNeighbour(1)
     expect(windowStore.get().selection).toEqual({ kind: 'node', id: idOf(1) })
@@ -143,7 +143,7 @@ describe('the selection', () => {
 })
 
 describe('a request', () => {
-  it('shows its path, which stays while a node on it is looked at', async () => {
+  it('shows its path, which stays while a node on it is selected', async () => {
     editRequest({ op: 'get', key: 'user:0013', from: idOf(0) })
     await runRequest()
     const { outcome, selection, shownLookup } = windowStore.get()
@@ -156,11 +156,11 @@ describe('a request', () => {
     expect(windowStore.get().shownLookup).toBeNull()
   })
 
-  it('with a fault in the form is not sent', async () => {
+  it('with an error in the form is not sent', async () => {
     editRequest({ op: 'put', key: '' })
-    const calls = door.calls.length
+    const calls = connection.calls.length
     await runRequest()
-    expect(door.calls).toHaveLength(calls)
+    expect(connection.calls).toHaveLength(calls)
     expect(windowStore.get().outcome).toMatchObject({ state: 'failed', message: 'Key is empty.' })
   })
 
@@ -184,7 +184,7 @@ describe('a request', () => {
 
 describe('a file that is open', () => {
   it('is what is shown, and nothing can be changed', async () => {
-    const answer = await door.call('snapshot.export', {})
+    const answer = await connection.call('snapshot.export', {})
     if (!answer.ok) throw new Error(answer.error.message)
     const lab = { ...live(), nodes: live().nodes.slice(0, 2) }
     const snapshot = {
@@ -197,9 +197,9 @@ describe('a file that is open', () => {
     }
     windowStore.update((state) => ({ ...state, snapshot }))
     expect(shownLab(windowStore.get()).nodes).toHaveLength(2)
-    const calls = door.calls.length
+    const calls = connection.calls.length
     await addNode()
-    expect(door.calls).toHaveLength(calls)
+    expect(connection.calls).toHaveLength(calls)
     expect(windowStore.get().toasts.at(-1)?.text).toBe('Read-only: a snapshot is open.')
   })
 })

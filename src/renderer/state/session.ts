@@ -1,4 +1,4 @@
-/** The door that the window uses: feeds the store, and carries every command. */
+/** The window's connection to the lab: feeds updates to the store and sends every command. */
 import type { CommandName, Failure, LabConnection, Request, Responses } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 import { messageOf } from '../../shared/util/errors'
@@ -11,7 +11,7 @@ import { STIRRED_MS } from './pacer'
 import { publishTraffic } from './traffic'
 import { isQuiet } from './quiet'
 
-let door: LabConnection | null = null
+let connection: LabConnection | null = null
 
 interface Arrived {
   update: Update
@@ -20,10 +20,10 @@ interface Arrived {
 
 /** Feeds the store from `next` until the returned function is called. */
 export function connect(next: LabConnection): () => void {
-  door = next
-  let resyncAsked = false
+  connection = next
+  let resyncRequested = false
   let reading = 0
-  /** Batches of a quiet ring that came since the last beat of a resting window. */
+  /** Quiet batches that arrived since a resting window's last tick. */
   const held: Arrived[] = []
   const onUpdate = (update: Update) => {
     if (update.kind === 'batch' && isQuiet(windowStore.get().live, update)) {
@@ -33,12 +33,12 @@ export function connect(next: LabConnection): () => void {
     }
     pacer.stir(STIRRED_MS)
     release(false)
-    takeIn([{ update, nowMs: performance.now() }], false)
+    apply([{ update, nowMs: performance.now() }], false)
   }
   const release = (resting: boolean) => {
-    if (held.length > 0) takeIn(held.splice(0), resting)
+    if (held.length > 0) apply(held.splice(0), resting)
   }
-  const takeIn = (arrived: readonly Arrived[], resting: boolean) => {
+  const apply = (arrived: readonly Arrived[], resting: boolean) => {
     const before = windowStore.get().live
     let view = before
     const fresh: Recorded[] = []
@@ -54,15 +54,15 @@ export function connect(next: LabConnection): () => void {
     if (!isPast(windowStore.get()) && (fresh.length > 0 || dropped > 0))
       publishTraffic({ events: fresh, dropped, atMs: view.atMs, resting })
   }
-  /** False after a gap: what was known is not enough, and a fresh state is on its way. */
+  /** Returns false after a gap in the updates, having requested a resync. */
   const followed = (update: Update, before: LabView, applied: Applied): boolean => {
     if (update.kind === 'state') {
-      resyncAsked = false
+      resyncRequested = false
       const known = before.loaded && before.startedAt === update.state.startedAt ? before.seq : 0
       if (known < update.state.seq) readHistory(known, update.state.seq + 1)
     } else if (applied.gap) {
-      if (!resyncAsked) next.resync()
-      resyncAsked = true
+      if (!resyncRequested) next.resync()
+      resyncRequested = true
       return false
     }
     return true
@@ -71,36 +71,36 @@ export function connect(next: LabConnection): () => void {
     const mine = ++reading
     const onPage = (events: readonly Recorded[]) =>
       windowStore.update((state) => ({ ...state, live: backfilled(state.live, events) }))
-    const isCurrent = (): boolean => mine === reading && door === next
-    // Later than the state itself, which must be on screen first.
+    const isCurrent = (): boolean => mine === reading && connection === next
+    // Deferred, so that the state is rendered first.
     setTimeout(() => {
       void readBack(next, { afterSeq, beforeSeq }, onPage, isCurrent)
       if (afterSeq === 0) void readTape(isCurrent)
     })
   }
-  const still = pacer.subscribe(() => release(pacer.isResting))
+  const unsubscribe = pacer.subscribe(() => release(pacer.isResting))
   const stop = next.subscribe(onUpdate, (status) => windowStore.update((state) => ({ ...state, connection: status })))
   return () => {
     stop()
-    still()
-    if (door === next) door = null
+    unsubscribe()
+    if (connection === next) connection = null
   }
 }
 
-/** What the lab did before the window looked. */
+/** Fetches the lab's history from before the window subscribed. */
 async function readTape(isCurrent: () => boolean): Promise<void> {
   const answer = await sendRequest('record.tape', {})
   if (answer.ok && isCurrent()) windowStore.update((state) => ({ ...state, live: withTape(state.live, answer.value) }))
 }
 
-/** What the lab answered. */
+/** The lab's reply to a command. */
 export type Answer<C extends CommandName> = { ok: true; value: Responses[C] } | { ok: false; error: Failure }
 
-/** Sends a command; a door that breaks is an answer too. */
+/** Sends a command. A connection error is returned as a failure, not thrown. */
 export async function sendRequest<C extends CommandName>(command: C, request: Request<C>): Promise<Answer<C>> {
-  if (door === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
+  if (connection === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
   try {
-    return await door.call(command, request)
+    return await connection.call(command, request)
   } catch (error) {
     return {
       ok: false,
@@ -109,7 +109,7 @@ export async function sendRequest<C extends CommandName>(command: C, request: Re
   }
 }
 
-/** Tries to reach a lab whose door closed. */
+/** Tries to reconnect after the connection closed. */
 export function reconnect(): void {
-  door?.resync()
+  connection?.resync()
 }

@@ -1,4 +1,4 @@
-/** Where inspectors and tables read details from: the lab, its record while one looks back, or the file while one is open. */
+/** The data sources of inspectors and tables: the live lab, its recording during a rewind, or an open file. */
 import type { KeyRow, NodeDetail } from '../../shared/api/responses'
 import type { Request, Responses } from '../../shared/api/contract'
 import { inArc, type Id } from '../../shared/ids'
@@ -9,7 +9,7 @@ import { isOneMoment, isPast, labNowMs, pastLab, recordShown, windowStore } from
 import { detailFrom, successorOf } from './truth'
 import type { OpenSnapshot, WindowState } from './window-state'
 
-/** A node's beliefs beside the truth. */
+/** A node's pointers, with those of the ideal ring for comparison. */
 export async function nodeDetail(id: Id): Promise<Answer<'node.detail'>> {
   const lab = pastLab(windowStore.get())
   if (lab === null) return sendRequest('node.detail', { node: id })
@@ -19,7 +19,7 @@ export async function nodeDetail(id: Id): Promise<Answer<'node.detail'>> {
   return { ok: true, value: detailFrom(lab.nodes, view, successors, bits) satisfies NodeDetail }
 }
 
-/** The lab as it was at a lab time: of the record, or of the file that is open; null where it is not kept. */
+/** The lab's state at a lab time, from the recording or the open file; null if it is not available. */
 export async function momentOf(atMs: number): Promise<LabState | null> {
   const state = windowStore.get()
   if (isOneMoment(state)) return state.snapshot?.lab ?? null
@@ -33,18 +33,18 @@ export async function keyPage(query: Request<'key.list'>): Promise<Answer<'key.l
   const document = keyDocument(state)
   if (document === null) return sendRequest('key.list', { ...query, ...keysShown(state) })
   if (state.rewound === null) return { ok: true, value: pageOf(document, query) }
-  return { ok: false, error: { code: 'not-found', message: 'This file has the keys of its last moment alone.' } }
+  return { ok: false, error: { code: 'not-found', message: 'This file has keys only for its last moment.' } }
 }
 
-/** The file that is open where its document is all that is known of keys; null where the lab or a record has them. */
+/** The open file if its snapshot is the only source of keys; null if the lab or a recording has them. */
 export const keyDocument = ({ snapshot }: WindowState): OpenSnapshot | null =>
   snapshot === null || snapshot.record?.hasKeys === true ? null : snapshot
 
-/** The record and the moment whose keys are shown, as requests name them. */
+/** The request fields that name the recording and the moment whose keys are shown. */
 const keysShown = (state: WindowState): { of?: string; atMs?: number } =>
   isPast(state) ? { ...recordShown(state), atMs: labNowMs(state) } : {}
 
-/** What became of a key until the moment that is shown; null where nobody knows. */
+/** A key's history up to the displayed moment; null if the open file has none. */
 export async function keyHistory(key: string): Promise<Answer<'key.history'> | null> {
   const state = windowStore.get()
   return keyDocument(state) === null ? sendRequest('key.history', { key, ...keysShown(state) }) : null

@@ -1,18 +1,18 @@
-/** What the shortcuts, the palette and the Export menu ask of the stage, which registers itself here. */
+/** The interface through which shortcuts, the palette and the Export menu control the mounted stage. */
 import type { Id } from '../../shared/ids'
 
 export interface StageHandle {
   zoomIn(): void
   zoomOut(): void
-  /** Whole ring in view, 100 %. */
+  /** Resets the zoom to 100 %, with the whole ring in view. */
   fit(): void
-  /** Brings a node into view when it is outside of it. */
+  /** Brings a node into view if it is off screen. */
   reveal?(id: Id): void
 }
 
 let handle: StageHandle | null = null
 
-/** The stage calls this when it mounts; the returned function takes it back. */
+/** The stage calls this when it mounts. The returned function unregisters it. */
 export function registerStage(stage: StageHandle): () => void {
   handle = stage
   return () => {

@@ -1,16 +1,16 @@
-/** A store of one immutable value, for React and for everything outside of React. */
+/** An observable store of one immutable value, usable inside and outside React. */
 import { useRef, useSyncExternalStore } from 'react'
 
 export interface ObservableStore<T> {
   get(): T
-  /** Replaces the value by what `change` makes of it; listeners hear of it only when it is another object. */
+  /** Replaces the value with the result of `change`. Listeners are called only if that is a different object. */
   update(change: (value: T) => T): void
   subscribe(listener: () => void): () => void
 }
 
 export type IsEqual<T> = (a: T, b: T) => boolean
 
-/** A store that begins with `initial`. */
+/** Creates a store that holds `initial`. */
 export function createStore<T>(initial: T): ObservableStore<T> {
   let value = initial
   const listeners = new Set<() => void>()
@@ -29,13 +29,13 @@ export function createStore<T>(initial: T): ObservableStore<T> {
   }
 }
 
-/** What `select` takes from the store; the component renders again only when that changed by `isEqual`. */
+/** Selects from a store. The component re-renders only when the result changes according to `isEqual`. */
 export function useStore<T, S>(store: ObservableStore<T>, select: (value: T) => S, isEqual: IsEqual<S> = Object.is): S {
-  const kept = useRef<{ value: S } | null>(null)
+  const cached = useRef<{ value: S } | null>(null)
   const snapshot = () => {
     const next = select(store.get())
-    if (kept.current !== null && isEqual(kept.current.value, next)) return kept.current.value
-    kept.current = { value: next }
+    if (cached.current !== null && isEqual(cached.current.value, next)) return cached.current.value
+    cached.current = { value: next }
     return next
   }
   return useSyncExternalStore(store.subscribe, snapshot)

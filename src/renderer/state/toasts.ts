@@ -1,20 +1,20 @@
-/** The short messages in the corner: the same said again is counted, and few stand there at once. Pure. */
+/** Toast notifications. Repeats are merged into a count, and only a few are shown at once. Pure. */
 import { count } from '../../shared/util/words'
 
 export interface Toast {
   toast: number
   tone: 'info' | 'ok' | 'warn' | 'bad'
   text: string
-  /** One way forward, such as undoing. */
+  /** An optional action, such as Undo. */
   action?: { label: string; run: () => void }
-  /** How often the same was said; once where it is left out. */
+  /** How often the message was repeated. Default: 1. */
   times?: number
 }
 
-/** So many at once, the newest. */
+/** Only this many of the newest are shown. */
 const MAX_TOASTS = 4
 
-/** `toasts` with one more. One that says the same as before takes its place and counts. */
+/** Adds a toast. A repeated one replaces its predecessor and increments the count. */
 export function withToast(toasts: readonly Toast[], next: Toast): readonly Toast[] {
   const same = toasts.find(({ tone, text }) => tone === next.tone && text === next.text)
   const others = toasts.filter((one) => one !== same)

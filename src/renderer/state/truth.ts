@@ -1,4 +1,6 @@
-/** The truth about a ring that is fully known: who is whose neighbour. For a file, where no lab can be asked. */
+/**
+ * Computes the ideal ring's pointers from a full list of nodes. It is used for files, where there is no lab to query.
+ */
 import type { NodeDetail } from '../../shared/api/responses'
 import { arcShare, fingerStart, idSpace, type Id } from '../../shared/ids'
 import { LIVE_STATES, type FingerSpan, type NodeView } from '../../shared/model'
@@ -15,7 +17,7 @@ export function successorOf(live: readonly Id[], id: Id): Id {
   return live[low % live.length] ?? id
 }
 
-/** The finger table that `id` should have, equal neighbours folded. */
+/** The finger table that `id` should have, with consecutive equal entries merged. */
 export function trueFingers(live: readonly Id[], id: Id, bits: number): FingerSpan[] {
   if (live.length === 0) return []
   const space = idSpace(bits)
@@ -29,7 +31,7 @@ export function trueFingers(live: readonly Id[], id: Id, bits: number): FingerSp
   return spans
 }
 
-/** What the observer would say of a node of this ring. */
+/** The `node.detail` reply that the lab would give for a node of this ring. */
 export function detailFrom(nodes: readonly NodeView[], view: NodeView, successors: number, bits: number): NodeDetail {
   const live = nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => node.id)
   const sorted = [...live].sort()

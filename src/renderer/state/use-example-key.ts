@@ -5,7 +5,7 @@ import { createStore, useStore } from './store'
 
 const example = createStore<{ of: string; key: string | null }>({ of: '', key: null })
 
-/** The name of some key that is there, for whoever does not know any; null where there is none. */
+/** An existing key to suggest to the user; null if there is none. */
 export function useExampleKey(): string | null {
   const of = useLab((lab) => `${lab.startedAt} ${lab.keys > 0}`)
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** Paged reading of the keys for tables: pages are asked for as they come into sight, and again when the ring changed. */
+/** Paged key loading for tables. Pages are fetched as they scroll into view, and again when the ring changes. */
 import { useCallback, useEffect, useRef, useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
@@ -29,18 +29,18 @@ interface Pages {
   rows: ReadonlyMap<number, readonly KeyRow[]>
 }
 
-/** The keys that answer to a query. */
+/** The keys that match a query. */
 export function useKeys(query: KeyListQuery): KeyTable {
   const { search, node, sort, descending } = query
   const file = useWindow((state) => state.snapshot)
   const name = `${search}\n${node ?? ''}\n${sort}\n${descending}\n${file?.fileName ?? ''}`
   const [pages, setPages] = useState<Pages>({ query: name, total: null, error: null, rows: new Map() })
   const range = useRef({ from: 0, to: 0 })
-  const turn = useRef(0)
+  const lastRequest = useRef(0)
   const load = useCallback(
     async (page: number) => {
-      const mine = ++turn.current
-      const asked = {
+      const mine = ++lastRequest.current
+      const request = {
         search,
         sort,
         descending,
@@ -48,9 +48,9 @@ export function useKeys(query: KeyListQuery): KeyTable {
         limit: PAGE,
         ...(node === undefined ? {} : { node })
       }
-      const answer = await keyPage(asked)
+      const answer = await keyPage(request)
       setPages((before) => {
-        if (mine < turn.current && before.query !== name) return before
+        if (mine < lastRequest.current && before.query !== name) return before
         const rows = before.query === name ? new Map(before.rows) : new Map<number, readonly KeyRow[]>()
         if (!answer.ok) return { query: name, total: before.total, error: answer.error.message, rows }
         rows.set(page, answer.value.rows)
@@ -83,7 +83,7 @@ export function useKeys(query: KeyListQuery): KeyTable {
   return { total: current.total, error: current.error, rowAt, onRange }
 }
 
-/** Reads again, at most twice a second, when the number of keys or of nodes changed, or the moment that is shown. */
+/** Reloads, at most twice a second, when the key count, the node count or the displayed moment changes. */
 function useRefreshOnChange(refresh: () => void, node: Id | undefined): void {
   const moment = useWindow((state) => state.rewound?.atMs ?? null)
   const mark = useLab(
@@ -101,7 +101,7 @@ function useRefreshOnChange(refresh: () => void, node: Id | undefined): void {
       first.current = false
       return
     }
-    // A timer that runs stays: while the past is played, the moment is another all the time.
+    // Do not restart a running timer: during playback the moment changes constantly.
     timer.current ??= setTimeout(() => {
       timer.current = null
       latest.current()

@@ -1,4 +1,4 @@
-/** Whether somebody is at the window, and the beat that follows from it. */
+/** Tracks user activity, which sets the window's redraw pace. */
 import { labNowMs } from './lab'
 import { ATTENDED_MS, Pacer } from './pacer'
 
@@ -6,7 +6,7 @@ export const pacer = new Pacer({ nowMs: () => performance.now(), labNowMs: () =>
 
 const SIGNS = ['pointermove', 'pointerdown', 'wheel', 'keydown', 'focus', 'dragover'] as const
 
-/** Keeps the window awake while somebody is at it, until the returned function is called. */
+/** Keeps the window awake while the user is active, until the returned function is called. */
 export function watchAttention(): () => void {
   const attend = (): void => pacer.stir(ATTENDED_MS)
   for (const sign of SIGNS) addEventListener(sign, attend, { capture: true, passive: true })

@@ -1,4 +1,4 @@
-/** What the window itself knows: the lab, what is selected, how it is shown. */
+/** The window's state: the lab, the selection and the display settings. */
 import type { Consistencies } from '../controls/consistency'
 import type { ConnectionStatus } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
@@ -13,17 +13,17 @@ import { EMPTY_LAB, type LabView } from './lab-view'
 import { DEFAULT_PREFERENCES, type Preferences } from './preferences'
 import type { Toast } from './toasts'
 
-/** The one thing that the inspector explains. */
+/** What the inspector shows. */
 export type Selection =
   | { kind: 'node'; id: Id }
   | { kind: 'key'; key: string; id: Id }
   | { kind: 'lookup'; lookup: LookupView }
   | { kind: 'event'; event: Recorded }
 
-/** What the inspector stays with: something of the ring, or the panel of a protocol beside it. */
+/** What the inspector is pinned to: a selection, or a service's panel. */
 export type Pinned = Selection | { kind: 'service'; service: ServiceName }
 
-/** What a context menu is about. `arc`: a bare place on the ring, `id` is the identifier there. */
+/** The target of a context menu. `arc` is an empty position on the ring, and `id` is the id there. */
 export type MenuTarget = { kind: 'node'; id: Id } | { kind: 'arc'; id: Id } | { kind: 'key'; key: string }
 
 export interface ContextMenu {
@@ -32,39 +32,39 @@ export interface ContextMenu {
   target: MenuTarget
 }
 
-/** A snapshot file, or the record of an earlier run, opened read-only. `text` is what `snapshot.restore` takes. */
+/** A snapshot file or an earlier run's recording, opened read-only. `text` is the input for `snapshot.restore`. */
 export interface OpenSnapshot {
   fileName: string
   text: string
   snapshot: Snapshot
-  /** The record behind it, in which one goes back as in the living one; null where it shows one moment. */
+  /** Its recording, which can be rewound like the live one; null if it holds only one moment. */
   record: OpenedRecording | null
-  /** The document has changed since it was written. */
+  /** The file was modified after it was exported. */
   isChanged: boolean
   lab: LabView
 }
 
-/** A moment of the record that is shown instead of the present, read-only. */
+/** A past moment that is shown, read-only, instead of the present. */
 export interface Rewound {
-  /** The lab as it was, the events before that moment included. */
+  /** The lab as it was, including the events before that moment. */
   lab: LabView
-  /** The moment, ms of lab time: between two changes it lies after the first one. */
+  /** The moment, ms of lab time. It may be later than the last change in `lab`. */
   atMs: number
-  /** `coarse`: of this stretch only one moment is kept, and that is what is shown. */
+  /** `coarse`: only one moment of this span was retained, and that one is shown. */
   detail: Moment['detail']
-  /** How fast it is played forward, 1 as it was; null while it stands. */
+  /** The playback rate, where 1 is real time; null while stopped. */
   rate: number | null
-  /** Right end of the lanes, ms of lab time: they stand still while one looks back. */
+  /** The right end of the lanes, ms of lab time. They do not scroll during a rewind. */
   lanesToMs: number
 }
 
-/** A record that was opened: `of` is its name in requests. */
+/** An opened recording. `of` is its name in requests. */
 export interface OpenedName {
   of: string
   fileName: string
 }
 
-/** A moment that somebody wants to find again. */
+/** A moment that the user bookmarked. */
 export interface Bookmark {
   atMs: number
   name: string
@@ -73,15 +73,15 @@ export interface Bookmark {
 export type InspectorTab = 'node' | 'keys' | 'rpcs' | 'history'
 export type RequestOp = 'put' | 'get' | 'delete'
 
-/** A question that must be answered before something is destroyed. */
+/** A confirmation dialog for a destructive action. */
 export interface Confirmation {
   title: string
   text: string
   verb: string
   run: () => void
-  /** What closing the question means; "Cancel" where it is left out. */
+  /** The label of the dismiss button. Default: "Cancel". */
   close?: string
-  /** A way forward that destroys nothing. */
+  /** A non-destructive alternative. */
   other?: { verb: string; run: () => void }
 }
 
@@ -101,27 +101,27 @@ export type Sheet =
   | 'request'
   | null
 
-/** The request form, kept here so that shortcuts and menus can fill it. */
+/** The request form. It is in the store so that shortcuts and menus can fill it. */
 export interface RequestForm {
   op: RequestOp
-  /** Null: a node that the lab chooses. */
+  /** Null lets the lab choose the node. */
   from: Id | null
   key: string
   value: string
   encoding: 'text' | 'base64' | 'file'
   file: { name: string; base64: string; size: number } | null
   ttl: string
-  /** Null: what the lab's settings say. */
+  /** Null uses the lab's settings. */
   consistency: Consistencies | null
 }
 
-/** How the last request went. */
+/** The outcome of the last request. */
 export type ShownRequest =
   | { state: 'idle' }
   | { state: 'running'; startedAtMs: number }
   | { state: 'done'; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
-  /** `isInDoubt`: nobody can say whether it took effect. */
-  /** `afterSeq`: the newest event that was there when it answered. */
+  /** `isInDoubt`: it is unknown whether the request took effect. */
+  /** `afterSeq`: the newest event when the reply arrived. */
   | { state: 'failed'; message: string; isInDoubt?: boolean; afterSeq: number }
 
 export interface WindowState {
@@ -130,24 +130,24 @@ export interface WindowState {
   rewound: Rewound | null
   /** The moment whose fork fills the body of the window, ms of lab time. */
   fork: { atMs: number } | null
-  /** The trace that the drawer shows; null for the newest one. */
+  /** The trace that the drawer shows; null for the newest. */
   trace: number | null
   bookmarks: readonly Bookmark[]
-  /** Records that were opened and are still at hand in the lab, by their names, the newest last. */
+  /** The opened recordings that the lab still holds, newest last. */
   records: readonly OpenedName[]
   connection: ConnectionStatus | { state: 'connecting' }
   selection: Selection | null
-  /** Several nodes at once, for what is done to all of them; the selected one is where the choice began. */
+  /** The multiple selection for bulk actions. `selection` is its anchor. */
   chosen: Choice
-  /** While set, the inspector stays with it whatever is selected. */
+  /** While set, the inspector shows this regardless of the selection. */
   pinned: Pinned | null
-  /** The lookup whose path lies on the ring. */
+  /** The lookup whose path is drawn on the ring. */
   shownLookup: LookupView | null
   hovered: Id | null
   contextMenu: ContextMenu | null
   sheet: Sheet
   confirmation: Confirmation | null
-  /** Where the dialog "At a chosen id" begins. */
+  /** The initial value in the dialog "At a chosen id". */
   addAtId: string
   inspectorTab: InspectorTab
   request: RequestForm
@@ -155,9 +155,9 @@ export interface WindowState {
   nodeFilter: string
   toasts: readonly Toast[]
   preferences: Preferences
-  /** What the lab keeps between runs; null until it answered. */
+  /** The lab's saved settings; null until it has replied. */
   settings: SettingsView | null
-  /** One's own ring is on its way back. */
+  /** The parked ring is being restored. */
   isReturning: boolean
 }
 
@@ -172,7 +172,7 @@ export const EMPTY_REQUEST: RequestForm = {
   consistency: null
 }
 
-/** The window before anything arrived. */
+/** The window's state before any update arrives. */
 export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): WindowState {
   return {
     live: EMPTY_LAB,

@@ -13,7 +13,7 @@ const view = (start: string, end: string, change: Partial<RangeView> = {}): Rang
 
 const node = (id: string, views: RangeView[], state: NodeState = 'running') => ({ id, views, state })
 
-describe('who takes the writes', () => {
+describe('the writer of a range', () => {
   it('is the coordinator of each view, all around', () => {
     expect(writersOf([node('4', [view('c', '4')]), node('8', [view('4', '8')]), node('c', [view('8', 'c')])])).toEqual([
       { start: 'c', end: '4', writer: '4' },
@@ -26,7 +26,7 @@ describe('who takes the writes', () => {
     expect(writersOf([node('4', [view('4', '4')])])).toEqual([{ start: '4', end: '4', writer: '4' }])
   })
 
-  it('is nobody where too few members answer, and the newer view where two tell of one place', () => {
+  it('is null where too few members answer, and follows the newer of two overlapping views', () => {
     const old = node('8', [view('4', '8', { state: 'unreachable' })])
     const alone = node('c', [view('8', '4')])
     expect(writersOf([old, alone])).toContainEqual({ start: '4', end: '8', writer: null })
@@ -36,7 +36,7 @@ describe('who takes the writes', () => {
     expect(writersOf([old, next])).toContainEqual({ start: '4', end: '8', writer: 'c' })
   })
 
-  it('is nobody where the only teller is gone, and unknown without copies', () => {
+  it('is null where the only reporting node is gone, and unknown without replication', () => {
     const gone = node('4', [view('8', '4')], 'crashed')
     expect(writersOf([gone, node('8', [view('4', '8')])])).toEqual([
       { start: '8', end: '4', writer: null },

@@ -1,21 +1,21 @@
-/** Who may write where, by what the views of copies say. Pure. */
+/** Derives from the replica views which node accepts writes for each range. Pure. */
 import { firstAbove, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView, type RangeView } from '../../shared/model'
 
-/** A part (start, end] of the circle, and the node that takes its writes; null where nobody can. */
+/** A range (start, end] and the node that accepts its writes; null if no node can. */
 export interface WriterArc {
   start: Id
   end: Id
   writer: Id | null
 }
 
-type Teller = Pick<NodeView, 'id' | 'state' | 'views'>
+type Reporter = Pick<NodeView, 'id' | 'state' | 'views'>
 
-/** The whole circle in stretches, each as the newest view of a live node says; none where each key has one copy. */
-export function writersOf(nodes: readonly Teller[]): WriterArc[] {
+/** Divides the circle into ranges by the newest views of live nodes. Empty without replication. */
+export function writersOf(nodes: readonly Reporter[]): WriterArc[] {
   const views = nodes.flatMap((node) => (LIVE_STATES.includes(node.state) ? (node.views ?? []) : []))
   const bounds = [...new Set(views.flatMap(({ start, end }) => [start, end]))].sort()
-  // The part that ends at each bound. Older views are laid down first, and newer ones over them.
+  // The view for the range that ends at each bound. Newer views overwrite older ones.
   const newest = new Array<RangeView | null>(bounds.length).fill(null)
   for (const view of views.sort((a, b) => a.epoch - b.epoch)) {
     const last = firstAbove(bounds, view.end, (bound) => bound) - 1
@@ -25,24 +25,24 @@ export function writersOf(nodes: readonly Teller[]): WriterArc[] {
       if (at % bounds.length === last) break
     }
   }
-  const stretches = bounds.map((end, index): WriterArc => {
+  const arcs = bounds.map((end, index): WriterArc => {
     const view = newest[index] ?? null
     const isHeld = view !== null && view.state !== 'unreachable'
     return { start: bounds.at(index - 1) ?? end, end, writer: isHeld ? (view.members[0]?.id ?? null) : null }
   })
-  return joined(stretches)
+  return joined(arcs)
 }
 
-/** The stretches in which nobody can write; mostly there are none, and that is seen at once. */
-export function unwritableArcs(nodes: readonly Teller[]): WriterArc[] {
+/** The ranges that no node can write. The common case, none, has a fast path. */
+export function unwritableArcs(nodes: readonly Reporter[]): WriterArc[] {
   const isCut = nodes.some(({ views = [] }) => views.some(({ state }) => state === 'unreachable'))
   return isCut ? writersOf(nodes).filter(({ writer }) => writer === null) : []
 }
 
-/** Neighbours with one writer as one stretch. */
-function joined(stretches: readonly WriterArc[]): WriterArc[] {
+/** Merges adjacent ranges that have the same writer. */
+function joined(arcs: readonly WriterArc[]): WriterArc[] {
   const whole: WriterArc[] = []
-  for (const one of stretches) {
+  for (const one of arcs) {
     const last = whole.at(-1)
     if (last !== undefined && last.writer === one.writer) last.end = one.end
     else whole.push({ ...one })

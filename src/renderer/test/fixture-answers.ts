@@ -1,10 +1,10 @@
-/** What a fixture lab answers to questions that change nothing. */
+/** The fixture lab's replies to read-only commands. */
 import { latencyOf } from '../../shared/formats/snapshot'
 import type { Request, Responses } from '../../shared/api/contract'
 import type { LabState, NodeView } from '../../shared/model'
 import type { FixtureRing } from './fixture-ring'
 
-/** One page of its keys. */
+/** One page of the ring's keys. */
 export function keyPage(ring: FixtureRing, query: Request<'key.list'>): Responses['key.list'] {
   const search = (query.search ?? '').toLowerCase()
   const rows = [...ring.keys.values()]
@@ -20,7 +20,7 @@ export function keyPage(ring: FixtureRing, query: Request<'key.list'>): Response
   return { total: rows.length, rows: rows.slice(offset, offset + (query.limit ?? 200)) }
 }
 
-/** Its document. */
+/** The ring's snapshot. */
 export function snapshotOf(ring: FixtureRing, state: LabState): Responses['snapshot.export'] {
   return {
     format: 'torus-lab-snapshot',

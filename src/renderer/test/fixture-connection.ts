@@ -1,4 +1,4 @@
-/** A lab made of a fixture ring: answers every command at once and deterministically, and tells what changed. */
+/** A fake lab on a fixture ring. It answers commands immediately and deterministically, and emits the changes. */
 import { faultSchema, type FaultView, targetOf } from '../../shared/api/fault'
 import type {
   CommandName,
@@ -37,7 +37,7 @@ type Handlers = { [C in CommandName]?: (request: Request<C>) => Promise<Response
 export class FixtureConnection implements LabConnection {
   readonly kind = 'browser'
   ring: FixtureRing
-  /** The ring that waits until `lab.reopen`. */
+  /** The ring that is parked until `lab.reopen`. */
   parked: FixtureRing | null = null
   readonly calls: { command: CommandName; request: unknown }[] = []
   seq = 0
@@ -114,14 +114,14 @@ export class FixtureConnection implements LabConnection {
     }
   }
 
-  /** Another ring takes the place of the one that was. */
-  #replace(ring: FixtureRing, aside: FixtureRing | null): void {
+  /** Replaces the current ring. */
+  #replace(ring: FixtureRing, parked: FixtureRing | null): void {
     this.ring = ring
-    this.parked = aside
+    this.parked = parked
     this.#listener?.({ kind: 'state', state: this.state() })
   }
 
-  /** Sends a batch with these events and everything as it is now. */
+  /** Sends a batch with these events and the full current state. */
   emit(events: LabEvent[], more: Partial<Batch> = {}): void {
     const firstSeq = this.seq + 1
     const recorded: Recorded[] = events.map((event) => ({ ...event, seq: ++this.seq, atMs: this.atMs }))
@@ -161,9 +161,9 @@ export class FixtureConnection implements LabConnection {
     return { type: 'node-state', node: node.id, address: `127.0.0.1:${node.port}`, before, after: state }
   }
 
-  async #start(place: { id?: string | undefined; port?: number | undefined }): Promise<FixtureNode> {
-    const port = place.port ?? this.#nextPort++
-    const id = place.id ?? (await hashId(`127.0.0.1:${port}`))
+  async #start(position: { id?: string | undefined; port?: number | undefined }): Promise<FixtureNode> {
+    const port = position.port ?? this.#nextPort++
+    const id = position.id ?? (await hashId(`127.0.0.1:${port}`))
     if (this.ring.nodes.has(id)) throw new Refused('conflict', `id in use: ${id}`)
     const node: FixtureNode = {
       id,
@@ -249,8 +249,8 @@ export class FixtureConnection implements LabConnection {
       const nodes = this.ring.liveIds()
       return { nodes, down: this.ring.nodes.size - nodes.length }
     },
-    'node.add': async (place) => {
-      const node = await this.#start(place)
+    'node.add': async (position) => {
+      const node = await this.#start(position)
       this.emit([
         { type: 'user', action: 'add', text: 'add 1', nodes: [node.id] },
         { ...this.#change(node, 'running') }
@@ -268,10 +268,10 @@ export class FixtureConnection implements LabConnection {
       const { keysLost, ...rest } = this.#stop(node, 'left', confirm)
       return { ...rest, keysHandedOver: keysLost }
     },
-    'node.restart': ({ node }) => this.#turn(node, 'running'),
-    'node.hang': ({ node }) => this.#turn(node, 'hung'),
-    'node.resume': ({ node }) => this.#turn(node, 'running'),
-    'node.declareGone': ({ node }) => this.#turn(node, 'hung'),
+    'node.restart': ({ node }) => this.#setState(node, 'running'),
+    'node.hang': ({ node }) => this.#setState(node, 'hung'),
+    'node.resume': ({ node }) => this.#setState(node, 'running'),
+    'node.declareGone': ({ node }) => this.#setState(node, 'hung'),
     'node.forget': ({ node }) => {
       const { id } = this.#node(node)
       this.ring.nodes.delete(id)
@@ -346,8 +346,8 @@ export class FixtureConnection implements LabConnection {
         }
         return { fault, group: fault, title, what: faultSchema.parse(what), state: 'on', ...times }
       })
-      const places = new Set(views.map(({ what }) => targetOf(what)))
-      this.faults = [...this.faults.filter(({ what }) => !places.has(targetOf(what))), ...views]
+      const targets = new Set(views.map(({ what }) => targetOf(what)))
+      this.faults = [...this.faults.filter(({ what }) => !targets.has(targetOf(what))), ...views]
       this.emit([])
       return { faults: views }
     },
@@ -377,7 +377,7 @@ export class FixtureConnection implements LabConnection {
     return entry
   }
 
-  #turn(name: string, state: FixtureNode['state']) {
+  #setState(name: string, state: FixtureNode['state']) {
     const node = this.#node(name)
     this.emit([this.#change(node, state)])
     return { node: this.ring.view(node.id) }

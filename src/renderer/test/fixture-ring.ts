@@ -1,4 +1,4 @@
-/** A ring made of plain data, for tests and for looking at the window without a lab. Deterministic. */
+/** A deterministic ring of plain data, for tests and for viewing the window without a lab. */
 import { arcShare, clockwiseFrom, idSpace, turnOf, type Id } from '../../shared/ids'
 import {
   DENSITY_BINS,
@@ -39,19 +39,19 @@ export interface FixtureNode {
   sinceMs: number
   startedAtMs: number
   rpcPerSecond: number
-  /** A node that still believes what was true before this one crashed. */
+  /** A crashed node that this node's pointers still name. */
   believesIn: Id | null
   /** Keys in its folder on disk. */
   kept?: number
 }
 
-/** First 20 bytes of SHA-256, as the lab names things. */
+/** The first 20 bytes of SHA-256, as in the lab's ids. */
 export async function hashId(text: string): Promise<Id> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text))
   return [...new Uint8Array(digest).subarray(0, 20)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
-/** Nodes and keys, and what follows from them. */
+/** Nodes and keys, and the views derived from them. */
 export class FixtureRing {
   nodes = new Map<Id, FixtureNode>()
   keys = new Map<string, FixtureKey>()
@@ -135,27 +135,27 @@ export class FixtureRing {
     const broken = behind.length === 0 ? [] : ['L0']
     const base = { live, joining, behind, broken, predicates: this.#predicates(behind), lostKeys: 0 }
     const regime = live === 0 ? 'empty' : live <= this.successors ? 'bootstrap' : 'full'
-    const say = (level: HealthView['level'], sentence: string, short: string): HealthView => ({
+    const healthOf = (level: HealthView['level'], summary: string, short: string): HealthView => ({
       ...base,
       level,
       sinceMs: level === 'healing' ? nowMs - 800 : null,
       regime,
-      sentence,
+      sentence: summary,
       short
     })
-    if (live === 0) return say('none', 'No nodes running', 'No nodes running')
+    if (live === 0) return healthOf('none', 'No nodes running', 'No nodes running')
     if (joining > 0) {
       const name = views.find((node) => node.state === 'joining')?.id.slice(0, 4) ?? ''
-      return say('starting', `${name} joining 1.6 s · 17 of 30 keys moved`, `${name} joining 1.6 s`)
+      return healthOf('starting', `${name} joining 1.6 s · 17 of 30 keys moved`, `${name} joining 1.6 s`)
     }
     const dead = views.find((node) => node.state === 'crashed')?.id.slice(0, 4) ?? ''
     if (behind.length > 0)
-      return say(
+      return healthOf(
         'healing',
         `Healing 0.8 s: ${behind.length} successor lists still name ${dead}`,
         `Healing 0.8 s · ${behind.length} nodes behind`
       )
-    return say('ideal', `${live} nodes · ring ideal · ${this.keys.size} keys`, `${live} nodes · ideal`)
+    return healthOf('ideal', `${live} nodes · ring ideal · ${this.keys.size} keys`, `${live} nodes · ideal`)
   }
 
   #predicates(behind: readonly BehindView[]): HealthView['predicates'] {

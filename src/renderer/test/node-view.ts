@@ -1,6 +1,6 @@
 import type { NodeView } from '../../shared/model'
 
-/** A node that runs and holds nothing, but for what a test says of it. */
+/** A running, empty node, with the test's overrides. */
 export const nodeView = (id: string, changes: Partial<NodeView> = {}): NodeView => ({
   id,
   address: `127.0.0.1:${id}`,

@@ -6,35 +6,35 @@ import { nodeView } from '../test/node-view'
 const node = (id: string, state: NodeState = 'running') => nodeView(id, { state })
 
 const NODES = ['10', '20', '30', '40', '50'].map((id) => node(id))
-const say = (act: ManyAct, ids: string[], onlyCopies: number | null, listLength = 3) =>
+const effects = (act: ManyAct, ids: string[], onlyCopies: number | null, listLength = 3) =>
   consequences({ act, nodes: NODES, chosen: NODES.filter(({ id }) => ids.includes(id)), onlyCopies, listLength })
 
-describe('what a bulk act will do', () => {
-  it('counts lost keys, the longest row and who is left', () => {
-    expect(say('crash', ['10', '20'], 7)).toEqual([
-      '7 keys have their only copies there and are lost.',
-      '2 stand in a row; a successor list of 3 bears 2.',
+describe('the effects of a bulk action', () => {
+  it('counts lost keys, the longest run of neighbours and the remaining nodes', () => {
+    expect(effects('crash', ['10', '20'], 7)).toEqual([
+      '7 keys have no copies elsewhere and are lost.',
+      '2 are adjacent; a successor list of 3 tolerates 2.',
       '3 live nodes are left.'
     ])
-    expect(say('crash', ['10', '20', '30'], 1)[0]).toBe('1 key has its only copy there and is lost.')
-    expect(say('crash', ['10', '30'], 0)).toEqual([
-      'No key is lost: others hold copies of all of them.',
+    expect(effects('crash', ['10', '20', '30'], 1)[0]).toBe('1 key has no copy elsewhere and is lost.')
+    expect(effects('crash', ['10', '30'], 0)).toEqual([
+      'No keys are lost: other nodes hold copies.',
       '3 live nodes are left.'
     ])
   })
 
-  it('warns where a row is longer than a list bears, and where nobody is left', () => {
-    expect(say('crash', ['50', '10', '20'], 0)[1]).toContain('3 stand in a row')
-    expect(say('crash', ['50', '10', '20'], 0)[1]).toContain('may fall apart')
+  it('warns when a run is longer than a successor list tolerates, and when no node remains', () => {
+    expect(effects('crash', ['50', '10', '20'], 0)[1]).toContain('3 are adjacent')
+    expect(effects('crash', ['50', '10', '20'], 0)[1]).toContain('may break')
     expect(
-      say(
+      effects(
         'crash',
         NODES.map(({ id }) => id),
         9
       ).at(-1)
-    ).toBe('No node is left: the ring is gone.')
+    ).toBe('No nodes are left: the ring is gone.')
     expect(
-      say(
+      effects(
         'leave',
         NODES.map(({ id }) => id),
         9
@@ -42,10 +42,10 @@ describe('what a bulk act will do', () => {
     ).toContain('lost with the last one')
   })
 
-  it('says who is on which side of a cut', () => {
-    expect(say('cut', ['10', '20'], 0)[0]).toContain('the 3 other live nodes, either way')
+  it('describes the sides of a cut', () => {
+    expect(effects('cut', ['10', '20'], 0)[0]).toContain('between them and the 3 other live nodes.')
     expect(
-      say(
+      effects(
         'cut',
         NODES.map(({ id }) => id),
         0
@@ -53,13 +53,13 @@ describe('what a bulk act will do', () => {
     ).toContain('no other side')
   })
 
-  it('does not name a number that it does not know', () => {
-    expect(say('hang', ['10', '30'], null)[1]).toBe('Keys that only they hold are out of reach until they wake.')
+  it('omits a count that is unknown', () => {
+    expect(effects('hang', ['10', '30'], null)[1]).toBe('Keys that only they hold are unreachable until they resume.')
   })
 })
 
-describe('who an act is for', () => {
-  it('follows from the state', () => {
+describe('the nodes that an action applies to', () => {
+  it('depend on their state', () => {
     const fit = (act: ManyAct) =>
       (['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed'] as const).filter((state) =>
         canDo(act, node('10', state))

@@ -1,16 +1,16 @@
-/** What it means to do something to several nodes at once, said before it is done. Pure. */
+/** Describes the effects of an action on several nodes before the user confirms it. Pure. */
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural, count } from '../../shared/util/words'
 import { longestRow } from '../state/multi-select'
 import { hasEnded } from '../state/members'
 
-/** What can be done to several nodes at once. */
+/** An action on several nodes at once. */
 export type ManyAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart' | 'cut'
 
 export const MANY_VERBS: Record<ManyAct, string> = {
   crash: 'Crash',
-  hang: 'Freeze',
-  resume: 'Wake',
+  hang: 'Hang',
+  resume: 'Resume',
   leave: 'Leave',
   restart: 'Restart',
   cut: 'Cut off'
@@ -18,7 +18,7 @@ export const MANY_VERBS: Record<ManyAct, string> = {
 
 const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.state)
 
-/** Whether an act makes sense for a node as it is now. */
+/** Whether an action applies to a node in its current state. */
 export function canDo(act: ManyAct, node: NodeView): boolean {
   switch (act) {
     case 'cut':
@@ -39,15 +39,15 @@ export interface Prospect {
   act: ManyAct
   /** All nodes, in ring order. */
   nodes: readonly NodeView[]
-  /** Those that the act is for. */
+  /** The nodes that the action targets. */
   chosen: readonly NodeView[]
-  /** Keys that only the chosen nodes hold; null while that is not known. */
+  /** The number of keys that only the chosen nodes hold; null while unknown. */
   onlyCopies: number | null
   /** Length of a successor list. */
   listLength: number
 }
 
-/** What will happen, a sentence each, the gravest first. */
+/** The effects, one sentence each, most severe first. */
 export function consequences({ act, nodes, chosen, onlyCopies, listLength }: Prospect): string[] {
   const live = nodes.filter(isLive).map((node) => node.id)
   const going = new Set(chosen.map((node) => node.id))
@@ -58,44 +58,46 @@ export function consequences({ act, nodes, chosen, onlyCopies, listLength }: Pro
     case 'crash':
       return [
         onlyCopies === 0
-          ? 'No key is lost: others hold copies of all of them.'
-          : `${keys} ${isOne ? 'has its only copy' : 'have their only copies'} there and ${isOne ? 'is' : 'are'} lost.`,
+          ? 'No keys are lost: other nodes hold copies.'
+          : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${isOne ? 'is' : 'are'} lost.`,
         ...rowWords(longestRow(live, going), listLength, left),
         left === 0
-          ? 'No node is left: the ring is gone.'
+          ? 'No nodes are left: the ring is gone.'
           : `${plural(left, 'live node')} ${left === 1 ? 'is' : 'are'} left.`
       ]
     case 'hang':
       return [
-        `They accept every request and answer none; others go around them once a deadline has passed.`,
-        onlyCopies === 0 ? 'No key is out of reach.' : `${keys} ${isOne ? 'is' : 'are'} out of reach until they wake.`,
+        `They accept requests but never answer. Other nodes route around them after a timeout.`,
+        onlyCopies === 0
+          ? 'All keys stay reachable.'
+          : `${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`,
         ...rowWords(longestRow(live, going), listLength, left)
       ]
     case 'leave':
       return left === 0
-        ? ['No node is left to hand keys over to: they are lost with the last one.']
-        : [`They hand over what they hold before they go, one after the other; who cannot, stays.`]
+        ? ['No node remains to take the keys: they are lost with the last one.']
+        : [`They hand over their keys and leave, one at a time. A node that cannot do so stays.`]
     case 'cut':
       return left === 0
         ? ['There is no other side: all live nodes are chosen.']
         : [
-            `No message gets between them and the ${plural(left, 'other live node')}, either way. Nobody has crashed: each side takes the other for silent.`
+            `No messages pass between them and the ${plural(left, 'other live node')}. No node crashes, but each side stops hearing from the other.`
           ]
     case 'resume':
-      return ['They answer again, with the pointers and keys that they had; the ring takes them in anew.']
+      return ['They answer again with their old pointers and keys, and rejoin the ring.']
     case 'restart':
       return [
-        `They come back on their ports, ${chosen.some(({ kept }) => kept) ? 'with what they keep on disk' : 'empty'}, and get their ranges from those who serve them now.`
+        `They restart on their ports, ${chosen.some(({ kept }) => kept) ? 'with their saved keys' : 'empty'}, and take their ranges back from the current owners.`
       ]
   }
 }
 
 function rowWords(row: number, listLength: number, left: number): string[] {
   if (row < 2 || left === 0) return []
-  const bears = Math.max(0, listLength - 1)
-  return row > bears
+  const tolerated = Math.max(0, listLength - 1)
+  return row > tolerated
     ? [
-        `${count(row)} stand in a row, and a successor list of ${count(listLength)} bears ${count(bears)}: the ring may fall apart there.`
+        `${count(row)} are adjacent, but a successor list of ${count(listLength)} tolerates ${count(tolerated)}: the ring may break there.`
       ]
-    : [`${count(row)} stand in a row; a successor list of ${count(listLength)} bears ${count(bears)}.`]
+    : [`${count(row)} are adjacent; a successor list of ${count(listLength)} tolerates ${count(tolerated)}.`]
 }

@@ -16,7 +16,7 @@ const crash = (node: string): LabEvent => ({
   after: 'crashed'
 })
 
-test('a crash is led back to the person, and on to everything that it set off', () => {
+test('a crash is traced back to the user, and forward to all its effects', () => {
   const log = logOf(
     { type: 'user', action: 'node.crash', text: 'crash b07c', nodes: [B] },
     crash(B),
@@ -35,7 +35,7 @@ test('a crash is led back to the person, and on to everything that it set off', 
   expect(effectsOf(5, log, causes)).toEqual([])
 })
 
-test('a join: the request, the states, the hand-off and what is served then', () => {
+test('a join links the request, the state changes, the hand-off and the new range', () => {
   const transfer = { type: 'transfer', transfer: 't', cause: 'join', from: C, to: B, start: A, end: B } as const
   const figures = { total: 30, moved: 0, tookMs: 0 }
   const state = { type: 'node-state', node: B, address: '127.0.0.1:1' } as const
@@ -51,7 +51,7 @@ test('a join: the request, the states, the hand-off and what is served then', ()
   expect(Object.fromEntries(causesOf(log))).toEqual({ 2: 1, 3: 2, 4: 3, 5: 4, 6: 5, 7: 3 })
 })
 
-test('what nothing explains is led back to nothing', () => {
+test('an unexplained event has no cause', () => {
   const log = logOf(crash(B), { type: 'node-error', node: A, text: 'x' })
   expect(causesOf(log).size).toBe(0)
 })

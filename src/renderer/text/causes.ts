@@ -1,11 +1,11 @@
 /**
- * What followed from what, as far as the log tells: nodes say only what happened to them, so an event is tied to the
- * newest earlier one that explains it (a dead peer to that node's crash, a crash to the person who asked for it). Pure.
+ * Infers cause and effect from the event log. Nodes report only what happened to them, so each event is linked to the
+ * latest earlier event that explains it (a dead peer to its crash, a crash to the user's command). Pure.
  */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 
-/** The number of the event that each event follows from, by its own number; those without one are left out. */
+/** Maps an event's sequence number to that of its cause. Events with no known cause are omitted. */
 export function causesOf(log: readonly Recorded[]): ReadonlyMap<number, number> {
   const reader = new Reader()
   const causes = new Map<number, number>()
@@ -17,7 +17,7 @@ export function causesOf(log: readonly Recorded[]): ReadonlyMap<number, number> 
   return causes
 }
 
-/** Events that follow from the one numbered `seq`, at first hand or further on, in the order of the log. */
+/** The direct and indirect effects of event `seq`, in log order. */
 export function effectsOf(
   seq: number,
   log: readonly Recorded[],
@@ -32,7 +32,7 @@ export function effectsOf(
   })
 }
 
-/** Reads a log forwards and keeps the newest event of each kind that may explain a later one. */
+/** Scans a log and remembers the latest event of each kind that could explain a later one. */
 class Reader {
   readonly #users = new Map<Id, number>()
   readonly #states = new Map<Id, number>()
@@ -104,10 +104,10 @@ class Reader {
     }
   }
 
-  /** What a person asked of the node, unless it told of a state since; for a new node what they asked of the ring. */
+  /** The later of the node's last state change and the user's last command for it (any command, for a new node). */
   #ofState(node: Id, isNew: boolean): number | undefined {
-    const asked = newest(this.#users.get(node), isNew ? this.#lastUser?.seq : undefined)
-    return newest(asked, this.#states.get(node))
+    const command = newest(this.#users.get(node), isNew ? this.#lastUser?.seq : undefined)
+    return newest(command, this.#states.get(node))
   }
 
   #ofPointer(node: Id, before: readonly Id[], after: readonly Id[]): number | undefined {

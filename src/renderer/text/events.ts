@@ -1,4 +1,4 @@
-/** Events in words: what happened, which nodes took part, and how grave it is. */
+/** Turns events into log lines: the text, the nodes involved and the severity. */
 import type { LabEvent, Recorded } from '../../shared/events'
 import { shortId, type Id } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
@@ -6,7 +6,6 @@ import { SERVICE_WORDS } from '../../shared/services'
 import { plural } from '../../shared/util/words'
 import { millis, seconds } from './format'
 import { lookupTitle, resultLine } from './lookups'
-import { stateName } from './node-status'
 import { LEVEL_TONES } from './predicates'
 
 export type Tone = 'plain' | 'ok' | 'warn' | 'bad' | 'move' | 'accent'
@@ -19,7 +18,7 @@ export interface EventWords {
   nodes: Id[]
 }
 
-/** The kinds a person can filter by, with the event types behind each. */
+/** The categories of the log filter, with the event types in each. */
 export const EVENT_KINDS: readonly { kind: string; label: string; types: readonly LabEvent['type'][] }[] = [
   { kind: 'you', label: 'You', types: ['user', 'clock-changed', 'break'] },
   { kind: 'membership', label: 'Membership', types: ['node-state', 'peer-dead', 'served-changed'] },
@@ -30,7 +29,7 @@ export const EVENT_KINDS: readonly { kind: string; label: string; types: readonl
     types: ['keys-put', 'transfer', 'keys-lost', 'keys-found', 'record-written', 'record-dropped']
   },
   { kind: 'lookups', label: 'Lookups', types: ['lookup'] },
-  { kind: 'services', label: 'Clocks and groups', types: ['service'] },
+  { kind: 'services', label: 'Clocks and Raft', types: ['service'] },
   {
     kind: 'health',
     label: 'Health and errors',
@@ -44,9 +43,9 @@ type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { typ
 
 const WORDS: Words = {
   'node-state': ({ node, before, after, reason }) => {
-    const was = before === null ? 'is' : `was ${stateName(before)}, now`
-    const text = `${shortId(node)} ${was} ${stateName(after)}${reason === undefined ? '' : `: ${reason}`}`
-    return { kind: stateName(after), text, tone: STATE_TONES[after] ?? 'plain', nodes: [node] }
+    const was = before === null ? 'is' : `was ${before}, now`
+    const text = `${shortId(node)} ${was} ${after}${reason === undefined ? '' : `: ${reason}`}`
+    return { kind: after, text, tone: STATE_TONES[after] ?? 'plain', nodes: [node] }
   },
   'predecessor-changed': ({ node, before, after, cause }) =>
     line('predecessor', `${shortId(node)}: predecessor ${shortId(before)} → ${shortId(after)} (${cause})`, [
@@ -62,21 +61,21 @@ const WORDS: Words = {
     return line('range', `${shortId(node)} ${range} (${cause})`, [node])
   },
   'view-changed': ({ node, start, end, epoch, members, lossy }) => {
-    const loss = lossy ? '; so many died at once that acknowledged writes may be missing' : ''
+    const loss = lossy ? '; too many failed at once, so acknowledged writes may be lost' : ''
     const arc = `(${shortId(start)}, ${shortId(end)}]`
-    return line('view', `${arc} is with ${names(members)} (view ${epoch})${loss}`, [node], lossy ? 'warn' : 'plain')
+    return line('view', `${arc} is held by ${names(members)} (view ${epoch})${loss}`, [node], lossy ? 'warn' : 'plain')
   },
   'view-ended': ({ node, start, end, epoch }) =>
-    line('view', `${shortId(node)} looks after (${shortId(start)}, ${shortId(end)}] no more (view ${epoch})`, [node]),
+    line('view', `${shortId(node)} no longer manages (${shortId(start)}, ${shortId(end)}] (view ${epoch})`, [node]),
   stabilized: ({ node, successor, tookMs, changed }) => {
     const end = `in ${millis(tookMs)}${changed ? ', changed' : ''}`
     return line('round', `${shortId(node)} stabilized with ${shortId(successor)} ${end}`, [node, successor])
   },
   'peer-dead': ({ node, peer, evidence }) =>
-    line('dead peer', `${shortId(node)} takes ${shortId(peer)} for dead (${evidence})`, [node, peer], 'warn'),
+    line('dead peer', `${shortId(node)} considers ${shortId(peer)} dead (${evidence})`, [node, peer], 'warn'),
   'call-refused': ({ node, from, method, reason, count }) => {
     const calls = count === 1 ? 'a call' : plural(count, 'call')
-    const what = method === '' ? '' : ` of ${method.slice(method.lastIndexOf('/') + 1)}`
+    const what = method === '' ? '' : ` to ${method.slice(method.lastIndexOf('/') + 1)}`
     return line('refused', `${shortId(node)} refused ${calls}${what} from ${from}: ${reason}`, [node], 'warn')
   },
   transfer: transferWords,
@@ -108,7 +107,7 @@ const WORDS: Words = {
     line(`${name} holds`, `${name} holds again after ${seconds(atMs - since)}`, nodes, LEVEL_TONES.holds),
   'keys-lost': ({ keys, node, cause, sample }) => {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
-    const how = cause === undefined ? '' : ` (${stateName(cause)})`
+    const how = cause === undefined ? '' : ` (${cause})`
     return line('keys lost', `${plural(keys, 'key')} lost with ${shortId(node)}${how}: ${names}`, [node], 'bad')
   },
   'keys-found': ({ keys, node, sample }) => {
@@ -125,28 +124,26 @@ const WORDS: Words = {
   },
   fault: ({ phase, text, nodes }) =>
     line(`fault ${phase}`, actWords(text), nodes, phase === 'began' ? 'warn' : 'plain'),
-  break: ({ text, nodes }) => line('break', `Maintenance paused: ${text}`, nodes, 'accent'),
+  break: ({ text, nodes }) => line('breakpoint', `Maintenance paused: ${text}`, nodes, 'accent'),
   service: ({ node, service, what, facts }) => {
-    const { title, describe: say } = SERVICE_WORDS[service]
-    return line(title.toLowerCase(), `${shortId(node)} ${say(what, facts, shortId)}`, [node], 'accent')
+    const { title, describe } = SERVICE_WORDS[service]
+    return line(title.toLowerCase(), `${shortId(node)} ${describe(what, facts, shortId)}`, [node], 'accent')
   },
   'node-error': ({ node, text }) => line('error', `${shortId(node)}: ${text}`, [node], 'bad'),
   error: ({ text, nodes }) => line('error', text, nodes, 'bad')
 }
 
-/** Acts whose names in commands and records are other ones than those that the window has for them. */
+/** Actions that the window names differently from commands and recordings. */
 const RENAMED: readonly (readonly [RegExp, string])[] = [
-  [/^hang /, 'freeze '],
-  [/^resume (?=[0-9a-f]{4}$|\d+ nodes?$)/, 'wake '],
   [/^latency /, 'delay '],
-  [/^take latency back$/, 'take the delay back']
+  [/^take latency back$/, 'remove the delay']
 ]
 
-/** What was done, as a record tells it, in the words of the window. */
+/** Translates a recorded action into the window's terms. */
 export const actWords = (text: string): string =>
-  RENAMED.reduce((said, [released, ours]) => said.replace(released, ours), text)
+  RENAMED.reduce((result, [released, shown]) => result.replace(released, shown), text)
 
-/** An event as a line of the log. A type that this window does not know, from a newer file, keeps its own name. */
+/** An event as a log line. An unknown type, from a newer file, is shown by its name. */
 export function eventWords(event: Recorded): EventWords {
   const words = WORDS[event.type] as ((event: Recorded) => EventWords) | undefined
   return words === undefined ? line((event as { type: string }).type, '', []) : words(event)
@@ -170,24 +167,24 @@ function changeOf(before: readonly Id[], after: readonly Id[]): string {
   const added = after.filter((id) => !before.includes(id))
   const gone = before.filter((id) => !after.includes(id))
   const parts = [added.length > 0 ? `+ ${names(added)}` : '', gone.length > 0 ? `− ${names(gone)}` : ''].filter(Boolean)
-  return parts.length === 0 ? 'successor list in another order' : `successor list ${parts.join(' ')}`
+  return parts.length === 0 ? 'successor list reordered' : `successor list ${parts.join(' ')}`
 }
 
 function transferWords(event: Extract<LabEvent, { type: 'transfer' }>): EventWords {
-  const way = `${shortId(event.from)} → ${shortId(event.to)}`
+  const route = `${shortId(event.from)} → ${shortId(event.to)}`
   const progress = `${event.moved} of ${plural(event.total, 'key')}`
   const end = event.phase === 'confirmed' || event.phase === 'committed' ? ` in ${millis(event.tookMs)}` : ''
   const reason = event.reason === undefined ? '' : `: ${event.reason}`
   const tone = event.phase === 'failed' ? 'bad' : 'move'
   return {
     kind: `${event.cause} ${event.phase}`,
-    text: `${progress} ${way}${end}${reason}`,
+    text: `${progress} ${route}${end}${reason}`,
     tone,
     nodes: [event.from, event.to]
   }
 }
 
-/** Whether an event answers to a search: in its words or in the ids of its nodes. */
+/** Whether an event's text or one of its node ids matches a search. */
 export function eventMatches(event: Recorded, search: string): boolean {
   const text = search.trim().toLowerCase()
   if (text === '') return true

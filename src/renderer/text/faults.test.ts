@@ -10,11 +10,11 @@ const cut: Fault = { kind: 'cut', from: [A, B], to: [C] }
 const slow: Fault = { kind: 'slow', nodes: [B], ms: 40 }
 
 describe('a fault in words', () => {
-  it('says what it does and whom it is about', () => {
+  it('names its effect and its targets', () => {
     expect(faultWords(drop)).toBe('drop 20 % · aaaa → any')
     expect(faultWords(cut)).toBe('cut · aaaa bbbb → cccc')
-    expect(faultWords(slow)).toBe('slow 40 ms a request · bbbb')
-    expect(faultWords({ kind: 'hang', nodes: A })).toBe('freeze · aaaa')
+    expect(faultWords(slow)).toBe('slow 40 ms per request · bbbb')
+    expect(faultWords({ kind: 'hang', nodes: A })).toBe('hang · aaaa')
     expect(endWords([A, B, C, 'd'.repeat(40)])).toBe('4 nodes')
     expect(effectWords({ kind: 'delay', from: null, to: null, ms: 200, jitterMs: 50, distribution: 'normal' })).toBe(
       'delay 200 ms ± 50 ms'
@@ -22,7 +22,7 @@ describe('a fault in words', () => {
     expect(effectWords({ kind: 'clock', nodes: A, offsetMs: -1500, driftPpm: 0 })).toBe('clock −1.5 s')
   })
 
-  it('is found for a pair, a node, and as the letter of the gravest', () => {
+  it('is found by link and by node, and the most severe one gives the letter', () => {
     expect(faultsBetween([drop, cut, slow], A, C)).toEqual([drop, cut])
     expect(faultsBetween([drop, cut, slow], C, A)).toEqual([])
     expect(faultsBetween([drop], A, A)).toEqual([])

@@ -1,42 +1,42 @@
-/** Faults in words, as lists and the matrix tell them. */
+/** Descriptions of faults for the fault lists and the link matrix. */
 import { type Fault, type FaultEnd, type FaultKind, isLinkFault, namesOf, type Preset } from '../../shared/api/fault'
 import { shortId, type Id } from '../../shared/ids'
 import type { TraceKind } from '../../shared/recording/trace'
 import { keyText } from '../../shared/key-text'
 import { bytes, seconds } from './format'
 
-/** What messages belong to. */
+/** The operation that a message is part of. */
 export const TRACE_WORDS: Record<TraceKind, string> = {
   other: 'something else',
   request: 'a request',
-  maintenance: 'a round of maintenance',
-  fingers: 'a look at fingers',
+  maintenance: 'a maintenance round',
+  fingers: 'a finger check',
   join: 'a join',
   leave: 'a leave',
   'hand-off': 'a hand-off',
   takeover: 'a takeover',
   probe: 'a probe',
-  strays: 'strays going home',
+  strays: 'an orphan hand-off',
   lease: 'a lease',
-  'view-change': 'a change of view'
+  'view-change': 'a view change'
 }
 
-/** What a kind of fault is called where it is chosen. */
+/** The label of each fault kind in the picker. */
 export const FAULT_KINDS: readonly { kind: FaultKind; word: string; of: 'link' | 'node' }[] = [
   { kind: 'cut', word: 'Cut, one way', of: 'link' },
   { kind: 'drop', word: 'Drop', of: 'link' },
   { kind: 'delay', word: 'Delay', of: 'link' },
   { kind: 'duplicate', word: 'Duplicate', of: 'link' },
   { kind: 'reorder', word: 'Reorder', of: 'link' },
-  { kind: 'reset', word: 'End connections', of: 'link' },
+  { kind: 'reset', word: 'Reset connections', of: 'link' },
   { kind: 'refuse', word: 'Refuse connections', of: 'link' },
   { kind: 'bandwidth', word: 'Bandwidth', of: 'link' },
   { kind: 'hold', word: 'Hold', of: 'link' },
   { kind: 'crash', word: 'Crash', of: 'node' },
-  { kind: 'hang', word: 'Freeze', of: 'node' },
+  { kind: 'hang', word: 'Hang', of: 'node' },
   { kind: 'pause', word: 'Pause', of: 'node' },
-  { kind: 'slow', word: 'Slow processor', of: 'node' },
-  { kind: 'clock', word: 'Clock off', of: 'node' }
+  { kind: 'slow', word: 'Slow CPU', of: 'node' },
+  { kind: 'clock', word: 'Clock skew', of: 'node' }
 ]
 
 export const PRESET_WORDS: Record<Preset, string> = {
@@ -57,7 +57,7 @@ export function endWords(end: FaultEnd): string {
   return names.length > MANY ? `${names.length} nodes` : names.map(shortId).join(' ')
 }
 
-/** What a fault does, without whom: "drop 20 %", "delay 200 ms ± 50 ms". */
+/** A fault's effect without its targets: "drop 20 %", "delay 200 ms ± 50 ms". */
 export function effectWords(fault: Fault): string {
   switch (fault.kind) {
     case 'drop':
@@ -65,7 +65,7 @@ export function effectWords(fault: Fault): string {
     case 'duplicate':
       return `duplicate ${fault.percent} %`
     case 'reset':
-      return `end ${fault.percent} % of connections`
+      return `reset ${fault.percent} % of connections`
     case 'refuse':
       return `refuse ${fault.percent} % of connections`
     case 'reorder':
@@ -77,13 +77,12 @@ export function effectWords(fault: Fault): string {
     case 'hold':
       return holdWords(fault)
     case 'slow':
-      return `slow ${fault.ms} ms a request`
+      return `slow ${fault.ms} ms per request`
     case 'clock':
       return `clock ${fault.offsetMs >= 0 ? '+' : '−'}${seconds(Math.abs(fault.offsetMs))}${fault.driftPpm === 0 ? '' : `, ${fault.driftPpm} ppm`}`
     case 'crash':
       return fault.silent === true ? 'crash with its machine' : 'crash'
     case 'hang':
-      return 'freeze'
     case 'cut':
     case 'pause':
       return fault.kind
@@ -95,13 +94,13 @@ function holdWords({ method, key, trace, what, count }: Extract<Fault, { kind: '
   return `hold ${method ?? what}${key === undefined ? '' : ` for ${keyText(key)}`}${of}${count === undefined ? '' : `, next ${count}`}`
 }
 
-/** A fault with whom it is about: "drop 20 % · 0a1f → any". */
+/** A fault with its targets: "drop 20 % · 0a1f → any". */
 export const faultWords = (fault: Fault): string =>
   isLinkFault(fault)
     ? `${effectWords(fault)} · ${endWords(fault.from)} → ${endWords(fault.to)}`
     : `${effectWords(fault)} · ${endWords(fault.nodes)}`
 
-/** One letter for a small cell; the gravest kind of several stands first. */
+/** One character per fault kind for a matrix cell, most severe first. */
 const LETTERS: readonly [FaultKind, string][] = [
   ['cut', '×'],
   ['hold', 'H'],
@@ -114,16 +113,16 @@ const LETTERS: readonly [FaultKind, string][] = [
   ['duplicate', '2']
 ]
 
-/** The letter of what is on between two nodes. */
+/** The character of the most severe of `faults`. */
 export const cellLetter = (faults: readonly Fault[]): string =>
   LETTERS.find(([kind]) => faults.some((one) => one.kind === kind))?.[1] ?? ''
 
 const covers = (end: FaultEnd, id: Id): boolean => end === null || namesOf(end).includes(id)
 
-/** The faults of the way from one node to another. */
+/** The faults on the link from one node to another. */
 export const faultsBetween = (faults: readonly Fault[], from: Id, to: Id): Fault[] =>
   from === to ? [] : faults.filter((one) => isLinkFault(one) && covers(one.from, from) && covers(one.to, to))
 
-/** The faults of a node itself. */
+/** The faults on a node, excluding those on its links. */
 export const faultsOfNode = (faults: readonly Fault[], id: Id): Fault[] =>
   faults.filter((one) => !isLinkFault(one) && covers(one.nodes, id))

@@ -1,34 +1,42 @@
-/** What a stranger is, what it cannot do, and which promises of ours do not hold for its keys: docs/torus.md, docs/own-node.md. */
+/** What each kind of foreign node lacks, and which guarantees its keys lose: see docs/torus.md, docs/own-node.md. */
 import type { ForeignNodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 
-interface StrangerWords {
+interface ForeignKindText {
   is: string
   cannot: readonly string[]
-  /** For the keys that it owns. */
+  /** The guarantees that do not hold for the keys it owns. */
   broken: readonly string[]
 }
 
-export const FOREIGN_KINDS: Readonly<Record<ForeignNodeView['kind'], StrangerWords>> = {
+export const FOREIGN_KINDS: Readonly<Record<ForeignNodeView['kind'], ForeignKindText>> = {
   torus: {
-    is: 'Node of Torus',
-    cannot: ['Views and quorums: it keeps no copies for others', 'Leases: cut off, it goes on answering', 'Tombstones'],
+    is: 'Torus node',
+    cannot: [
+      'Views and quorums: it holds no copies for other nodes',
+      'Leases: it still answers when cut off',
+      'Tombstones'
+    ],
     broken: [
       'No acknowledged write is lost',
-      'No answer is stale',
+      'No stale reads',
       'Deleted keys stay deleted',
-      'Keys end with their time to live'
+      'Keys expire after their TTL'
     ]
   },
   own: {
-    is: 'Somebody’s own node',
-    cannot: ['Views and quorums: it keeps no copies for others', 'Links: each call is a request of its own', 'Fingers'],
-    broken: ['No acknowledged write is lost in a crash', 'No answer is stale after a hang']
+    is: 'Custom node',
+    cannot: [
+      'Views and quorums: it holds no copies for other nodes',
+      'Links: each call is a separate request',
+      'Fingers'
+    ],
+    broken: ['No acknowledged write is lost in a crash', 'No stale reads after a hang']
   }
 }
 
-/** The sentence under its id. */
+/** The summary under the node's id. */
 export function foreignNodeSummary({ kind, flaws }: Pick<ForeignNodeView, 'kind' | 'flaws'>): string {
   const { is } = FOREIGN_KINDS[kind]
-  return flaws.length === 0 ? is : `${is}, ${plural(flaws.length, 'thing')} wrong with it`
+  return flaws.length === 0 ? is : `${is}, ${plural(flaws.length, 'violation')}`
 }

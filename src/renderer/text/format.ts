@@ -1,4 +1,4 @@
-/** Figures as the lab writes them: units after a space, one decimal for % and s, two for ms, times mm:ss.s. */
+/** Number formats: a space before the unit, one decimal for % and s, two for ms, and times as mm:ss.s. */
 
 /** 79,234 ms as "01:19.2". */
 export function clockTime(ms: number): string {
@@ -13,7 +13,7 @@ export function clockTime(ms: number): string {
 /** "0.8 s". */
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-/** "0.21 ms"; from ten seconds on in seconds. */
+/** "0.21 ms"; in seconds from 10 s up. */
 export const millis = (ms: number): string =>
   ms >= 10_000 ? seconds(ms) : `${ms >= 100 ? ms.toFixed(0) : ms.toFixed(2)} ms`
 
@@ -23,7 +23,7 @@ export function ago(ms: number): string {
   return ms < 120_000 ? `${Math.round(ms / 1000)} s ago` : `${Math.round(ms / 60_000)} min ago`
 }
 
-/** A share of 1 as "5.0 %". */
+/** A fraction as "5.0 %". */
 export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 
 /** "512 B", "1.4 KiB". */
@@ -46,7 +46,7 @@ export function fileName(when: Date, extension: string): string {
   return `torus-lab-${day}-${two(when.getHours())}${two(when.getMinutes())}${two(when.getSeconds())}.${extension}`
 }
 
-/** What is left until a wall time, "expires in 12.4 s", or that it never does. */
+/** The time left until a wall-clock expiry: "expires in 12.4 s", or "never expires". */
 export function expiry(expiresAt: number | null, nowWallMs: number): string {
   if (expiresAt === null) return 'never expires'
   const left = expiresAt - nowWallMs

@@ -1,34 +1,34 @@
-/** Requests in words. */
+/** Descriptions of lookups and key requests. */
 import { shortId } from '../../shared/ids'
 import type { Hop, LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { plural } from '../../shared/util/words'
 import { millis } from './format'
 
-/** Nodes that answered along the way, the owner included: what a person sees as hops. */
+/** The number of nodes that answered, including the owner. The window shows this as the hop count. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length
 
 /**
- * A request that failed asks again and again, from its beginning, until its time is over. What a person sees of it is the way
- * that came farthest before nobody answered, the last such one.
+ * A failed request retries from its origin until its deadline. The window shows only the attempt that got farthest
+ * before a hop went unanswered, and the last one in a tie.
  */
 export function farthestPath(lookup: LookupView): LookupView {
   if (lookup.ok || lookup.path.length < 2) return lookup
-  const ways: Hop[][] = []
+  const attempts: Hop[][] = []
   for (const hop of lookup.path)
-    if (hop.from === lookup.origin || ways.length === 0) ways.push([hop])
-    else ways.at(-1)?.push(hop)
-  const stopped = ways.filter((way) => way.at(-1)?.ok === false)
-  const told = stopped.length === 0 ? ways : stopped
-  const most = Math.max(...told.map((way) => way.length))
-  return { ...lookup, path: told.findLast((way) => way.length === most) ?? [] }
+    if (hop.from === lookup.origin || attempts.length === 0) attempts.push([hop])
+    else attempts.at(-1)?.push(hop)
+  const stopped = attempts.filter((attempt) => attempt.at(-1)?.ok === false)
+  const candidates = stopped.length === 0 ? attempts : stopped
+  const most = Math.max(...candidates.map((attempt) => attempt.length))
+  return { ...lookup, path: candidates.findLast((attempt) => attempt.length === most) ?? [] }
 }
 
-/** Result in three parts, so that the node's name can be set apart: "found at", "f360", "3 hops · 0.21 ms". */
+/** The result in three parts, so that the node id can be styled: "found at", "f360", "3 hops · 0.21 ms". */
 export function resultParts(lookup: LookupView): { ok: boolean; head: string; node: string | null; tail: string } {
   const { copies } = lookup
-  const kept = copies === undefined ? '' : `${copies.held} of ${plural(copies.of, 'copy', 'copies')} · `
-  const cost = `${kept}${plural(contacts(lookup), 'hop')} · ${millis(lookup.tookMs)}`
+  const held = copies === undefined ? '' : `${copies.held} of ${plural(copies.of, 'copy', 'copies')} · `
+  const cost = `${held}${plural(contacts(lookup), 'hop')} · ${millis(lookup.tookMs)}`
   const timeouts = lookup.timeouts > 0 ? ` · ${plural(lookup.timeouts, 'timeout')}` : ''
   if (lookup.result === 'not found')
     return {
@@ -56,10 +56,10 @@ export function resultSummary(lookup: LookupView): string {
   return `${what.charAt(0).toUpperCase()}${what.slice(1)} in ${millis(lookup.tookMs)}`
 }
 
-/** Why this hop was taken: "finger 2^158, the last before the key". `exponent` is set where a finger was taken. */
+/** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
 export function hopReason(hop: Hop): { text: string; exponent: number | null; rest: string } {
   const from = shortId(hop.from)
-  const rest = ', the last before the key'
+  const rest = ', the closest before the key'
   switch (hop.via) {
     case 'finger':
       return { text: 'finger ', exponent: hop.exponent ?? null, rest }
@@ -72,7 +72,7 @@ export function hopReason(hop: Hop): { text: string; exponent: number | null; re
   }
 }
 
-/** Why the owner owns it: "Key d90a lies in (c6b2, f360], so f360 owns it." */
+/** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." */
 export function ownerReason(lookup: LookupView): string {
   if (lookup.owner === null) return `No owner of ${shortId(lookup.target)} was found.`
   const owner = shortId(lookup.owner)

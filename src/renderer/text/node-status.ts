@@ -1,6 +1,6 @@
 /**
- * How a node looks: its state, whether its neighbours are behind the truth, or only its fingers, without which the ring is
- * as right as with them.
+ * A node's status as displayed. A running node is `behind` when its neighbours differ from the ideal ring, and
+ * `settling` when only its fingers do, which does not affect correctness.
  */
 import { shortId, type Id } from '../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../shared/model'
@@ -20,7 +20,7 @@ export type NodeStatus =
   | 'stranger'
   | 'flawed'
 
-const LOOKS: Record<RingMemberState, NodeStatus> = {
+const STATUSES: Record<RingMemberState, NodeStatus> = {
   starting: 'joining',
   joining: 'joining',
   running: 'running',
@@ -33,33 +33,33 @@ const LOOKS: Record<RingMemberState, NodeStatus> = {
   flawed: 'flawed'
 }
 
-/** The look of a node, given who is behind. */
+/** The status of a node, given the nodes that are behind. */
 export function statusOf(
   node: Pick<RingMember, 'id' | 'state'>,
   behind: ReadonlyMap<Id, BehindView> | null
 ): NodeStatus {
-  return node.state === 'running' ? lookOfRunning(behind?.get(node.id)) : LOOKS[node.state]
+  return node.state === 'running' ? runningStatus(behind?.get(node.id)) : STATUSES[node.state]
 }
 
-function lookOfRunning(behind: BehindView | undefined): 'running' | 'settling' | 'behind' {
+function runningStatus(behind: BehindView | undefined): 'running' | 'settling' | 'behind' {
   if (behind === undefined) return 'running'
   return isRingBehind(behind) ? 'behind' : 'settling'
 }
 
-/** Who is behind, by id. */
+/** Indexes the nodes that are behind by id. */
 export const behindById = (behind: readonly BehindView[]): ReadonlyMap<Id, BehindView> =>
   new Map(behind.map((entry) => [entry.node, entry]))
 
-/** What the window calls a state, whose released name is another one. */
-export const stateName = (state: string): string => (state === 'hung' ? 'frozen' : state)
+/** The window's name for a node state. */
+export const stateName = (state: string): string => (state === 'stranger' ? 'foreign' : state)
 
-/** One word for a list. */
+/** The short status for a list. */
 export function stateWord(node: Pick<RingMember, 'state'>, behind: BehindView | undefined): string {
-  if (node.state === 'flawed') return 'stranger, flawed'
-  return node.state === 'running' ? lookOfRunning(behind) : stateName(node.state)
+  if (node.state === 'flawed') return 'foreign, faulty'
+  return node.state === 'running' ? runningStatus(behind) : stateName(node.state)
 }
 
-/** The sentence under the id in the inspector. */
+/** The summary under the id in the inspector. */
 export function stateSummary(
   node: NodeView,
   behind: BehindView | undefined,
@@ -76,11 +76,11 @@ export function stateSummary(
     case 'leaving':
       return moving === undefined ? 'Leaving' : `Leaving, handing keys to ${shortId(moving.to)}`
     case 'hung':
-      return `Frozen for ${since}: accepts requests, never answers`
+      return `Hung for ${since}: accepts requests, never answers`
     case 'crashed':
-      return `Crashed ${since} ago, its memory is gone`
+      return `Crashed ${since} ago and lost its memory`
     case 'left':
-      return `Left ${since} ago, its keys were handed over`
+      return `Left ${since} ago and handed over its keys`
     case 'failed':
       return `Failed: ${node.reason ?? 'no reason given'}`
     case 'running':
@@ -88,7 +88,7 @@ export function stateSummary(
   }
 }
 
-/** "successor list 2 entries behind", or what else is; fingers alone settle by themselves. The gravest comes first. */
+/** The most severe lag, such as "successor list 2 entries behind". Fingers settle by themselves. */
 export function behindWords(behind: BehindView): string {
   const entries = behind.stale.length + behind.missing.length
   if (entries > 0) return `successor list ${plural(entries, 'entry', 'entries')} behind`

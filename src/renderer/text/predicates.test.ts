@@ -15,7 +15,7 @@ test('the verdict counts what holds, what heals and what is broken', () => {
   )
 })
 
-test('an invariant in the log: its name, what became of it, for how long, and the nodes', () => {
+test('the log line of an invariant has its name, outcome, duration and nodes', () => {
   const nodes = ['aaaa1111', 'bbbb2222']
   const frame = { seq: 9, atMs: 2_300, name: 'L0' as const, nodes, since: 1_500, cause: 7 }
   expect(eventWords({ ...frame, type: 'invariant-broken', level: 'healing' })).toEqual({

@@ -1,9 +1,9 @@
-/** Parts the head of a sentence, up to its first ":" or " · ", from the rest, so that the head can stand out. */
-export function splitSummary(sentence: string): { lead: string; rest: string } {
-  const colon = sentence.indexOf(': ')
-  const dot = sentence.indexOf(' · ')
+/** Splits a summary at its first ": " or " · ", so that the lead can be emphasized. */
+export function splitSummary(summary: string): { lead: string; rest: string } {
+  const colon = summary.indexOf(': ')
+  const dot = summary.indexOf(' · ')
   const ends = [colon, dot].filter((at) => at >= 0)
-  if (ends.length === 0) return { lead: sentence, rest: '' }
+  if (ends.length === 0) return { lead: summary, rest: '' }
   const at = Math.min(...ends)
-  return { lead: sentence.slice(0, at), rest: sentence.slice(at) }
+  return { lead: summary.slice(0, at), rest: summary.slice(at) }
 }

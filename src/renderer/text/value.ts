@@ -1,4 +1,4 @@
-/** Reading a value: as text, as JSON, as bytes in hex. */
+/** Renders a stored value as text, JSON or a hex dump. */
 
 export interface RawValue {
   encoding: 'utf8' | 'base64'
@@ -11,7 +11,7 @@ export function bytesOf(value: RawValue): Uint8Array {
   return Uint8Array.from(atob(value.data), (character) => character.charCodeAt(0))
 }
 
-/** The value as text, or null when its bytes are no UTF-8. */
+/** The value as text, or null if it is not valid UTF-8. */
 export function textOf(value: RawValue): string | null {
   if (value.encoding === 'utf8') return value.data
   try {
@@ -21,7 +21,7 @@ export function textOf(value: RawValue): string | null {
   }
 }
 
-/** The text laid out as JSON, or null when it is none. */
+/** The text as pretty-printed JSON, or null if it is not a JSON object or array. */
 export function jsonOf(text: string | null): string | null {
   if (text === null || !/^\s*[[{]/.test(text)) return null
   try {
@@ -31,7 +31,7 @@ export function jsonOf(text: string | null): string | null {
   }
 }
 
-/** Bytes as hex, eight to a line with their place: "0000  7b 22 …". */
+/** A hex dump with offsets, eight bytes per line: "0000  7b 22 …". */
 export function hexOf(bytes: Uint8Array, most = 4096): string {
   const lines: string[] = []
   for (let at = 0; at < Math.min(bytes.length, most); at += 8) {

@@ -48,7 +48,7 @@ const NODE: NodeView = {
   rpcPerSecond: 31
 }
 
-describe('figures', () => {
+describe('numbers', () => {
   it('are written with their units after a space', () => {
     expect([clockTime(0), clockTime(79_234), clockTime(3_599_999), clockTime(6_000_000)]).toEqual([
       '00:00.0',
@@ -99,7 +99,7 @@ describe('a request', () => {
     )
   })
 
-  it('that failed is told by the way that came farthest', () => {
+  it('that failed shows the attempt that got farthest', () => {
     const hop = (from: string, to: string, ok: boolean) => ({ from, to, via: 'finger', tookMs: 1, ok }) as const
     const path = [hop('a', 'b', false), hop('a', 'c', true), hop('c', 'd', false), hop('a', 'e', false)]
     const failed = { ...LOOKUP, ok: false, origin: 'a', path }
@@ -107,10 +107,10 @@ describe('a request', () => {
     expect(farthestPath({ ...failed, ok: true }).path).toEqual(path)
   })
 
-  it('says why each hop was taken, and why the owner owns', () => {
+  it('explains each hop and the owner', () => {
     const [first, , last] = LOOKUP.path
     if (first === undefined || last === undefined) throw new Error('no path')
-    expect(hopReason(first)).toEqual({ text: 'finger ', exponent: 159, rest: ', the last before the key' })
+    expect(hopReason(first)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
     expect(hopReason(last).text).toBe('it owns the key')
     expect(ownerReason(LOOKUP)).toBe('Key d90a lies in (c6b2, f360], so f360 owns it.')
   })
@@ -119,7 +119,7 @@ describe('a request', () => {
 describe('a node', () => {
   const behind = { node: NODE.id, stale: [id('b07c')], missing: [id('055f')], predecessorWrong: true, fingersWrong: 3 }
 
-  it('looks behind only while it runs', () => {
+  it('is shown as behind only while it runs', () => {
     const known = new Map([[NODE.id, behind]])
     expect(statusOf(NODE, known)).toBe('behind')
     const fingersOnly = { ...behind, stale: [], missing: [], predecessorWrong: false }
@@ -130,11 +130,11 @@ describe('a node', () => {
     expect(statusOf({ ...NODE, state: 'failed' }, null)).toBe('crashed')
   })
 
-  it('has its state in a sentence, the gravest thing first', () => {
+  it('has a summary that puts the most severe problem first', () => {
     expect(stateSummary(NODE, undefined, [], 0)).toBe('Running')
     expect(stateSummary(NODE, behind, [], 0)).toBe('Running, successor list 2 entries behind')
     expect(stateSummary({ ...NODE, state: 'crashed' }, undefined, [], 1_800)).toBe(
-      'Crashed 0.8 s ago, its memory is gone'
+      'Crashed 0.8 s ago and lost its memory'
     )
     expect(stateSummary({ ...NODE, state: 'failed', reason: 'port in use: 50051' }, undefined, [], 0)).toBe(
       'Failed: port in use: 50051'
@@ -162,17 +162,17 @@ describe('an event', () => {
     })
   })
 
-  it('is told in the words of the window, whatever a record calls it', () => {
-    const said = (event: object) => eventWords({ seq: 1, atMs: 0, ...event } as Recorded)
-    const froze = said({ type: 'node-state', node: id('8fb0'), address: '', before: 'running', after: 'hung' })
-    expect(froze).toMatchObject({ kind: 'frozen', text: '8fb0 was running, now frozen', tone: 'bad' })
+  it('uses the terms of the window for recorded actions', () => {
+    const wordsOf = (event: object) => eventWords({ seq: 1, atMs: 0, ...event } as Recorded)
+    const hung = wordsOf({ type: 'node-state', node: id('8fb0'), address: '', before: 'running', after: 'hung' })
+    expect(hung).toMatchObject({ kind: 'hung', text: '8fb0 was running, now hung', tone: 'bad' })
     const acts = ['hang 8fb0', 'resume 8fb0', 'resume 3 nodes', 'latency 100 ms', 'take latency back', 'get hang']
-    expect(acts.map((text) => said({ type: 'user', action: '', text, nodes: [] }).text)).toEqual([
-      'freeze 8fb0',
-      'wake 8fb0',
-      'wake 3 nodes',
+    expect(acts.map((text) => wordsOf({ type: 'user', action: '', text, nodes: [] }).text)).toEqual([
+      'hang 8fb0',
+      'resume 8fb0',
+      'resume 3 nodes',
       'delay 100 ms',
-      'take the delay back',
+      'remove the delay',
       'get hang'
     ])
   })
@@ -190,8 +190,8 @@ describe('an event', () => {
   })
 })
 
-describe('a sentence', () => {
-  it('has a head that stands out', () => {
+describe('a summary', () => {
+  it('is split into a lead and the rest', () => {
     expect(splitSummary('Healing 0.8 s: 3 lists name b07c')).toEqual({
       lead: 'Healing 0.8 s',
       rest: ': 3 lists name b07c'
@@ -202,7 +202,7 @@ describe('a sentence', () => {
 })
 
 describe('a value', () => {
-  it('is read as text, JSON and hex where it is that', () => {
+  it('is shown as text, JSON or hex, where valid', () => {
     const json = { encoding: 'utf8', data: '{"plan":"pro"}' } as const
     expect(jsonOf(textOf(json))).toBe('{\n  "plan": "pro"\n}')
     expect(jsonOf('pro')).toBeNull()
@@ -212,8 +212,8 @@ describe('a value', () => {
   })
 })
 
-it('lost keys that are not listed are counted, and in the past it is said that none is', () => {
+it('unlisted lost keys are counted, and a past moment notes that none is listed', () => {
   expect(unnamedLosses(0, false)).toBeNull()
   expect(unnamedLosses(2, false)).toBe('and 2 more keys')
-  expect(unnamedLosses(0, true)).toMatch(/^Listed by name for the present only/)
+  expect(unnamedLosses(0, true)).toMatch(/^Only the present has a list of names/)
 })

@@ -1,20 +1,20 @@
 /**
- * What the timeline remembers: marks, spans and counts folded out of the events, bounded however long the session
- * lasts. Pure: a new chronicle for new events, the same one when nothing that it shows happened.
+ * The timeline's data: marks, spans and counts folded from events, bounded in size however long the session lasts.
+ * Pure: new events give a new chronicle, and no new events give the same object.
  */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { HealthView, LossCause, NodeState } from '../../shared/model'
 import { actWords } from '../text/events'
 
-/** Something the person did. */
+/** A user action. */
 export interface UserMark {
   seq: number
   atMs: number
   text: string
 }
 
-/** A node that came, went, or stopped answering. */
+/** A node that joined, left or stopped answering. */
 export interface MemberMark {
   seq: number
   atMs: number
@@ -23,7 +23,7 @@ export interface MemberMark {
   after: NodeState
 }
 
-/** The moment at which keys went out of reach: the ring itself may be as it should be. */
+/** The moment when keys became unreachable. The ring itself may be ideal. */
 export interface LossMark {
   seq: number
   atMs: number
@@ -31,14 +31,14 @@ export interface LossMark {
   cause: LossCause | null
 }
 
-/** A stretch of time at one level of the ring's health. `toMs` is null while it lasts. */
+/** A period at one health level. `toMs` is null until it ends. */
 export interface HealthSpan {
   level: Exclude<HealthView['level'], 'lost'>
   fromMs: number
   toMs: number | null
 }
 
-/** A stretch of time in which a fault was on. `toMs` is null while it lasts. */
+/** A period in which a fault was active. `toMs` is null until it ends. */
 export interface FaultSpan {
   fault: string
   text: string
@@ -46,7 +46,7 @@ export interface FaultSpan {
   toMs: number | null
 }
 
-/** Keys written and moved within the half second from `atMs`. */
+/** Keys written and moved in the half second starting at `atMs`. */
 export interface KeyBucket {
   atMs: number
   written: number
@@ -54,7 +54,7 @@ export interface KeyBucket {
 }
 
 export interface Chronicle {
-  /** Events up to here are in. */
+  /** The last event folded in. */
   lastSeq: number
   firstSeq: number
   user: readonly UserMark[]
@@ -63,7 +63,7 @@ export interface Chronicle {
   losses: readonly LossMark[]
   faults: readonly FaultSpan[]
   keys: readonly KeyBucket[]
-  /** Keys that each running transfer had moved when last heard of. */
+  /** The number of keys that each running transfer last reported as moved. */
   moving: ReadonlyMap<string, number>
 }
 
@@ -83,7 +83,7 @@ export const EMPTY_CHRONICLE: Chronicle = {
   moving: new Map()
 }
 
-/** The chronicle after `events`, which are in order; those it has already are skipped. */
+/** Folds in `events`, which must be in order. Events already folded in are skipped. */
 export function extended(chronicle: Chronicle, events: readonly Recorded[]): Chronicle {
   const fresh = events.filter((event) => event.seq > chronicle.lastSeq)
   const last = fresh.at(-1)
@@ -131,7 +131,7 @@ function note(draft: Draft, event: Recorded): void {
       draft.members.push({ seq, atMs, node: event.node, before: event.before, after: event.after })
       break
     case 'health-changed':
-      // While a loss is news the ring is as it should be; the loss itself is a moment.
+      // The level is `lost` only while the ring is otherwise ideal. The loss gets its own mark.
       noteHealth(draft, event.level === 'lost' ? 'ideal' : event.level, atMs)
       break
     case 'keys-lost':
@@ -168,7 +168,7 @@ function noteHealth(draft: Draft, level: HealthSpan['level'], atMs: number): voi
   draft.health.push({ level, fromMs: atMs, toMs: null })
 }
 
-/** The bucket of a moment; older ones may come after newer ones when history is read later. */
+/** The bucket for a time. Backfilled history can create older buckets after newer ones. */
 function bucketAt(draft: Draft, atMs: number): KeyBucket {
   const start = Math.floor(atMs / KEY_BUCKET_MS) * KEY_BUCKET_MS
   let index = draft.keys.length
@@ -179,7 +179,7 @@ function bucketAt(draft: Draft, atMs: number): KeyBucket {
   return bucket
 }
 
-/** An empty chronicle that keeps what only traffic told: keys written while the window looked. */
+/** Clears a chronicle except for its write counts, which came from live traffic and cannot be read back. */
 export function writesOnly(chronicle: Chronicle): Chronicle {
   const keys = chronicle.keys.filter((bucket) => bucket.written > 0).map((bucket) => ({ ...bucket, moved: 0 }))
   return { ...EMPTY_CHRONICLE, keys }
@@ -187,7 +187,7 @@ export function writesOnly(chronicle: Chronicle): Chronicle {
 
 const DOWN: ReadonlySet<NodeState | null> = new Set<NodeState | null>(['crashed', 'hung', 'failed'])
 
-/** How many nodes were down over time, told backwards from what is known now. Oldest first; starts at −∞. */
+/** The number of down nodes over time, computed backwards from the current number. Oldest first; starts at −∞. */
 export function downSteps(members: readonly MemberMark[], downNow: number): { atMs: number; down: number }[] {
   const steps: { atMs: number; down: number }[] = []
   let down = downNow

@@ -1,6 +1,6 @@
-/** Where the record does not have all calls, and why. Pure. */
+/** Finds the periods for which a recording lacks some calls, and why. Pure. */
 import type { RecordingSpan, SecondSample } from '../../shared/recording/types'
-import { count } from '../../shared/util/words'
+import { plural } from '../../shared/util/words'
 import { clockTime } from '../text/format'
 
 export interface RecordGap {
@@ -10,29 +10,29 @@ export interface RecordGap {
 }
 
 const REASONS = {
-  quiet: 'single calls of this time made room for newer ones',
-  coarse: 'of this time one moment and the events are kept'
+  quiet: 'individual calls were discarded to save space',
+  coarse: 'only one moment and the events were saved'
 } as const
 
-/** The gaps of a record from its start on, by time; seconds that follow on each other are one. */
-export function gapsOf(stretches: readonly RecordingSpan[], seconds: readonly SecondSample[]): RecordGap[] {
+/** The gaps in a recording, in time order. Consecutive seconds with dropped events form one gap. */
+export function gapsOf(spans: readonly RecordingSpan[], seconds: readonly SecondSample[]): RecordGap[] {
   const gaps: RecordGap[] = []
-  const beginsMs = stretches[0]?.fromMs ?? 0
-  // What came before the first batch is nothing that anybody misses.
+  const beginsMs = spans[0]?.fromMs ?? 0
+  // The short time before the first batch is not a gap.
   if (beginsMs >= 1000)
     gaps.push({
       fromMs: 0,
       toMs: beginsMs,
-      reason: `the record begins at ${clockTime(beginsMs)}: older moments made room`
+      reason: `the recording starts at ${clockTime(beginsMs)}: older moments were discarded`
     })
-  for (const { fromMs, toMs, detail } of stretches)
+  for (const { fromMs, toMs, detail } of spans)
     if (detail !== 'whole') gaps.push({ fromMs, toMs, reason: REASONS[detail] })
   const wholeMs = gaps.at(-1)?.toMs ?? 0
   let open: { fromMs: number; toMs: number; dropped: number } | null = null
   const close = (): void => {
     if (open === null) return
     const { fromMs, toMs, dropped } = open
-    gaps.push({ fromMs, toMs, reason: `${count(dropped)} events more than can be shown were counted alone` })
+    gaps.push({ fromMs, toMs, reason: `${plural(dropped, 'event')} counted but not recorded` })
     open = null
   }
   for (const { atMs, dropped } of seconds) {

@@ -10,7 +10,7 @@ import { RATE_BUCKET_MS } from '../state/lab-view'
 import { isOnRing } from '../state/members'
 import { openSheet, showInDrawer } from '../actions/window'
 
-/** Names of the lanes with their present values. */
+/** The lane names with their current values. */
 export const Gutter = memo(function Gutter() {
   const values = useLab(
     (lab) => ({
@@ -44,7 +44,7 @@ export const Gutter = memo(function Gutter() {
   )
 })
 
-/** From event to event, and a mark to come back to. */
+/** Buttons for the previous event, the next event and a bookmark. */
 function TimeButtons() {
   const blocked = useWindow((state) => isOneMoment(state) || !state.live.loaded)
   return (
@@ -73,7 +73,7 @@ function TimeButtons() {
 
 const TIME_ICONS = { 'event.previous': SkipBack, 'event.next': SkipForward, 'time.bookmark': Flag }
 
-/** How many faults are on, as the line at the foot of the lane shows; a click lists them. */
+/** The number of active faults, which the line at the bottom of the lane also shows. A click lists them. */
 const FaultsOn = ({ count: on }: { count: number }) => (
   <button type="button" className="link tone-bad" onClick={() => showInDrawer('faults')}>
     {`${plural(on, 'fault')} on`}

@@ -1,6 +1,7 @@
-/** The lanes, drawn in session pixels and moved as one: a passing second costs one attribute per lane. */
+/** The timeline lanes. Each is drawn in session pixels and shifted as a whole, so scrolling updates one attribute. */
 import { curveMonotoneX, line } from 'd3-shape'
 import { memo, type ReactNode, useMemo } from 'react'
+import { plural } from '../../shared/util/words'
 import { NodeGlyphShape, STATUS_TONE } from '../glyphs/node-glyph'
 import { useMedia } from '../ring/use-media'
 import { useSession } from '../state/lab'
@@ -36,10 +37,10 @@ interface LaneProps {
   shift: number
 }
 
-/** A lane with the grid lines of the axis behind what it shows. */
+/** A lane, with the axis grid lines behind its content. */
 function Lane(props: LaneProps & { className?: string; height: number; children: ReactNode; label: string }) {
   const { scale, ticks, shift, className = '', height, children, label } = props
-  // A short window has lanes of 22 px; what they show moves up with their middle.
+  // In a short window lanes are 22 px high, so shift the content up to keep it centred.
   const lift = useShort() && height === LANE ? -2 : 0
   return (
     <svg className={`lane ${className}`} role="img" aria-label={label} height={height}>
@@ -66,7 +67,7 @@ const Grid = memo(function Grid({
 const LANE = 26
 const useShort = (): boolean => useMedia('(max-height: 799px)')
 
-/** Times over the lanes; the one that the live flag covers is left out. */
+/** The time labels above the lanes, except the one that the live flag would cover. */
 export function Axis({ scale, ticks, shift, liveX }: LaneProps & { liveX: number | null }) {
   return (
     <div className="lane axis" aria-hidden="true">
@@ -92,16 +93,16 @@ function MarkLabel({ mark, y, className }: { mark: PlacedMark; y: number; classN
   )
 }
 
-/** What the person did, and under it for how long something was wrong on purpose. */
+/** User actions, with the periods of injected faults below them. */
 export function UserLane(
   props: LaneProps & { marks: readonly UserMark[]; faults: readonly FaultSpan[]; nowMs: number; empty: boolean }
 ) {
   const { marks, faults, nowMs, empty, ...lane } = props
   const placed = useMemo(() => userMarks(marks, lane.scale), [marks, lane.scale])
   const wrong = faultSpans(faults, lane.scale, nowMs)
-  const said = wrong.map(({ text }) => `; fault ${text}`).join('')
+  const details = wrong.map(({ text }) => `; fault ${text}`).join('')
   return (
-    <Lane {...lane} height={LANE} label={`You: ${placed.length} marks${said}`}>
+    <Lane {...lane} height={LANE} label={`You: ${plural(placed.length, 'mark')}${details}`}>
       {wrong.map(({ x, width, text }) => (
         <rect key={x} className="fault-span" data-fault={text} x={x} y={21} width={width} height={3} />
       ))}
@@ -128,7 +129,7 @@ const Marks = memo(function Marks({ placed }: { placed: readonly PlacedMark[] })
   )
 })
 
-/** Who came and went: the line steps down by what is down, marks name the nodes. */
+/** Membership changes. The line steps down for each down node, and marks name the nodes. */
 export function MemberLane({ marks, liveX, ...lane }: LaneProps & { marks: readonly MemberMark[]; liveX: number }) {
   const down = useSession(
     (lab) =>
@@ -180,7 +181,7 @@ const MemberMarks = memo(function MemberMarks({ placed }: { placed: readonly Pla
   )
 })
 
-/** A line that lies 3 px lower for each node that is down, three at the most. */
+/** A line that drops 3 px for each down node, up to three nodes. */
 function stepPath(steps: readonly { atMs: number; down: number }[], fromX: number, toX: number, scale: Scale): string {
   const level = (down: number): number => 12 + Math.min(3, down) * 3
   let d = ''
@@ -216,9 +217,9 @@ export function HealthLane(
   const { spans, losses, nowMs, ...lane } = props
   const placed = healthSpans(spans, lane.scale, nowMs)
   const lost = lossMarks(losses, placed, lane.scale)
-  const said = lost.map((mark) => `, ${mark.label}`).join('')
+  const details = lost.map((mark) => `, ${mark.label}`).join('')
   return (
-    <Lane {...lane} height={LANE} label={`Invariants over time${said}`}>
+    <Lane {...lane} height={LANE} label={`Invariants over time${details}`}>
       <defs>
         <pattern id="timeline-hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
           <rect className="hatch-back" width="6" height="6" />
@@ -264,7 +265,7 @@ function SpanLabel({ label, x, side }: { label: string; x: number; side: 'left' 
 const gapWords = (gaps: readonly RecordGap[]): string =>
   gaps.length === 0 ? '' : `; gaps: ${[...new Set(gaps.map(({ reason }) => reason))].slice(-3).join('; ')}`
 
-/** Calls a second in the whole ring; marked where the record does not have all of them. */
+/** Calls per second in the whole ring, with marks where the recording is incomplete. */
 export function RateLane(lane: LaneProps) {
   const gaps = useGaps()
   const rates = useSession((lab) => lab.rates)
@@ -277,7 +278,7 @@ export function RateLane(lane: LaneProps) {
     return [curve === '' ? '' : `${curve}L${to},${height}L${from},${height}Z`, curve]
   }, [rates, scale, height])
   return (
-    <Lane {...lane} className="rate-lane" height={height} label={`Calls a second${gapWords(gaps)}`}>
+    <Lane {...lane} className="rate-lane" height={height} label={`Calls per second${gapWords(gaps)}`}>
       {gaps
         .filter(({ fromMs, toMs }) => toMs > scale.fromMs && fromMs < scale.toMs)
         .map(({ fromMs, toMs, reason }) => (

@@ -1,4 +1,4 @@
-/** From the chronicle to what stands on a lane: positions in pixels from the start of the session, labels kept apart. */
+/** Lays out the chronicle on the lanes, in pixels from the start of the session, without overlapping labels. */
 import { shortId } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
 import { plural } from '../../shared/util/words'
@@ -7,12 +7,12 @@ import type { NodeStatus } from '../text/node-status'
 import { seconds } from '../text/format'
 import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './chronicle'
 
-/** A piece of session time and the pixels that it is drawn on. */
+/** A range of session time and its scale in pixels. */
 export interface Scale {
   fromMs: number
   toMs: number
   pxPerMs: number
-  /** The live edge when this was laid out: labels stay clear of it. */
+  /** The live edge at layout time. Labels keep clear of it. */
   liveMs: number
 }
 
@@ -20,7 +20,7 @@ export interface PlacedMark {
   key: number
   x: number
   label: string
-  /** The label stands on this side of the mark, or nowhere. */
+  /** The side of the mark that has the label; `none` hides it. */
   side: 'left' | 'right' | 'none'
   status?: NodeStatus
 }
@@ -29,7 +29,7 @@ const LETTER_PX = 6.4
 const MARK_PX = 12
 const EDGE_PX = 8
 
-/** Marks of the You lane: same doings close together are counted, labels never touch the next mark. */
+/** Marks of the You lane. Nearby actions of one kind merge into a count, and labels never touch the next mark. */
 export function userMarks(marks: readonly UserMark[], scale: Scale): PlacedMark[] {
   const groups: { mark: UserMark; count: number }[] = []
   for (const mark of inside(marks, scale)) {
@@ -51,7 +51,7 @@ export function userMarks(marks: readonly UserMark[], scale: Scale): PlacedMark[
 const verb = (text: string): string => text.split(' ', 1)[0] ?? text
 const cut = (text: string): string => (text.length > 26 ? `${text.slice(0, 25)}…` : text)
 
-const LOOK_OF: Partial<Record<NodeState, NodeStatus>> = {
+const STATUS_OF: Partial<Record<NodeState, NodeStatus>> = {
   running: 'running',
   joining: 'joining',
   leaving: 'leaving',
@@ -61,15 +61,15 @@ const LOOK_OF: Partial<Record<NodeState, NodeStatus>> = {
   failed: 'crashed'
 }
 
-/** Marks of the Membership lane. A join is one mark, at the state it came to; many at once are counted. */
+/** Marks of the Membership lane. A join is one mark with its last state, and nearby changes merge into a count. */
 export function memberMarks(marks: readonly MemberMark[], scale: Scale): PlacedMark[] {
   const groups: { marks: MemberMark[]; status: NodeStatus }[] = []
   for (const mark of inside(marks, scale)) {
-    const status = LOOK_OF[mark.after]
+    const status = STATUS_OF[mark.after]
     if (status === undefined) continue
     const last = groups.at(-1)
     const near = last !== undefined && (mark.atMs - (last.marks.at(-1)?.atMs ?? 0)) * scale.pxPerMs < MARK_PX
-    if (near && sameStory(last.status, status)) {
+    if (near && sameTransition(last.status, status)) {
       last.marks = [...last.marks.filter((other) => other.node !== mark.node), mark]
       last.status = status
     } else groups.push({ marks: [mark], status })
@@ -86,7 +86,7 @@ export function memberMarks(marks: readonly MemberMark[], scale: Scale): PlacedM
 }
 
 const GOING: ReadonlySet<NodeStatus> = new Set(['leaving', 'left'])
-const sameStory = (a: NodeStatus, b: NodeStatus): boolean =>
+const sameTransition = (a: NodeStatus, b: NodeStatus): boolean =>
   a === b ||
   (a === 'joining' && b === 'running') ||
   (GOING.has(a) && GOING.has(b)) ||
@@ -96,7 +96,7 @@ function inside<T extends { atMs: number }>(marks: readonly T[], scale: Scale): 
   return marks.filter((mark) => mark.atMs >= scale.fromMs && mark.atMs <= scale.toMs)
 }
 
-/** Labels stand right of their mark; left where the live edge or the next mark is near and there is room. */
+/** Puts each label right of its mark, or left if the live edge or the next mark is too close and it fits there. */
 function labelled(marks: Omit<PlacedMark, 'side'>[], scale: Scale): PlacedMark[] {
   let freeFrom = scale.fromMs * scale.pxPerMs
   const end = scale.liveMs * scale.pxPerMs
@@ -116,7 +116,7 @@ export interface PlacedSpan {
   kind: 'ideal' | 'healing'
   x: number
   width: number
-  /** "healed in 8.3 s", beside the block where there is room. */
+  /** "healed in 8.3 s", beside the block if it fits. */
   label: string | null
   labelX: number
   labelSide: 'left' | 'right'
@@ -129,7 +129,7 @@ export function healthSpans(spans: readonly HealthSpan[], scale: Scale, nowMs: n
   )
   const placed = shown.map((span, index) => placedSpan(span, shown[index - 1], shown[index + 1], scale, nowMs))
   return placed.map((span, index) => {
-    // Between two blocks there may be room for one label only: the one that still counts.
+    // If only one label fits between two blocks, keep the later one.
     const later = placed.slice(index + 1).find((other) => other.label !== null)
     const meets = later !== undefined && span.label !== null && labelEnd(span) + 8 > labelStart(later)
     return meets ? { ...span, label: null } : span
@@ -154,20 +154,20 @@ function placedSpan(
   const width = Math.max(kind === 'ideal' ? 0 : 3, (to - from) * scale.pxPerMs)
   const took = seconds((span.toMs ?? nowMs) - span.fromMs)
   const label = span.toMs === null ? `${word(span)} ${took}` : span.level === 'healing' ? `healed in ${took}` : null
-  const place = { key: span.fromMs, kind, x, width, label: null, labelX: 0, labelSide: 'right' } as const
-  if (kind === 'ideal' || label === null) return place
-  const room = label.length * LETTER_PX + 24
+  const unlabelled = { key: span.fromMs, kind, x, width, label: null, labelX: 0, labelSide: 'right' } as const
+  if (kind === 'ideal' || label === null) return unlabelled
+  const space = label.length * LETTER_PX + 24
   const beside = (other: HealthSpan | undefined): boolean =>
-    other?.level === 'ideal' && ((other.toMs ?? nowMs) - other.fromMs) * scale.pxPerMs > room
-  if (span.toMs !== null) return beside(after) ? { ...place, label, labelX: x + width + 10 } : place
-  return beside(before) ? { ...place, label, labelX: x - 10, labelSide: 'left' } : place
+    other?.level === 'ideal' && ((other.toMs ?? nowMs) - other.fromMs) * scale.pxPerMs > space
+  if (span.toMs !== null) return beside(after) ? { ...unlabelled, label, labelX: x + width + 10 } : unlabelled
+  return beside(before) ? { ...unlabelled, label, labelX: x - 10, labelSide: 'left' } : unlabelled
 }
 
 const word = (span: HealthSpan): string => (span.level === 'starting' ? 'starting' : 'healing')
 
 /**
- * Losses on the Invariants lane: a mark at the moment of each, those close together added up. Their labels stand left of
- * the mark, where neither a block nor what is said of one is.
+ * Loss marks on the Invariants lane, with nearby losses summed. A label goes left of its mark unless a block or a
+ * block's label is there.
  */
 export function lossMarks(losses: readonly LossMark[], spans: readonly PlacedSpan[], scale: Scale): PlacedMark[] {
   const groups: { first: LossMark; lastMs: number; keys: number }[] = []
@@ -194,7 +194,7 @@ export function lossMarks(losses: readonly LossMark[], spans: readonly PlacedSpa
   })
 }
 
-/** Where faults were on: stretches that touch are one, with all that was on in them. */
+/** The periods with active faults. Overlapping periods merge into one that names all their faults. */
 export function faultSpans(
   spans: readonly FaultSpan[],
   scale: Scale,
@@ -223,7 +223,7 @@ export interface KeyBar {
   tone: 'written' | 'moved'
 }
 
-/** Bars of the Keys lane, 3 px wide; the fullest is as high as the lane lets it. */
+/** Bars of the Keys lane, 3 px wide, scaled so that the tallest fits the lane. */
 export function keyBars(buckets: readonly KeyBucket[], scale: Scale, height: number): KeyBar[] {
   const shown = inside(buckets, scale)
   const most = Math.max(8, ...shown.map((bucket) => Math.max(bucket.written, bucket.moved)))
@@ -235,7 +235,7 @@ export function keyBars(buckets: readonly KeyBucket[], scale: Scale, height: num
   })
 }
 
-/** Rates as points of a curve, per second; `height` is that of the fullest moment. Silence reaches to the present. */
+/** Call rates as the points of a curve whose peak is `height` high. After the last sample it drops to zero. */
 export function ratePoints(
   rates: readonly RateSample[],
   bucketMs: number,
@@ -254,7 +254,7 @@ export function ratePoints(
   return points
 }
 
-/** Round times for the axis: as near together as labels allow. */
+/** Round times for the axis, as close together as the labels allow. */
 export function tickTimes(scale: Scale, leastPx = 96): number[] {
   const step = STEPS_MS.find((size) => size * scale.pxPerMs >= leastPx) ?? 3_600_000
   const ticks: number[] = []

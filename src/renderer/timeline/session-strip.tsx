@@ -10,13 +10,13 @@ import { setSpan, USUAL_SPAN_MS, useSpan } from './span'
 import { useChronicle } from './use-chronicle'
 
 const HEIGHT = 20
-/** Room for the line of the moment that is shown, px. */
+/** Margin for the line that marks the displayed moment, px. */
 const EDGE = 2
 const LEAST_SPAN_MS = 10_000
-/** So near to the start of the lanes the pointer takes hold of it, px. */
+/** The pointer grabs the start of the lanes within this distance, px. */
 const GRIP_PX = 8
 
-/** The whole session: anywhere on it shows the moment that lies there; over the lanes also which part of it they show. */
+/** An overview of the whole session. A click shows that moment, and a frame marks the part that the lanes show. */
 export function SessionStrip() {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
@@ -89,7 +89,7 @@ function Strip({ width }: { width: number }) {
   )
 }
 
-/** The pointer moves the start of the lanes when it goes down on it, and the moment that is shown everywhere else. */
+/** A drag that begins on the start of the lanes moves that start. Any other drag moves the displayed moment. */
 function usePointer(
   gripX: number | null,
   onGrip: (x: number) => void,
@@ -113,7 +113,7 @@ interface PastProps {
   second: number
 }
 
-/** What lies behind: it is drawn once a second, however much happens, for it stands too close to be told apart sooner. */
+/** The session's history. It is redrawn only once a second, because smaller changes are invisible at this scale. */
 const Past = memo(
   function Past({ chronicle, x, second }: PastProps) {
     const marks = new Set(chronicle.user.map((mark) => Math.round(x(mark.atMs) * 2) / 2))
@@ -131,7 +131,7 @@ const Past = memo(
     before.second === next.second && before.x === next.x && before.chronicle.firstSeq === next.chronicle.firstSeq
 )
 
-/** Stretches of time at the foot of the strip. */
+/** Periods drawn along the bottom of the strip. */
 const spansPath = (
   spans: readonly { fromMs: number; toMs: number | null }[],
   nowMs: number,

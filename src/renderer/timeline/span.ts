@@ -1,4 +1,4 @@
-/** How much of the session the lanes show: set on the strip, read by the lanes. */
+/** The time span that the lanes show. The session strip sets it and the lanes read it. */
 import { createStore, useStore } from '../state/store'
 
 export const USUAL_SPAN_MS = 60_000

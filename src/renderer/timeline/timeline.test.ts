@@ -50,7 +50,7 @@ describe('chronicle', () => {
     expect(once.user.map((mark) => mark.text)).toEqual(['put a', 'put b'])
   })
 
-  test('health is spans that meet; the last one is open', () => {
+  test('health spans are contiguous, and the last one is open', () => {
     const { health: spans } = extended(EMPTY_CHRONICLE, [
       health(0, 'ideal'),
       health(5, 'healing'),
@@ -64,7 +64,7 @@ describe('chronicle', () => {
     ])
   })
 
-  test('a loss is a moment, and the ring is as ideal as it was', () => {
+  test('a loss is a single moment and leaves the ring ideal', () => {
     const lost = (atMs: number, keys: number): Recorded =>
       at(atMs, { type: 'keys-lost', node: 'b07c', cause: 'crashed', keys, sample: [] })
     const { health: spans, losses } = extended(EMPTY_CHRONICLE, [
@@ -84,12 +84,12 @@ describe('chronicle', () => {
     expect(lossMarks(losses, placed, scale)).toEqual([
       { key: losses[0]?.seq, x: expect.closeTo(180.2), label: '814 keys lost', side: 'left' }
     ])
-    // Where a block stands left of the mark there is no room for words.
+    // A block left of the mark leaves no space for a label.
     const late = [{ seq: 99, atMs: 10_900, keys: 3, cause: null }]
     expect(lossMarks(late, placed, scale)[0]?.side).toBe('none')
   })
 
-  test('keys moved are counted once though each message names the sum so far', () => {
+  test('moved keys count once although each event reports the running total', () => {
     const events = [
       transfer(100, 0, 'started'),
       transfer(200, 10, 'progress'),
@@ -106,7 +106,7 @@ describe('chronicle', () => {
     expect(first.keys).toEqual([{ atMs: 0, written: 0, moved: 10 }])
   })
 
-  test('older history keeps the writes that were heard, and counts them once', () => {
+  test('backfilling keeps the writes seen live, and counts them once', () => {
     const write: LabEvent = {
       type: 'record-written',
       node: 'a',
@@ -117,8 +117,8 @@ describe('chronicle', () => {
       cause: 'put'
     }
     const old = [user(100, 'put k'), transfer(150, 4, 'started')]
-    const heard = extended(EMPTY_CHRONICLE, [at(2_000, write), at(2_100, write)])
-    expect(extended(writesOnly(heard), old).keys).toEqual([
+    const received = extended(EMPTY_CHRONICLE, [at(2_000, write), at(2_100, write)])
+    expect(extended(writesOnly(received), old).keys).toEqual([
       { atMs: 0, written: 0, moved: 4 },
       { atMs: 2_000, written: 2, moved: 0 }
     ])
@@ -131,7 +131,7 @@ describe('chronicle', () => {
     expect(marks.at(-1)?.text).toBe(`put ${MAX_MARKS + 499}`)
   })
 
-  test('who was down is told backwards from now', () => {
+  test('the number of down nodes is computed backwards from now', () => {
     const { members } = extended(EMPTY_CHRONICLE, [
       state(10, 'a', 'running', 'hung'),
       state(20, 'a', 'hung', 'running'),
@@ -157,24 +157,24 @@ describe('lanes', () => {
     expect(userMarks(marks, scale).map((mark) => mark.label)).toEqual(['get × 3', 'crash b07c'])
   })
 
-  test('a label goes to the left where the live edge is near, and away where there is no room', () => {
+  test('a label moves left near the live edge, and is hidden if it does not fit', () => {
     const { user: marks } = extended(EMPTY_CHRONICLE, [user(58_000, 'crash b07c'), user(59_500, 'put x')])
     expect(userMarks(marks, scale).map((mark) => mark.side)).toEqual(['left', 'none'])
   })
 
-  test('a join is one mark at the state it came to; nodes that start together are counted', () => {
+  test('a join is one mark with its last state, and nodes that start together are counted', () => {
     const events = ['a', 'b', 'c'].flatMap((node, index) => [
       state(1000 + index, node, null, 'joining'),
       state(1050 + index, node, 'joining', 'running')
     ])
     const { members } = extended(EMPTY_CHRONICLE, [...events, state(40_000, 'd', 'running', 'crashed')])
-    expect(memberMarks(members, scale).map(({ label, status: look }) => [label, look])).toEqual([
+    expect(memberMarks(members, scale).map(({ label, status }) => [label, status])).toEqual([
       ['3 nodes', 'running'],
       ['d', 'crashed']
     ])
   })
 
-  test('a healed stretch says how long it took, an open one counts', () => {
+  test('a healed span shows its duration, and an open one counts up', () => {
     const { health: spans } = extended(EMPTY_CHRONICLE, [
       health(0, 'ideal'),
       health(10_000, 'healing'),
@@ -192,7 +192,7 @@ describe('lanes', () => {
     expect(placed[1]?.width).toBeCloseTo(166)
   })
 
-  test('of two labels between two blocks the one that still counts stays', () => {
+  test('the later of two labels between two blocks is kept', () => {
     const { health: spans } = extended(EMPTY_CHRONICLE, [
       health(0, 'ideal'),
       health(40_000, 'healing'),
@@ -203,7 +203,7 @@ describe('lanes', () => {
     expect(labels).toEqual(['healing 0.4 s'])
   })
 
-  test('faults lie under the lane for as long as they are on; those that overlap are one stretch', () => {
+  test('faults span the time they were active, and overlapping ones merge', () => {
     const fault = (atMs: number, name: string, phase: 'set' | 'began' | 'ended' | 'cleared'): Recorded =>
       at(atMs, {
         type: 'fault',

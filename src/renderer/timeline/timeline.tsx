@@ -1,4 +1,4 @@
-/** The timeline: what happened over the last while, lane by lane. */
+/** The timeline: recent events in lanes. */
 import { Flag } from 'lucide-react'
 import { type PointerEvent, useMemo, useRef } from 'react'
 import { useNow } from '../frame/use-now'
@@ -14,14 +14,14 @@ import { useSpan } from './span'
 import { useChronicle } from './use-chronicle'
 import './timeline.css'
 
-/** Space left of the first and right of the last moment. */
+/** Margins before the first and after the last moment. */
 const START_PX = 12
 const LIVE_PX = 57
 const NO_TICKS: readonly number[] = []
 /** The lanes move five times a second. */
 const LANES_MS = 200
 
-/** Fills the drawer. */
+/** The timeline as the content of the drawer. */
 export function TimelineDrawer() {
   const chronicle = useChronicle()
   const idle = useSession((lab) => lab.nodes.length === 0)
@@ -48,7 +48,7 @@ function Lanes(props: { width: number; windowMs: number; chronicle: ReturnType<t
   const nowMs = empty ? 0 : rewound === null ? now : lanesEnd(rewound, windowMs)
   const pxPerMs = Math.max(1, width - START_PX - LIVE_PX) / windowMs
   const fromMs = Math.max(0, nowMs - windowMs)
-  // What stands on the lanes is laid out once a second; in between it only moves.
+  // The lanes are laid out once a second and only shifted in between.
   const second = Math.floor(nowMs / 1000)
   const scale = useMemo(
     (): Scale => ({
@@ -89,13 +89,13 @@ function Lanes(props: { width: number; windowMs: number; chronicle: ReturnType<t
   )
 }
 
-/** Where the lanes end while one looks back: where they ended when that began, moved as far as the moment needs. */
+/** The right end of the lanes during a rewind: where it was when the rewind began, moved to keep the moment visible. */
 function lanesEnd({ atMs, lanesToMs }: Rewound, windowMs: number): number {
   if (atMs > lanesToMs) return atMs
   return atMs >= lanesToMs - windowMs ? lanesToMs : atMs + windowMs / 2
 }
 
-/** Pointing at the lanes shows the moment that lies there; near something that a person did, that very moment. */
+/** Clicking or dragging on the lanes shows that moment. A click near a user action snaps to it. */
 function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearMs: number) {
   const onPointer = (event: PointerEvent<HTMLDivElement>): void => {
     const isDown = event.type === 'pointerdown'
@@ -109,7 +109,7 @@ function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearM
   return { onPointerDown: onPointer, onPointerMove: onPointer, onPointerUp: onPointer }
 }
 
-/** The moment that is shown, and behind it what had not happened yet. */
+/** Marks the displayed moment and shades the time after it. */
 function PastEdge({ x, liveX, atMs }: { x: number; liveX: number; atMs: number }) {
   return (
     <>
@@ -124,7 +124,7 @@ function PastEdge({ x, liveX, atMs }: { x: number; liveX: number; atMs: number }
   )
 }
 
-/** Flags over the lanes; a click shows their moment. */
+/** Bookmark flags above the lanes. A click shows the bookmarked moment. */
 function Bookmarks({ shift, pxPerMs, toMs }: { shift: number; pxPerMs: number; toMs: number }) {
   const bookmarks = useWindow((state) => state.bookmarks)
   return bookmarks.map(({ atMs, name }) => {
@@ -146,7 +146,7 @@ function Bookmarks({ shift, pxPerMs, toMs }: { shift: number; pxPerMs: number; t
   })
 }
 
-/** The present. It moves more often than the lanes, which cost more to draw. */
+/** Marks the present. It updates more often than the lanes, which are more expensive to draw. */
 function LiveEdge({ width, windowMs }: { width: number; windowMs: number }) {
   const nowMs = useNow(100)
   const span = Math.max(1, width - START_PX - LIVE_PX)

@@ -6,21 +6,21 @@ import { createStore, useStore } from '../state/store'
 import type { Recorded } from '../../shared/events'
 import { type Chronicle, EMPTY_CHRONICLE, extended, writesOnly } from './chronicle'
 
-interface Told {
+interface ChronicleState {
   source: string
   chronicle: Chronicle
 }
 
-const NOTHING: Told = { source: '', chronicle: EMPTY_CHRONICLE }
-const told = createStore<Told>(NOTHING)
+const NOTHING: ChronicleState = { source: '', chronicle: EMPTY_CHRONICLE }
+const store = createStore<ChronicleState>(NOTHING)
 
-/** How many components read it; it grows while somebody does. */
+/** The number of subscribed components. The chronicle is updated only while there is one. */
 let readers = 0
 let stop: (() => void) | null = null
 
 /**
- * The chronicle of the lab that is shown, one for all who read it. It starts again with another lab, or when older events
- * come in. It grows on the window's ticks: events may come many times as often.
+ * The displayed lab's chronicle, shared by all components. It is rebuilt when the lab changes or older events arrive.
+ * It updates on the pacer's ticks, because events can arrive far more often.
  */
 export function useChronicle(): Chronicle {
   useEffect(() => {
@@ -29,35 +29,35 @@ export function useChronicle(): Chronicle {
       if (--readers === 0) stop?.()
     }
   }, [])
-  return useStore(told, (state) => state.chronicle)
+  return useStore(store, (state) => state.chronicle)
 }
 
 function listen(): () => void {
   const traffic: Recorded[] = []
-  // Written records are traffic, which the log does not keep: they are heard on the way.
-  const deafen = subscribeTraffic((pulses) => {
-    for (const event of pulses.events) if (event.type === 'record-written') traffic.push(event)
+  // Record writes are traffic events, which the log omits, so collect them as they arrive.
+  const stopTraffic = subscribeTraffic((batch) => {
+    for (const event of batch.events) if (event.type === 'record-written') traffic.push(event)
   })
   const grow = () => {
-    const heard = traffic.splice(0)
-    told.update((before) => grown(before, heard))
+    const received = traffic.splice(0)
+    store.update((before) => grown(before, received))
   }
   grow()
-  const leave = pacer.subscribe(grow)
+  const stopTicks = pacer.subscribe(grow)
   return () => {
-    leave()
-    deafen()
+    stopTicks()
+    stopTraffic()
   }
 }
 
-function grown(before: Told, heard: readonly Recorded[]): Told {
+function grown(before: ChronicleState, received: readonly Recorded[]): ChronicleState {
   const state = windowStore.get()
   const { events, startedAt } = sessionLab(state)
   const source = `${state.snapshot === null ? 'live' : 'file'} ${startedAt}`
   const other = before.source !== source
   const again = other || (events[0]?.seq ?? Infinity) < before.chronicle.firstSeq
   const base = other ? EMPTY_CHRONICLE : again ? writesOnly(before.chronicle) : before.chronicle
-  const fresh = [...heard, ...events.slice(firstAfter(events, base.lastSeq))].sort((a, b) => a.seq - b.seq)
+  const fresh = [...received, ...events.slice(firstAfter(events, base.lastSeq))].sort((a, b) => a.seq - b.seq)
   const chronicle = extended(base, fresh)
   return chronicle === before.chronicle && !again ? before : { source, chronicle }
 }

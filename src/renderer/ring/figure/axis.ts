@@ -1,4 +1,4 @@
-/** What is there without nodes: the ring and the names of its quarters. */
+/** The ring's axis: the circle and the labels of its quarters. */
 import { idSpace, toId } from '../../../shared/ids'
 import { arcArrow, circlePath, linePath } from '../geometry/arcs'
 import type { RingFrame } from '../geometry/frame'
@@ -8,7 +8,7 @@ import { filled, type Shape, stroked, text } from './shape'
 
 const QUARTERS = [0, 1, 2, 3] as const
 
-/** Name of a quarter of the circle: "0", "40…". */
+/** The label of a quarter of the circle: "0", "40…". */
 export function quarterName(quarter: number, bits: number): string {
   if (quarter === 0) return '0'
   const space = idSpace(bits)
@@ -16,7 +16,7 @@ export function quarterName(quarter: number, bits: number): string {
   return `${toId(space, (space.size * BigInt(quarter)) / 4n).slice(0, 2)}…`
 }
 
-/** The quarters with ticks and names inside the ring. */
+/** The quarter ticks and labels inside the ring. */
 export function axisFigure(frame: RingFrame, spacing: Spacing, bits: number): Shape[] {
   const { centre, radius } = frame
   const shapes: Shape[] = []

@@ -1,4 +1,4 @@
-/** Key bars with their tone: of the selected arc, of an arc on the move, or plain. */
+/** Key density bars, coloured by whether they lie in the selected arc, in a moving arc, or in neither. */
 import { arcHolds, type Bar, barWidth, binCount, densityBars, foldDensity } from '../geometry/density'
 import { pointAt, px } from '../geometry/polar'
 import { movedArc } from './moves'
@@ -15,10 +15,10 @@ export interface Bars {
   width: number
 }
 
-/** The bars of the ring as it is shown. */
+/** The bars of the displayed ring. */
 export function ringBars(ring: PlacedRing): Bars {
   const { frame, model } = ring
-  // Where keys stand one by one, bars would only repeat them.
+  // Bars are redundant when keys are drawn individually.
   if (!model.layers.keys || model.density.length === 0 || model.sight?.keys != null) return { bars: [], width: 0 }
   const bins = binCount(frame.zoom)
   const moving = model.moves.filter((move) => move.isHandedOver).map((move) => movedArc(ring, move))

@@ -1,4 +1,4 @@
-/** Faults between nodes, and messages that wait, as they lie on the ring. */
+/** Draws injected faults and held messages on the ring. */
 import type { Fault } from '../../../shared/api/fault'
 import { isLinkFault, namesOf } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
@@ -8,10 +8,10 @@ import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
 import { px } from '../geometry/polar'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
-/** So many ways are drawn; what is on everywhere is told by the list. */
+/** Limits the links drawn. The fault list shows the rest. */
 const MOST = 240
 
-/** Chords of faults with an arrow at the far end, a cross in the middle of a cut; a bow around nodes that suffer as a whole. */
+/** Draws a link fault as an arrow, with a cross in the middle for a cut. A fault on a whole node circles the node. */
 export function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[] {
   const shapes: Shape[] = []
   for (const fault of faults) {
@@ -25,16 +25,16 @@ export function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[]
       continue
     }
     for (const a of from)
-      for (const b of to) if (shapes.length < MOST) shapes.push(...way(ring, fault.kind === 'cut', a, b))
+      for (const b of to) if (shapes.length < MOST) shapes.push(...linkArrow(ring, fault.kind === 'cut', a, b))
   }
   return shapes
 }
 
-/** Each held message as an envelope on its way, the method beside the first of a pair. */
+/** Draws held messages as one envelope per link, labelled with the first message's method. */
 export function heldFigure(ring: PlacedRing, held: readonly HeldView[]): Shape[] {
-  const byWay = new Map<string, HeldView[]>()
-  for (const one of held) byWay.set(`${one.from} ${one.to}`, [...(byWay.get(`${one.from} ${one.to}`) ?? []), one])
-  return [...byWay.values()].slice(0, MOST).flatMap((messages) => {
+  const byLink = new Map<string, HeldView[]>()
+  for (const one of held) byLink.set(`${one.from} ${one.to}`, [...(byLink.get(`${one.from} ${one.to}`) ?? []), one])
+  return [...byLink.values()].slice(0, MOST).flatMap((messages) => {
     const [first] = messages
     const chord = first === undefined ? null : chordOf(ring, first.from, first.to)
     if (first === undefined || chord === null) return []
@@ -64,7 +64,7 @@ function chordOf(ring: PlacedRing, from: Id, to: Id): Chord | null {
   return trimmedChord(chordBetween(ring.frame.centre, a.point, b.point), clearance(ring, a) + 1, clearance(ring, b) + 1)
 }
 
-function way(ring: PlacedRing, isCut: boolean, from: Id, to: Id): Shape[] {
+function linkArrow(ring: PlacedRing, isCut: boolean, from: Id, to: Id): Shape[] {
   const chord = chordOf(ring, from, to)
   if (chord === null) return []
   const tone = isCut ? 'bad' : 'warn'

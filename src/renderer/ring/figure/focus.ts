@@ -1,4 +1,4 @@
-/** What is drawn of the selected node: its arc, its neighbours, its fingers, its stale pointers. */
+/** Draws the selected node's arc, neighbours, fingers and stale pointers. */
 import type { FingerSpan } from '../../../shared/model'
 import { idSpace, turnOf } from '../../../shared/ids'
 import { arcArrow, sectorPath, trimmedArc } from '../geometry/arcs'
@@ -10,21 +10,21 @@ import { shownTurn } from '../geometry/spacing'
 import { clearance, isHandingOver, type PlacedNode, type PlacedRing } from './ring-model'
 import { filled, type Run, type Shape, stroked, text } from './shape'
 
-/** The arc that a node owns, as shown: (served from, id], or from its predecessor while it serves nothing. */
+/** A node's arc in display turns: (servedFrom, id], or from its predecessor while it serves nothing. */
 function ownedArc(ring: PlacedRing, placed: PlacedNode): DensityArc {
   const start = placed.node.servedFrom ?? placed.node.predecessor
   return { from: shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), start)), to: placed.turn }
 }
 
-/** An arc that is lit, and the node at its end. */
+/** A highlighted arc and the node at its end. */
 interface LitArc {
   arc: DensityArc
   end: PlacedNode
 }
 
 /**
- * The arc of the selected node, else of the one that is pointed at, else what somebody took over from a node that just
- * went; the path of a lookup leaves no room for any.
+ * The arc to highlight: the selected node's, else the hovered node's, else the one just taken over from a departed
+ * node. There is none while a lookup path is shown.
  */
 export function litArc(ring: PlacedRing): LitArc | null {
   const { selected, hovered, layers, lookup, sides = [], heir = null } = ring.model
@@ -35,7 +35,7 @@ export function litArc(ring: PlacedRing): LitArc | null {
   return gone === undefined || gone.live ? null : { arc: { from: turnBefore(ring, gone), to: gone.turn }, end: gone }
 }
 
-/** Where the arc of a node that went begins: at the last live one before it. */
+/** The start of a departed node's arc: the last live node before it. */
 function turnBefore({ nodes }: PlacedRing, gone: PlacedNode): number {
   const at = nodes.indexOf(gone)
   const before = [...nodes.slice(at + 1), ...nodes.slice(0, at)].filter(({ live }) => live)
@@ -78,12 +78,12 @@ function neighbourFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
 
 function neighbour(ring: PlacedRing, from: PlacedNode, to: PlacedNode, sign: 1 | -1): Shape[] {
   if (from === to) return []
-  const way = sign === 1 ? clockwise(from.turn, to.turn) : -clockwise(to.turn, from.turn)
+  const sweep = sign === 1 ? clockwise(from.turn, to.turn) : -clockwise(to.turn, from.turn)
   const arrow = arcArrow(ring.frame.centre, ring.frame.radius - 11, from.turn, to.turn, {
     atStart: clearance(ring, from) + 1,
     atEnd: to.r - 1,
     head: 6,
-    way
+    sweep
   })
   if (arrow === null) return []
   return [
@@ -98,7 +98,7 @@ interface FingerChord {
   stale: boolean
 }
 
-/** A chord per distinct finger; the one that is the successor is shown by the neighbour arrow already. */
+/** One chord per distinct finger, except the successor, which the neighbour arrow already shows. */
 function fingerChords(ring: PlacedRing, placed: PlacedNode): FingerChord[] {
   const { node } = placed
   const spans = ring.model.layers.fingers ? joinedSpans(node.fingers) : []
@@ -117,7 +117,7 @@ function chordTo(ring: PlacedRing, from: PlacedNode, id: string, span: FingerSpa
   return [{ span, chord: trimmedChord(chord, clearance(ring, from), clearance(ring, to) + 2), stale: !to.live }]
 }
 
-/** One span per target, widest reach: a target met twice is one chord with one label. */
+/** Merges the spans of each target, so that a target that occurs twice gets one chord and one label. */
 function joinedSpans(spans: readonly FingerSpan[]): FingerSpan[] {
   const byNode = new Map<string, FingerSpan>()
   for (const span of spans) {
@@ -128,7 +128,7 @@ function joinedSpans(spans: readonly FingerSpan[]): FingerSpan[] {
   return [...byNode.values()].sort((a, b) => b.to - a.to)
 }
 
-/** "2" with its exponent, or exponents, raised. */
+/** "2" with its exponent, or range of exponents, as a superscript. */
 export function exponentRuns(span: FingerSpan): Run[] {
   const exponent = span.from === span.to ? String(span.from) : `${span.from}–${span.to}`
   return [{ text: '2' }, { text: exponent, size: 10, raise: 4 }]
@@ -142,7 +142,7 @@ function fingerFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
     (finger): finger is FingerChord & { span: FingerSpan } =>
       finger.span !== null && chordLength(finger.chord) > labelWidth(finger.span) + 24
   )
-  const places = placeOnChords(
+  const points = placeOnChords(
     named.map((finger) => finger.chord),
     (index) => ({ width: labelWidth(named[index]?.span ?? { node: '', from: 0, to: 0 }), height: 16 }),
     { preferred: 0.78 }
@@ -155,13 +155,13 @@ function fingerFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
       return [stroked(arrow.line, tone, stale ? 1.5 : 1, dash), filled(arrow.head, tone)]
     }),
     ...named.flatMap(({ span, stale }, index) => {
-      const place = places[index]
-      return place && !isCovered(ring, place, labelWidth(span)) ? exponentLabel(place, span, stale) : []
+      const spot = points[index]
+      return spot && !isCovered(ring, spot, labelWidth(span)) ? exponentLabel(spot, span, stale) : []
     })
   ]
 }
 
-/** Whether a disc would stand on a label: then the arrow alone says more. */
+/** Whether a disc would cover a label, in which case the arrow is clearer without it. */
 const isCovered = (ring: PlacedRing, middle: Point, width: number): boolean =>
   ring.nodes.some(
     ({ point, r }) => Math.abs(point.x - middle.x) < width / 2 + r - 4 && Math.abs(point.y - middle.y) < 8 + r - 2

@@ -1,4 +1,4 @@
-/** The shape of a node's state: shape first, colour second (LOOK, Node states). */
+/** The ring's glyphs for node states, distinguished by shape first and colour second. */
 import type { NodeStatus } from '../../text/node-status'
 import { type Point, px } from '../geometry/polar'
 import { circle, filled, type Shape, stroked, type Token } from './shape'
@@ -18,7 +18,7 @@ export const GLYPH_TONES: Readonly<Record<Glyph, Token>> = {
   flawed: 'warn'
 }
 
-/** The glyph around the origin, `r` its outer radius. `tone` overrides its own colour (the path of a lookup). */
+/** A glyph with outer radius `r`. `tone` overrides its default colour, as on a lookup path. */
 export function glyphFigure(
   glyph: Glyph,
   r: number,
@@ -81,7 +81,7 @@ export function glyphFigure(
   }
 }
 
-/** `half` is half of its side. */
+/** `half` is half the side length. */
 function square({ x, y }: Point, half: number, paint: { fill: Token; stroke?: Token; width?: number }): Shape {
   const { width, ...tones } = paint
   const box = { x: px(x - half), y: px(y - half), width: px(half * 2), height: px(half * 2) }

@@ -1,17 +1,17 @@
-/** Successor links of the whole ring, and the pointers that are not what they should be. */
+/** Draws the successor links of the whole ring, and pointers that are wrong. */
 import { arcArrow, circlePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, shortestTurn } from '../geometry/polar'
 import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
 import { filled, type Shape, stroked } from './shape'
 
 /**
- * The line of the ring is the successor links themselves: each node's first believed successor. A link that passes
- * over a live node, or ends at a dead one, leaves the line and is drawn inside it, dashed.
+ * The ring's line consists of the links from each node to its first successor. A link that skips a live node or ends at
+ * a dead one is drawn dashed, inside the ring.
  */
 export function linkFigure(ring: PlacedRing): Shape[] {
   const { frame, model } = ring
   const whole = circlePath(frame.centre, frame.radius, 0, 1)
-  // Of a split the sides are told, and no pointer.
+  // During a partition, show the sides and no pointers.
   if ((model.sides ?? []).length > 0) return [stroked(whole, 'line-3', 1)]
   if (!model.layers.successors || ring.nodes.length === 0) return [stroked(whole, 'line-3', 1), ...predecessors(ring)]
   const live = ring.nodes.filter((placed) => placed.live)
@@ -24,7 +24,7 @@ export function linkFigure(ring: PlacedRing): Shape[] {
     if (target === placed) right.push(live.length === 1 ? whole : '')
     else if (target === next || passesOnlyJoining(live, placed, target))
       right.push(trimmedArc(frame.centre, frame.radius, { from: placed.turn, to: target.turn }, 0, 0))
-    else wrong.push(...strayArc(ring, placed, target, frame.radius - 11, clockwise(placed.turn, target.turn)))
+    else wrong.push(...wrongPointerArc(ring, placed, target, frame.radius - 11, clockwise(placed.turn, target.turn)))
   }
   return [stroked(whole, 'line-2', 1), stroked(right.join(''), 'line-3', 1), ...wrong, ...predecessors(ring)]
 }
@@ -38,7 +38,7 @@ function passesOnlyJoining(live: readonly PlacedNode[], from: PlacedNode, to: Pl
   )
 }
 
-/** Predecessors that are wrong; right ones are seen at the selected node. */
+/** Draws wrong predecessors. Correct ones appear only for the selected node. */
 function predecessors(ring: PlacedRing): Shape[] {
   const { frame, model } = ring
   if (!model.layers.predecessors) return []
@@ -46,18 +46,18 @@ function predecessors(ring: PlacedRing): Shape[] {
     if (!placed.live || model.behind.get(placed.node.id)?.predecessorWrong !== true) return []
     const target = ring.byId.get(placed.node.predecessor)
     if (target === undefined || target === placed) return []
-    return strayArc(ring, placed, target, frame.radius - 18, -clockwise(target.turn, placed.turn))
+    return wrongPointerArc(ring, placed, target, frame.radius - 18, -clockwise(target.turn, placed.turn))
   })
 }
 
-function strayArc(ring: PlacedRing, from: PlacedNode, to: PlacedNode, radius: number, way: number): Shape[] {
+function wrongPointerArc(ring: PlacedRing, from: PlacedNode, to: PlacedNode, radius: number, sweep: number): Shape[] {
   const short = Math.abs(shortestTurn(from.turn, to.turn))
   const arrow = arcArrow(ring.frame.centre, radius, from.turn, to.turn, {
     atStart: clearance(ring, from),
     atEnd: clearance(ring, to),
     head: 6,
-    // Once around is no way to a neighbour: a pointer far off is drawn the short way.
-    way: Math.abs(way) > 0.5 && short < 0.5 ? Math.sign(-way) * short : way
+    // Draw a distant pointer in the shorter direction, not most of the way around the ring.
+    sweep: Math.abs(sweep) > 0.5 && short < 0.5 ? Math.sign(-sweep) * short : sweep
   })
   if (arrow === null) return []
   return [stroked(arrow.line, 'warn', 1.5, { 'stroke-dasharray': '5 4' }), filled(arrow.head, 'warn')]

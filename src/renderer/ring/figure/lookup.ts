@@ -1,4 +1,4 @@
-/** The path that a lookup really took: hops in order with their times, the key, and its way to the owner. */
+/** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
 import { idSpace, shortId, turnOf } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
@@ -11,7 +11,7 @@ import { shownTurn } from '../geometry/spacing'
 import { clearance, type PlacedRing } from './ring-model'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
-/** One hop ready to be drawn; without an answer it ends half way, with a cross in place of a head. */
+/** A hop ready to draw. An unanswered hop ends partway, with a cross instead of an arrowhead. */
 export interface HopFigure {
   number: number
   ok: boolean
@@ -23,7 +23,7 @@ export interface HopFigure {
 const HEAD = 12
 const PILL_HEIGHT = 22
 
-/** The hops of the shown lookup, in order. Hops whose ends are no longer on the ring are left out. */
+/** The hops of the displayed lookup, in order, except those from or to a node that is no longer on the ring. */
 export function hopFigures(ring: PlacedRing): HopFigure[] {
   const { lookup } = ring.model
   if (lookup === null) return []
@@ -32,18 +32,18 @@ export function hopFigures(ring: PlacedRing): HopFigure[] {
     return chord === null ? [] : [{ hop, chord, number: index + 1 }]
   })
   const small = drawn.length > 12
-  const places = placeOnChords(
+  const points = placeOnChords(
     drawn.map((entry) => entry.chord),
     (index) => ({ width: small ? 20 : pillWidth(drawn[index]?.hop), height: PILL_HEIGHT })
   )
   return drawn.map(({ hop, chord, number }, index) => {
     const arrow = hop.ok ? arrowChord(chord, HEAD) : lostOn(chord)
-    const place = hop.ok ? places[index] : alongChord(chord, LOST_AT / 2)
-    return { number, ok: hop.ok, ...arrow, pill: place ? pillFigure(place, number, hop, small) : [] }
+    const spot = hop.ok ? points[index] : alongChord(chord, LOST_AT / 2)
+    return { number, ok: hop.ok, ...arrow, pill: spot ? pillFigure(spot, number, hop, small) : [] }
   })
 }
 
-/** So far along its way a message without an answer is drawn. */
+/** The fraction of its chord that an unanswered hop covers. */
 const LOST_AT = 0.6
 const CROSS = 5
 
@@ -65,7 +65,7 @@ function hopChord(ring: PlacedRing, hop: Hop): Chord | null {
   return trimmedChord(chord, clearance(ring, from) + 1, clearance(ring, to) + 2)
 }
 
-/** A hop straight across would hide in the fingers of the same place: it bows a little to its left. */
+/** Bends a hop through the centre slightly to its left, so that it does not coincide with a finger's chord. */
 function bowed(chord: Chord, centre: Point, radius: number): Chord {
   const { from, control, to } = chord
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 }
@@ -76,7 +76,7 @@ function bowed(chord: Chord, centre: Point, radius: number): Chord {
   return { from, control: { x: control.x + (to.y - from.y) * bow, y: control.y - (to.x - from.x) * bow }, to }
 }
 
-/** The time of a hop as it is written on its pill. */
+/** The text on a hop's pill. */
 export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no answer')
 
 const pillWidth = (hop: Hop | undefined): number =>
@@ -107,28 +107,28 @@ function pillFigure(middle: Point, number: number, hop: Hop, small: boolean): Sh
   return [{ tag: 'g', attrs: { transform: `translate(${Math.round(middle.x)} ${Math.round(middle.y)})` }, children }]
 }
 
-/** Where the key of the shown lookup stands, as shown. */
+/** The display position of the lookup's key. */
 export function keyTurn(ring: PlacedRing, lookup: LookupView): number {
   return shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), lookup.target))
 }
 
-/** The key as a diamond on the ring, and the stretch from it to its owner. */
+/** The key as a diamond on the ring, and the arc from it to its owner. */
 export function keyFigure(ring: PlacedRing): Shape[] {
   const { lookup } = ring.model
   if (lookup === null) return []
   const { centre, radius } = ring.frame
   const turn = keyTurn(ring, lookup)
   const owner = lookup.owner === null ? undefined : ring.byId.get(lookup.owner)
-  const stretch =
+  const arc =
     owner === undefined ? '' : trimmedArc(centre, radius, { from: turn, to: owner.turn }, 6, clearance(ring, owner))
   return [
-    ...(stretch === '' ? [] : [stroked(stretch, 'accent', 3)]),
+    ...(arc === '' ? [] : [stroked(arc, 'accent', 3)]),
     filled(diamondPath(pointAt(centre, radius, turn), 14), 'bg'),
     filled(diamondPath(pointAt(centre, radius, turn), 10), 'accent')
   ]
 }
 
-/** What the label of the key says: its name, and under it the start of its id. */
+/** The key's label: its name, with the start of its id below. */
 export function keyWords(lookup: LookupView): { name: string; note: string | null } {
   const id = shortId(lookup.target)
   if (lookup.key === null) return { name: `id ${id}`, note: null }
@@ -136,7 +136,7 @@ export function keyWords(lookup: LookupView): { name: string; note: string | nul
   return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: `key ${id}` }
 }
 
-/** Nodes on the path, drawn in the accent. */
+/** The nodes on the path, which get the accent colour. */
 export function pathNodes(lookup: LookupView | null): ReadonlySet<string> {
   if (lookup === null) return new Set()
   const answered = lookup.path.filter((hop) => hop.ok).flatMap((hop) => [hop.from, hop.to])

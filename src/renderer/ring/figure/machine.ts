@@ -1,4 +1,4 @@
-/** A machine with several places: each tied to the centre, with the arc that it answers for. */
+/** Draws a machine's virtual nodes, each with a spoke to the centre and the arc that it serves. */
 import type { Id } from '../../../shared/ids'
 import { trimmedArc } from '../geometry/arcs'
 import { pointAt } from '../geometry/polar'
@@ -10,24 +10,24 @@ import { circle, type Shape, stroked, text } from './shape'
 /** The card in the middle. */
 const CARD = { width: 112, height: 50, radius: 8 }
 
-/** The ties end before the discs; `title` and `words` stand in the middle. */
+/** The spokes stop short of the discs. `title` and `words` go on the card in the centre. */
 export function machineFigure(ring: PlacedRing, ids: readonly Id[], title: string, words: string): Shape[] {
   const { frame, model, byId } = ring
   const { centre, radius } = frame
-  const places = ids.flatMap((id) => byId.get(id) ?? [])
-  const ties = places.map(({ turn, distance, r }) => {
+  const vnodes = ids.flatMap((id) => byId.get(id) ?? [])
+  const ties = vnodes.map(({ turn, distance, r }) => {
     const end = pointAt(centre, distance - r - 5, turn)
     return stroked(`M${centre.x} ${centre.y}L${end.x.toFixed(1)} ${end.y.toFixed(1)}`, 'accent', 1, {
       'stroke-opacity': 0.6
     })
   })
   const space = idSpace(model.bits)
-  const arcs = places.flatMap(({ node, turn }) => {
+  const arcs = vnodes.flatMap(({ node, turn }) => {
     if (node.servedFrom === null) return []
     const from = shownTurn(model.spacing, turnOf(space, node.servedFrom))
     return [stroked(trimmedArc(centre, radius, { from, to: turn }, 7, 7), 'accent', 3)]
   })
-  const marks = places.map(({ point, r }) => circle(point, r + 5, { stroke: 'accent', width: 1.5 }))
+  const marks = vnodes.map(({ point, r }) => circle(point, r + 5, { stroke: 'accent', width: 1.5 }))
   const { width, height, radius: corner } = CARD
   const card: Shape = {
     tag: 'rect',

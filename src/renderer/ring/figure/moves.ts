@@ -1,4 +1,4 @@
-/** Arcs that change hands, and the curve along which their keys fly. */
+/** Draws ranges that are being transferred, and the curves along which their keys fly. */
 import { plural } from '../../../shared/util/words'
 import { sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
@@ -8,12 +8,12 @@ import { shownTurn } from '../geometry/spacing'
 import { clearance, type MovingArc, type PlacedRing } from './ring-model'
 import { filled, type Shape, stroked, text } from './shape'
 
-/** The arc of a move as shown. */
+/** A transfer's arc in display turns. */
 export function movedArc(ring: PlacedRing, move: MovingArc): DensityArc {
   return { from: shownTurn(ring.model.spacing, move.start), to: shownTurn(ring.model.spacing, move.end) }
 }
 
-/** The curve from the node that sends to the one that receives; null when either left the picture. */
+/** The curve from sender to receiver; null if either is no longer on the ring. */
 export function flightChord(ring: PlacedRing, move: Pick<MovingArc, 'from' | 'to'>): Chord | null {
   const from = ring.byId.get(move.from)
   const to = ring.byId.get(move.to)
@@ -22,12 +22,12 @@ export function flightChord(ring: PlacedRing, move: Pick<MovingArc, 'from' | 'to
   return trimmedChord(chord, clearance(ring, from) + 1, clearance(ring, to) + 1)
 }
 
-/** Lit arcs with their sectors, and a dotted curve for each flight. */
+/** The highlighted arcs with their sectors, and a dotted curve for each transfer. */
 export function movesFigure(ring: PlacedRing): { sector: Shape[]; line: Shape[] } {
   const { frame, model } = ring
   const sector: Shape[] = []
   const line: Shape[] = []
-  // What each side of a split does by itself would hide the split.
+  // During a partition, the transfers within each side would obscure the partition.
   if ((model.sides ?? []).length > 0) return { sector, line }
   const copies: { chord: Chord; words: string }[] = []
   for (const move of model.moves) {
@@ -45,20 +45,20 @@ export function movesFigure(ring: PlacedRing): { sector: Shape[]; line: Shape[] 
   return { sector, line: [...line, ...copyLabels(copies.slice(0, MOST_NAMED))] }
 }
 
-/** So many flights say how many copies they bring. */
+/** How many transfers are labelled with their number of copies. */
 const MOST_NAMED = 3
 
 function copyLabels(flights: readonly { chord: Chord; words: string }[]): Shape[] {
-  const places = placeOnChords(
+  const points = placeOnChords(
     flights.map(({ chord }) => chord),
     (index) => ({ width: 6 * (flights[index]?.words.length ?? 0), height: 14 }),
     { preferred: 0.4 }
   )
   return flights.flatMap(({ words }, index) => {
-    const place = places[index]
-    return place == null
+    const spot = points[index]
+    return spot == null
       ? []
-      : [text({ x: place.x + 8, y: place.y + 4 }, words, { tone: 'move', size: 11, anchor: 'start' })]
+      : [text({ x: spot.x + 8, y: spot.y + 4 }, words, { tone: 'move', size: 11, anchor: 'start' })]
   })
 }
 

@@ -1,4 +1,4 @@
-/** A node's disc with its halo, selection and hover. */
+/** Draws a node's disc with its halo and its selection and hover rings. */
 import { GLYPH_TONES, type Glyph, glyphFigure } from './glyphs'
 import { circle, type Shape, type Token } from './shape'
 
@@ -8,15 +8,15 @@ export interface NodeMark {
   selected: boolean
   hovered: boolean
   onPath: boolean
-  /** Colour of its side in a split. */
+  /** The colour of its side in a partition. */
   side?: Token | undefined
-  /** Something else is told on the ring. */
+  /** Dimmed because the ring shows something else. */
   faded?: boolean
-  /** It holds a copy of the selected key. */
+  /** It holds a replica of the selected key. */
   holds?: boolean
 }
 
-/** The tone of a node: of its state, or the accent while it is what one looks at. */
+/** A node's colour: that of its state, or the accent while it is selected, hovered or on the lookup path. */
 function nodeTone({ glyph, onPath, selected, hovered, faded, side }: NodeMark): Token {
   if (glyph === 'crashed' || glyph === 'hung' || glyph === 'left') return GLYPH_TONES[glyph]
   if (side !== undefined) return side
@@ -25,7 +25,7 @@ function nodeTone({ glyph, onPath, selected, hovered, faded, side }: NodeMark): 
   return faded === true ? 'line-3' : GLYPH_TONES[glyph]
 }
 
-/** The node around the origin: move the group to its place. */
+/** The node centred on the origin. The caller translates it to its position. */
 export function nodeFigure(mark: NodeMark): Shape[] {
   const { r } = mark
   const origin = { x: 0, y: 0 }
@@ -35,7 +35,7 @@ export function nodeFigure(mark: NodeMark): Shape[] {
   if (mark.holds === true && !mark.selected)
     around.push(circle(origin, r + 5, { fill: 'bg', stroke: 'accent', width: 1.5, dash: '3 3' }))
   if (mark.hovered && !mark.selected) around.push(circle(origin, r + 5, { fill: 'bg', stroke: 'accent', width: 1.5 }))
-  // On the sides of a split everybody is behind: its colour says more than that.
+  // In a partition every node is behind, so the colour of its side is more informative.
   const glyph = mark.side !== undefined && mark.glyph === 'behind' ? 'running' : mark.glyph
   return [...around, ...glyphFigure(glyph, r, nodeTone(mark))]
 }

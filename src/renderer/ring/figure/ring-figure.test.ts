@@ -1,4 +1,4 @@
-/** Pictures of seeded rings, kept beside this test: a change of the picture is a change of a file. */
+/** SVG snapshots of seeded rings. They are saved beside this test, so any visual change shows up in a diff. */
 import { Resvg } from '@resvg/resvg-js'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -57,7 +57,7 @@ describe('the ring figure', () => {
     expect(svgOf(pictured())).toBe(svgOf(pictured()))
   })
 
-  test('escapes what a key is called', () => {
+  test('escapes key names', () => {
     const lookup = { ...pictureLookup(), key: '<b>&"' }
     expect(svgOf(pictured({ lookup }))).toContain('&lt;b&gt;&amp;&quot;')
     expect(keyWords({ ...lookup, key: null }).name).toBe('id d90a')
@@ -82,7 +82,7 @@ describe('the ring figure', () => {
     expect(words).toContain('crashed 0.0 s')
   })
 
-  test('names who asks, owner and key of a lookup, and numbers its hops', () => {
+  test('labels the origin, owner and key of a lookup, and numbers its hops', () => {
     const ring = placeRing(pictured({ lookup: pictureLookup() }), frame)
     const labels = new Map(ringLabels(ring).map((label) => [label.id, label]))
     expect(labels.get(idOf('12da'))?.role).toBe('asks')
@@ -95,7 +95,7 @@ describe('the ring figure', () => {
     ])
   })
 
-  test('names the two nodes of the move that is told, and no others', () => {
+  test('labels only the two nodes of the narrated move', () => {
     const move = {
       transfer: 't',
       cause: 'join',
@@ -132,7 +132,7 @@ describe('the ring figure', () => {
     ).toEqual([['12da', 'joined']])
   })
 
-  test('draws a split with one line where each side is in one piece, and with colours alone elsewhere', () => {
+  test('draws a partition with a line if each side is contiguous, and otherwise with colours only', () => {
     const [few, many] = [PICTURED_IDS.slice(3, 10), [...PICTURED_IDS.slice(0, 3), ...PICTURED_IDS.slice(10)]]
     const drawn = (sides: RingModel['sides']) => flat(ringFigure(pictured({ sides: sides ?? [] }), frame))
     const lines = (shapes: readonly Shape[]) => shapes.filter((shape) => shape.stroke === 'bad')
@@ -173,7 +173,7 @@ test('nodes whose picture did not change stay identical objects', () => {
   expect(changed.filter((node, index) => node !== first[index])).toHaveLength(1)
 })
 
-test('a picture is well-formed whatever a key is made of', () => {
+test('a picture is well-formed whatever characters a key contains', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 40 }), (text) => {
       const key = `\0\u0001\u001b\t\n\ufffe\uffff\ud800 & <"${text}`
@@ -182,7 +182,7 @@ test('a picture is well-formed whatever a key is made of', () => {
       const palette = Object.fromEntries(TOKENS.map((token) => [token, '#000'])) as Palette
       const svg = standaloneSvg([shape], { width: 10, height: 10, palette, caption })
       expect(svg).toContain('␀␁␛␉␊\ufffd\ufffd\ufffd &amp; &lt;&quot;')
-      // The reader refuses what is not well-formed.
+      // The parser rejects malformed XML.
       expect(() => new Resvg(svg, { font: { loadSystemFonts: false } })).not.toThrow()
     })
   )

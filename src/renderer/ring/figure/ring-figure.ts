@@ -1,4 +1,4 @@
-/** The whole static ring as one figure: what the export and the picture tests draw. */
+/** The whole static ring as one figure, for exports and snapshot tests. */
 import { isMarked, placeRing, type RingModel } from './ring-model'
 import type { RingFrame } from '../geometry/frame'
 import { axisFigure, emptyAxisFigure } from './axis'

@@ -1,4 +1,4 @@
-/** Which labels the ring wants, and how a placed one is drawn. */
+/** Chooses the ring's labels and draws them once they are placed. */
 import { shortId } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
@@ -8,7 +8,6 @@ import { keyTurn, keyWords, pathNodes } from './lookup'
 import { clearance, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
 import { type Shape, stroked, text, type Token } from './shape'
 import { sideTones } from './sides'
-import { stateName } from '../../text/node-status'
 
 /** A label ready to be drawn. */
 export interface RingLabel {
@@ -20,21 +19,23 @@ export interface RingLabel {
   tone: Token
   noteTone: Token
   bold: boolean
-  /** The leader takes the tone of the label. */
+  /** Whether the leader line has the label's colour. */
   litLeader: boolean
 }
 
 export const KEY_LABEL = 'key'
 const AGE_SHOWN_MS = 60_000
-const NEWS_MS = 5_000
+const RECENT_MS = 5_000
 
-/** Labels of the ring, placed so that none touches another or an obstacle. */
+/** The ring's labels, placed so that none touches another label or an obstacle. */
 export function ringLabels(ring: PlacedRing, obstacles: readonly Box[] = []): RingLabel[] {
   const words = new Map(wordsOf(ring).map((label) => [label.id, label]))
   const rule = ring.model.labels ?? 'fit'
   if (rule === 'none') return []
-  const wishes = [...words.values()].map((label) => wishOf(label)).filter((wish) => rule === 'fit' || wish.interest > 0)
-  return placeLabels(wishes, ring.frame, obstacles).flatMap((place) => {
+  const requests = [...words.values()]
+    .map((label) => requestOf(label))
+    .filter((request) => rule === 'fit' || request.interest > 0)
+  return placeLabels(requests, ring.frame, obstacles).flatMap((place) => {
     const label = words.get(place.id)
     return label === undefined ? [] : [{ ...label, place }]
   })
@@ -98,14 +99,14 @@ function nodeWords(
   }
 }
 
-/** `usual`: what a node has where nothing is to be said of it; null for the tone of its glyph. */
-function labelTone({ glyph }: PlacedNode, isMeant: boolean, usual: Token | null): Token {
+/** `usual` is the colour for an unremarkable node; null means the colour of its glyph. */
+function labelTone({ glyph }: PlacedNode, isHighlighted: boolean, usual: Token | null): Token {
   if (glyph === 'crashed' || glyph === 'hung' || glyph === 'joining' || glyph === 'left') return GLYPH_TONES[glyph]
-  if (isMeant) return 'accent'
+  if (isHighlighted) return 'accent'
   return usual !== null && glyph !== 'leaving' ? usual : GLYPH_TONES[glyph]
 }
 
-/** Selected, hovered, exceptions, neighbours: in this order when there is no room for all. */
+/** A label's priority when not all fit: selected, hovered, exceptional, then neighbouring nodes. */
 function interestOf(
   placed: PlacedNode,
   is: { selected: boolean; hovered: boolean; role: boolean; onPath: boolean; near: boolean }
@@ -127,7 +128,7 @@ function nearSelected(ring: PlacedRing): ReadonlySet<string> {
   return new Set([node.predecessor, ...node.successors.slice(0, 1), ...node.fingers.map((span) => span.node)])
 }
 
-/** Beside a panel there is room for a short word alone. */
+/** A node's role in the current lookup or transfer. Only a short word fits beside a panel. */
 function roleOf({ model, frame }: PlacedRing, { node: { id, state }, turn }: PlacedNode): string | null {
   const { lookup, moves, heir } = model
   const isTight = turn < 0.5 ? frame.to < frame.width : frame.from > 0
@@ -135,12 +136,12 @@ function roleOf({ model, frame }: PlacedRing, { node: { id, state }, turn }: Pla
     if (lookup.owner === id) return lookup.origin === id && !isTight ? 'asks, owner' : 'owner'
     if (lookup.origin === id) return 'asks'
   }
-  if (heir?.id === id && !frame.small) return isTight ? 'answers' : 'answers for both'
+  if (heir?.id === id && !frame.small) return isTight ? 'serves' : 'serves both'
   const move = moves.find((other) => other.isNarrated && (other.to === id || other.from === id))
   return move === undefined ? null : moveRole(move, id, state === 'running')
 }
 
-/** Its keys may still fly when a node is in its place. */
+/** A node may have finished joining while its keys are still being animated. */
 function moveRole({ cause, ended, from }: MovingArc, id: string, isIn: boolean): string | null {
   if (from !== id) return cause === 'join' ? (isIn ? 'joined' : 'joining') : ended ? null : 'receiving'
   if (cause === 'leave') return ended ? null : 'leaving'
@@ -151,16 +152,16 @@ function noteOf(placed: PlacedNode, ring: PlacedRing): string | null {
   const { state, sinceMs } = placed.node
   if (state !== 'crashed' && state !== 'hung' && state !== 'failed') return null
   const ageMs = ring.model.atMs - sinceMs
-  // Once the ring has healed around it there is no more to say than its glyph does.
-  if (state === 'crashed' && ring.model.behind.size === 0 && ageMs > NEWS_MS) return null
+  // Once the ring has healed around a crashed node, its glyph is enough.
+  if (state === 'crashed' && ring.model.behind.size === 0 && ageMs > RECENT_MS) return null
   const age = ageMs < 0 || ageMs > AGE_SHOWN_MS || ring.frame.small ? '' : ` ${ageText(ageMs)}`
-  return `${stateName(state)}${age}`
+  return `${state}${age}`
 }
 
 const ageText = (ageMs: number): string =>
   ageMs < 10_000 ? `${(ageMs / 1000).toFixed(1)} s` : `${Math.floor(ageMs / 1000)} s`
 
-function wishOf(label: Words): LabelRequest {
+function requestOf(label: Words): LabelRequest {
   const mono = (value: string): number => Math.max(30, value.length * 7.3)
   const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * 6))
   return {
@@ -174,14 +175,14 @@ function wishOf(label: Words): LabelRequest {
   }
 }
 
-/** The leader of a label: radial through the band, then bent. */
+/** A label's leader line: radial through the band, then bent. */
 export function leaderFigure(label: RingLabel): Shape {
   return stroked(linePath(...label.place.leader), label.litLeader ? label.tone : 'line-2', 1, {
     'stroke-linejoin': 'round'
   })
 }
 
-/** The words of a label. */
+/** The text of a label. */
 export function labelFigure(label: RingLabel): Shape[] {
   const { box, middle, side } = label.place
   const many = label.role !== null || label.note !== null

@@ -1,4 +1,4 @@
-/** What the ring picture is made of, and where its nodes stand: the input of every figure. */
+/** The model of the ring picture and the positions of its nodes: the input of every figure. */
 import { type Id, LIVE_STATES_SET, type RingNode } from './ring-node'
 import type { BehindView, LookupView, SideView } from '../../../shared/model'
 import { discSteps } from '../geometry/discs'
@@ -10,26 +10,26 @@ import type { Sight } from '../visible-keys/sight-key'
 import { statusOf } from '../../text/node-status'
 import type { Glyph } from './glyphs'
 
-/** An arc whose keys are on their way, until a while after they are there. */
+/** An arc whose keys are being transferred, or have just arrived. */
 export interface MovingArc {
   transfer: string
   cause: 'join' | 'leave' | 'repair'
   from: Id
   to: Id
-  /** True turns of the arc (start, end]. */
+  /** The true positions of the arc (start, end], in turns. */
   start: number
   end: number
-  /** Keys that travel, or copies of them. */
+  /** The number of keys or replicas transferred. */
   keys: number
-  /** The keys are there; the arc stays lit for a moment. */
+  /** The keys have arrived. The arc stays highlighted briefly. */
   ended: boolean
-  /** Another node answers for the arc afterwards; otherwise copies travel, and nothing of it is shaded. */
+  /** Whether the arc changes owner. Otherwise only replicas move, and the arc is not shaded. */
   isHandedOver: boolean
-  /** The move whose two nodes are named by what they do. */
+  /** Whether this is the transfer whose two nodes are labelled with their roles. */
   isNarrated: boolean
 }
 
-/** `id` took over what `of` answered for. */
+/** Node `id` took over the range of node `of`. */
 export interface Heir {
   id: Id
   of: Id
@@ -40,34 +40,34 @@ export interface RingModel {
   nodes: readonly RingNode[]
   behind: ReadonlyMap<Id, BehindView>
   selected: Id | null
-  /** Several nodes that are chosen at once; none where it is left out. */
+  /** The nodes of a multiple selection. Default: none. */
   chosen?: ReadonlySet<Id>
-  /** Nodes that hold copies of the selected key; none where it is left out. */
+  /** The nodes that hold replicas of the selected key. Default: none. */
   holders?: ReadonlySet<Id>
   hovered: Id | null
   lookup: LookupView | null
   moves: readonly MovingArc[]
-  /** Who answers in the place of a node that just went; null where it is left out. */
+  /** The node that took over from one that just went down or left. Default: null. */
   heir?: Heir | null
-  /** The sides of a split; none where it is left out. */
+  /** The sides of a partition. Default: none. */
   sides?: readonly SideView[]
   layers: Layers
-  /** Which nodes are named; as many as fit where it is left out. */
+  /** Which nodes get labels. Default: as many as fit. */
   labels?: Labels
   spacing: Spacing
   density: readonly number[]
   /** Lab time, for the age of a failure. */
   atMs: number
-  /** Single keys, where a part of the ring is looked at closely. */
+  /** The individual keys in view when zoomed in. */
   sight?: Sight | null
-  /** Bits of the id space: where the ticks get their names from. */
+  /** The width of the id space, for the tick labels. */
   bits: number
 }
 
-/** A node with its place in the picture. */
+/** A node with its position in the picture. */
 export interface PlacedNode {
   node: RingNode
-  /** As shown. */
+  /** The display position, after spacing. */
   turn: number
   point: Point
   /** Distance from the centre. */
@@ -105,14 +105,14 @@ export function placeRing(model: RingModel, frame: RingFrame): PlacedRing {
   return { frame, model, nodes, byId: new Map(nodes.map((placed) => [placed.node.id, placed])) }
 }
 
-/** Whether an arc changes its owner: then nothing else is told on the ring. */
+/** Whether an arc is changing owner, which hides the ring's other highlights. */
 export const isHandingOver = ({ moves }: RingModel): boolean => moves.some((move) => move.isHandedOver)
 
-/** Whether a node has the circle of what is selected: as the one, or as one of several. */
+/** Whether a node has the selection ring, alone or in a multiple selection. */
 export const isMarked = ({ selected, chosen }: RingModel, id: Id): boolean =>
   selected === id || chosen?.has(id) === true
 
-/** Room that a disc takes along a line: its radius, the halo, and the selection circle where there is one. */
+/** The space that a disc needs along a line: its radius, its halo and any selection ring. */
 export function clearance(ring: PlacedRing, placed: PlacedNode): number {
   return isMarked(ring.model, placed.node.id) ? placed.r + 6 : placed.r + (placed.r < 4 ? 1 : 2)
 }

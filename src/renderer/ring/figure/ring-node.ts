@@ -1,4 +1,4 @@
-/** The part of a node's view that the picture depends on. */
+/** The fields of a `NodeView` that the picture depends on. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import { LIVE_STATES, type FingerSpan } from '../../../shared/model'
 import type { RingMember, RingMemberState } from '../../state/members'
@@ -14,15 +14,15 @@ export interface RingNode {
   successors: readonly Id[]
   fingers: readonly FingerSpan[]
   servedFrom: Id | null
-  /** True place on the circle. */
+  /** The true position on the circle. */
   turn: number
 }
 
 export const LIVE_STATES_SET: ReadonlySet<RingMemberState> = new Set([...LIVE_STATES, 'stranger', 'flawed'])
 
 /**
- * Ring nodes of the newest views. A node whose picture did not change stays the identical object, and so does the whole
- * list: rates change many times a second, the picture does not.
+ * Converts the latest views to ring nodes. Unchanged nodes, and an unchanged list, keep their identity, because rates
+ * change many times a second while the picture does not.
  */
 export function ringNodes(
   views: readonly RingMember[],
@@ -33,7 +33,7 @@ export function ringNodes(
   const known = new Map(before.map((node) => [node.id, node]))
   const nodes = views.map((view) => {
     const old = known.get(view.id)
-    return old !== undefined && looksSame(old, view) ? old : pictured(view, turnOf(space, view.id))
+    return old !== undefined && drawsSame(old, view) ? old : pictured(view, turnOf(space, view.id))
   })
   const same = nodes.length === before.length && nodes.every((node, index) => node === before[index])
   return same ? before : nodes
@@ -44,7 +44,7 @@ function pictured(view: RingMember, turn: number): RingNode {
   return { id, address, state, sinceMs, predecessor, successors, fingers, servedFrom, turn }
 }
 
-function looksSame(old: RingNode, view: RingMember): boolean {
+function drawsSame(old: RingNode, view: RingMember): boolean {
   return (
     old.state === view.state &&
     old.sinceMs === view.sinceMs &&

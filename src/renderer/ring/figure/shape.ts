@@ -1,9 +1,9 @@
 /**
- * Pictures as plain data. A figure is a list of shapes whose colours are names of tokens; the window draws it with CSS
- * variables, the export with resolved colours, and a test can read it.
+ * Pictures as plain data. A figure is a list of shapes whose colours are token names. The window draws it with CSS
+ * variables, the export with resolved colours, and tests can inspect it.
  */
 
-/** Colour tokens (LOOK, Colour). */
+/** The colour tokens. */
 export const TOKENS = [
   'bg',
   'panel',
@@ -31,7 +31,7 @@ export type Token = (typeof TOKENS)[number]
 
 export type Tag = 'path' | 'circle' | 'rect' | 'text' | 'g'
 
-/** A piece of text in one size; `raise` lifts an exponent. */
+/** A run of text in one size; `raise` lifts an exponent. */
 export interface Run {
   text: string
   size?: number
@@ -63,7 +63,7 @@ export function stroked(d: string, stroke: Token, width: number, extra: Record<s
   return { tag: 'path', fill: 'none', stroke, attrs: { d, 'stroke-width': width, ...extra } }
 }
 
-/** A circle; `width` is that of its stroke. */
+/** A circle; `width` is the stroke width. */
 export function circle(
   { x, y }: { x: number; y: number },
   r: number,
@@ -112,7 +112,7 @@ export function text(
 
 const round = (value: number): number => Math.round(value * 100) / 100 + 0
 
-/** The shape and its children as SVG text, colours and fonts resolved by the two functions. */
+/** The shape and its children as SVG text. `colour` and `family` resolve tokens and fonts. */
 export function shapeToSvg(
   shape: Shape,
   colour: (token: Token) => string,
@@ -139,7 +139,7 @@ function runToSvg(run: Run, colour: (token: Token) => string): string {
     : `<tspan${attrs.join('')}${tone}>${escaped(run.text)}</tspan>`
 }
 
-/** SVG attributes of a run that differs from its line. */
+/** The SVG attributes in which a run differs from its line. */
 export function runAttrs(run: Run): Record<string, string | number> {
   return {
     ...(run.size === undefined ? {} : { 'font-size': run.size }),
@@ -149,8 +149,8 @@ export function runAttrs(run: Run): Record<string, string | number> {
 }
 
 /**
- * Text safe inside SVG. XML has no way to write most control characters: they are shown by their own pictures (␀), and what
- * is no character at all by the sign for that.
+ * Escapes text for SVG. XML cannot represent most control characters, so they become control pictures (␀). Invalid code
+ * points become the replacement character.
  */
 export function escaped(value: string): string {
   return value
@@ -159,7 +159,7 @@ export function escaped(value: string): string {
     .replace(NO_CHARACTER, '\ufffd')
 }
 
-/** All of the ASCII ones: a tab or a line's end within a key is to be seen as well. */
+/** All C0 controls, so that a tab or newline in a key is visible too. */
 // oxlint-disable-next-line no-control-regex -- they are what is looked for
 const CONTROL = /[\u0000-\u001f]/g
 const CONTROL_PICTURES = 0x2400

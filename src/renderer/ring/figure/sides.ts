@@ -1,6 +1,6 @@
-/** A split: two tinted sides with one line between them, or, where they are not in one piece each, their colours alone. */
+/** Draws a partition as two tinted sides and a dividing line. Sides that are not contiguous get only node colours. */
 import type { SideView } from '../../../shared/model'
-import { plural, count } from '../../../shared/util/words'
+import { plural } from '../../../shared/util/words'
 import { linePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, distanceBetween, type Point, pointAt, px, TAU } from '../geometry/polar'
 import type { PlacedNode, PlacedRing } from './ring-model'
@@ -8,22 +8,22 @@ import { filled, type Shape, stroked, text, type Token } from './shape'
 
 const TONES: readonly Token[] = ['accent', 'move']
 const SOFT: readonly Token[] = ['accent-soft', 'move-soft']
-/** The line reaches so far beyond the ring, px. */
+/** How far the line extends beyond the ring, px. */
 const BEYOND = 34
 
-/** The colour of each node's side; none without a split. More than two sides have no colours of their own. */
+/** The colour of each node's side; empty without a partition. Only the first two sides have distinct colours. */
 export function sideTones(sides: readonly SideView[]): ReadonlyMap<string, Token> {
   return new Map(sides.flatMap(({ nodes }, i) => nodes.map((id) => [id, TONES[i] ?? 'fg-2'] as const)))
 }
 
 interface Piece {
   side: number
-  /** Where it begins and how far it goes clockwise, in turns as shown. */
+  /** Its start and clockwise length, in display turns. */
   from: number
   length: number
 }
 
-/** The two pieces of a ring that one line cuts; none otherwise. */
+/** The two pieces of the ring if a single line separates the sides; otherwise none. */
 function piecesOf(ring: PlacedRing, sides: readonly SideView[]): readonly Piece[] {
   if (sides.length !== 2) return []
   const sideOf = new Map(sides.flatMap(({ nodes }, i) => nodes.map((id) => [id, i] as const)))
@@ -42,7 +42,7 @@ function piecesOf(ring: PlacedRing, sides: readonly SideView[]): readonly Piece[
   ]
 }
 
-/** The sides of a split as they lie in the ring. */
+/** The sides of a partition, drawn inside the ring. */
 export function sidesFigure(ring: PlacedRing): Shape[] {
   const { sides = [] } = ring.model
   const { centre, radius } = ring.frame
@@ -65,7 +65,7 @@ export function sidesFigure(ring: PlacedRing): Shape[] {
   ]
 }
 
-/** The line through two points, so far beyond both of them. */
+/** The line through two points, extended by `BEYOND` at both ends. */
 function longer([a, b]: readonly Point[]): Point[] {
   if (a === undefined || b === undefined) return []
   const share = BEYOND / Math.max(1, distanceBetween(a, b))
@@ -78,7 +78,7 @@ function longer([a, b]: readonly Point[]): Point[] {
 
 const at = (point: Point | undefined): string => `${px(point?.x ?? 0)},${px(point?.y ?? 0)}`
 
-/** How many they are and what they can write, in the middle of their side. */
+/** A side's node count and the number of keys it can write, in the middle of the side. */
 function wordsOf({ frame }: PlacedRing, { side, from, length }: Piece, view: SideView | undefined): Shape[] {
   if (view === undefined || frame.radius < 120) return []
   const angle = length * TAU
@@ -91,5 +91,5 @@ function wordsOf({ frame }: PlacedRing, { side, from, length }: Piece, view: Sid
   })
   return view.writes === undefined
     ? [name]
-    : [name, text({ x, y: y + 22 }, `can write ${count(view.writes)} keys`, { size: 13 })]
+    : [name, text({ x, y: y + 22 }, `can write ${plural(view.writes, 'key')}`, { size: 13 })]
 }

@@ -1,4 +1,4 @@
-/** A figure as an SVG file that stands alone: colours resolved, fonts by family, title and caption. */
+/** Renders a figure as a standalone SVG file with resolved colours, font families, a title and a caption. */
 import { escaped, type Shape, shapeToSvg, type Token } from './shape'
 
 export type Palette = Readonly<Record<Token, string>>

@@ -5,7 +5,7 @@ import { arrowHead } from './chords'
 import { arcLength, type DensityArc } from './density'
 import { type Point, pointAt, px, shortestTurn, TAU, turnOfLength } from './polar'
 
-/** SVG path along a circle, clockwise from `from` over `length` turns; a negative length goes the other way. */
+/** An SVG path along a circle, `length` turns clockwise from `from`. A negative length goes anticlockwise. */
 export function circlePath(centre: Point, radius: number, from: number, length: number): string {
   const line = path()
   const full = Math.abs(length) >= 1
@@ -34,7 +34,7 @@ export function sectorPath(centre: Point, inner: number, outer: number, arc: Den
   return translated(shape(null) ?? '', centre)
 }
 
-/** d3-shape draws around the origin; `M` and `L` commands move with the centre, arcs only by their end point. */
+/** d3-shape draws around the origin, so shift each `M` and `L` point and each arc's end point by the centre. */
 function translated(d: string, centre: Point): string {
   return d.replace(/([MLA])([^MLAZ]*)/g, (_, command: string, numbers: string) => {
     const values = numbers.split(',').map(Number)
@@ -45,17 +45,22 @@ function translated(d: string, centre: Point): string {
   })
 }
 
-/** An arrow along the circle, the short way from `from` to `to`, leaving room at both ends. */
+/** An arrow along the circle from `from` to `to`, by default in the shorter direction, with a gap at both ends. */
 export function arcArrow(
   centre: Point,
   radius: number,
   from: number,
   to: number,
-  { atStart, atEnd, head, way = shortestTurn(from, to) }: { atStart: number; atEnd: number; head: number; way?: number }
+  {
+    atStart,
+    atEnd,
+    head,
+    sweep = shortestTurn(from, to)
+  }: { atStart: number; atEnd: number; head: number; sweep?: number }
 ): { line: string; head: string } | null {
-  const sign = Math.sign(way) || 1
+  const sign = Math.sign(sweep) || 1
   const start = from + sign * turnOfLength(atStart, radius)
-  const length = Math.abs(way) - turnOfLength(atStart + atEnd, radius)
+  const length = Math.abs(sweep) - turnOfLength(atStart + atEnd, radius)
   if (length * TAU * radius < head) return null
   const tip = pointAt(centre, radius, start + sign * length)
   const tail = pointAt(centre, radius, start + sign * (length - turnOfLength(head, radius)))

@@ -9,7 +9,7 @@ export interface Chord {
   to: Point
 }
 
-/** How much of the midpoint's distance from the centre the control point keeps: 0.8 for near nodes to 0.25 for far. */
+/** The control point's distance from the centre relative to the midpoint's: 0.8 for near nodes, 0.25 for far ones. */
 export function chordBend(fromTurn: number, toTurn: number): number {
   return 0.8 - 0.55 * Math.min(1, Math.abs(shortestTurn(fromTurn, toTurn)) * 2)
 }
@@ -34,7 +34,7 @@ export function alongChord({ from, control, to }: Chord, share: number): Point {
   }
 }
 
-/** The part of the chord that leaves `atStart` and `atEnd` pixels free: room for discs and arrowheads. */
+/** The chord shortened by `atStart` and `atEnd` pixels, to make space for discs and arrowheads. */
 export function trimmedChord(chord: Chord, atStart: number, atEnd: number): Chord {
   const length = chordLength(chord)
   if (length <= atStart + atEnd + 1) return chord
@@ -43,7 +43,7 @@ export function trimmedChord(chord: Chord, atStart: number, atEnd: number): Chor
   return subChord(chord, a, Math.max(a + 0.01, b))
 }
 
-/** Length of the chord, by a polyline of 16 pieces. */
+/** The length of the chord, approximated by 16 segments. */
 export function chordLength(chord: Chord): number {
   let length = 0
   let last = chord.from
@@ -55,7 +55,7 @@ export function chordLength(chord: Chord): number {
   return length
 }
 
-/** The share at which the chord is `distance` px away from where it starts. */
+/** The curve parameter at which the chord is `distance` px from its start. */
 function shareAtDistance(chord: Chord, distance: number): number {
   let low = 0
   let high = 1
@@ -101,7 +101,7 @@ export function arrowHead(tail: Point, tip: Point, length: number, width = lengt
   return line.toString()
 }
 
-/** A chord with its head: the line stops where the head begins. */
+/** A chord with an arrowhead. The line stops where the head begins. */
 export function arrowChord(chord: Chord, head: number): { line: string; head: string } {
   const stem = trimmedChord(chord, 0, head * 0.8)
   return { line: chordPath(stem), head: arrowHead(stem.to, chord.to, head) }

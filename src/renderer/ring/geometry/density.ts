@@ -1,4 +1,4 @@
-/** Key bars: the density of the whole circle folded into the bins that are drawn. */
+/** Folds the key density of the whole circle into the bins that are drawn as bars. */
 import type { RingFrame } from './frame'
 import { clockwise, TAU, wrapTurn } from './polar'
 import { shownTurn, type Spacing } from './spacing'
@@ -10,7 +10,7 @@ export interface DensityArc {
 }
 
 export interface Bar {
-  /** Middle of the bar, as shown. */
+  /** The middle of the bar, in display turns. */
   turn: number
   height: number
   keys: number
@@ -20,14 +20,14 @@ const BASE_BINS = 180
 const MAX_BINS = 1440
 const LEAST_HEIGHT = 3
 
-/** 180 bins of 2 degrees; zoomed in, as many more as there is room and data for. */
+/** 180 bins of 2 degrees, and more when zoomed in, as far as space and data allow. */
 export function binCount(zoom: number): number {
   let bins = BASE_BINS
   while (bins < MAX_BINS && bins * 2 <= BASE_BINS * zoom) bins *= 2
   return bins
 }
 
-/** Sums `density` into `bins` bins of the picture; in even spacing each source bin lands where its middle is shown. */
+/** Sums `density` into `bins` display bins. With even spacing, each source bin goes where its middle is drawn. */
 export function foldDensity(density: readonly number[], bins: number, spacing: Spacing): number[] {
   const folded = new Array<number>(bins).fill(0)
   for (let index = 0; index < density.length; index++) {
@@ -40,7 +40,7 @@ export function foldDensity(density: readonly number[], bins: number, spacing: S
   return folded
 }
 
-/** One bar per bin that holds keys. The fullest is as high as the band; few keys never fill it. */
+/** One bar per non-empty bin. The fullest bin fills the band's height, unless it holds very few keys. */
 export function densityBars(folded: readonly number[], frame: RingFrame): Bar[] {
   const most = Math.max(4, ...folded)
   return folded.flatMap((keys, index) =>
@@ -56,7 +56,7 @@ export function densityBars(folded: readonly number[], frame: RingFrame): Bar[] 
   )
 }
 
-/** Bars are 6 px wide, 3.5 on a low stage, or less where bins stand closer. */
+/** Bars are 6 px wide, 3.5 px on a short stage, and narrower when bins are closer together. */
 export function barWidth(frame: RingFrame, bins: number): number {
   return Math.min(frame.small ? 3.5 : 6, ((TAU * frame.bandInner) / bins) * 0.62)
 }

@@ -1,10 +1,10 @@
-/** Discs that would cover each other step off the ring, inward and outward; their angle stays true. */
+/** Offsets overlapping discs inward and outward from the ring, without changing their angles. */
 import type { RingFrame } from './frame'
 import { clockwise, TAU } from './polar'
 
 /**
- * How far outward (positive) or inward each disc steps. `turns` are places as shown, in ring order. A pair parts by
- * just enough; where a whole crowd stands too near, discs take the first free lane of five.
+ * The radial offset of each disc; positive is outward. `turns` are display positions in ring order. A pair separates
+ * just enough. In a dense cluster, each disc takes the first free lane.
  */
 export function discSteps(turns: readonly number[], frame: RingFrame): number[] {
   const needed = neededGap(turns.length, frame)
@@ -17,7 +17,7 @@ export function discSteps(turns: readonly number[], frame: RingFrame): number[] 
   return steps
 }
 
-/** 2r + 2; less where the ring is full, so that even spacing of many nodes stays on the line. */
+/** 2r + 2, or less on a full ring, so that many evenly spaced nodes stay on the line. */
 function neededGap(count: number, frame: RingFrame): number {
   const average = (TAU * frame.radius) / Math.max(1, count)
   return Math.min(2 * frame.disc + 2, Math.max(2 * frame.disc + 0.5, average * 0.98))
@@ -31,7 +31,7 @@ function pairSteps(crowd: number[], turns: readonly number[], frame: RingFrame, 
   steps[second] = -step
 }
 
-/** Outward and inward in turn, by as much as the tightest pair needs; false where that leaves others touching. */
+/** Alternates outward and inward by what the tightest pair needs. Returns false if other discs would still touch. */
 function zigzagSteps(
   crowd: number[],
   turns: readonly number[],
@@ -40,9 +40,9 @@ function zigzagSteps(
   steps: number[]
 ): boolean {
   const start = turns[crowd[0] ?? 0] ?? 0
-  const places = crowd.map((index) => clockwise(start, turns[index] ?? 0) * TAU * frame.radius)
-  const gaps = places.slice(1).map((place, index) => place - (places[index] ?? 0))
-  if (places.slice(2).some((place, index) => place - (places[index] ?? 0) < needed)) return false
+  const positions = crowd.map((index) => clockwise(start, turns[index] ?? 0) * TAU * frame.radius)
+  const gaps = positions.slice(1).map((position, index) => position - (positions[index] ?? 0))
+  if (positions.slice(2).some((position, index) => position - (positions[index] ?? 0) < needed)) return false
   const tightest = Math.min(...gaps)
   const step = Math.sqrt(Math.max(0, needed * needed - tightest * tightest)) / 2
   for (const [position, index] of crowd.entries()) steps[index] = position % 2 === 0 ? step : -step
@@ -56,23 +56,23 @@ function laneSteps(crowd: number[], turns: readonly number[], frame: RingFrame, 
   const start = turns[crowd[0] ?? 0] ?? 0
   let next = 0
   for (const index of crowd) {
-    const place = clockwise(start, turns[index] ?? 0) * TAU * frame.radius
-    const lane = freeLane(lastOnLane, place, needed, next)
-    lastOnLane[lane] = place
-    // Inward and outward take turns also where one lane would do, so that a crowd stays balanced on the ring.
+    const position = clockwise(start, turns[index] ?? 0) * TAU * frame.radius
+    const lane = freeLane(lastOnLane, position, needed, next)
+    lastOnLane[lane] = position
+    // Alternate even where one lane would do, so that the cluster stays centred on the ring.
     next = lane === 0 ? 1 : 0
     steps[index] = (LANES[lane] ?? 0) * needed
   }
 }
 
-function freeLane(lastOnLane: readonly number[], place: number, needed: number, preferred: number): number {
-  if (place - (lastOnLane[preferred] ?? 0) >= needed) return preferred
-  const free = lastOnLane.findIndex((last) => place - last >= needed)
+function freeLane(lastOnLane: readonly number[], position: number, needed: number, preferred: number): number {
+  if (position - (lastOnLane[preferred] ?? 0) >= needed) return preferred
+  const free = lastOnLane.findIndex((last) => position - last >= needed)
   if (free >= 0) return free
   return lastOnLane.indexOf(Math.min(...lastOnLane))
 }
 
-/** Runs of nodes that stand nearer than `gap` turns to the one before; the run over the top is joined. */
+/** Runs of nodes that are less than `gap` turns from the previous one. A run may wrap around the top. */
 function crowdsOf(turns: readonly number[], gap: number): number[][] {
   const count = turns.length
   if (count < 2) return []

@@ -1,8 +1,8 @@
-/** Where the ring and its circles lie on a stage of a given size (LOOK, Ring). */
+/** The position and radii of the ring on a stage of a given size. */
 import type { Point } from './polar'
 import { TAU } from './polar'
 
-/** What d3-zoom keeps: the stage is drawn at `k`, moved by `x` and `y`. */
+/** d3-zoom's transform: scale `k`, translation `x` and `y`. */
 export interface ZoomState {
   k: number
   x: number
@@ -11,7 +11,7 @@ export interface ZoomState {
 
 export const NO_ZOOM: ZoomState = { k: 1, x: 0, y: 0 }
 
-/** What panels cover of the stage, px. */
+/** How much of the stage the panels cover, px. */
 export interface Covered {
   left: number
   right: number
@@ -20,13 +20,13 @@ export interface Covered {
 export interface RingFrame {
   width: number
   height: number
-  /** The free part of the stage lies between these, px from its left edge: labels stay there. */
+  /** The bounds of the uncovered part of the stage, px from its left edge. Labels stay within them. */
   from: number
   to: number
-  /** The narrow variant, for low stages. */
+  /** The compact variant, for short stages. */
   small: boolean
   zoom: number
-  /** Where the whole ring has its middle, px from the left edge, however near one looks. */
+  /** The centre of the unzoomed ring, px from the left edge. */
   middle: number
   centre: Point
   radius: number
@@ -34,30 +34,30 @@ export interface RingFrame {
   bandHeight: number
   /** Outer edge of a sector. */
   sectorOuter: number
-  /** A leader bends here, ends there, and its label begins at `labelLine`. */
+  /** The radii at which a leader line bends and ends, and at which its label begins. */
   bend: number
   leaderEnd: number
   labelLine: number
   disc: number
 }
 
-/** Stages lower than this have the narrow variant, px. */
+/** Stages shorter than this use the compact variant, px. */
 const SMALL_BELOW_PX = 640
-/** The caption stands under the ring. */
+/** The height of the caption under the ring. */
 export const CAPTION_PX = 44
 
 interface FrameOptions {
   zoom?: ZoomState
   covered?: Covered
-  /** Panels have room beside the ring: it stays where it is when one opens. */
+  /** Panels fit beside the ring, so it does not move when one opens. */
   isCentred?: boolean
 }
 
 const NOTHING_COVERED: Covered = { left: 0, right: 0 }
-/** What a panel would cover of a wide stage. */
+/** The width reserved for a panel on a wide stage. */
 const SIDE_PX = 320
 
-/** The frame for `count` nodes. Zooming moves things apart; discs, bars and letters keep their size. */
+/** The frame for `count` nodes. Zooming spreads things out; discs, bars and text keep their size. */
 export function ringFrame(width: number, height: number, count: number, options: FrameOptions = {}): RingFrame {
   const { zoom = NO_ZOOM, covered = NOTHING_COVERED, isCentred = false } = options
   const small = height < SMALL_BELOW_PX
@@ -90,7 +90,7 @@ export function ringFrame(width: number, height: number, count: number, options:
   }
 }
 
-/** Discs keep their size until they would touch on average; from there they shrink, to 2.5 at the least. */
+/** Discs keep their size until they would touch on average, then shrink to a minimum radius of 2.5. */
 function discRadius(radius: number, count: number, small: boolean): number {
   const full = small ? 5 : 6
   if (count < 2) return full

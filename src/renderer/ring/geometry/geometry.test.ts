@@ -10,14 +10,14 @@ import { distanceBetween, pointAt, shortestTurn, turnAt } from './polar'
 import { evenSpacing } from './spacing'
 
 describe('frame', () => {
-  test('the radius follows the stage as the look says', () => {
+  test('the radius follows the size of the stage', () => {
     expect(ringFrame(1440, 816, 16).radius).toBe(308)
     expect(ringFrame(1024, 616, 16)).toMatchObject({ small: true, radius: 232 })
     expect(ringFrame(880, 516, 16).radius).toBe(182)
     expect(ringFrame(560, 816, 16).radius).toBe(560 / 2 - 92)
   })
 
-  test('a wide stage has room for panels, a narrow one gives way to them', () => {
+  test('the ring stays put beside panels on a wide stage, and moves on a narrow one', () => {
     const covered = { left: 0, right: 320 }
     expect(ringFrame(1440, 816, 16, { covered, isCentred: true })).toMatchObject({
       centre: { x: 720, y: 386 },
@@ -78,7 +78,7 @@ describe('density', () => {
     expect(densityBars([0, 1, 0], frame)[0]?.height).toBe(6)
   })
 
-  test('more bins only where zoom and data have room', () => {
+  test('uses more bins only as far as zoom and data allow', () => {
     expect([1, 1.9, 2, 4, 8, 24].map(binCount)).toEqual([180, 180, 360, 720, 1440, 1440])
   })
 
@@ -139,7 +139,7 @@ describe('chords', () => {
     expect(chordBend(0.9, 0.15)).toBeCloseTo(0.8 - 0.55 * 0.5)
   })
 
-  test('trimming keeps the curve and leaves the room that was asked for', () => {
+  test('trimming keeps the curve and leaves the requested gaps', () => {
     const chord = chordBetween(centre, pointAt(centre, radius, 0.1), pointAt(centre, radius, 0.4))
     const cut = trimmedChord(chord, 11, 8)
     expect(distanceBetween(cut.from, chord.from)).toBeCloseTo(11, 1)
@@ -153,8 +153,8 @@ describe('chords', () => {
   test('labels on chords never touch', () => {
     const from = pointAt(centre, radius, 0.6)
     const chords = [0.05, 0.06, 0.07, 0.3].map((turn) => chordBetween(centre, from, pointAt(centre, radius, turn)))
-    const places = placeOnChords(chords, () => ({ width: 80, height: 22 }))
-    const placed = places.filter((place) => place !== null)
+    const points = placeOnChords(chords, () => ({ width: 80, height: 22 }))
+    const placed = points.filter((spot) => spot !== null)
     expect(placed.length).toBeGreaterThanOrEqual(3)
     for (const [index, a] of placed.entries())
       for (const b of placed.slice(index + 1)) expect(Math.abs(a.x - b.x) >= 84 || Math.abs(a.y - b.y) >= 25).toBe(true)

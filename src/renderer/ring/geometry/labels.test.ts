@@ -5,7 +5,7 @@ import { type LabelRequest, placeLabels } from './labels'
 import { shortestTurn, tooNear } from './polar'
 import { evenSpacing, shownTurn } from './spacing'
 
-const wishes = (
+const requests = (
   count: number,
   change: (index: number) => Partial<LabelRequest> = () => ({}),
   even = false
@@ -30,7 +30,7 @@ describe.each([
   test.each([0, 1, 2, 8, 16, 64, 256])('%i nodes: no label touches another or leaves the stage', (count) => {
     for (const even of [false, true]) {
       const frame = ringFrame(width, height, count)
-      const placed = placeLabels(wishes(count, undefined, even), frame)
+      const placed = placeLabels(requests(count, undefined, even), frame)
       for (const [index, a] of placed.entries()) {
         expect(a.box.x >= 0 && a.box.y >= 0 && a.box.x + a.box.width <= width && a.box.y + a.box.height <= height).toBe(
           true
@@ -46,10 +46,10 @@ describe.each([
 describe('labels', () => {
   const frame = ringFrame(840, 644, 256)
 
-  test('interest comes first when there is no room for all', () => {
+  test('interesting labels win when not all fit', () => {
     const special = new Set(['3', '4', '5', '200'])
     const placed = placeLabels(
-      wishes(256, (index) => ({ interest: special.has(String(index)) ? 50 + index : 0 })),
+      requests(256, (index) => ({ interest: special.has(String(index)) ? 50 + index : 0 })),
       frame
     )
     const ids = new Set(placed.map((label) => label.id))
@@ -74,15 +74,15 @@ describe('labels', () => {
   })
 
   test('a label under a control is left out', () => {
-    const one = wishes(1)
+    const one = requests(1)
     const [free] = placeLabels(one, frame)
     expect(free).toBeDefined()
     expect(placeLabels(one, frame, free === undefined ? [] : [free.box])).toEqual([])
   })
 
-  test('role words stand over the name', () => {
+  test('the role is above the name', () => {
     const [label] = placeLabels(
-      wishes(1, () => ({ above: 13, height: 27, interest: 80 })),
+      requests(1, () => ({ above: 13, height: 27, interest: 80 })),
       frame
     )
     expect((label?.middle.y ?? 0) - (label?.box.y ?? 0)).toBe(20)

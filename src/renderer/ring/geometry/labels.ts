@@ -1,19 +1,19 @@
 /**
- * Labels around the ring. Boxes start beside their node and are pushed apart along the circle in small steps until
- * they no longer touch; what cannot be resolved is left out, the least interesting first, so that labels never overlap.
+ * Places labels around the ring. Each box starts beside its node and is pushed along the circle in small steps until it
+ * touches no other. Labels that still overlap are dropped, least interesting first.
  */
 import type { RingFrame } from './frame'
 import { clockwise, type Box, pointAt, type Point, shortestTurn, TAU, tooNear, wrapTurn } from './polar'
 
 export interface LabelRequest {
   id: string
-  /** Where its node or key is shown. */
+  /** The display position of its node or key. */
   turn: number
   width: number
   height: number
-  /** How far above the first line the box begins more than a plain one: role words. */
+  /** Extra height above the first line, for a role label. */
   above?: number
-  /** Higher comes first; 0 is a node like any other. */
+  /** Priority: higher wins, and 0 is an ordinary node. */
   interest: number
   /** Distance from the centre at which the leader begins. */
   leaderStart: number
@@ -21,12 +21,12 @@ export interface LabelRequest {
 
 export interface PlacedLabel {
   id: string
-  /** Where the label stands on the circle after pushing. */
+  /** The label's position on the circle after pushing. */
   turn: number
   box: Box
   /** Middle of the first line's box, the 14 px high one that holds the name. */
   middle: Point
-  /** The right half is set from the left, the left half from the right. */
+  /** Labels on the right half are left-aligned, and those on the left half are right-aligned. */
   side: 'left' | 'right'
   /** Radial through the band, a bend, then towards the label. */
   leader: [Point, Point, Point]
@@ -45,48 +45,52 @@ interface Pushed {
   box: Box
 }
 
-/** Places as many of `wishes` as fit between the ring and the edge of the stage, clear of `obstacles`. */
+/** Places as many of `requests` as fit between the ring and the edge of the stage, clear of `obstacles`. */
 export function placeLabels(
-  wishes: readonly LabelRequest[],
+  requests: readonly LabelRequest[],
   frame: RingFrame,
   obstacles: readonly Box[] = []
 ): PlacedLabel[] {
-  const visible = wishes.filter((wish) => onStage(boxAt(wish, wish.turn, frame), frame, wish.interest > 0))
+  const visible = requests.filter((request) =>
+    onStage(boxAt(request, request.turn, frame), frame, request.interest > 0)
+  )
   const ranked = [...visible].sort((a, b) => b.interest - a.interest || a.turn - b.turn)
-  const room = roomFor(frame)
+  const capacity = capacityOf(frame)
   const first =
-    visible.length <= room ? ranked : ranked.filter((wish) => wish.interest > 0).slice(0, Math.floor(room * 0.6))
-  const kept = withoutOverlaps(relaxed(first, frame), obstacles)
-  if (first.length < ranked.length) fillGaps(ranked, kept, frame, obstacles)
-  return kept.map((pushed) => finished(pushed, frame))
+    visible.length <= capacity
+      ? ranked
+      : ranked.filter((request) => request.interest > 0).slice(0, Math.floor(capacity * 0.6))
+  const accepted = withoutOverlaps(relaxed(first, frame), obstacles)
+  if (first.length < ranked.length) fillGaps(ranked, accepted, frame, obstacles)
+  return accepted.map((pushed) => finished(pushed, frame))
 }
 
-/** How many plain labels the circle holds before pushing cannot help. */
-function roomFor(frame: RingFrame): number {
+/** How many ordinary labels fit around the circle, even with pushing. */
+function capacityOf(frame: RingFrame): number {
   return Math.floor((TAU * frame.labelLine) / 29)
 }
 
 /** The box of a label at `turn`: its nearest edge touches the label line. */
-function boxAt(wish: LabelRequest, turn: number, frame: RingFrame): Box {
+function boxAt(request: LabelRequest, turn: number, frame: RingFrame): Box {
   const dx = Math.sin(turn * TAU)
   const dy = -Math.cos(turn * TAU)
-  const reach = Math.abs(dx) * Math.min(15, wish.width / 2) + Math.abs(dy) * (LINE_HEIGHT / 2)
+  const reach = Math.abs(dx) * Math.min(15, request.width / 2) + Math.abs(dy) * (LINE_HEIGHT / 2)
   const middle = pointAt(frame.centre, frame.labelLine + reach, turn)
-  const extra = wish.width / 2 - Math.min(15, wish.width / 2)
+  const extra = request.width / 2 - Math.min(15, request.width / 2)
   return {
     x: inside(
-      middle.x - wish.width / 2 + Math.sign(dx) * extra * Math.min(1, Math.abs(dx) * 1.6),
-      wish.width,
+      middle.x - request.width / 2 + Math.sign(dx) * extra * Math.min(1, Math.abs(dx) * 1.6),
+      request.width,
       frame.from,
       frame.to
     ),
-    y: inside(middle.y - LINE_HEIGHT / 2 - (wish.above ?? 0), wish.height, 0, frame.height),
-    width: wish.width,
-    height: wish.height
+    y: inside(middle.y - LINE_HEIGHT / 2 - (request.above ?? 0), request.height, 0, frame.height),
+    width: request.width,
+    height: request.height
   }
 }
 
-/** A label that the edge of the stage, or a panel, would cut comes nearer to the ring instead; what is outside stays outside. */
+/** Pulls in a label that the stage edge or a panel would clip. A label that is mostly outside stays outside. */
 function inside(at: number, size: number, from: number, to: number): number {
   const [least, most] = [from + 2, to - size - 2]
   if (at < least) return at < least - size / 2 ? at : least
@@ -103,16 +107,16 @@ function onStage(box: Box, frame: RingFrame, lenient: boolean): boolean {
   )
 }
 
-/** Neighbours on the circle that are too near step away from each other, round by round. */
-function relaxed(wishes: readonly LabelRequest[], frame: RingFrame): Pushed[] {
-  const labels = [...wishes]
+/** Pushes apart neighbouring labels that are too close, in rounds. */
+function relaxed(requests: readonly LabelRequest[], frame: RingFrame): Pushed[] {
+  const labels = [...requests]
     .sort((a, b) => a.turn - b.turn)
-    .map((wish): Pushed => ({ request: wish, turn: wish.turn, box: boxAt(wish, wish.turn, frame) }))
+    .map((request): Pushed => ({ request, turn: request.turn, box: boxAt(request, request.turn, frame) }))
   const count = labels.length
   if (count < 2) return labels
   for (let round = 0; round < MAX_ROUNDS; round++) {
     let moved = false
-    // Bolder steps at first where many labels push; the last rounds settle at the fine step.
+    // With many labels, start with larger steps and finish with fine ones.
     const step = STEP_TURNS * (count > 24 && round < MAX_ROUNDS / 2 ? 3 : 1)
     for (let index = 0; index < count; index++)
       for (const ahead of count > 2 ? [1, 2] : [1])
@@ -124,9 +128,9 @@ function relaxed(wishes: readonly LabelRequest[], frame: RingFrame): Pushed[] {
 
 function pushApart(a: Pushed | undefined, b: Pushed | undefined, step: number, frame: RingFrame): boolean {
   if (a === undefined || b === undefined || a === b || !tooNear(a.box, b.box, GAP_X, GAP_Y)) return false
-  // In a crowd the last is also "before" the first, the long way round: only the short way counts.
-  const way = shortestTurn(a.request.turn, b.request.turn)
-  if (way < 0 || (way === 0 && a.request.turn > b.request.turn)) return false
+  // In a cluster the last label also precedes the first, the long way round. Only the short way counts.
+  const sweep = shortestTurn(a.request.turn, b.request.turn)
+  if (sweep < 0 || (sweep === 0 && a.request.turn > b.request.turn)) return false
   move(a, -step, frame)
   move(b, step, frame)
   return true
@@ -139,55 +143,64 @@ function move(label: Pushed, turns: number, frame: RingFrame): void {
 }
 
 function withoutOverlaps(labels: readonly Pushed[], obstacles: readonly Box[]): Pushed[] {
-  const kept: Pushed[] = []
+  const accepted: Pushed[] = []
   for (const label of [...labels].sort((a, b) => b.request.interest - a.request.interest || a.turn - b.turn))
-    if (isFree(label.box, kept, obstacles, 2, 0)) kept.push(label)
-  return kept
+    if (isFree(label.box, accepted, obstacles, 2, 0)) accepted.push(label)
+  return accepted
 }
 
-function fillGaps(ranked: readonly LabelRequest[], kept: Pushed[], frame: RingFrame, obstacles: readonly Box[]): void {
-  const placed = new Set(kept.map((label) => label.request.id))
+function fillGaps(
+  ranked: readonly LabelRequest[],
+  accepted: Pushed[],
+  frame: RingFrame,
+  obstacles: readonly Box[]
+): void {
+  const placed = new Set(accepted.map((label) => label.request.id))
   const offsets = ranked.length <= SEARCHED_LABELS ? SEARCH_OFFSETS : [0]
-  for (const wish of ranked) {
-    if (placed.has(wish.id)) continue
+  for (const request of ranked) {
+    if (placed.has(request.id)) continue
     for (const offset of offsets) {
-      const turn = wrapTurn(wish.turn + offset)
-      const box = boxAt(wish, turn, frame)
-      if (!isFree(box, kept, obstacles, GAP_X, GAP_Y) || !onStage(box, frame, false) || crosses(wish, turn, kept))
+      const turn = wrapTurn(request.turn + offset)
+      const box = boxAt(request, turn, frame)
+      if (
+        !isFree(box, accepted, obstacles, GAP_X, GAP_Y) ||
+        !onStage(box, frame, false) ||
+        crosses(request, turn, accepted)
+      )
         continue
-      kept.push({ request: wish, turn, box })
+      accepted.push({ request, turn, box })
       break
     }
   }
 }
 
-/** Up to here the gaps beside a node are searched too; with more nodes there are labels enough. */
+/** Up to this many labels, also search for gaps beside each node. With more, enough labels appear anyway. */
 const SEARCHED_LABELS = 96
 const SEARCH_OFFSETS = [0, ...Array.from({ length: 14 }, (_, step) => [(step + 1) / 720, -(step + 1) / 720]).flat()]
 
-/** Whether a leader to `turn` would cross that of a label in place: both must lie in the same order on ring and rim. */
-function crosses(wish: LabelRequest, turn: number, kept: readonly Pushed[]): boolean {
-  return kept.some((other) => {
-    const onRing = shortestTurn(wish.turn, other.request.turn)
+/** Whether a leader to `turn` would cross a placed label's leader, which happens if their order differs. */
+function crosses(request: LabelRequest, turn: number, accepted: readonly Pushed[]): boolean {
+  return accepted.some((other) => {
+    const onRing = shortestTurn(request.turn, other.request.turn)
     return Math.abs(onRing) < 0.15 && onRing * shortestTurn(turn, other.turn) < 0
   })
 }
 
-function isFree(box: Box, kept: readonly Pushed[], obstacles: readonly Box[], gapX: number, gapY: number): boolean {
+function isFree(box: Box, accepted: readonly Pushed[], obstacles: readonly Box[], gapX: number, gapY: number): boolean {
   return (
-    kept.every((other) => !tooNear(box, other.box, gapX, gapY)) &&
+    accepted.every((other) => !tooNear(box, other.box, gapX, gapY)) &&
     obstacles.every((obstacle) => !tooNear(box, obstacle, 2, 2))
   )
 }
 
-function finished({ request: wish, turn, box }: Pushed, frame: RingFrame): PlacedLabel {
-  const start = pointAt(frame.centre, wish.leaderStart, wish.turn)
+function finished({ request, turn, box }: Pushed, frame: RingFrame): PlacedLabel {
+  const start = pointAt(frame.centre, request.leaderStart, request.turn)
   return {
-    id: wish.id,
+    id: request.id,
     turn,
     box,
-    middle: { x: box.x + box.width / 2, y: box.y + (wish.above ?? 0) + LINE_HEIGHT / 2 },
+    middle: { x: box.x + box.width / 2, y: box.y + (request.above ?? 0) + LINE_HEIGHT / 2 },
     side: clockwise(0, turn) < 0.5 ? 'right' : 'left',
-    leader: [start, pointAt(frame.centre, frame.bend, wish.turn), pointAt(frame.centre, frame.leaderEnd, turn)]
+    leader: [start, pointAt(frame.centre, frame.bend, request.turn), pointAt(frame.centre, frame.leaderEnd, turn)]
   }
 }

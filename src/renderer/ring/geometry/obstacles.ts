@@ -1,8 +1,8 @@
-/** Where the controls, the legend and the caption lie over the stage, so that labels keep clear of them. */
+/** The areas of the controls, the legend and the caption, which labels must avoid. */
 import { CAPTION_PX, type RingFrame } from './frame'
 import type { Box } from './polar'
 
-/** The boxes of what lies over the free part of the stage. */
+/** The boxes of the overlays on the uncovered part of the stage. */
 export function overlayBoxes({ from, to, height, centre }: RingFrame): Box[] {
   return [
     { x: from + 12, y: 12, width: 122, height: 28 },

@@ -1,10 +1,10 @@
-/** Where the labels that lie on curves stand: hop pills and finger exponents, clear of each other. */
+/** Places labels on curves (hop pills and finger exponents) without overlap. */
 import { alongChord, type Chord } from './chords'
 import { type Box, type Point, tooNear } from './polar'
 
 const SHARES = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.72, 0.78, 0.2, 0.84]
 
-/** One place per chord, near its middle where that is free; null where nothing is. */
+/** One point per chord, as near its middle as possible; null if no point is free. */
 export function placeOnChords(
   chords: readonly Chord[],
   size: (index: number) => { width: number; height: number },

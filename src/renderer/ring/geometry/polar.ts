@@ -1,4 +1,4 @@
-/** Places on a circle, in turns: 0 is the top, 1 is once around clockwise. Screen coordinates, y down. */
+/** Positions on a circle, in turns: 0 is the top, 1 is a full clockwise turn. Screen coordinates, y down. */
 
 export interface Point {
   x: number
@@ -31,15 +31,15 @@ export function wrapTurn(turn: number): number {
   return wrapped < 0 ? wrapped + 1 : wrapped
 }
 
-/** Clockwise way from `a` to `b` in turns, 0 ≤ way < 1. */
+/** The clockwise distance from `a` to `b` in turns, in [0, 1). */
 export function clockwise(a: number, b: number): number {
   return wrapTurn(b - a)
 }
 
-/** Shortest way from `a` to `b` with its sign, −0.5 < way ≤ 0.5. */
+/** The signed shortest distance from `a` to `b` in turns, in (−0.5, 0.5]. */
 export function shortestTurn(a: number, b: number): number {
-  const way = clockwise(a, b)
-  return way > 0.5 ? way - 1 : way
+  const sweep = clockwise(a, b)
+  return sweep > 0.5 ? sweep - 1 : sweep
 }
 
 export const distanceBetween = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y)
@@ -47,7 +47,7 @@ export const distanceBetween = (a: Point, b: Point): number => Math.hypot(a.x - 
 /** The turn that covers `length` pixels along a circle of `radius`. */
 export const turnOfLength = (length: number, radius: number): number => (radius <= 0 ? 0 : length / (TAU * radius))
 
-/** Whether two boxes come nearer to each other than `gapX` and `gapY` at once. */
+/** Whether two boxes are closer than both `gapX` and `gapY`. */
 export function tooNear(a: Box, b: Box, gapX: number, gapY: number): boolean {
   return (
     a.x < b.x + b.width + gapX &&
@@ -57,7 +57,7 @@ export function tooNear(a: Box, b: Box, gapX: number, gapY: number): boolean {
   )
 }
 
-/** A coordinate as it is written into a path: two decimals, no trailing zeros, no negative zero. */
+/** Rounds a coordinate for a path: two decimals, no trailing zeros, no negative zero. */
 export const px = (value: number): number => {
   const rounded = Math.round(value * 100) / 100
   return rounded === 0 ? 0 : rounded

@@ -34,7 +34,7 @@ describe('spacing', () => {
     const [from, to] = [shownTurn(spacing, 0.2), shownTurn(spacing, 0.7)]
     const along = inArc.map((turn) => wrapTurn(turn - from))
     expect(along).toEqual([...along].sort((a, b) => a - b))
-    expect(along.every((way) => way > 0 && way < wrapTurn(to - from))).toBe(true)
+    expect(along.every((distance) => distance > 0 && distance < wrapTurn(to - from))).toBe(true)
   })
 
   test('trueTurn undoes shownTurn, also half way between the two', () => {

@@ -5,7 +5,7 @@ import { diamondPath } from '../geometry/arcs'
 import { pointAt } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
 
-/** What was answered to a lesson's question, and what turned out to be so. */
+/** Marks the user's answer to a lesson question and the correct answer. */
 export function AnswerMarks({ ring }: { ring: PlacedRing }) {
   const { guess, truth } = useAnswering()
   if (guess === null && truth === null) return null

@@ -1,4 +1,4 @@
-/** Canvases that are as sharp as the screen. */
+/** Canvas drawing at the screen's pixel density. */
 import type { Bars } from '../figure/bars'
 import type { Palette } from '../figure/standalone'
 import type { RingFrame } from '../geometry/frame'
@@ -51,7 +51,7 @@ export function drawBars(
 
 const MARK = 3.5
 
-/** Draws single keys: a filled diamond where a key is, a hollow one where it waits or does not belong. */
+/** Draws individual keys as diamonds: hollow if the key is waiting to move or misplaced, otherwise filled. */
 export function drawKeys(context: CanvasRenderingContext2D, marks: readonly KeyMark[], palette: Palette): void {
   for (const { point, state } of marks) {
     const { x, y } = point

@@ -6,13 +6,13 @@ import { copiesFigure, darkFigure } from '../figure/copies'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'
 
-/** Where nobody can write now; and on demand what the selected node keeps for itself and for others. */
+/** Shows unwritable ranges and, if enabled, the ranges that the selected node owns or replicates. */
 export function CopiesLayer({ ring }: { ring: PlacedRing }) {
   const { selected, lookup, moves } = ring.model
   const wanted = usePreference('layers').copies && lookup === null && moves.length === 0
   const nodes = useLab((lab) => lab.nodes)
   const dark = useMemo(() => darkFigure(ring, unwritableArcs(nodes)), [ring, nodes])
-  const kept = useMemo(() => {
+  const replicated = useMemo(() => {
     if (!wanted || selected === null) return []
     const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
     return copiesFigure(
@@ -28,9 +28,9 @@ export function CopiesLayer({ ring }: { ring: PlacedRing }) {
           <Shapes shapes={dark} />
         </g>
       )}
-      {kept.length === 0 ? null : (
+      {replicated.length === 0 ? null : (
         <g data-testid="ring-copies">
-          <Shapes shapes={kept} />
+          <Shapes shapes={replicated} />
         </g>
       )}
     </g>

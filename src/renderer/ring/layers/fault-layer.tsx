@@ -4,7 +4,7 @@ import { faultFigure, heldFigure } from '../figure/faults'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'
 
-/** What goes wrong on purpose between the nodes, and the messages that wait. */
+/** Shows injected faults and held messages. */
 export function FaultLayer({ ring }: { ring: PlacedRing }) {
   const faults = useLab((lab) => lab.faults)
   const held = useLab((lab) => lab.held)

@@ -4,7 +4,7 @@ import type { PlacedRing } from '../figure/ring-model'
 import { type Point, pointAt, turnAt } from '../geometry/polar'
 import { idAt } from '../ring-pointer'
 
-/** A node that is not there yet: under the pointer while placing, and at the place that a menu is open for. */
+/** A preview of a new node: under the pointer while placing, or at the position of an open context menu. */
 export function Ghost({ ring, at }: { ring: PlacedRing; at: Point | null }) {
   const menu = useWindow((state) => (state.contextMenu?.target.kind === 'arc' ? state.contextMenu : null))
   const { centre, radius, disc, labelLine } = ring.frame

@@ -2,7 +2,7 @@ import { memo } from 'react'
 import { labelFigure, leaderFigure, type RingLabel } from '../figure/ring-labels'
 import { Shapes } from './shapes'
 
-/** Leaders lie under the nodes. */
+/** Leader lines are drawn below the nodes. */
 export const LeaderLayer = memo(function LeaderLayer({ labels }: { labels: readonly RingLabel[] }) {
   return (
     <g>
@@ -13,7 +13,7 @@ export const LeaderLayer = memo(function LeaderLayer({ labels }: { labels: reado
   )
 })
 
-/** The words stand over everything. */
+/** Label text is drawn above everything else. */
 export const LabelLayer = memo(function LabelLayer({ labels }: { labels: readonly RingLabel[] }) {
   return (
     <g className="ring-labels">

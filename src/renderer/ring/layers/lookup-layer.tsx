@@ -4,7 +4,7 @@ import type { PlacedRing } from '../figure/ring-model'
 import { HOP_MS, PATH_MS } from '../motion/ease'
 import { Shapes } from './shapes'
 
-/** The path of the shown lookup, hop after hop. Each request draws itself once; then it stays. */
+/** The path of the displayed lookup. It animates hop by hop once per request, then stays. */
 export const LookupLayer = memo(function LookupLayer({ ring }: { ring: PlacedRing }) {
   const { lookup } = ring.model
   const hops = useMemo(() => hopFigures(ring), [ring])

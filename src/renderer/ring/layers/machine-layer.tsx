@@ -6,16 +6,16 @@ import { machineFigure } from '../figure/machine'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'
 
-/** The other places of the machine of what is selected. */
+/** Highlights all virtual nodes of the selected machine. */
 export function MachineLayer({ ring }: { ring: PlacedRing }) {
   const { selected, chosen, lookup, moves } = ring.model
   const nodes = useLab((lab) => lab.nodes)
   const isQuiet = lookup === null && moves.length === 0
   const shapes = useMemo(() => {
-    const places = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
-    const machine = machinesOf(nodes).find(({ name }) => name === places[0]?.machine)
+    const vnodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
+    const machine = machinesOf(nodes).find(({ name }) => name === vnodes[0]?.machine)
     if (machine === undefined) return []
-    const ids = places.map(({ id }) => id)
+    const ids = vnodes.map(({ id }) => id)
     return machineFigure(ring, ids, machineTitle(machine.name), plural(machine.keys, 'key'))
   }, [ring, nodes, selected, chosen, isQuiet])
   if (shapes.length === 0) return null

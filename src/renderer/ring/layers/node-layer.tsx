@@ -42,7 +42,7 @@ const NodeView = memo(function NodeView(props: NodeProps) {
 
 const tenth = (value: number): number => Math.round(value * 10) / 10
 
-/** Discs of all nodes, one element each for as long as the node is there. */
+/** The discs of all nodes. Each node keeps its DOM element for as long as it is on the ring. */
 export function NodeLayer({ ring, focused }: { ring: PlacedRing; focused: string | null }) {
   const { model } = ring
   const path = useMemo(() => pathNodes(model.lookup), [model.lookup])

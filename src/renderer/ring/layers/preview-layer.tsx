@@ -2,7 +2,7 @@ import { shortId } from '../../../shared/ids'
 import { usePreview } from '../../state/preview'
 import type { PlacedRing } from '../figure/ring-model'
 
-/** Whom an experiment would touch, while somebody points at it. */
+/** Highlights the nodes that a hovered experiment would affect. */
 export function PreviewLayer({ ring }: { ring: PlacedRing }) {
   const preview = usePreview()
   if (preview === null) return null

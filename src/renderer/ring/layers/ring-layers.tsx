@@ -1,4 +1,4 @@
-/** The SVG layers of a ring with nodes. Each is made again only when what it shows changed. */
+/** The SVG layers of a non-empty ring. Each is rebuilt only when its inputs change. */
 import { memo, useLayoutEffect, useMemo, useRef } from 'react'
 import type { Id } from '../../../shared/ids'
 import { axisFigure, emptyAxisFigure } from '../figure/axis'
@@ -19,12 +19,12 @@ import { LookupLayer } from './lookup-layer'
 import { NodeLayer } from './node-layer'
 import { Shapes } from './shapes'
 
-/** What `make` makes, made again only when one of `parts` is another: the parts of the ring that it reads. */
+/** Memoizes `make` on `parts`, the parts of the ring that it reads. */
 function useMade<T>(make: () => T, parts: readonly unknown[]): T {
-  const kept = useRef<{ parts: readonly unknown[]; made: T } | null>(null)
-  if (kept.current === null || parts.some((part, index) => part !== kept.current?.parts[index]))
-    kept.current = { parts, made: make() }
-  return kept.current.made
+  const cached = useRef<{ parts: readonly unknown[]; made: T } | null>(null)
+  if (cached.current === null || parts.some((part, index) => part !== cached.current?.parts[index]))
+    cached.current = { parts, made: make() }
+  return cached.current.made
 }
 
 /** Layers of a ring with nodes, back to front. */
@@ -33,18 +33,18 @@ export const RingLayers = memo(function RingLayers(props: { ring: PlacedRing; fo
   const { frame, model } = ring
   const { nodes, behind, selected, chosen, hovered, lookup, moves, layers, spacing, bits, atMs } = model
   const axis = useMemo(() => axisFigure(frame, spacing, bits), [frame, spacing, bits])
-  const places = [nodes, behind, spacing, frame] as const
-  const split = useMade(() => sidesFigure(ring), [...places, model.sides])
-  const links = useMade(() => linkFigure(ring), [...places, layers, model.sides])
-  const owned = useMade(() => ownedFigure(ring), [...places, layers, selected ?? hovered, lookup, moves, model.sides])
-  const lit = useMade(() => movesFigure(ring), [...places, moves, selected])
+  const layout = [nodes, behind, spacing, frame] as const
+  const split = useMade(() => sidesFigure(ring), [...layout, model.sides])
+  const links = useMade(() => linkFigure(ring), [...layout, layers, model.sides])
+  const owned = useMade(() => ownedFigure(ring), [...layout, layers, selected ?? hovered, lookup, moves, model.sides])
+  const lit = useMade(() => movesFigure(ring), [...layout, moves, selected])
   const pointers = useMade(
     () => pointersFigure(ring),
-    [...places, layers, selected, chosen, lookup, moves, model.sides]
+    [...layout, layers, selected, chosen, lookup, moves, model.sides]
   )
   const labels = useMade(
     () => ringLabels(ring, overlayBoxes(frame)),
-    [...places, model.labels, selected, hovered, lookup, moves, model.sides, atMs]
+    [...layout, model.labels, selected, hovered, lookup, moves, model.sides, atMs]
   )
   return (
     <>
@@ -70,7 +70,7 @@ export function EmptyRing({ ring }: { ring: PlacedRing }) {
   return <Shapes shapes={shapes} />
 }
 
-/** Key bars on their own canvas, drawn again only when keys, arcs, theme or size change. */
+/** Key bars on a separate canvas, redrawn only when keys, arcs, theme or size change. */
 export function KeysCanvas({ ring, palette }: { ring: PlacedRing; palette: Palette }) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const { frame, model } = ring

@@ -1,10 +1,10 @@
-/** Shapes of a figure as SVG elements, colours by CSS variable. */
+/** Renders a figure's shapes as SVG elements, coloured by CSS variables. */
 import { createElement, memo, type ReactNode } from 'react'
 import { type Run, runAttrs, type Shape, type Token } from '../figure/shape'
 
 const variable = (token: Token | 'none'): string => (token === 'none' ? 'none' : `var(--${token})`)
 
-/** Draws shapes in order. They have no identity of their own: keep a list stable to keep its elements. */
+/** Draws shapes in order. They are keyed by index, so keep a list stable to keep its elements. */
 export const Shapes = memo(function Shapes({ shapes }: { shapes: readonly Shape[] }) {
   return <>{shapes.map((shape, index) => element(shape, index))}</>
 })

@@ -1,4 +1,4 @@
-/** The one easing of the look: cubic-bezier(.2, 0, 0, 1), as a function for what is not moved by CSS. */
+/** The window's easing curve, cubic-bezier(.2, 0, 0, 1), for animations that do not use CSS. */
 
 /** A CSS cubic-bezier as a function of time 0..1. */
 export function cubicBezier(x1: number, y1: number, x2: number, y2: number): (time: number) => number {
@@ -20,7 +20,7 @@ export function cubicBezier(x1: number, y1: number, x2: number, y2: number): (ti
 
 export const easeMove = cubicBezier(0.2, 0, 0, 1)
 
-/** Durations of the look, ms. */
+/** Animation durations, ms. */
 export const MOVE_MS = 240
 export const HOP_MS = 180
 export const PATH_MS = 900

@@ -1,19 +1,19 @@
-/** When the motion canvas draws its next frame: each one costs a whole window without a GPU its time. Pure. */
+/** Decides when the motion canvas draws its next frame. Without a GPU, each frame slows the whole window. Pure. */
 
-/** What the frame that was just drawn showed. */
+/** What the last frame contained. */
 export interface Drawn {
-  /** Keys in the air. */
+  /** Keys in flight. */
   airborne: number
-  /** Streams that stand for more messages than can be drawn one by one. */
+  /** Flows, which summarize messages too numerous to draw individually. */
   flows: number
-  /** Single motions, and whether all of them are maintenance. */
+  /** The number of individual motions, and whether all of them are maintenance. */
   motions: number
   isRoutine: boolean
 }
 
 /**
- * `next`: with the next frame of the screen; `soon`: after a pause; `never`: nothing moves any more. Streams and maintenance
- * are smooth enough with a pause; where they are drawn the ring is busy, and a click must not wait behind them.
+ * `next`: on the next animation frame; `soon`: after a pause; `never`: nothing is moving. Flows and maintenance look
+ * smooth enough with a pause. They also mean that the ring is busy, and they must not delay a click.
  */
 export function paceAfter({ airborne, flows, motions, isRoutine }: Drawn): 'next' | 'soon' | 'never' {
   if (airborne > 0) return 'next'

@@ -1,4 +1,4 @@
-/** Connects the event stream with the motion canvas: admits, counts, and runs frames only while something moves. */
+/** Feeds events to the motion canvas, limits and counts them, and runs frames only while something moves. */
 import type { Traffic } from '../../state/traffic'
 import type { PlacedRing } from '../figure/ring-model'
 import type { Palette } from '../figure/standalone'
@@ -13,14 +13,14 @@ export interface MotionScene {
   canvas: HTMLCanvasElement
   ring: PlacedRing
   palette: Palette
-  /** Whether traffic is drawn; membership flashes and keys are drawn always. */
+  /** Whether to draw traffic. Membership flashes and keys are always drawn. */
   traffic: boolean
   still: boolean
 }
 
-/** The pause between frames that need not be as many as the screen has, ms. */
+/** The pause between frames that do not need the screen's refresh rate, ms. */
 const PAUSE_MS = 30
-/** Nothing sets out later than so long after it was heard of. */
+/** The longest delay between receiving an event and starting its motion. */
 const MOST_LATE_MS = 300
 
 export class MotionDriver {
@@ -29,14 +29,14 @@ export class MotionDriver {
   #scene: MotionScene | null = null
   #frame = 0
   #pause: ReturnType<typeof setTimeout> | undefined
-  /** The last frame drew streams. */
+  /** Whether the last frame drew flows. */
   #hasFlows = false
-  /** What a resting window shows of the last second, without moving. */
+  /** The static trails that a resting window shows for recent traffic. */
   #traces: readonly Trail[] = []
-  /** Messages shown already when they set out, by flow and method: their end is not drawn again. */
+  /** Calls that were drawn when they started, by link and method, so that their completion is not drawn again. */
   readonly #underway = new Map<string, number>()
 
-  /** From lab time to when a motion sets out, by the clock of the page. */
+  /** The offset from an event's lab time to the start of its motion on the page's clock. */
   #playsLaterMs = 0
 
   readonly #board: MoveBoard
@@ -45,13 +45,13 @@ export class MotionDriver {
     this.#board = board
   }
 
-  /** What is drawn from now on; redraws at once when the ring moved under the motions. */
+  /** Sets the scene and redraws immediately, because the ring may have moved under the motions. */
   show(scene: MotionScene | null): void {
     this.#scene = scene
     this.#wake()
   }
 
-  /** Takes one batch of events. */
+  /** Handles one batch of events. */
   take({ events, dropped, atMs, resting }: Traffic): void {
     const nowMs = performance.now()
     this.meter.addDropped(dropped, nowMs)
@@ -65,13 +65,13 @@ export class MotionDriver {
       const followed = (event.type === 'rpc' || event.type === 'rpc-started') && this.#isSecondHalf(event)
       if (!followed) for (const motion of motionsOf(event)) this.#admit(motion, startMs, scene)
     }
-    // What came is drawn with the frame that is due soon, unless it is more than what was drawn until now.
+    // New motions can wait for the paced frame, unless they are more than flows or maintenance.
     if (this.#pause === undefined || !(this.#hasFlows || this.field.isRoutine)) this.#wake()
   }
 
   /**
-   * Events arrive in lots. They set out as far apart as they happened, so that they can be told apart; the delay that this
-   * takes grows at once when a lot comes late, and shrinks little by little.
+   * A jitter buffer. Events arrive in batches, but their motions keep the original spacing so that they are
+   * distinguishable. The delay grows immediately when a batch is late, and shrinks gradually.
    */
   #keepUp(firstAtMs: number, nowMs: number): void {
     const slackMs = firstAtMs + this.#playsLaterMs - nowMs
@@ -93,7 +93,7 @@ export class MotionDriver {
   }
 
   #admit(motion: Motion, startMs: number, scene: MotionScene): void {
-    // Between the sides of a split a pointer that is turned says nothing that their colours do not.
+    // During a partition, a pointer change adds nothing to the colours of the sides.
     if (motion.kind === 'pointer' && (scene.ring.model.sides ?? []).length > 0) return
     const isTraffic = motion.kind === 'pulse' || motion.kind === 'tick' || motion.kind === 'spark'
     if (!isTraffic) return this.field.add(motion, startMs)
@@ -103,7 +103,7 @@ export class MotionDriver {
     if (this.meter.admit(from, to, startMs)) this.field.add(motion, startMs)
   }
 
-  /** Counts of the last second. */
+  /** The counts for the last second. */
   read(): Meter {
     return this.meter.read(performance.now())
   }

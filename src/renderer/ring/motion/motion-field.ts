@@ -1,4 +1,4 @@
-/** Everything that moves on the ring, drawn on one canvas. Outside of React; runs only while something moves. */
+/** Draws all animations of the ring on one canvas. It runs outside React, and only while something moves. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import { flightChord } from '../figure/moves'
 import type { PlacedNode, PlacedRing } from '../figure/ring-model'
@@ -17,18 +17,18 @@ interface Running {
   startMs: number
 }
 
-/** Nothing holds more than this in the air, whatever arrives. */
+/** The limit on concurrent motions. */
 const MAX_RUNNING = 1200
 const NEIGHBOUR_INSET = 11
 
-/** A message or a round that is over, as a line that stays for a moment. */
+/** A completed message or stabilization round, shown briefly as a static line. */
 export interface Trail {
   from: Id
   to: Id
   kind: 'pulse' | 'tick'
 }
 
-/** What a resting window shows of motions: a line for each pair of nodes, however many messages went between them. */
+/** What a resting window shows instead of motions: one line per pair of nodes, however many messages they exchanged. */
 export function tracesOf(motions: readonly Motion[]): readonly Trail[] {
   const traces = new Map<string, Trail>()
   for (const motion of motions) {
@@ -42,7 +42,7 @@ export function tracesOf(motions: readonly Motion[]): readonly Trail[] {
 
 const isRoutine = ({ kind, tone }: Motion): boolean => (kind === 'pulse' || kind === 'tick') && tone === 'fg-2'
 
-/** The motions in the air, and how they are drawn at a moment. */
+/** Holds the running motions and draws them at a given time. */
 export class MotionField {
   #running: Running[] = []
 
@@ -58,12 +58,12 @@ export class MotionField {
     return this.#running.length
   }
 
-  /** Whether something moves, and all of it is maintenance that found everything in place. */
+  /** Whether there are motions and all of them are maintenance that changed nothing. */
   get isRoutine(): boolean {
     return this.#running.length > 0 && this.#running.every(({ motion }) => isRoutine(motion))
   }
 
-  /** Draws one frame. `context` is cleared and scaled to CSS pixels already. */
+  /** Draws one frame. `context` must already be cleared and scaled to CSS pixels. */
   draw(
     context: CanvasRenderingContext2D,
     ring: PlacedRing,
@@ -84,14 +84,14 @@ export class MotionField {
     this.#running = this.#running.filter(({ motion, startMs }) => nowMs - startMs < motion.durationMs)
     drawFlows(context, ring, flows, palette)
     drawTraces(context, ring, traces, palette)
-    const pulses = new Map<Token, Traffic>()
+    const messages = new Map<Token, Traffic>()
     for (const { motion, startMs } of this.#running) {
       const share = Math.max(0, (nowMs - startMs) / motion.durationMs)
-      if (motion.kind === 'pulse') collectPulse(ring, motion, share, pulses)
+      if (motion.kind === 'pulse') collectMessage(ring, motion, share, messages)
       else drawMark(context, ring, motion, share, palette)
     }
     context.globalAlpha = 1
-    for (const [tone, ofTone] of pulses) drawPulses(context, ofTone, palette[tone])
+    for (const [tone, ofTone] of messages) drawMessages(context, ofTone, palette[tone])
     for (const move of moves) drawKeys(context, ring, move, nowMs, palette)
   }
 }
@@ -128,7 +128,7 @@ function drawTraces(
 ): void {
   if (traces.length === 0) return
   context.strokeStyle = palette['fg-2']
-  for (const [kind, width, alpha] of TRACE_LOOKS) {
+  for (const [kind, width, alpha] of TRAIL_STYLES) {
     context.beginPath()
     for (const trace of traces) {
       const ends = trace.kind === kind ? endsOf(ring, trace.from, trace.to) : null
@@ -143,7 +143,7 @@ function drawTraces(
   context.globalAlpha = 1
 }
 
-const TRACE_LOOKS = [
+const TRAIL_STYLES = [
   ['pulse', 1, 0.35],
   ['tick', 1.5, 0.7]
 ] as const
@@ -165,32 +165,32 @@ function traceChord(context: CanvasRenderingContext2D, { from, control, to }: Ch
   context.quadraticCurveTo(control.x, control.y, to.x, to.y)
 }
 
-/** Where the pulses of one tone are at this moment: one stroke for all tails, one fill for all heads. */
+/** The current positions of all messages of one colour, so that tails take one stroke and heads one fill. */
 interface Traffic {
   heads: Point[]
   tails: Point[]
   lost: Point[]
 }
 
-function collectPulse(
+function collectMessage(
   ring: PlacedRing,
   motion: Motion & { kind: 'pulse' },
   share: number,
-  pulses: Map<Token, Traffic>
+  messages: Map<Token, Traffic>
 ): void {
   const ends = endsOf(ring, motion.from, motion.to)
   if (ends === null) return
   const chord = chordBetween(ring.frame.centre, ends[0].point, ends[1].point)
   const reach = motion.lost ? Math.min(share, 0.7) : share
-  let ofTone = pulses.get(motion.tone)
-  if (ofTone === undefined) pulses.set(motion.tone, (ofTone = { heads: [], tails: [], lost: [] }))
+  let ofTone = messages.get(motion.tone)
+  if (ofTone === undefined) messages.set(motion.tone, (ofTone = { heads: [], tails: [], lost: [] }))
   const head = alongChord(chord, reach)
   if (motion.lost && share > 0.7) return void ofTone.lost.push(head)
   ofTone.heads.push(head)
   ofTone.tails.push(alongChord(chord, Math.max(0, reach - 0.12)))
 }
 
-function drawPulses(context: CanvasRenderingContext2D, { heads, tails, lost }: Traffic, colour: string): void {
+function drawMessages(context: CanvasRenderingContext2D, { heads, tails, lost }: Traffic, colour: string): void {
   context.strokeStyle = colour
   context.globalAlpha = 0.45
   context.lineWidth = 1
@@ -246,12 +246,12 @@ function drawMark(
   context.stroke()
 }
 
-function traceArc(context: CanvasRenderingContext2D, ring: PlacedRing, turn: number, way: number): void {
+function traceArc(context: CanvasRenderingContext2D, ring: PlacedRing, turn: number, sweep: number): void {
   const { centre, radius } = ring.frame
   const start = turn * TAU - TAU / 4
   const inset = Math.max(1, radius - NEIGHBOUR_INSET)
   context.moveTo(centre.x + inset * Math.cos(start), centre.y + inset * Math.sin(start))
-  context.arc(centre.x, centre.y, inset, start, start + way * TAU, way < 0)
+  context.arc(centre.x, centre.y, inset, start, start + sweep * TAU, sweep < 0)
 }
 
 /** A dash of up to 28 px that runs from the node towards its successor. */

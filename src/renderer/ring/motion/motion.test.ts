@@ -27,7 +27,7 @@ const transfer = (change: Partial<TransferView> = {}): TransferView => ({
 describe('the next frame', () => {
   const still = { airborne: 0, flows: 0, motions: 0, isRoutine: false }
 
-  test('comes at once for what a person follows, with a pause for streams and maintenance, and else not', () => {
+  test('comes immediately for motions that the user follows, after a pause for flows and maintenance, and otherwise never', () => {
     expect(paceAfter(still)).toBe('never')
     expect(paceAfter({ ...still, motions: 3 })).toBe('next')
     expect(paceAfter({ ...still, motions: 3, isRoutine: true })).toBe('soon')
@@ -49,7 +49,7 @@ describe('move board', () => {
     expect(board.shown()[0]).toMatchObject({ launched: 5, landed: 5, endedAtMs: null })
   })
 
-  test('a transfer of 38 ms is shown after the fact, 24 dots in the air at most, then it stays a while', () => {
+  test('a 38 ms transfer is replayed with at most 24 dots in flight, then stays a while', () => {
     const board = new MoveBoard()
     board.take([], 0)
     board.take([transfer({ moved: 30, state: 'done', tookMs: 38 })], 0)
@@ -81,7 +81,7 @@ describe('move board', () => {
     }
   })
 
-  test('of many keys one dot is several', () => {
+  test('one dot represents several keys in a large transfer', () => {
     const board = new MoveBoard()
     board.take([], 0)
     board.take([transfer({ total: 5000, moved: 5000, state: 'done', ringKeys: 80_000 })], 0)
@@ -91,14 +91,14 @@ describe('move board', () => {
     expect(move?.endedAtMs).not.toBeNull()
   })
 
-  test('what was over when the window opened is history; a ring without keys moves nothing', () => {
+  test('ignores transfers that ended before the window opened, and those of an empty ring', () => {
     const board = new MoveBoard()
     board.take([transfer({ state: 'done', moved: 30 })], 0)
     board.take([transfer({ transfer: 'u', total: 0, ringKeys: 0 })], 0)
     expect(board.shown()).toHaveLength(0)
   })
 
-  test('without motion the figures are there at once', () => {
+  test('with reduced motion the keys land immediately', () => {
     const board = new MoveBoard()
     board.take([], 0)
     board.take([transfer({ moved: 30, state: 'done' })], 0)
@@ -106,7 +106,7 @@ describe('move board', () => {
     expect(board.shown()[0]).toMatchObject({ airborne: [], endedAtMs: 1 })
   })
 
-  test('a failed move ends with the keys that came', () => {
+  test('a failed move ends with the keys that arrived', () => {
     const board = new MoveBoard()
     board.take([], 0)
     board.take([transfer({ moved: 7, state: 'failed', reason: 'f360 crashed' })], 0)
@@ -116,7 +116,7 @@ describe('move board', () => {
 })
 
 describe('traffic meter', () => {
-  test('400 a second are drawn, what is over becomes flows, what was dropped counts as seen', () => {
+  test('draws 400 a second, sums the rest into flows, and counts dropped ones as seen', () => {
     const meter = new TrafficMeter()
     let drawn = 0
     for (let index = 0; index < 2000; index++) if (meter.admit('a', index % 2 === 0 ? 'b' : 'c', index / 2.1)) drawn++
@@ -129,7 +129,7 @@ describe('traffic meter', () => {
     expect(meter.read(3000)).toEqual({ drawn: 0, seen: 0 })
   })
 
-  test('quiet traffic is drawn whole', () => {
+  test('light traffic is drawn in full', () => {
     const meter = new TrafficMeter()
     for (let at = 0; at < 5000; at += 5) expect(meter.admit('a', 'b', at)).toBe(true)
   })
@@ -138,13 +138,13 @@ describe('traffic meter', () => {
 describe('narration', () => {
   const event = (data: object): Recorded => ({ seq: 1, atMs: 1, ...data }) as Recorded
 
-  test('a failed rpc is a lost pulse', () => {
+  test('a failed rpc is a lost message', () => {
     expect(
       motionsOf(event({ type: 'rpc', from: 'a', to: 'b', method: 'ping', startedMs: 0, tookMs: 1, ok: false }))
     ).toEqual([{ kind: 'pulse', from: 'a', to: 'b', lost: true, durationMs: 180, tone: 'bad' }])
   })
 
-  test('a message held back flies as long as it is held back', () => {
+  test('a delayed message flies for as long as its delay', () => {
     const started = { type: 'rpc-started', from: 'a', to: 'b', method: 'ping' }
     expect(motionsOf(event({ ...started, latencyMs: 500 }))[0]).toMatchObject({ durationMs: 500 })
     expect(motionsOf(event({ ...started, latencyMs: 5 }))).toEqual([])
@@ -163,7 +163,7 @@ describe('narration', () => {
     expect(moved.map((motion) => 'to' in motion && motion.to)).toEqual(['c', 'd', 'e'])
   })
 
-  test('what is only told moves nothing', () => {
+  test('an informational event causes no motion', () => {
     expect(motionsOf(event({ type: 'health-changed', level: 'ideal', sentence: '', broken: [] }))).toEqual([])
     expect(motionsOf(event({ type: 'stabilized', node: 'a', successor: 'a', changed: false, tookMs: 1 }))).toEqual([])
   })

@@ -1,34 +1,34 @@
 /**
- * Keys on their way, as the picture shows them. Real moves take a few milliseconds; the board lets dots fly for keys
- * that did arrive, at a speed that can be seen, and keeps the move for a while. It never shows more keys than the
- * transfer itself reports.
+ * Animates key transfers. A real transfer takes a few milliseconds, so the board replays the keys that have arrived as
+ * dots at a visible speed and keeps the transfer on screen for a while. It never shows more keys than the transfer
+ * reports.
  */
 import type { TransferView } from '../../../shared/model'
 import { KEY_DOT_GAP_MS, KEY_DOT_MS, MOVE_STAYS_MS, MAX_KEY_DOTS } from './ease'
 
-/** More dots than this would take longer than anyone looks: from here on one dot stands for n keys. */
+/** More dots would take too long to watch, so beyond this each dot represents several keys. */
 const MAX_DOTS_PER_MOVE = 48
 const MAX_ENTRIES = 40
 
 export interface Move {
   view: TransferView
   keysPerDot: number
-  /** Start times of the dots in the air. */
+  /** The start times of the dots in flight. */
   airborne: number[]
   launched: number
   landed: number
   lastLaunchMs: number
-  /** When the last dot landed and the transfer was over; the move goes soon after. */
+  /** When the transfer had ended and its last dot had landed. The move is removed soon after. */
   endedAtMs: number | null
 }
 
-/** The moves that are shown, newest last. */
+/** The displayed moves, newest last. */
 export class MoveBoard {
   readonly #moves = new Map<string, Move>()
   readonly #seen = new Set<string>()
   #primed = false
 
-  /** Takes the newest views. What was over before the first call is history, and not shown. */
+  /** Applies the latest transfer views. Transfers that ended before the first call are not shown. */
   take(views: readonly TransferView[], nowMs: number): void {
     for (const view of views) {
       const move = this.#moves.get(view.transfer)
@@ -44,7 +44,7 @@ export class MoveBoard {
   }
 
   #begin(view: TransferView, nowMs: number): void {
-    // A ring without keys has nothing to move: sixteen nodes starting at once are not sixteen moves.
+    // An empty ring has nothing to move: starting sixteen nodes must not show sixteen moves.
     if (view.ringKeys === 0 && view.total === 0) return
     this.#moves.set(view.transfer, {
       view,
@@ -59,7 +59,7 @@ export class MoveBoard {
     if (this.#moves.size > MAX_ENTRIES && oldest !== undefined) this.#moves.delete(oldest)
   }
 
-  /** Launches and lands dots up to `nowMs`. With `still`, nothing flies: keys are done when they are. */
+  /** Launches and lands dots up to `nowMs`. With `still` there is no animation, and keys land immediately. */
   advance(nowMs: number, still = false): void {
     let airborne = 0
     for (const move of this.#moves.values()) {
@@ -84,17 +84,17 @@ export class MoveBoard {
     }
   }
 
-  /** Moves shown now. */
+  /** The moves currently displayed. */
   shown(): readonly Move[] {
     return [...this.#moves.values()]
   }
 
-  /** Whether time alone changes what is shown. */
+  /** Whether the display still changes with time. */
   get busy(): boolean {
     return this.#moves.size > 0
   }
 
-  /** Forgets everything: another ring is shown. */
+  /** Resets the board for another ring. */
   clear(): void {
     this.#moves.clear()
     this.#seen.clear()

@@ -1,4 +1,4 @@
-/** From an event to what moves: nothing moves that did not happen. */
+/** Maps events to motions. Every motion corresponds to a real event. */
 import type { Id } from '../../../shared/ids'
 import { LOOKUP_METHODS, type Recorded } from '../../../shared/events'
 import { HOP_MS, MOVE_MS } from './ease'
@@ -10,29 +10,29 @@ interface Timed {
 }
 
 export type Motion =
-  /** A message on its way; `lost` ends in a cross before the target. */
+  /** A message in flight; a `lost` one ends in a cross short of its target. */
   | ({ kind: 'pulse'; from: Id; to: Id; lost: boolean } & Timed)
   /** A round of stabilization: a short tick from the node towards its successor. */
   | ({ kind: 'tick'; node: Id; to: Id } & Timed)
-  /** Something about the node changed: a ring that opens around it. */
+  /** The node changed: a ring expands around it. */
   | ({ kind: 'flash'; node: Id } & Timed)
-  /** A pointer was turned: the chord or arc to its new target lights up once. */
+  /** A pointer changed: the chord or arc to its new target flashes once. */
   | ({ kind: 'pointer'; node: Id; to: Id; along: 'ring' | 'chord' } & Timed)
-  /** A record was written or dropped at this place of the band. */
+  /** A record was written or dropped at this position in the band. */
   | ({ kind: 'spark'; keyId: Id } & Timed)
 
-/** Below this, injected latency is too short to be seen on its way. */
+/** Injected latency below this is too short to see as a message in flight. */
 const VISIBLE_LATENCY_MS = 40
 
-/** What moves because of an event. */
+/** The motions for an event. */
 export function motionsOf(event: Recorded): Motion[] {
   switch (event.type) {
     case 'rpc':
-      return [pulse(event.from, event.to, event.method, event.ok, HOP_MS)]
+      return [message(event.from, event.to, event.method, event.ok, HOP_MS)]
     case 'rpc-started':
       return event.latencyMs < VISIBLE_LATENCY_MS
         ? []
-        : [pulse(event.from, event.to, event.method, true, event.latencyMs)]
+        : [message(event.from, event.to, event.method, true, event.latencyMs)]
     case 'stabilized':
       return event.successor === event.node
         ? []
@@ -84,7 +84,7 @@ export function motionsOf(event: Recorded): Motion[] {
   }
 }
 
-function pulse(from: Id, to: Id, method: string, ok: boolean, durationMs: number): Motion {
+function message(from: Id, to: Id, method: string, ok: boolean, durationMs: number): Motion {
   const tone: Token = ok ? (LOOKUP_METHODS.has(method) ? 'accent' : 'fg-2') : 'bad'
   return { kind: 'pulse', from, to, lost: !ok, durationMs, tone }
 }

@@ -1,20 +1,20 @@
 /**
- * How much of the traffic is drawn one by one. Up to 400 pulses a second each message is a dot of its own; what is
- * over is summed by flow, from one node to another, and the window says how many of how many it drew.
+ * Limits the traffic that is drawn. Up to 400 messages a second get a dot each. The rest are summed into one flow per
+ * link, and the window shows how many of the total it drew.
  */
 import type { Id } from '../../../shared/ids'
 
 export interface Flow {
   from: Id
   to: Id
-  /** Messages of the last second or so; it fades. */
+  /** A decaying count of recent messages. */
   weight: number
 }
 
 export interface Meter {
-  /** Drawn one by one in the last second. */
+  /** Messages drawn individually in the last second. */
   drawn: number
-  /** Happened in the last second, those that never reached the window included. */
+  /** All messages of the last second, including those that never reached the window. */
   seen: number
 }
 
@@ -24,13 +24,13 @@ const WINDOW_MS = 1000
 const SLOTS = 10
 const SLOT_MS = WINDOW_MS / SLOTS
 
-/** Sliding count of one second in ten slots. */
+/** A sliding one-second window of ten slots. */
 export class TrafficMeter {
   readonly #slots = Array.from({ length: SLOTS }, () => ({ slot: -1, drawn: 0, seen: 0 }))
   readonly #byFlow = new Map<string, Flow>()
   #fadedAtMs = 0
 
-  /** Counts one message; true when it may be drawn by itself. */
+  /** Counts one message. Returns true if it may be drawn individually. */
   admit(from: Id, to: Id, nowMs: number): boolean {
     const slot = this.#slotAt(nowMs)
     slot.seen++
@@ -47,7 +47,7 @@ export class TrafficMeter {
     this.#slotAt(nowMs).seen += count
   }
 
-  /** Counts of the last second. */
+  /** The counts for the last second. */
   read(nowMs: number): Meter {
     const oldest = Math.floor(nowMs / SLOT_MS) - SLOTS
     let drawn = 0
@@ -60,7 +60,7 @@ export class TrafficMeter {
     return { drawn, seen }
   }
 
-  /** The summed flows, after fading to `nowMs`: half of a flow is gone after a quarter of a second. */
+  /** The flows, decayed to `nowMs` with a half-life of 250 ms. */
   flows(nowMs: number): Flow[] {
     const factor = 0.5 ** (Math.max(0, nowMs - this.#fadedAtMs) / 250)
     this.#fadedAtMs = nowMs

@@ -1,4 +1,4 @@
-/** The two palettes of LOOK, resolved, for pictures outside of a document. */
+/** The dark and light palettes with resolved colours, for rendering without a DOM. */
 import type { Palette } from '../figure/standalone'
 
 export const DARK: Palette = {

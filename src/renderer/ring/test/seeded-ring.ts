@@ -1,4 +1,4 @@
-/** A ring that is the same in every run, for picture tests and measurements. */
+/** A deterministic ring for snapshot tests and measurements. */
 import { idSpace, SPACE_160, toId, turnOf } from '../../../shared/ids'
 import { DENSITY_BINS, type FingerSpan, type NodeView } from '../../../shared/model'
 import { mulberry32 } from '../../../shared/util/random'
@@ -14,7 +14,7 @@ export function seededIds(count: number, seed = 7): string[] {
   return Array.from({ length: count }, digits).sort()
 }
 
-/** An ideal ring of the ids: right pointers, right fingers. */
+/** An ideal ring of the ids, with correct pointers and fingers. */
 export function idealViews(ids: readonly string[], keysOf: (index: number) => number = () => 12): NodeView[] {
   const sorted = [...ids].sort()
   const count = sorted.length
@@ -75,5 +75,5 @@ export function seededModel(count: number, change: Partial<RingModel> = {}): Rin
   }
 }
 
-/** The true place of an id. */
+/** The true position of an id. */
 export const turnOfId = (id: string): number => turnOf(idSpace(160), id)

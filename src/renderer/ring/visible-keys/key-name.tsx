@@ -7,7 +7,7 @@ import type { Sight } from './sight-key'
 
 const WORDS = { held: '', waiting: ' · waiting', arrived: ' · arrived', astray: ' · not at its owner' } as const
 
-/** Names the key under the pointer, and rings the one that is selected. */
+/** Labels the hovered key and circles the selected one. */
 export function KeyName({ ring, hovered }: { ring: PlacedRing; hovered: KeyMark | null }) {
   const selection = useSelection()
   if (ring.model.sight?.keys == null) return null
@@ -37,12 +37,12 @@ function Name({ ring, mark }: { ring: PlacedRing; mark: KeyMark }) {
   )
 }
 
-/** How many keys are in sight, and whether they are drawn one by one. */
+/** How many keys are in view, and whether they are drawn individually. */
 export function SightNote({ sight }: { sight: Sight | null }) {
   if (sight === null) return null
   return (
     <span className="traffic-note" data-testid="sight-note">
-      {sight.keys === null ? `${count(sight.total)} keys in sight, as bars` : `${plural(sight.total, 'key')} in sight`}
+      {sight.keys === null ? `${count(sight.total)} keys in view, as bars` : `${plural(sight.total, 'key')} in view`}
     </span>
   )
 }

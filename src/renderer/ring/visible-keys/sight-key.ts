@@ -1,9 +1,11 @@
-/** Single keys in sight, as the picture draws them. */
+/** The individual keys in view, as the picture draws them. */
 import type { Id } from '../../../shared/ids'
 
 /**
- * - `held`: its owner has it; - `waiting`: it is to move and has not arrived; - `arrived`: it is there, and the giver may
- * still have it too; - `astray`: nodes hold it, its owner not among them, and no move is under way.
+ * - `held`: its owner has it.
+ * - `waiting`: it is being transferred and has not arrived.
+ * - `arrived`: the receiver has it, and the sender may still have it too.
+ * - `astray`: other nodes hold it but its owner does not, and no transfer is running.
  */
 export type KeyState = 'held' | 'waiting' | 'arrived' | 'astray'
 
@@ -14,7 +16,7 @@ export interface SightKey {
   state: KeyState
 }
 
-/** The keys in sight: each of them, or null where they are too many for that. */
+/** The keys in view. `keys` is null if there are too many to draw individually. */
 export interface Sight {
   total: number
   keys: readonly SightKey[] | null

@@ -10,8 +10,8 @@ import type { SightKey } from './sight-key'
 
 const id = (start: string) => start.padEnd(40, '0')
 
-describe('the arc in sight', () => {
-  it('is none while the ring is seen whole', () => {
+describe('the visible arc', () => {
+  it('is null while the whole ring is visible', () => {
     expect(arcInSight(ringFrame(800, 600, 16), TRUE_SPACING, 160)).toBeNull()
   })
 
@@ -28,7 +28,7 @@ describe('the arc in sight', () => {
   })
 })
 
-it('tells the state of a key from its holders and what moves', () => {
+it('derives the state of a key from its holders and the transfers', () => {
   const move = { state: 'moving', start: id('1'), end: id('3'), from: 'b', to: 'a' } as TransferView
   const row = (holders: string[], owner = 'a') => ({ id: id('2'), owner, holders })
   expect(keyState(row(['a']), [])).toBe('held')
@@ -38,7 +38,7 @@ it('tells the state of a key from its holders and what moves', () => {
   expect(keyState(row(['a']), [{ ...move, state: 'done' }])).toBe('held')
 })
 
-it('sets keys apart that would touch, and finds the one under the pointer', () => {
+it('separates keys that would touch, and finds the one under the pointer', () => {
   const key = (turn: number): SightKey => ({ key: `k${turn}`, id: id('0'), turn, state: 'held' })
   const model: RingModel = {
     nodes: [],

@@ -1,4 +1,4 @@
-/** Which part of the ring is in sight, and where the single keys of that part are drawn. Pure. */
+/** Finds the visible part of the ring and lays out its individual keys. Pure. */
 import type { KeyRow } from '../../../shared/api/responses'
 import { type Id, idSpace, inArc, toId, turnOf } from '../../../shared/ids'
 import type { TransferView } from '../../../shared/model'
@@ -9,7 +9,7 @@ import { shownTurn, type Spacing, trueTurn } from '../geometry/spacing'
 import type { Token } from '../figure/shape'
 import type { KeyState, SightKey } from './sight-key'
 
-/** From this zoom on keys are drawn one by one, if no more than so many are in sight. */
+/** Keys are drawn individually from this zoom level up, if at most `MOST_SINGLE_KEYS` are in view. */
 export const SIGHT_ZOOM = 3
 export const MOST_SINGLE_KEYS = 400
 
@@ -21,7 +21,7 @@ export interface IdArc {
 
 const SAMPLES = 1440
 
-/** The arc of ids whose keys are on the stage; null while most of the ring is, or nothing of it. */
+/** The visible arc of ids; null if most or none of the ring is visible. */
 export function arcInSight(frame: RingFrame, spacing: Spacing, bits: number): IdArc | null {
   if (frame.zoom < SIGHT_ZOOM) return null
   const radius = frame.bandInner + frame.bandHeight / 2
@@ -41,7 +41,7 @@ export function arcInSight(frame: RingFrame, spacing: Spacing, bits: number): Id
 
 const shownAt = (step: number): number => (((step % SAMPLES) + SAMPLES) % SAMPLES) / SAMPLES
 
-/** The longest run of true values around the circle: where it begins, and how long it is. */
+/** The start and length of the longest circular run of true values. */
 function longestRun(seen: readonly boolean[]): [number, number] {
   const gap = seen.indexOf(false)
   if (gap === -1) return [0, seen.length]
@@ -55,14 +55,14 @@ function longestRun(seen: readonly boolean[]): [number, number] {
   return best
 }
 
-/** What is the matter with a key, told from who holds it and what moves. */
+/** A key's state, derived from its holders and the running transfers. */
 export function keyState(row: Pick<KeyRow, 'id' | 'owner' | 'holders'>, transfers: readonly TransferView[]): KeyState {
   const move = transfers.find((one) => one.state === 'moving' && inArc(one.start, row.id, one.end))
   if (move !== undefined) return row.holders.includes(move.to) ? 'arrived' : 'waiting'
   return row.holders.length > 0 && !row.holders.includes(row.owner) ? 'astray' : 'held'
 }
 
-/** A row of the lab as a key to draw. */
+/** Converts a key row to a key to draw. */
 export function sightKey(row: KeyRow, transfers: readonly TransferView[], bits: number): SightKey {
   return { key: row.key, id: row.id, turn: turnOf(idSpace(bits), row.id), state: keyState(row, transfers) }
 }
@@ -74,7 +74,7 @@ export interface KeyMark extends SightKey {
 const MARK_GAP = 9
 const LEVEL_STEP = 9
 
-/** Places keys over the band: those that would touch stand in steps outward, as far as the band goes. */
+/** Places keys on the band. Keys that would touch are stacked outward, up to the band's height. */
 export function keyMarks(ring: PlacedRing): KeyMark[] {
   const { frame, model } = ring
   const keys = model.sight?.keys ?? null
