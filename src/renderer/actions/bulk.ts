@@ -1,4 +1,4 @@
-/** Acts on several nodes at once: the consequence is said first, the way back is offered afterwards. */
+/** Actions on several nodes at once. Each shows its consequences first and offers an undo afterwards. */
 import type { Responses } from '../../shared/api/contract'
 import { shortId, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
@@ -9,45 +9,41 @@ import { readOnlyReason, windowStore } from '../state/lab'
 import { clearFaults, requestOrToast } from './lab'
 import { confirmFirst, toast } from './window'
 
-/** Says what an act would do to those of the nodes that it is for, and does it once that is confirmed. */
+/** Describes what an action would do to the nodes that it applies to, and runs it once the user confirms. */
 export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Promise<void> {
   const blocked = readOnlyReason(windowStore.get())
   if (blocked !== null) return toast('warn', blocked)
-  const fit = chosen.filter((node) => canDo(act, node))
-  if (fit.length === 0) return toast('info', `None of the chosen nodes can ${MANY_VERBS[act].toLowerCase()} now.`)
-  const ids = fit.map(({ id }) => id)
-  const stake = await sendRequest('node.stake', { act, nodes: ids })
-  const onlyCopies = stake.ok ? stake.value.keys : null
+  const eligible = chosen.filter((node) => canDo(act, node))
+  if (eligible.length === 0) return toast('info', `${MANY_VERBS[act]} applies to none of the chosen nodes.`)
+  const ids = eligible.map(({ id }) => id)
+  const atRisk = await sendRequest('node.stake', { act, nodes: ids })
+  const onlyCopies = atRisk.ok ? atRisk.value.keys : null
   const { nodes, settings } = windowStore.get().live
   const verb = `${MANY_VERBS[act]} ${plural(ids.length, 'node')}`
-  const others = chosen.length - fit.length
+  const others = chosen.length - eligible.length
   confirmFirst({
     title: `${verb}?`,
     text: [
-      ...consequences({ act, nodes, chosen: fit, onlyCopies, listLength: settings.successors }),
-      ...(others === 0
-        ? []
-        : [
-            `${plural(others, 'other')} of the chosen cannot, and ${others === 1 ? 'stays' : 'stay'} as ${others === 1 ? 'it is' : 'they are'}.`
-          ])
+      ...consequences({ act, nodes, chosen: eligible, onlyCopies, listLength: settings.successors }),
+      ...(others === 0 ? [] : [`This does not apply to ${plural(others, 'other chosen node')}.`])
     ].join(' '),
     verb,
     run: () => void doToMany(act, ids)
   })
 }
 
-/** Does an act to all of the nodes, or to none if one cannot, and tells in one message how it went. */
+/** Applies an action to all nodes, or to none if one is ineligible, and reports the outcome. */
 async function doToMany(act: ManyAct, ids: readonly Id[]): Promise<void> {
   const done = await requestOrToast('node.bulk', { act, nodes: [...ids], confirm: true })
   if (done === null) return
-  if (done.done.length > 0) tellDone(act, done)
+  if (done.done.length > 0) reportDone(act, done)
   const [first, ...others] = done.failed
   if (first === undefined) return
-  const more = others.length === 0 ? '' : `; ${plural(others.length, 'other')} neither`
-  toast('bad', `${shortId(first.node)} did not ${MANY_VERBS[act].toLowerCase()}: ${first.reason}${more}`)
+  const more = others.length === 0 ? '' : `; ${plural(others.length, 'other')} failed too`
+  toast('bad', `${MANY_VERBS[act]} failed for ${shortId(first.node)}: ${first.reason}${more}`)
 }
 
-function tellDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults }: Responses['node.bulk']): void {
+function reportDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults }: Responses['node.bulk']): void {
   const nodes = plural(ids.length, 'node')
   const undo = (back: ManyAct) => (gone: readonly Id[]) => void undoTo(back, gone)
   const restart = { action: { label: 'Restart all', run: () => undo('restart')(ids) } }
@@ -57,19 +53,19 @@ function tellDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults }:
     case 'leave':
       return toast('info', `${nodes} left · ${plural(keysHandedOver, 'key')} handed over`, restart)
     case 'hang':
-      return toast('info', `${nodes} ${ids.length === 1 ? 'is' : 'are'} frozen`, {
-        action: { label: 'Wake all', run: () => undo('resume')(ids) }
+      return toast('info', `${nodes} ${ids.length === 1 ? 'is' : 'are'} hung`, {
+        action: { label: 'Resume all', run: () => undo('resume')(ids) }
       })
     case 'cut':
-      return toast('info', `${nodes} cut off`, { action: { label: 'Mend', run: () => void clearFaults(faults) } })
+      return toast('info', `${nodes} cut off`, { action: { label: 'Repair', run: () => void clearFaults(faults) } })
     case 'resume':
-      return toast('info', `${nodes} woken`)
+      return toast('info', `${nodes} resumed`)
     case 'restart':
       return toast('info', `${nodes} restarted`)
   }
 }
 
-/** Takes an act back for those of the nodes that are still as it left them. */
+/** Undoes an action on the nodes that are still in the state that it left them in. */
 async function undoTo(undo: ManyAct, ids: readonly Id[]): Promise<void> {
   const { byId } = windowStore.get().live
   const still = ids.filter((id) => {

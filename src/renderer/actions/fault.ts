@@ -1,4 +1,4 @@
-/** Faults: set, by name or one by one; taken back; and messages in hand. */
+/** Actions that inject and clear faults, set breakpoints and release held messages. */
 import type { Condition } from '../../shared/formats/condition'
 import type { FaultInput, Preset } from '../../shared/api/fault'
 import type { Decision } from '../../shared/api/held-messages'
@@ -11,15 +11,15 @@ import { clearFaults, requestOrToast } from './lab'
 import { toast } from './window'
 import type { WindowState } from '../state/window-state'
 
-/** The nodes that a fault is meant for: the chosen ones, else the selected one. */
-export function meantNodes(state: WindowState): readonly Id[] {
+/** The targets of a fault: the multi-selection, or else the selected node. */
+export function targetNodes(state: WindowState): readonly Id[] {
   const chosen = chosenNodes(state)
   if (chosen.length > 0) return chosen.map(({ id }) => id)
   const { selection } = state
   return selection?.kind === 'node' && shownLab(state).byId.has(selection.id) ? [selection.id] : []
 }
 
-/** Sets faults off together, now or at a moment; false when the lab refused. */
+/** Injects faults together, now or when a condition holds. Returns false if the lab refuses. */
 export async function setFaults(
   faults: FaultInput[],
   more: { forMs?: number; when?: Condition; title?: string } = {}
@@ -27,33 +27,31 @@ export async function setFaults(
   return (await requestOrToast('fault.set', { faults, ...more })) !== null
 }
 
-/** Sets what people call by a name, and offers to take it back. */
+/** Injects a fault preset and offers an undo. */
 export async function setPreset(preset: Preset, nodes: readonly Id[]): Promise<void> {
   const answer = await requestOrToast('fault.preset', { preset, nodes: [...nodes] })
   if (answer === null) return
   const names = answer.faults.map(({ fault }) => fault)
   toast('info', `${PRESET_WORDS[preset]}: ${plural(nodes.length, 'node')}`, {
-    action: { label: 'Take back', run: () => void clearFaults(names) }
+    action: { label: 'Undo', run: () => void clearFaults(names) }
   })
 }
 
-/** Takes all faults back at once. */
 export async function clearAllFaults(): Promise<void> {
   const answer = await requestOrToast('fault.clear', {})
-  if (answer !== null) toast('ok', `${plural(answer.cleared, 'fault')} taken back`)
+  if (answer !== null) toast('ok', `${plural(answer.cleared, 'fault')} cleared`)
 }
 
-/** Stops the protocol clock at the moment at which a condition comes true. */
-export async function setBreak(when: Condition): Promise<void> {
+/** Sets a breakpoint, which stops the protocol clock when the condition becomes true. */
+export async function setBreakpoint(when: Condition): Promise<void> {
   await requestOrToast('break.set', { when })
 }
 
-/** Takes a break back. */
-export async function clearBreak(name: string): Promise<void> {
+export async function clearBreakpoint(name: string): Promise<void> {
   await requestOrToast('break.clear', { name })
 }
 
-/** Decides over messages in hand, in this order; all of them when none is named. */
+/** Applies a decision to held messages in the given order, or to all of them if none is named. */
 export async function decide(decision: Decision, held?: readonly string[], ms?: number): Promise<void> {
   await requestOrToast('held.decide', {
     decision,

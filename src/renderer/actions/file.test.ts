@@ -13,19 +13,22 @@ let warning = ''
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
   warning = ''
-  const door = new FixtureConnection(await picturedRing(4, 8))
-  const snapshot = await door.call('snapshot.export', {})
+  const connection = new FixtureConnection(await picturedRing(4, 8))
+  const snapshot = await connection.call('snapshot.export', {})
   if (!snapshot.ok) throw new Error(snapshot.error.message)
   text = JSON.stringify(snapshot.value)
-  const call = door.call.bind(door) as (command: string, request: unknown) => Promise<Reply<'snapshot.read'>>
-  // A record was behind the document, and none of it could be opened.
-  const flawed = async (command: string, request: unknown) => {
+  const call = connection.call.bind(connection) as (
+    command: string,
+    request: unknown
+  ) => Promise<Reply<'snapshot.read'>>
+  // The snapshot came with a recording, but none of it was readable.
+  const damaged = async (command: string, request: unknown) => {
     const answer = await call(command, request)
     if (command === 'snapshot.read' && answer.ok)
       Object.assign(answer.value, { flaws: ['line 2: block is damaged'], ...(warning === '' ? {} : { warning }) })
     return answer
   }
-  disconnect = connect(Object.assign(door, { call: flawed as LabConnection['call'] }))
+  disconnect = connect(Object.assign(connection, { call: damaged as LabConnection['call'] }))
 })
 afterEach(() => {
   disconnect()
@@ -34,10 +37,10 @@ afterEach(() => {
 
 const lastToast = () => windowStore.get().toasts.at(-1)?.text
 
-test('a snapshot whose record is damaged opens alone, and the window says so', async () => {
+test('a snapshot whose recording is damaged opens alone, and the window says so', async () => {
   await openSnapshotFile(new File([text], 'a.torus.json'))
   expect(windowStore.get().snapshot).toMatchObject({ fileName: 'a.torus.json', record: null })
-  expect(lastToast()).toBe('a.torus.json is opened without its record: line 2: block is damaged')
+  expect(lastToast()).toBe('a.torus.json was opened without its recording: line 2: block is damaged')
 })
 
 test('a document that changed since it was written opens, and the window says so until it is closed', async () => {
@@ -49,7 +52,7 @@ test('a document that changed since it was written opens, and the window says so
   expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)
 })
 
-test('a file above the bound is refused before it is read, and the living ring stays', async () => {
+test('a file over the size limit is refused before it is read, and the live ring stays', async () => {
   const file = Object.defineProperty(new File([text], 'large.torus.json'), 'size', { value: 500_000_000 })
   await openSnapshotFile(file)
   expect(lastToast()).toBe('large.torus.json: file is too large: 500000000 bytes (limit 268435456)')

@@ -1,4 +1,4 @@
-/** Files: exporting the ring and its picture, opening and restoring a snapshot. */
+/** File actions: export the ring or its picture, and open or restore a snapshot. */
 import type { OpenedFile, Responses } from '../../shared/api/contract'
 import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/limits'
 import type { LabState } from '../../shared/model'
@@ -17,7 +17,7 @@ import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTape 
 import { recallBookmarks, returnToPresent } from '../state/rewind'
 import { confirmFirst, toast } from './window'
 
-/** Hands a file to the person. */
+/** Offers a file to the user as a download. */
 export function download(name: string, content: Blob): void {
   const url = URL.createObjectURL(content)
   const link = document.createElement('a')
@@ -28,7 +28,7 @@ export function download(name: string, content: Blob): void {
   setTimeout(() => URL.revokeObjectURL(url), 60_000)
 }
 
-/** Exports the ring that is shown as a snapshot document. */
+/** Exports the displayed ring as a snapshot. */
 export async function exportSnapshot(): Promise<void> {
   const { snapshot } = windowStore.get()
   if (snapshot !== null) return download(snapshot.fileName, jsonBlob(snapshot.text))
@@ -42,7 +42,7 @@ export async function exportSnapshot(): Promise<void> {
 
 const jsonBlob = (text: string) => new Blob([text], { type: 'application/json' })
 
-/** Exports the picture of the ring; the stage draws it. */
+/** Exports the picture of the ring, as rendered by `draw`. */
 export async function exportRingPicture(
   kind: 'svg' | 'png',
   draw: (kind: 'svg' | 'png') => Promise<Blob>
@@ -57,7 +57,7 @@ export async function exportRingPicture(
   }
 }
 
-/** Opens a snapshot file read-only; a file that is none is named with what is wrong in it. */
+/** Opens a snapshot file read-only. If the file is invalid, a toast names it and the error. */
 export async function openSnapshotFile(file: File): Promise<void> {
   try {
     return await openSnapshotText(file.name, await textOf(file, MAX_SNAPSHOT_CHARS, decodeSnapshot))
@@ -66,13 +66,13 @@ export async function openSnapshotFile(file: File): Promise<void> {
   }
 }
 
-/** A file as text. Rejects with what is wrong: not UTF-8, too large, or not readable, as a folder is. */
+/** Reads a file as text. Rejects if it is not UTF-8, too large, or unreadable (a folder, for example). */
 async function textOf(file: File, maxBytes: number, decode = decodeText): Promise<string> {
   if (file.size > maxBytes) throw new Error(`file is too large: ${file.size} bytes (limit ${maxBytes})`)
   return decode(new Uint8Array(await file.arrayBuffer()))
 }
 
-/** Opens the file that the system asked the desktop lab to open. */
+/** Opens a file that the operating system passed to the desktop app. */
 export async function openSystemFile(file: OpenedFile): Promise<void> {
   if ('error' in file) return toast('bad', `${file.name}: ${file.error}`)
   return openSnapshotText(file.name, file.text)
@@ -84,7 +84,7 @@ async function openSnapshotText(fileName: string, text: string): Promise<void> {
   showRead(fileName, text, answer.value)
 }
 
-/** Opens the record of an earlier run, which the lab kept on disk. */
+/** Opens the saved recording of an earlier run. */
 export async function openSavedRun(run: string, name: string): Promise<void> {
   const answer = await sendRequest('record.open', { run })
   if (!answer.ok) return toast('bad', `${name}: ${failureMessage(answer.error)}`)
@@ -93,28 +93,29 @@ export async function openSavedRun(run: string, name: string): Promise<void> {
 
 function showRead(fileName: string, text: string, read: Responses['snapshot.read']): void {
   const { snapshot, state } = read
-  const record = read.record ?? null
+  const recording = read.record ?? null
   const lab = labOf(snapshot, state)
   returnToPresent()
   windowStore.update((before) => ({
     ...before,
-    snapshot: { fileName, text, snapshot, record, isChanged: read.warning !== undefined, lab },
-    records: record === null ? before.records : [...before.records, { of: record.of, fileName }].slice(-OPENED_RECORDS),
+    snapshot: { fileName, text, snapshot, record: recording, isChanged: read.warning !== undefined, lab },
+    records:
+      recording === null ? before.records : [...before.records, { of: recording.of, fileName }].slice(-OPENED_RECORDS),
     fork: null,
     selection: null,
     pinned: null,
     shownLookup: null
   }))
   recallBookmarks()
-  if (record !== null) void readTape(record.of)
+  if (recording !== null) void readTimeline(recording.of)
   if (read.warning !== undefined) toast('warn', `${fileName}: ${read.warning}`)
-  const flaws = (record ?? read).flaws ?? []
-  const how = record === null ? 'without its record' : 'as far as it is whole'
-  if (flaws.length > 0) toast('warn', `${fileName} is opened ${how}: ${flaws.join('; ')}`)
+  const errors = (recording ?? read).flaws ?? []
+  const how = recording === null ? 'without its recording' : 'only in part'
+  if (errors.length > 0) toast('warn', `${fileName} was opened ${how}: ${errors.join('; ')}`)
 }
 
-/** What the lab of the file did second by second: the document knows its last moment alone. */
-async function readTape(of: string): Promise<void> {
+/** Loads the per-second history from the recording; the snapshot itself holds only the final state. */
+async function readTimeline(of: string): Promise<void> {
   const answer = await sendRequest('record.tape', { of, events: MAX_EVENTS })
   if (!answer.ok) return
   windowStore.update((state) => {
@@ -129,7 +130,7 @@ function labOf(snapshot: Snapshot, state: LabState): LabView {
   return backfilled(view, snapshot.events)
 }
 
-/** Closes the file; the living ring was there all the time. */
+/** Closes the file and shows the live ring, which kept running meanwhile. */
 export function returnToLive(): void {
   if (windowStore.get().snapshot === null) return
   returnToPresent()
@@ -139,7 +140,7 @@ export function returnToLive(): void {
   recallBookmarks()
 }
 
-/** Replaces the living ring by the one in the file, after asking. */
+/** Replaces the live ring with the one in the file, after confirmation. */
 export function restoreSnapshot(): void {
   const { snapshot, live } = windowStore.get()
   if (snapshot === null) return
@@ -147,7 +148,7 @@ export function restoreSnapshot(): void {
   const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
   confirmFirst({
     title: 'Restore as live ring?',
-    text: `The living ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} stops and is forgotten.${deletedWords(live)} ${plural(nodes.length, 'node')} with the same ids and ${plural(keys.length, 'key')} start from ${snapshot.fileName}.${changed}`,
+    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(nodes.length, 'node')} with the same ids and ${plural(keys.length, 'key')} will start from ${snapshot.fileName}.${changed}`,
     verb: 'Restore',
     run: () => void restore(snapshot.text)
   })
@@ -160,13 +161,13 @@ async function restore(text: string): Promise<void> {
   toast('ok', `Restored ${plural(answer.value.nodes.length, 'node')}`)
 }
 
-/** Reads a key file. Rejects with what is wrong with it as a text; the lab names a malformed line. */
+/** Reads a key file. Rejects only if it is not readable text; the lab reports malformed lines. */
 export async function readTextFile(file: File): Promise<{ format: 'json' | 'csv'; text: string }> {
   const text = await textOf(file, MAX_IMPORT_CHARS)
   return { format: keyFormat(file.name, text), text }
 }
 
-/** A file as base64, for a value. */
+/** Reads a file as base64, for use as a value. */
 export function readBase64(file: File): Promise<string> {
   return new Promise((resolve, reject) => {
     const reader = new FileReader()
@@ -178,10 +179,10 @@ export function readBase64(file: File): Promise<string> {
 
 let chooser: HTMLInputElement | null = null
 
-/** Lets the person choose a file. */
+/** Opens the file picker. */
 export function chooseFile(accept: string, onFile: (file: File) => void): void {
   chooser?.remove()
-  // In the document: a detached input may be collected while its chooser is open, and nothing comes back.
+  // Attach it to the document: a detached input may be garbage-collected while the picker is open, losing the result.
   chooser = document.createElement('input')
   const input = chooser
   input.type = 'file'

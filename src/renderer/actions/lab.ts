@@ -1,4 +1,4 @@
-/** Actions on the lab. Each asks, says what the lab answered when it refused, and changes nothing itself. */
+/** Actions on the lab. Each sends a request and shows any error; none changes the window's copy of the lab state. */
 import type { UnfinishedLeave } from '../../shared/api/responses'
 import { withShortIds } from '../../shared/caption'
 import type { CommandName, Failure, Request, Responses } from '../../shared/api/contract'
@@ -9,7 +9,7 @@ import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { confirmFirst, toast } from './window'
 
-/** Asks the lab; a refusal becomes a toast and null. */
+/** Sends a request. If it is refused, shows a toast and returns null. */
 export async function requestOrToast<C extends CommandName>(
   command: C,
   request: Request<C>
@@ -25,7 +25,7 @@ export async function requestOrToast<C extends CommandName>(
   return null
 }
 
-/** The lab's message as a sentence. */
+/** The lab's error message, capitalized and with short ids. */
 export const failureMessage = (failure: Pick<Failure, 'message'>): string => {
   const text = withShortIds(failure.message.trim())
   return text.charAt(0).toUpperCase() + text.slice(1)
@@ -35,24 +35,24 @@ export async function startLab(count: number, sampleKeys: number): Promise<void>
   await requestOrToast('lab.start', { count, sampleKeys })
 }
 
-/** Adds one node, at `id` or where the hash of its address puts it. `process`: in a process of its own. */
-export async function addNode(place: { id?: Id; port?: number; process?: boolean } = {}): Promise<Id | null> {
-  return (await requestOrToast('node.add', place))?.node.id ?? null
+/** Adds one node, at `id` or at the hash of its address. With `process`, it runs in a separate process. */
+export async function addNode(options: { id?: Id; port?: number; process?: boolean } = {}): Promise<Id | null> {
+  return (await requestOrToast('node.add', options))?.node.id ?? null
 }
 
-/** Shows the ring of other processes; the sentence that the lab refused it with, or null when it is there. */
+/** Attaches to a ring of other processes. Returns the lab's error message, or null on success. */
 export async function attachRing(ring: { address: string; token: string; tls: string }): Promise<string | null> {
   const answer = await sendRequest('ring.attach', ring)
   if (!answer.ok) return failureMessage(answer.error)
   const { nodes, outside } = answer.value
   if (outside.length > 0)
-    toast('warn', `${outside.length} of ${plural(nodes.length, 'node')} refuse the token, and are seen from outside.`)
+    toast('warn', `${outside.length} of ${plural(nodes.length, 'node')} rejected the token: seen from outside only.`)
   return null
 }
 
-/** Adds so many nodes; with several `places`, so many machines with as many nodes each, times their weight. */
-export async function addNodes(count: number, places = 1, weight = 1): Promise<boolean> {
-  return (await requestOrToast('node.addMany', { count, places, weight })) !== null
+/** Adds `count` nodes or, if `vnodes` > 1, `count` machines of `vnodes` × `weight` virtual nodes each. */
+export async function addNodes(count: number, vnodes = 1, weight = 1): Promise<boolean> {
+  return (await requestOrToast('node.addMany', { count, places: vnodes, weight })) !== null
 }
 
 export const isLastLive = (id: Id): boolean => {
@@ -60,23 +60,23 @@ export const isLastLive = (id: Id): boolean => {
   return live.length === 1 && live[0]?.id === id
 }
 
-/** Stops a node at once; asks first when it is the last one. */
+/** Stops a node at once. Asks for confirmation if it is the last one. */
 export async function crashNode(id: Id): Promise<void> {
-  if (isLastLive(id)) return askAboutLast(id, 'Crash', () => void crash(id, true))
+  if (isLastLive(id)) return confirmLastNode(id, 'Crash', () => void crash(id, true))
   await crash(id, false)
 }
 
-/** Lets a node hand its keys over and go; asks first when it is the last one. */
+/** Makes a node hand off its keys and leave. Asks for confirmation if it is the last one. */
 export async function leaveNode(id: Id): Promise<void> {
-  if (isLastLive(id)) return askAboutLast(id, 'Leave', () => void leave(id, true))
+  if (isLastLive(id)) return confirmLastNode(id, 'Leave', () => void leave(id, true))
   await leave(id, false)
 }
 
-function askAboutLast(id: Id, verb: string, run: () => void): void {
+function confirmLastNode(id: Id, verb: string, run: () => void): void {
   const keys = windowStore.get().live.byId.get(id)?.keys ?? 0
   confirmFirst({
     title: `${verb} the last node?`,
-    text: `${shortId(id)} is the only live node. ${keys === 0 ? 'No keys are lost, but' : `Its ${keys} keys are lost and`} the ring is empty afterwards.`,
+    text: `${shortId(id)} is the only live node. ${keys === 0 ? 'No keys will be lost, but' : `Its ${plural(keys, 'key')} will be lost and`} the ring will be empty.`,
     verb,
     run
   })
@@ -88,18 +88,18 @@ async function crash(id: Id, confirm: boolean): Promise<void> {
 
 async function leave(id: Id, confirm: boolean): Promise<void> {
   const answer = await requestOrToast('node.leave', { node: id, confirm })
-  if (answer?.unfinished !== undefined) askAboutUnfinished(id, answer.unfinished, confirm)
+  if (answer?.unfinished !== undefined) confirmUnfinishedLeave(id, answer.unfinished, confirm)
 }
 
-/** Nobody took what the node holds: it may stay, try again, or go all the same. */
-function askAboutUnfinished(id: Id, { reason, keys }: UnfinishedLeave, confirm: boolean): void {
-  const describeKeysAtRisk = plural(keys, 'key')
+/** No peer took over the node's keys, so the user decides: stay, retry, or leave anyway. */
+function confirmUnfinishedLeave(id: Id, { reason, keys }: UnfinishedLeave, confirm: boolean): void {
+  const keysAtRisk = plural(keys, 'key')
   confirmFirst({
     title: `${shortId(id)} cannot leave`,
-    text: `Nobody took over what it holds: ${reason}. It runs and serves as before; if it goes all the same, ${describeKeysAtRisk} ${keys === 1 ? 'is' : 'are'} lost.`,
+    text: `No node took over its keys: ${reason}. It is still serving; if it leaves anyway, ${keysAtRisk} will be lost.`,
     close: 'Stay',
     other: { verb: 'Try again', run: () => void leave(id, confirm) },
-    verb: keys === 0 ? 'Go' : `Go and lose ${describeKeysAtRisk}`,
+    verb: keys === 0 ? 'Leave anyway' : `Leave and lose ${keysAtRisk}`,
     run: () => void crash(id, true)
   })
 }
@@ -108,7 +108,7 @@ export async function restartNode(id: Id): Promise<void> {
   await requestOrToast('node.restart', { node: id })
 }
 
-/** The losses until now are known: they are no news any more. */
+/** Marks the losses so far as seen, so that they no longer raise an alert. */
 export async function acknowledgeLosses(): Promise<void> {
   await requestOrToast('losses.acknowledge', {})
 }
@@ -119,34 +119,34 @@ export async function hangNode(id: Id): Promise<void> {
 export async function resumeNode(id: Id): Promise<void> {
   await requestOrToast('node.resume', { node: id })
 }
-/** Lets others begin the range of a silent node anew; asks first, for its keys are lost by that where nobody else has them. */
+/** Lets peers take over a silent node's range. Asks first, because keys with no other replica are lost. */
 export function declareGone(id: Id): void {
   confirmFirst({
     title: `Declare ${shortId(id)} gone?`,
-    text: 'Other nodes serve its range from now on, without the keys that it alone holds. Should it answer again, they come back.',
+    text: 'Other nodes take over its range, without the keys that only it holds. If it answers again, those keys come back.',
     verb: 'Declare gone',
     run: () => void requestOrToast('node.declareGone', { node: id, confirm: true })
   })
 }
-/** Takes a node off the list; asks first when its folder holds keys. */
+/** Removes a node from the list. Asks for confirmation if its folder holds keys. */
 export async function forgetNode(id: Id): Promise<void> {
-  const kept = windowStore.get().live.byId.get(id)?.kept
-  const forget = () => requestOrToast('node.forget', { node: id, confirm: kept !== undefined })
-  if (kept === undefined || kept === 0) return void (await forget())
+  const savedKeys = windowStore.get().live.byId.get(id)?.kept
+  const forget = () => requestOrToast('node.forget', { node: id, confirm: savedKeys !== undefined })
+  if (savedKeys === undefined || savedKeys === 0) return void (await forget())
   confirmFirst({
     title: `Forget ${shortId(id)}?`,
-    text: `It is taken off the list, and its folder on disk is deleted with the ${plural(kept, 'key')} that it keeps.`,
+    text: `This removes it from the list. Its folder on disk is deleted with the ${plural(savedKeys, 'key')} that it keeps.`,
     verb: 'Forget',
     run: () => void forget()
   })
 }
 
-/** Takes all nodes that have ended off the list; what they keep on disk stays there. */
+/** Removes all stopped nodes from the list. Their data stays on disk. */
 export async function forgetAll(): Promise<void> {
   await requestOrToast('node.forgetAll', {})
 }
 
-/** Stops the protocol clock, or lets it run. */
+/** Pauses or resumes the protocol clock. */
 export async function togglePause(): Promise<void> {
   await requestOrToast('clock.set', { paused: !windowStore.get().live.clock.paused })
 }
@@ -157,12 +157,12 @@ export async function setRate(rate: number): Promise<void> {
 export async function stepRound(): Promise<void> {
   await requestOrToast('clock.step', {})
 }
-/** Makes messages take so much longer. */
+/** Delays messages by `ms`. */
 export async function setLatency(from: Id | null, to: Id | null, ms: number): Promise<boolean> {
   const faults = [{ kind: 'delay', from, to, ms } as const]
   return (await requestOrToast('fault.set', { faults, title: 'latency' })) !== null
 }
-/** Takes faults back, all of them when none is named. */
+/** Clears the named faults, or all of them. */
 export async function clearFaults(faults?: string[]): Promise<boolean> {
   return (await requestOrToast('fault.clear', faults === undefined ? {} : { faults })) !== null
 }

@@ -1,4 +1,4 @@
-/** Choosing several nodes in the window; nothing here asks the lab. */
+/** Selection of several nodes, called the "chosen" nodes. Nothing here calls the lab. */
 import type { Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { pickOnRing, wantedOnRing } from '../state/quiz-pick'
@@ -8,24 +8,24 @@ import { isOnRing } from '../state/members'
 import { select, selectNode } from './window'
 import type { WindowState } from '../state/window-state'
 
-/** The chosen nodes that are still on the list, in ring order; empty while fewer than two are. */
+/** The chosen nodes that are still listed, in ring order. Empty if there are fewer than two. */
 export function chosenNodes(state: WindowState): readonly NodeView[] {
-  if (state.chosen.size === 0) return NOBODY
+  if (state.chosen.size === 0) return NONE
   const nodes = shownLab(state).nodes.filter((node) => state.chosen.has(node.id))
-  return nodes.length < 2 ? NOBODY : nodes
+  return nodes.length < 2 ? NONE : nodes
 }
-const NOBODY: readonly NodeView[] = []
+const NONE: readonly NodeView[] = []
 
-/** The nodes that can be chosen, in ring order: those that the ring shows. */
+/** Ids of the nodes drawn on the ring, in ring order. Only these can be chosen. */
 export const ringIds = (state: WindowState = windowStore.get()): Id[] =>
   shownLab(state).nodes.flatMap((node) => (isOnRing(node, labNowMs(state)) ? [node.id] : []))
 const selectedId = ({ selection }: WindowState): Id | null => (selection?.kind === 'node' ? selection.id : null)
 
-/** Chooses these nodes; one of them alone is selected, and none clears the choice. */
+/** Chooses these nodes. A single id becomes the ordinary selection; an empty list clears the choice. */
 export function choose(ids: readonly Id[]): void {
   const [only] = ids
   if (ids.length === 1 && only !== undefined) return selectNode(only)
-  // Nothing can be done to strangers.
+  // Foreign nodes cannot be controlled.
   const { byId } = shownLab(windowStore.get())
   windowStore.update((state) => ({
     ...state,
@@ -33,7 +33,7 @@ export function choose(ids: readonly Id[]): void {
   }))
 }
 
-/** Takes a node into the choice, or out of it. */
+/** Adds a node to the chosen ones, or removes it. */
 export function toggleChosen(id: Id): void {
   const state = windowStore.get()
   const next = toggled(state.chosen, selectedId(state), id)
@@ -41,17 +41,17 @@ export function toggleChosen(id: Id): void {
   if (next.ids.length > 1) choose(next.ids)
 }
 
-/** Chooses from the selected node to `id`: as the list stands, or clockwise around the ring. */
-export function chooseTo(id: Id, way: 'list' | 'ring', ids: readonly Id[] = ringIds()): void {
+/** Chooses all nodes from the selected one to `id`, in list order or clockwise around the ring. */
+export function chooseTo(id: Id, along: 'list' | 'ring', ids: readonly Id[] = ringIds()): void {
   const from = selectedId(windowStore.get())
   if (from === null) return selectNode(id)
-  choose(way === 'list' ? between(ids, from, id) : clockwiseThrough(ids, from, id))
+  choose(along === 'list' ? between(ids, from, id) : clockwiseThrough(ids, from, id))
 }
 
-/** Chooses every node of the ring that is shown. */
+/** Chooses every node of the displayed ring. */
 export const chooseAll = (): void => choose(ringIds())
 
-/** Chooses the nodes that were not, and lets go of the others. */
+/** Inverts the choice. */
 export function chooseOthers(): void {
   const state = windowStore.get()
   const selected = selectedId(state)
@@ -61,25 +61,25 @@ export function chooseOthers(): void {
   choose(others)
 }
 
-/** Chooses all places of a machine: what one of them knows is not the point then. */
+/** Chooses all virtual nodes of a machine, and clears the selection so that no single node is in focus. */
 export function chooseMachine(name: string): void {
   select(null)
   choose(shownLab(windowStore.get()).nodes.flatMap(({ id, machine }) => (machine === name ? [id] : [])))
 }
 
-/** Lets go of all chosen nodes; what is selected stays so. */
+/** Clears the chosen nodes but keeps the ordinary selection. */
 export const clearChoice = (): void =>
   windowStore.update((state) => (state.chosen.size === 0 ? state : { ...state, chosen: NO_CHOICE }))
 
-/** What a click on a node means with the keys that are held. */
+/** Handles a click on a node according to the modifier keys. */
 export function clickNode(
   id: Id,
   keys: { ctrlKey: boolean; metaKey: boolean; shiftKey: boolean },
-  way: 'list' | 'ring',
+  along: 'list' | 'ring',
   ids?: readonly Id[]
 ): void {
   if (wantedOnRing() === 'node') pickOnRing(id)
   else if (keys.ctrlKey || keys.metaKey) toggleChosen(id)
-  else if (keys.shiftKey) chooseTo(id, way, ids)
+  else if (keys.shiftKey) chooseTo(id, along, ids)
   else selectNode(id)
 }

@@ -1,4 +1,4 @@
-/** Requests: what the form sends, and what the window makes of the answer. */
+/** Validates and sends the put, get or delete of the request form, and shows the response. */
 import type { Failure } from '../../shared/api/contract'
 import type { LookupView } from '../../shared/model'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
@@ -20,7 +20,7 @@ const settle = (outcome: ShownRequest) => windowStore.update((state) => ({ ...st
 const refuse = (message: string, isInDoubt = false): void =>
   settle({ state: 'failed', message, isInDoubt, afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0 })
 
-/** What is wrong with the form, or null. */
+/** The form's validation error, or null. */
 export function requestProblem(form: RequestForm): string | null {
   if (keyOf(form.key) === '') return 'Key is empty.'
   const size = new TextEncoder().encode(keyOf(form.key)).length
@@ -59,7 +59,7 @@ function valueOf(form: RequestForm): { encoding: 'utf8' | 'base64'; data: string
 
 let lastRequest = 0
 
-/** Sends the request of the panel and shows its path. */
+/** Sends the form's request and shows its route. */
 export async function runRequest(): Promise<void> {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
@@ -68,32 +68,32 @@ export async function runRequest(): Promise<void> {
   const number = ++lastRequest
   if (state.sheet === 'request') openSheet(null)
   settle({ state: 'running', startedAtMs: performance.now() })
-  const deafen = showFailure(state.request, () => number === lastRequest)
+  const unsubscribe = showFailure(state.request, () => number === lastRequest)
   const answer = await send(state.request)
-  if (answer.ok) deafen()
+  if (answer.ok) unsubscribe()
   if (number !== lastRequest) return
   if (!answer.ok) return refuse(answer.message, answer.isInDoubt)
   settle({ state: 'done', lookup: answer.lookup, value: answer.value })
   selectLookup(answer.lookup)
 }
 
-let deafenLast = (): void => undefined
+let unsubscribeLast = (): void => undefined
 
-/** Shows how far a request came that fails: the log tells that, before or after the answer. */
+/** Shows how far a failed request got. Its route comes as an event, before or after the response. */
 function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => void {
-  deafenLast()
-  deafenLast = subscribeTraffic(({ events }) => {
+  unsubscribeLast()
+  unsubscribeLast = subscribeTraffic(({ events }) => {
     const failed = events.find(
       (event) => event.type === 'lookup' && !event.lookup.ok && event.lookup.op === op && event.lookup.key === key
     )
     if (failed?.type !== 'lookup') return
-    deafenLast()
+    unsubscribeLast()
     if (isLatest()) selectLookup(failed.lookup)
   })
-  return deafenLast
+  return unsubscribeLast
 }
 
-/** Stops waiting for the request under way; its effect may still happen. */
+/** Stops waiting for the pending request, which may still take effect. */
 export function abandonRequest(): void {
   lastRequest++
   refuse('No longer waiting; the request may still take effect.')
@@ -138,19 +138,19 @@ export async function repeatLookup(lookup: LookupView): Promise<string | null> {
   return null
 }
 
-/** Puts the form on an operation, and the cursor in its key. */
+/** Sets the form's operation and focuses the key field. */
 export function beginRequest(op: RequestOp, key?: string): void {
   windowStore.update((state) => ({
     ...state,
     request: { ...state.request, op, key: key === undefined ? state.request.key : keyText(key) },
-    // A get needs no more than a key.
+    // A get needs only a key.
     sheet: op === 'get' ? null : 'request'
   }))
-  // What is typed next belongs into the field, also before the next frame: outside of it single keys crash nodes.
+  // Focus now, not on the next frame: outside the field, the next keystroke is a shortcut and could crash a node.
   if (!focusKey()) requestAnimationFrame(focusKey)
 }
 
-/** Whether the field is there and takes the focus. */
+/** Returns whether the field exists and took the focus. */
 function focusKey(): boolean {
   const field = document.querySelector<HTMLInputElement>('#request-key')
   field?.focus()

@@ -1,4 +1,4 @@
-/** Scenarios: edited in the window, run in the lab, recorded by hand. */
+/** Actions that edit a scenario, run it in the lab, or record one from what the user does. */
 import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
@@ -12,49 +12,49 @@ import { returnToParkedRing } from '../state/parked-ring'
 import { createStore, useStore } from '../state/store'
 import { confirmFirst, toast } from './window'
 
-interface Bench {
-  /** The text that is edited; empty before one was opened. */
+interface EditorState {
+  /** The text being edited. Empty until a scenario is opened. */
   text: string
-  /** The scenario of the lab that it began as, or a file's name. */
+  /** The file name of the built-in or opened scenario that it came from. */
   file: string | null
   flaws: readonly ScenarioIssue[]
-  /** The name that the text gives itself, when it can run. */
+  /** The name declared in the text, if the text is valid. */
   name: string | null
   isRecording: boolean
 }
 
-const bench = createStore<Bench>({ text: '', file: null, flaws: [], name: null, isRecording: false })
+const editor = createStore<EditorState>({ text: '', file: null, flaws: [], name: null, isRecording: false })
 
-export const useBench = (): Bench => useStore(bench, (state) => state)
+export const useScenarioEditor = (): EditorState => useStore(editor, (state) => state)
 
 const MAX_SCENARIO_BYTES = 1024 * 1024
 const CHECK_MS = 250
 let checking: ReturnType<typeof setTimeout> | undefined
 
-/** Puts a text on the bench and checks it. */
-export function editScenario(text: string, file: string | null = bench.get().file): void {
-  bench.update((state) => ({ ...state, text, file }))
+/** Puts a text in the editor and validates it. */
+export function editScenario(text: string, file: string | null = editor.get().file): void {
+  editor.update((state) => ({ ...state, text, file }))
   clearTimeout(checking)
   checking = setTimeout(() => void check(text), CHECK_MS)
 }
 
 async function check(text: string): Promise<void> {
   const answer = await sendRequest('scenario.check', { text })
-  if (bench.get().text !== text) return
-  bench.update((state) =>
+  if (editor.get().text !== text) return
+  editor.update((state) =>
     answer.ok
       ? { ...state, flaws: answer.value.flaws, name: answer.value.name }
       : { ...state, flaws: [{ line: 1, column: 1, message: answer.error.message }], name: null }
   )
 }
 
-/** The scenarios that the lab brings; null when it does not say. */
+/** The built-in scenarios, or null if the request fails. */
 export async function shippedScenarios(): Promise<readonly ShippedScenario[] | null> {
   const answer = await sendRequest('scenario.list', {})
   return answer.ok ? answer.value.scenarios : null
 }
 
-/** Lets the person choose a scenario file. */
+/** Opens the file picker for a scenario. */
 export function openScenarioFile(): void {
   chooseFile('.json,.jsonc,application/json', (file) => void open(file))
 }
@@ -69,17 +69,17 @@ async function open(file: File): Promise<void> {
   }
 }
 
-/** Hands the text on the bench to the person. */
+/** Downloads the editor's text. */
 export function saveScenario(): void {
-  const { text, file } = bench.get()
+  const { text, file } = editor.get()
   const name = file ?? fileName(new Date(), 'scenario.jsonc')
   download(name, new Blob([text], { type: 'application/json' }))
   toast('ok', `Exported ${name}`)
 }
 
-/** Plays the text on the bench, after asking: its ring takes the place of the living one. */
+/** Runs the editor's scenario. Asks first, because its ring replaces the live one. */
 export function runScenario(): void {
-  const { text, name } = bench.get()
+  const { text, name } = editor.get()
   const { live } = windowStore.get()
   const run = async (): Promise<void> => {
     const began = await requestOrToast('scenario.run', { text, confirm: true })
@@ -90,33 +90,33 @@ export function runScenario(): void {
   if (live.nodes.length === 0) return void run()
   confirmFirst({
     title: `Run “${name ?? 'scenario'}”?`,
-    text: `A scenario has a ring of its own, in memory only. ${parkedRingText(live, 'it has ended')}`,
+    text: `A scenario runs on a temporary ring. ${parkedRingText(live, 'it has ended')}`,
     verb: 'Run',
     run: () => void run()
   })
 }
 
-/** Resolves when the lab tells that the scenario that began then is over. */
+/** Resolves when the lab reports that the scenario started at `startedAtMs` has ended. */
 function hasEnded(startedAtMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const look = (): void => {
+    const poll = (): void => {
       const { scenario } = windowStore.get().live
       if (scenario === null || scenario.startedAtMs < startedAtMs || scenario.state === 'running') return
-      leave()
+      unsubscribe()
       resolve()
     }
-    const leave = windowStore.subscribe(look)
-    look()
+    const unsubscribe = windowStore.subscribe(poll)
+    poll()
   })
 }
 
-/** Ends the run and takes its faults back. */
+/** Ends the run and clears its faults. */
 export const stopScenario = (): void => void requestOrToast('scenario.stop', {})
 
-/** Begins to write down what is done by hand; the second time the text comes onto the bench. */
+/** Starts or stops recording the user's actions. On stopping, the scenario appears in the editor. */
 export async function toggleRecording(): Promise<void> {
-  const answer = await sendRequest('scenario.record', { on: !bench.get().isRecording })
+  const answer = await sendRequest('scenario.record', { on: !editor.get().isRecording })
   if (!answer.ok) return toast('bad', failureMessage(answer.error))
-  bench.update((state) => ({ ...state, isRecording: answer.value.recording }))
+  editor.update((state) => ({ ...state, isRecording: answer.value.recording }))
   if (answer.value.text !== null) editScenario(answer.value.text, null)
 }

@@ -1,16 +1,16 @@
-/** What nodes are asked for that a protocol beside the ring does. */
+/** Actions for the services that run on top of the ring: Raft, Kademlia and clock synchronization. */
 import type { Id } from '../../shared/ids'
 import type { Order, ServiceName } from '../../shared/services'
 import { requestOrToast } from './lab'
 import { windowStore } from '../state/lab'
 import { select } from './window'
 
-/** Asks all of these nodes for the same; each that refuses says why. */
-export async function orderAll(nodes: readonly Id[], order: Order): Promise<void> {
-  await Promise.all(nodes.map((node) => requestOrToast('node.order', { node, order })))
+/** Sends the same command to each node. Every refusal shows a toast. */
+export async function sendToAll(nodes: readonly Id[], command: Order): Promise<void> {
+  await Promise.all(nodes.map((node) => requestOrToast('node.order', { node, order: command })))
 }
 
-/** Shows the panel of a service, which stays whatever is selected beside it. */
+/** Pins the panel of a service, so that it stays open when the selection changes. */
 export function showService(service: ServiceName): void {
   const { selection } = windowStore.get()
   // Chosen nodes stay chosen.

@@ -1,4 +1,4 @@
-/** What the lab keeps between runs: read when the door opens, changed on the settings sheet. */
+/** The lab's saved settings: read when the connection opens, and changed in the settings dialog. */
 import type { Request } from '../../shared/api/contract'
 import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/limits'
 import type { SettingsView } from '../../shared/api/settings'
@@ -9,37 +9,37 @@ import { DEFAULT_PREFERENCES } from '../state/preferences'
 import { prefer, toast } from './window'
 import type { WindowState } from '../state/window-state'
 
-let problemTold: string | null = null
-/** Resolves when the lab has answered every change that was sent. */
+let reportedProblem: string | null = null
+/** Resolves when the lab has answered all pending changes. */
 let settled: Promise<unknown> = Promise.resolve()
 
-/** Reads the lab's settings; what was wrong with their file is said once. */
+/** Reads the lab's settings. An error in the settings file is reported only once. */
 export async function readSettings(): Promise<void> {
   const answer = await sendRequest('settings.get', {})
   if (!answer.ok) return
-  take(answer.value)
+  apply(answer.value)
   const { problem } = answer.value
-  if (problem === null || problem === problemTold) return
-  problemTold = problem
+  if (problem === null || problem === reportedProblem) return
+  reportedProblem = problem
   toast('warn', failureMessage({ message: problem }))
 }
 
-/** Changes the lab's settings; returns what was wrong, or null. */
+/** Changes the lab's settings. Returns an error message, or null. */
 export async function changeSettings(change: Request<'settings.set'>): Promise<string | null> {
-  const asked = sendRequest('settings.set', change)
-  settled = Promise.all([settled, asked])
-  const answer = await asked
+  const pending = sendRequest('settings.set', change)
+  settled = Promise.all([settled, pending])
+  const answer = await pending
   if (!answer.ok) return failureMessage(answer.error)
-  take(answer.value)
+  apply(answer.value)
   return null
 }
 
-/** Everything as in a new lab, the layout of the window included; can be undone. */
+/** Restores all defaults, including the window layout, and offers an undo. */
 export async function resetAllSettings(): Promise<string | null> {
   const { preferences, settings } = windowStore.get()
   const answer = await sendRequest('settings.reset', {})
   if (!answer.ok) return failureMessage(answer.error)
-  take(answer.value)
+  apply(answer.value)
   prefer({ ...DEFAULT_PREFERENCES, callout: preferences.callout })
   const undo = () => {
     prefer(preferences)
@@ -49,17 +49,17 @@ export async function resetAllSettings(): Promise<string | null> {
   return null
 }
 
-/** The ring that one click starts: the one of the settings, or the usual one where they say none. */
+/** The size of the ring that one click starts: from the settings, or the default if they specify none. */
 export function usualRing({ settings }: WindowState): { nodes: number; sampleKeys: number } {
   const nodes = settings?.kept.nodes ?? DEFAULT_NODES
   return { nodes: nodes === 0 ? DEFAULT_NODES : nodes, sampleKeys: settings?.kept.sampleKeys ?? DEFAULT_SAMPLE_KEYS }
 }
 
-/** Starts the usual ring: by the settings as they are when the lab has taken what was just changed. */
+/** Starts that ring, after the lab has applied any pending change to the settings. */
 export async function startUsualRing(): Promise<void> {
   await settled
   const { nodes, sampleKeys } = usualRing(windowStore.get())
   await startLab(nodes, sampleKeys)
 }
 
-const take = (settings: SettingsView): void => windowStore.update((state) => ({ ...state, settings }))
+const apply = (settings: SettingsView): void => windowStore.update((state) => ({ ...state, settings }))

@@ -1,4 +1,4 @@
-/** Actions on the window alone: nothing here asks the lab. */
+/** Actions that affect only the window: selection, dialogs, preferences, toasts. Nothing here calls the lab. */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
@@ -27,7 +27,7 @@ import type {
 
 const patch = (change: Partial<WindowState>) => windowStore.update((state) => ({ ...state, ...change }))
 
-/** Selects something for the inspector and the ring, or nothing; several nodes are chosen no more. */
+/** Sets or clears the selection shown in the inspector and on the ring. Also clears the chosen nodes. */
 export function select(selection: Selection | null): void {
   windowStore.update((state) => ({
     ...state,
@@ -39,7 +39,7 @@ export function select(selection: Selection | null): void {
   if (selection?.kind === 'node') stage()?.reveal?.(selection.id)
 }
 
-/** A path stays on the ring while its lookup or a node on it is looked at. */
+/** A route stays on the ring while its lookup, its key or one of its nodes is selected. */
 function lookupAfter(shown: LookupView | null, selection: Selection | null): LookupView | null {
   if (selection?.kind === 'lookup') return selection.lookup
   if (shown === null || selection === null) return null
@@ -54,7 +54,7 @@ export const selectLookup = (lookup: LookupView): void => select({ kind: 'lookup
 export const selectEvent = (event: Recorded): void =>
   event.type === 'lookup' ? selectLookup(event.lookup) : select({ kind: 'event', event })
 
-/** Selects the next node in ring order, `steps` may be negative. */
+/** Selects the node `steps` further in ring order. `steps` may be negative. */
 export function selectNeighbour(steps: number): void {
   const state = windowStore.get()
   const nodes = membersOf(shownLab(state)).filter((node) => isOnRing(node, labNowMs(state)))
@@ -68,14 +68,14 @@ export function selectNeighbour(steps: number): void {
 
 export const hover = (id: Id | null): void => windowStore.update((s) => (s.hovered === id ? s : { ...s, hovered: id }))
 
-/** Opens the context menu of a node, a place on the ring or a key, at a point of the window. */
+/** Opens the context menu of a node, a ring position or a key, at a point in the window. */
 export function openContextMenu(target: MenuTarget, at: { x: number; y: number }): void {
   patch({ contextMenu: { target, ...at } satisfies ContextMenu })
 }
 export const closeContextMenu = (): void => patch({ contextMenu: null })
 
 export const openSheet = (sheet: Sheet): void => patch({ sheet, contextMenu: null })
-/** Opens "At a chosen id", begun with `id`. */
+/** Opens the "Add a node at a chosen id" dialog, prefilled with `id`. */
 export const openAddAt = (id: Id | '' = ''): void => patch({ sheet: 'add-at', addAtId: id, contextMenu: null })
 export const confirmFirst = (confirmation: Confirmation | null): void => patch({ confirmation })
 
@@ -84,7 +84,7 @@ export const setNodeFilter = (nodeFilter: string): void => patch({ nodeFilter })
 export const togglePin = (): void =>
   windowStore.update((state) => ({ ...state, pinned: state.pinned === null ? state.selection : null }))
 
-/** Changes preferences and keeps them. */
+/** Changes preferences and saves them. */
 export function prefer(change: Partial<Preferences>): void {
   windowStore.update((state) => ({ ...state, preferences: { ...state.preferences, ...change } }))
   keepPreferences(windowStore.get().preferences)
@@ -96,7 +96,7 @@ export const setLayer = (layer: keyof Layers, on: boolean): void =>
   prefer({ layers: { ...windowStore.get().preferences.layers, [layer]: on } })
 /** Opens the drawer with one of its panels. */
 export const showInDrawer = (drawerPanel: string): void => prefer({ drawerPanel, drawerOpen: true })
-/** Opens a panel over the left side of the ring; the empty name closes the one that is there. */
+/** Opens a panel over the left side of the ring. An empty name closes it. */
 export const showAtLeft = (leftPanel: string): void => prefer({ leftPanel })
 /** Shows a trace in the drawer. */
 export function showTrace(trace: number): void {
@@ -106,14 +106,14 @@ export function showTrace(trace: number): void {
 export const resetPreferences = (): void =>
   prefer({ ...DEFAULT_PREFERENCES, callout: windowStore.get().preferences.callout })
 
-/** To the theme that is not on screen. */
+/** Switches to the theme that is not on screen. */
 export const toggleTheme = (): void => setTheme(document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark')
 export const toggleSpacing = (): void => setSpacing(windowStore.get().preferences.spacing === 'true' ? 'even' : 'true')
 
 let lastToast = 0
 const TOAST_MS = 6_000
 
-/** Says something in the corner and to screen readers; bad news stays until it is closed. */
+/** Shows a toast and announces it to screen readers. Errors stay until dismissed. */
 export function toast(tone: Toast['tone'], text: string, more: Pick<Toast, 'action'> = {}): void {
   const id = ++lastToast
   windowStore.update((state) => ({ ...state, toasts: withToast(state.toasts, { toast: id, tone, text, ...more }) }))

@@ -5,7 +5,7 @@ import { clockRows, clocksSummary, endOf, rangeOf, signed } from './clock-rows'
 
 const fault = { what: { kind: 'clock', nodes: 'a', offsetMs: 90_000, driftPpm: 1000 }, state: 'on', sinceMs: 1000 }
 
-test('a row says how far a clock is off, and how far it says it may be', () => {
+test('a row has the offset of a clock and its error bound', () => {
   const time = { does: 'follow', nodes: ['b'], withinMs: 2, agoMs: 0, steeredMs: -90_001 } as const
   const nodes = [
     nodeView('a', { services: { time: { ...time, nodes: ['b'] } } }),
@@ -20,7 +20,7 @@ test('a row says how far a clock is off, and how far it says it may be', () => {
   expect(clockRows([nodeView('a')], [fault as unknown as FaultView], 2000)[0]?.offMs).toBe(90_001)
 })
 
-test('one scale holds all of them', () => {
+test('one scale fits all clocks', () => {
   const row = (offMs: number, withinMs: number | null = null) => ({ id: '', offMs, withinMs })
   expect(rangeOf([row(0.2)])).toBe(1)
   expect(rangeOf([row(-3), row(1, 14)])).toBe(20)

@@ -1,4 +1,4 @@
-/** The clocks of a ring as rows and on one scale. Pure. */
+/** Computes the offset and error bound of each node's clock, and a common scale for them. Pure. */
 import type { FaultView } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
@@ -7,9 +7,9 @@ import { seconds } from '../text/format'
 
 export interface ClockRow {
   readonly id: Id
-  /** By how much it is ahead of what it keeps to, ms. */
+  /** How far it is ahead of its reference clock, ms. */
   readonly offMs: number
-  /** By how much it may be off as far as it knows, ms; null where it compares with nobody. */
+  /** The node's own error bound, ms. Null if it does not synchronize. */
   readonly withinMs: number | null
 }
 
@@ -26,26 +26,26 @@ export function clockRows(nodes: readonly NodeView[], faults: readonly FaultView
   }))
 }
 
-/** The end of a scale on which all of them fit: 1, 2 or 5 times a power of ten, ms. */
+/** The limit of a scale that fits all rows: 1, 2 or 5 times a power of ten, ms. */
 export function rangeOf(rows: readonly ClockRow[]): number {
   const most = Math.max(1, ...rows.map(({ offMs, withinMs }) => Math.max(Math.abs(offMs), withinMs ?? 0)))
   const power = 10 ** Math.floor(Math.log10(most))
   return ([1, 2, 5, 10].find((times) => times * power >= most) ?? 10) * power
 }
 
-/** A difference with its sign: "−1.4 ms", "+90.0 s". */
+/** Formats an offset with its sign: "−1.4 ms", "+90.0 s". */
 export function signed(ms: number): string {
   const size = Math.abs(ms)
   const words = size < 1000 ? `${size.toFixed(size < 100 ? 1 : 0)} ms` : seconds(size)
   return `${ms < -0.05 ? '−' : ms > 0.05 ? '+' : ''}${words}`
 }
 
-/** The end of a scale: "+50 ms". */
+/** The label for one end of the scale: "+50 ms". */
 export function endOf(ms: number): string {
   return `${ms < 0 ? '−' : '+'}${Math.abs(ms) < 1000 ? `${Math.abs(ms)} ms` : `${Math.abs(ms) / 1000} s`}`
 }
 
-/** How all of them are doing, in a sentence. */
+/** Summarizes the largest offset. */
 export function clocksSummary(rows: readonly ClockRow[]): string {
   const most = Math.max(0, ...rows.map(({ offMs }) => Math.abs(offMs)))
   return `All within ${signed(most).replace(/^\+/, '')}`

@@ -4,17 +4,17 @@ import type { PlacedRing } from '../ring/figure/ring-model'
 import { clocksSummary, rangeOf } from './clock-rows'
 import { useClocks } from './use-clocks'
 
-/** The end of the scale, in turns, and how far one lane lies within another, px. */
+/** The limit of the scale, in turns, and the spacing of the lanes, px. */
 const WIDEST = 0.035
 const LANE_PX = 16
 const FIRST_PX = 28
 
-/** At each node how far its clock is off, and how far it may be: ahead is clockwise. */
+/** Draws each node's clock offset and error bound. Clockwise means ahead. */
 export function ClocksLayer({ ring }: { ring: PlacedRing }) {
   const rows = useClocks()
   const range = rangeOf(rows)
   const { centre, radius } = ring.frame
-  /** Where each lane is free from, in turns. */
+  /** The angle from which each lane is free, in turns. */
   const lanes: number[] = []
   const marks = rows.flatMap(({ id, offMs, withinMs }) => {
     const placed = ring.byId.get(id)
@@ -44,7 +44,7 @@ export function ClocksLayer({ ring }: { ring: PlacedRing }) {
         {clocksSummary(rows)}
       </text>
       <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
-        ahead is clockwise, behind the other way
+        ahead is clockwise, behind is anticlockwise
       </text>
     </g>
   )

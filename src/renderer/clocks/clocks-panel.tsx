@@ -6,16 +6,16 @@ import { ServiceHead } from '../inspector/service-head'
 import { ScrollRegion } from '../inspector/scroll-region'
 import { setFaults } from '../actions/fault'
 import { useReadOnlyReason, useSelection } from '../state/lab'
-import { orderAll } from '../actions/service'
+import { sendToAll } from '../actions/service'
 import { selectNode } from '../actions/window'
 import { type ClockRow, clocksSummary, endOf, rangeOf, signed } from './clock-rows'
 import { useClocks } from './use-clocks'
 import './clocks.css'
 
-/** How far a clock is turned by the button, ms. */
-const TURNED_MS = 5000
+/** How far the Skew button sets a clock ahead, ms. */
+const SKEW_MS = 5000
 
-/** All clocks on one scale, and what can be done to them. */
+/** All clocks on one scale, with buttons to synchronize and skew them. */
 export function ClocksPanel() {
   const rows = useClocks()
   const range = rangeOf(rows)
@@ -24,7 +24,7 @@ export function ClocksPanel() {
       <ServiceHead
         glyph={<Clock size={16} strokeWidth={1.75} />}
         title="Clocks"
-        summary="No node has the true time; each knows how wrong it may be."
+        summary="No node has the true time; each has an error bound."
       />
       <div className="inspector-body">
         <Actions rows={rows} />
@@ -35,7 +35,7 @@ export function ClocksPanel() {
                 <th scope="col">node</th>
                 <th scope="col" className="scale">
                   <span>{endOf(-range)}</span>
-                  <span>right</span>
+                  <span>exact</span>
                   <span>{endOf(range)}</span>
                 </th>
                 <th scope="col">off by</th>
@@ -50,8 +50,8 @@ export function ClocksPanel() {
           <p className="section">
             <span className="strong">{clocksSummary(rows)}. </span>
             <span className="soft">
-              A key that lives 60 s is gone at once where the clock of its owner is 90 s ahead. Once the clocks agree it
-              lives 60 s.
+              A key with a 60 s TTL expires at once if its owner’s clock is 90 s ahead. Once the clocks agree, it lasts
+              60 s.
             </span>
           </p>
         </ScrollRegion>
@@ -64,15 +64,15 @@ function Actions({ rows }: { rows: readonly ClockRow[] }) {
   const readOnly = useReadOnlyReason()
   const selection = useSelection()
   const ids = rows.map(({ id }) => id)
-  const meant = selection?.kind === 'node' && ids.includes(selection.id) ? selection.id : (ids[0] ?? '')
+  const target = selection?.kind === 'node' && ids.includes(selection.id) ? selection.id : (ids[0] ?? '')
   const comparing = rows.filter(({ withinMs }) => withinMs !== null).map(({ id }) => id)
-  const turn = (id: Id) =>
-    setFaults([{ kind: 'clock', nodes: id, offsetMs: TURNED_MS }], { title: `Clock of ${shortId(id)} ahead` })
-  const others = ids.filter((id) => id !== meant)
+  const skew = (id: Id) =>
+    setFaults([{ kind: 'clock', nodes: id, offsetMs: SKEW_MS }], { title: `Clock of ${shortId(id)} ahead` })
+  const others = ids.filter((id) => id !== target)
   const follow = async (): Promise<void> => {
-    // Nobody can follow a clock that follows another one.
-    if (comparing.includes(meant)) await orderAll([meant], { time: { do: 'stop' } })
-    await orderAll(others, { time: { do: 'follow', nodes: [meant] } })
+    // A clock that follows another one cannot be followed itself.
+    if (comparing.includes(target)) await sendToAll([target], { time: { do: 'stop' } })
+    await sendToAll(others, { time: { do: 'follow', nodes: [target] } })
   }
   const button = (label: string, title: string, run: () => void, isOff = false) => (
     <button
@@ -91,24 +91,26 @@ function Actions({ rows }: { rows: readonly ClockRow[] }) {
       {comparing.length > 0
         ? button(
             'Compare now',
-            'Each asks those that it keeps to',
-            () => void orderAll(comparing, { time: { do: 'compare' } })
+            'Each node polls its time sources',
+            () => void sendToAll(comparing, { time: { do: 'compare' } })
           )
         : button(
-            'Let all agree',
-            ids.length > MAX_AGREEING ? `At most ${MAX_AGREEING} clocks agree` : 'Each keeps to the mean of all',
-            () => void orderAll(ids, { time: { do: 'agree', nodes: ids } }),
+            'Sync all',
+            ids.length > MAX_AGREEING
+              ? `At most ${MAX_AGREEING} clocks can sync`
+              : 'Each clock follows the mean of all',
+            () => void sendToAll(ids, { time: { do: 'agree', nodes: ids } }),
             ids.length < 2 || ids.length > MAX_AGREEING
           )}
       {button(
-        `Follow ${shortId(meant)}`,
-        'All others keep to the clock of this one',
+        `Follow ${shortId(target)}`,
+        'All other nodes follow this node’s clock',
         () => void follow(),
         others.length === 0
       )}
-      {button(`Turn ${shortId(meant)}`, 'Puts its clock 5 s ahead', () => void turn(meant), ids.length === 0)}
+      {button(`Skew ${shortId(target)}`, 'Sets its clock 5 s ahead', () => void skew(target), ids.length === 0)}
       {comparing.length > 0
-        ? button('Stop', 'Each clock runs by itself again', () => void orderAll(comparing, { time: { do: 'stop' } }))
+        ? button('Stop', 'Stops syncing the clocks', () => void sendToAll(comparing, { time: { do: 'stop' } }))
         : null}
     </div>
   )
@@ -132,9 +134,7 @@ function Row({ row, range }: { row: ClockRow; range: number }) {
           {withinMs === null ? null : <i className="may" />}
           <i className="is" />
         </span>
-        <span className="unseen">
-          {withinMs === null ? 'compared with nobody' : `may be off by ${signed(withinMs)}`}
-        </span>
+        <span className="unseen">{withinMs === null ? 'not synchronized' : `may be off by ${signed(withinMs)}`}</span>
       </td>
       <td className="num">{signed(offMs)}</td>
     </tr>

@@ -3,7 +3,7 @@ import { useNow } from '../frame/use-now'
 import { useLab } from '../state/lab'
 import { type ClockRow, clockRows } from './clock-rows'
 
-/** The clocks of the ring that is shown. */
+/** The clocks of the displayed ring. */
 export function useClocks(): readonly ClockRow[] {
   const nodes = useLab((lab) => lab.nodes)
   const faults = useLab((lab) => lab.faults)

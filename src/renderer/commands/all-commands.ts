@@ -1,4 +1,4 @@
-/** Every command, those that open the panels included: what palette, shortcuts and key sheet read. */
+/** All commands, including those that open panels. Read by the palette, the shortcuts and the shortcut list. */
 import { openPanel, PANELS } from '../frame/panels'
 import type { Command } from './command'
 import { COMMANDS } from './commands'

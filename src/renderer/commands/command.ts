@@ -1,4 +1,4 @@
-/** What a command is, and what keeps one from being run. */
+/** The type of a window command, and the preconditions that can block one. */
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { chosenNodes } from '../actions/multi-select'
 import { readOnlyReason, windowStore } from '../state/lab'
@@ -14,10 +14,10 @@ export interface Command {
   id: string
   title: string
   group: Group
-  /** Combinations in the words of `comboOf`; the first is the one shown. */
+  /** Key combinations in the format of `comboOf`. The first is the one displayed. */
   keys?: readonly string[]
   run: (state: WindowState) => void
-  /** Why it cannot be done now, or null. */
+  /** Why it cannot run now, or null. */
   blocked?: (state: WindowState) => string | null
 }
 
@@ -28,21 +28,21 @@ export const SPEEDS = [
   { rate: 1 / 250, label: '1/250×' }
 ] as const
 
-/** The live node that is selected, or null. */
+/** The selected node of the live ring, or null. */
 export const selectedNode = (state: WindowState): NodeView | null =>
   state.selection?.kind === 'node' ? (state.live.byId.get(state.selection.id) ?? null) : null
 
-/** What an action on a node needs: to be live, to be gone, to be hung. */
+/** The node state that an action requires. */
 export type NodeNeed = 'live' | 'gone' | 'hung' | 'running'
 
 const NEED_WORDS: Record<NodeNeed, string> = {
   live: 'is not live',
   gone: 'is still up',
-  hung: 'is not frozen',
+  hung: 'is not hung',
   running: 'is not running'
 }
 
-/** Whether a node meets the need; hung nodes can be crashed and hung ones resumed. */
+/** Whether a node is in the required state. Hung nodes count as live, so that they can be crashed. */
 export function meets(node: NodeView, need: NodeNeed): boolean {
   switch (need) {
     case 'live':
@@ -56,7 +56,7 @@ export function meets(node: NodeView, need: NodeNeed): boolean {
   }
 }
 
-/** Why nothing can be done with the selected node, or null. */
+/** Why the action cannot run on the selected node, or null. */
 export const onNode =
   (need: NodeNeed) =>
   (state: WindowState): string | null => {
@@ -67,14 +67,14 @@ export const onNode =
     return meets(node, need) ? null : `${node.id.slice(0, 4)} ${NEED_WORDS[need]}.`
   }
 
-/** Acts on the chosen nodes when several are, else on the selected one. */
+/** Acts on the chosen nodes if there are any, or else on the selected node. */
 export const withNodes = (act: ManyAct, one: (id: string) => unknown) => (state: WindowState) => {
   const chosen = chosenNodes(state)
   if (chosen.length > 0) void confirmMany(act, chosen)
   else withNode(one)(state)
 }
 
-/** Why nothing can be done with the chosen nodes or the selected one, or null. */
+/** Why the action cannot run on the chosen nodes or the selected node, or null. */
 export const onNodes =
   (act: ManyAct, need: NodeNeed) =>
   (state: WindowState): string | null => {
@@ -94,14 +94,14 @@ export const withNode = (act: (id: string) => unknown) => (state: WindowState) =
   if (node !== null) act(node.id)
 }
 
-/** Why nothing can be asked of a ring, or null. */
+/** Why the ring cannot take requests, or null. */
 export const noNodes = (state: WindowState): string | null =>
   readOnlyReason(state) ?? (state.live.health.live === 0 ? 'Add a node first.' : null)
-/** Why nothing can be done with a file, or null. */
+/** Blocks a command unless a snapshot is open. */
 export const noSnapshot = (state: WindowState): string | null =>
   state.snapshot === null ? 'No snapshot is open.' : null
 
-/** Runs a command, or says why not. */
+/** Runs a command, or shows why it is blocked. */
 export function runCommand(found: Command): void {
   const state = windowStore.get()
   const reason = found.blocked?.(state) ?? null

@@ -31,15 +31,15 @@ describe('a combination', () => {
     expect(comboOf(press('б', { code: 'Comma', ctrlKey: true }))).toBe('ctrl+,')
     expect(comboOf(press('ю', { code: 'Period' }))).toBe('.')
     expect(comboOf(press('х', { code: 'BracketLeft' }))).toBe('[')
-    // Greek, whose accent key waits for a letter.
+    // Greek, whose accent key is a dead key.
     expect(comboOf(press('χ', { code: 'KeyX' }))).toBe('x')
     expect(comboOf(press('Π', { code: 'KeyP', shiftKey: true }))).toBe('shift+p')
     expect(comboOf(press('Dead', { code: 'BracketLeft' }))).toBe('[')
     // French: digits need Shift there.
     expect(comboOf(press('é', { code: 'Digit2' }))).toBe('2')
-    // Hebrew types the slash on another key: what the key says counts.
+    // Hebrew has the slash on another key; the typed character wins.
     expect(comboOf(press('/', { code: 'KeyQ' }))).toBe('/')
-    // Dvorak and Turkish have Latin letters, in their own places.
+    // Dvorak and Turkish have Latin letters, in other positions.
     expect(comboOf(press('n', { code: 'KeyL' }))).toBe('n')
     expect(comboOf(press('ı', { code: 'KeyI' }))).toBe('i')
   })
@@ -50,7 +50,7 @@ describe('a combination', () => {
     expect(isComposing({ isComposing: false, keyCode: 27 })).toBe(false)
   })
 
-  it('is shown as it stands on the keys', () => {
+  it('is labelled as on the keyboard', () => {
     expect(['ctrl+k', 'shift+n', 'space', 'ctrl+enter', '+'].map(comboLabel)).toEqual([
       'Ctrl K',
       'Shift N',
@@ -62,7 +62,7 @@ describe('a combination', () => {
 })
 
 describe('a single key', () => {
-  it('never acts while a person types, nor in a dialog', () => {
+  it('never fires while the user types, or in a dialog', () => {
     expect(mayAct('n', 'typing', true)).toBe(false)
     expect(mayAct('?', 'typing', true)).toBe(false)
     expect(mayAct('n', 'modal', true)).toBe(false)
@@ -76,7 +76,7 @@ describe('a single key', () => {
     expect(mayAct('arrowdown', 'control', true)).toBe(false)
     expect(mayAct('n', 'control', true)).toBe(true)
     expect(mayAct('space', 'free', true)).toBe(true)
-    // A button has no use for arrows, and what scrolls none for Space.
+    // A button does not use the arrows, and a scroll region does not use Space.
     expect(['space', 'arrowdown'].map((key) => mayAct(key, 'button', true))).toEqual([false, true])
     expect(['space', 'arrowdown'].map((key) => mayAct(key, 'scroll', true))).toEqual([true, false])
   })
@@ -89,7 +89,7 @@ describe('a single key', () => {
 })
 
 describe('the commands', () => {
-  it('have an id of their own, and no key twice', () => {
+  it('have unique ids and unique keys', () => {
     const ids = COMMANDS.map((entry) => entry.id)
     const keys = COMMANDS.flatMap((entry) => entry.keys ?? [])
     expect(new Set(ids).size).toBe(ids.length)

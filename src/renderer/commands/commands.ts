@@ -1,4 +1,4 @@
-/** Everything that can be done, once; `all-commands` adds the panels. */
+/** The list of the window's commands, each defined once. `all-commands` adds those that open panels. */
 import { exportPicture } from '../ring/export-picture'
 import { chooseFile, exportRingPicture, exportSnapshot, openSnapshotFile, restoreSnapshot } from '../actions/file'
 import { openSheet, prefer, resetPreferences } from '../actions/window'
@@ -38,7 +38,7 @@ const FILE_COMMANDS: readonly Command[] = [
   },
   {
     id: 'file.records',
-    title: 'Records: export a span, earlier runs, compare…',
+    title: 'Recordings: export a span, earlier runs, compare…',
     group: 'Files',
     run: () => openSheet('records')
   },
@@ -52,7 +52,7 @@ const FILE_COMMANDS: readonly Command[] = [
 ]
 
 const HELP_COMMANDS: readonly Command[] = [
-  { id: 'help.keys', title: 'All keys', group: 'Help', keys: ['?'], run: () => openSheet('keys-help') },
+  { id: 'help.keys', title: 'Keyboard shortcuts', group: 'Help', keys: ['?'], run: () => openSheet('keys-help') },
   {
     id: 'help.callouts',
     title: 'Show the first steps again',
@@ -63,13 +63,13 @@ const HELP_COMMANDS: readonly Command[] = [
   { id: 'help.reset', title: 'Reset theme, layers and panel sizes', group: 'Help', run: resetPreferences },
   {
     id: 'help.single',
-    title: 'Single-key shortcuts, on or off',
+    title: 'Turn single-key shortcuts on or off',
     group: 'Help',
     run: (state) => prefer({ singleKeys: !state.preferences.singleKeys })
   }
 ]
 
-/** Every command but those of the panels, in the order of the key sheet. */
+/** All commands except those of the panels, in the order of the shortcut list. */
 export const COMMANDS: readonly Command[] = [
   ...NODE_COMMANDS,
   ...CHOICE_COMMANDS,
@@ -81,7 +81,7 @@ export const COMMANDS: readonly Command[] = [
   ...HELP_COMMANDS
 ]
 
-/** The command of an id. Throws on one that does not exist: a mistake in the program. */
+/** Returns the command with this id. Throws on an unknown id, which is a bug. */
 export function command(id: string): Command {
   const found = COMMANDS.find((entry) => entry.id === id)
   if (found === undefined) throw new Error(`unknown command: ${id}`)

@@ -1,4 +1,4 @@
-/** Reading the keyboard: which combination an event is, and whether a single key may act where it was pressed. */
+/** Maps keyboard events to key combinations, and decides whether a shortcut applies at the current focus. */
 
 export interface KeyPress {
   key: string
@@ -10,12 +10,12 @@ export interface KeyPress {
 }
 
 /**
- * The combination in our words: "n", "shift+n", "ctrl+k", "alt+1", "space", "?". Ctrl and Cmd are one. Where the layout
- * has no Latin letter on the key (Cyrillic, Greek, Hebrew), the letter that stands there on most keyboards is meant.
+ * Names a key combination: "n", "shift+n", "ctrl+k", "alt+1", "space", "?". Cmd counts as Ctrl. If the layout has no
+ * Latin letter on the key (Cyrillic, Greek, Hebrew), the US layout's letter is used.
  */
 export function comboOf(event: KeyPress): string {
-  // With Alt some layouts type another character; the key itself is meant.
-  const raw = event.altKey || isForeign(event.key) ? (physicalKey(event) ?? event.key) : event.key
+  // With Alt, some layouts type a different character, so use the physical key.
+  const raw = event.altKey || isNonAscii(event.key) ? (physicalKey(event) ?? event.key) : event.key
   const key = raw === ' ' ? 'space' : raw.toLowerCase()
   const named = key.length > 1 || /^[a-z]$/.test(key)
   const parts = [
@@ -27,8 +27,8 @@ export function comboOf(event: KeyPress): string {
   return parts.filter((part) => part !== null).join('+')
 }
 
-/** Whether a key types a character that no combination has: beyond ASCII, or an accent that waits for its letter. */
-const isForeign = (key: string): boolean => key === 'Dead' || [...key].some((letter) => letter > '~')
+/** Whether a key types something that no shortcut uses: a non-ASCII character or a dead key. */
+const isNonAscii = (key: string): boolean => key === 'Dead' || [...key].some((letter) => letter > '~')
 
 /** What the physical key types on a US keyboard, or undefined for keys that are the same everywhere. */
 function physicalKey({ code, shiftKey }: KeyPress): string | undefined {
@@ -45,17 +45,17 @@ const SIGNS: Record<string, readonly [plain: string, shifted: string] | undefine
   Equal: ['=', '+']
 }
 
-/** Whether an input method has the key: it composes a character with it, and nobody else may act on it. */
+/** Whether an input method (IME) is using the key. If so, no other handler may act on it. */
 export const isComposing = (event: { isComposing: boolean; keyCode: number }): boolean =>
-  event.isComposing || event.keyCode === COMPOSED
+  event.isComposing || event.keyCode === IME_KEY_CODE
 
-/** What browsers call the code of a key that an input method took, some of them without saying so otherwise. */
-const COMPOSED = 229
+/** The key code for a key consumed by an IME. Some browsers give no other sign of it. */
+const IME_KEY_CODE = 229
 
-/** Whether the combination is a single key, which must never act while a person types. */
+/** Whether the combination lacks Ctrl and Alt. Such shortcuts must never fire while the user types. */
 export const isSingleKey = (combo: string): boolean => !combo.startsWith('ctrl+') && !combo.startsWith('alt+')
 
-/** The combination as it stands on keys: "Ctrl K", "Shift N", "Space". */
+/** Formats a combination for display: "Ctrl K", "Shift N", "Space". */
 export function comboLabel(combo: string): string {
   if (combo === '+') return '+'
   return combo
@@ -77,7 +77,7 @@ const LABELS: Record<string, string | undefined> = {
   '-': '−'
 }
 
-/** What stands between a key and its meaning at the element that has the focus. */
+/** The kind of element that has the focus, which decides whether a key is a shortcut. */
 export type Focus = 'free' | 'typing' | 'control' | 'button' | 'scroll' | 'modal'
 
 const TYPING =
@@ -86,7 +86,7 @@ const MODAL = '[role=dialog], [role=alertdialog], [role=menu], [role=listbox][da
 const CONTROL = 'input, [role=tab], [role=option], [role=menuitem], [role=radio], [role=separator]'
 const BUTTON = 'button, a[href], summary'
 
-/** Where the focus is, as far as shortcuts care. */
+/** Classifies the focused element. */
 export function focusAt(target: EventTarget | null): Focus {
   if (!(target instanceof Element)) return 'free'
   if (target.closest(MODAL) !== null) return 'modal'
@@ -96,20 +96,20 @@ export function focusAt(target: EventTarget | null): Focus {
   return isButton ? 'button' : isScrolled ? 'scroll' : 'free'
 }
 
-/** Keys that what has the focus has a use for itself. */
-const KEPT: Partial<Record<Focus, ReadonlySet<string>>> = {
+/** Keys that the focused element handles itself. */
+const RESERVED: Partial<Record<Focus, ReadonlySet<string>>> = {
   control: new Set(['space', 'arrowup', 'arrowdown', 'arrowleft', 'arrowright', 'enter']),
   button: new Set(['space', 'enter']),
   scroll: new Set(['arrowup', 'arrowdown'])
 }
 
-/** Whether `combo` may act, given where the focus is: typing and dialogs keep single keys, controls their own. */
+/** Whether `combo` may fire at this focus. Text fields and dialogs keep single keys; controls keep those they use. */
 export function mayAct(combo: string, focus: Focus, singleKeys: boolean): boolean {
   if (focus === 'modal') return false
   if (combo === 'escape') return true
-  // In a text field Ctrl A means the text, and Alt types characters.
+  // In a text field, Ctrl A selects the text and Alt types characters.
   if (focus === 'typing') return combo.startsWith('ctrl+') && combo !== 'ctrl+a'
   if (!isSingleKey(combo)) return true
-  if (KEPT[focus]?.has(combo) === true) return false
+  if (RESERVED[focus]?.has(combo) === true) return false
   return singleKeys || combo.length > 1
 }

@@ -1,4 +1,4 @@
-/** Commands on requests and keys, and on the protocol's clock. */
+/** Commands for requests, keys, faults and the protocol clock. */
 import { readOnlyReason } from '../state/lab'
 import { acknowledgeLosses, setRate, stepRound, togglePause } from '../actions/lab'
 import { togglePlay } from '../state/rewind'
@@ -90,17 +90,17 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   })),
   {
     id: 'faults.matrix',
-    title: 'Faults: the matrix, what is on, held messages',
+    title: 'Faults: matrix, active faults, held messages',
     group: 'Clock',
     run: () => showInDrawer('faults')
   },
   {
     id: 'faults.clear',
-    title: 'Take all faults back',
+    title: 'Undo all faults',
     group: 'Clock',
     keys: ['shift+m'],
     run: () => void clearAllFaults(),
-    blocked: (state) => readOnlyReason(state) ?? (state.live.faults.length === 0 ? 'No fault is on.' : null)
+    blocked: (state) => readOnlyReason(state) ?? (state.live.faults.length === 0 ? 'No fault is active.' : null)
   },
   {
     id: 'held.deliver',

@@ -1,4 +1,4 @@
-/** Commands that choose several nodes. */
+/** Commands that select several nodes. */
 import { armLasso } from '../ring/lasso'
 import { everyNth } from '../state/multi-select'
 import { choose, chooseAll, chooseOthers, clearChoice, ringIds } from '../actions/multi-select'
@@ -8,7 +8,7 @@ import type { WindowState } from '../state/window-state'
 import type { Command } from './command'
 
 const tooFew = (state: WindowState): string | null =>
-  shownLab(state).nodes.length < 2 ? 'There are not two nodes to choose.' : null
+  shownLab(state).nodes.length < 2 ? 'There are fewer than two nodes.' : null
 
 export const CHOICE_COMMANDS: readonly Command[] = [
   {
@@ -38,7 +38,7 @@ export const CHOICE_COMMANDS: readonly Command[] = [
   { id: 'choose.others', title: 'Choose the other nodes instead', group: 'Nodes', run: chooseOthers, blocked: tooFew },
   {
     id: 'choose.none',
-    title: 'Let go of the chosen nodes',
+    title: 'Deselect the chosen nodes',
     group: 'Nodes',
     run: clearChoice,
     blocked: (state) => (state.chosen.size === 0 ? 'No nodes are chosen.' : null)

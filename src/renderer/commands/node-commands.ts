@@ -1,4 +1,4 @@
-/** Commands on the nodes of the ring. */
+/** Commands that add, select, stop and restart nodes. */
 import { readOnlyReason } from '../state/lab'
 import {
   addNode,
@@ -18,7 +18,7 @@ import { chosenNodes } from '../actions/multi-select'
 import type { WindowState } from '../state/window-state'
 import { type Command, onNode, onNodes, selectedNode, withNode, withNodes } from './command'
 
-/** Whether the node that is meant hangs; of several, whether none of them runs. */
+/** Whether the selected node is hung or, with several chosen, whether one is hung and none is running. */
 const isHung = (state: WindowState): boolean => {
   const chosen = chosenNodes(state)
   return chosen.length > 0
@@ -52,7 +52,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   },
   {
     id: 'node.addProcess',
-    title: 'Add node in a process of its own',
+    title: 'Add node in a separate process',
     group: 'Nodes',
     run: () => void addNode({ process: true }),
     blocked: readOnlyReason
@@ -66,7 +66,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   },
   {
     id: 'lab.start',
-    title: 'Start as many nodes as in Settings',
+    title: 'Start the ring defined in Settings',
     group: 'Nodes',
     run: () => void startUsualRing(),
     blocked: readOnlyReason
@@ -118,7 +118,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   },
   {
     id: 'node.hang',
-    title: 'Freeze or wake selected node',
+    title: 'Hang or resume selected node',
     group: 'Nodes',
     keys: ['h'],
     run: (state) => (isHung(state) ? withNodes('resume', resumeNode)(state) : withNodes('hang', hangNode)(state)),
@@ -140,7 +140,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   },
   {
     id: 'lab.return',
-    title: 'Bring your own ring back',
+    title: 'Return to your ring',
     group: 'Nodes',
     run: () => void returnToParkedRing(),
     blocked: noReturn

@@ -1,4 +1,4 @@
-/** The window's keyboard: one listener that finds the command of a combination. */
+/** Keyboard shortcuts: one listener that maps a key combination to its command. */
 import { closeFork } from '../fork/fork-actions'
 import { armLasso, isLassoArmed } from '../ring/lasso'
 import { isPlacing, setPlacing } from '../ring/place-mode'
@@ -27,19 +27,19 @@ export function listenToKeys(): () => void {
     event.preventDefault()
     runCommand(found)
   }
-  addEventListener('keydown', keepFromOthers, { capture: true })
+  addEventListener('keydown', shieldComposition, { capture: true })
   document.addEventListener('keydown', onKey)
   return () => {
-    removeEventListener('keydown', keepFromOthers, { capture: true })
+    removeEventListener('keydown', shieldComposition, { capture: true })
     document.removeEventListener('keydown', onKey)
   }
 }
 
 /**
- * A key that an input method uses goes to nobody else: no shortcut, list, menu or dialog of the window, whose own
- * listeners all come after this one. Escape then drops the composition, and not the dialog with all that was typed.
+ * Hides a key that an input method is using from all shortcuts, lists, menus and dialogs, whose listeners run after
+ * this one. Escape then cancels the composition instead of closing the dialog and losing its input.
  */
-function keepFromOthers(event: KeyboardEvent): void {
+function shieldComposition(event: KeyboardEvent): void {
   if (isComposing(event)) event.stopImmediatePropagation()
 }
 
@@ -59,7 +59,10 @@ const REPEATS = new Set([
   '='
 ])
 
-/** Esc takes back one thing at a time: a field, the fork, a request, placing, the lasso, the choice, the path, the selection, the panel at the left. */
+/**
+ * Esc dismisses one thing at a time, in this order: a field's focus, the fork, a request, node placement, the lasso,
+ * the chosen nodes, the route, the selection, the left panel.
+ */
 function stepBack(event: KeyboardEvent): void {
   const state = windowStore.get()
   if (focusAt(event.target) === 'typing' && event.target instanceof HTMLElement) return event.target.blur()

@@ -1,4 +1,4 @@
-/** Commands on the moment that is shown. */
+/** Commands that move through the recording, or act on the displayed moment. */
 import { closeFork, openFork, startFromHere } from '../fork/fork-actions'
 import { isOneMoment, isPast } from '../state/lab'
 import { returnToLive } from '../actions/file'
@@ -8,12 +8,12 @@ import type { WindowState } from '../state/window-state'
 import { stepTrace } from '../traces/step-trace'
 import type { Command } from './command'
 
-const noRecord = (state: WindowState): string | null => {
+const noRecording = (state: WindowState): string | null => {
   if (isOneMoment(state)) return 'This snapshot file shows one moment.'
   return state.live.loaded ? null : 'Connecting to the lab.'
 }
 const noPast = (state: WindowState): string | null =>
-  noRecord(state) ?? (state.rewound === null ? 'The window shows the present.' : null)
+  noRecording(state) ?? (state.rewound === null ? 'The window shows the present.' : null)
 
 const STEP_MS = 100
 const STRIDE_MS = 1000
@@ -23,15 +23,15 @@ export const TIME_COMMANDS: readonly Command[] = [
   { id: 'event.next', title: 'Next event', group: 'Time', keys: [']'], run: () => void stepEvent(1) },
   {
     id: 'trace.previous',
-    title: 'Previous tree of calls',
+    title: 'Previous trace',
     group: 'Time',
     keys: ['{'],
     run: () => void stepTrace(-1),
-    blocked: noRecord
+    blocked: noRecording
   },
   {
     id: 'trace.next',
-    title: 'Next tree of calls',
+    title: 'Next trace',
     group: 'Time',
     keys: ['}'],
     run: () => void stepTrace(1),
@@ -43,7 +43,7 @@ export const TIME_COMMANDS: readonly Command[] = [
     group: 'Time',
     keys: ['arrowleft'],
     run: () => scrubBy(-STEP_MS),
-    blocked: noRecord
+    blocked: noRecording
   },
   {
     id: 'time.forward',
@@ -59,7 +59,7 @@ export const TIME_COMMANDS: readonly Command[] = [
     group: 'Time',
     keys: ['shift+arrowleft'],
     run: () => scrubBy(-STRIDE_MS),
-    blocked: noRecord
+    blocked: noRecording
   },
   {
     id: 'time.farForward',
@@ -76,13 +76,20 @@ export const TIME_COMMANDS: readonly Command[] = [
     run: () => togglePlay(rate),
     blocked: noPast
   })),
-  { id: 'time.bookmark', title: 'Bookmark this moment', group: 'Time', keys: ['b'], run: bookmark, blocked: noRecord },
+  {
+    id: 'time.bookmark',
+    title: 'Bookmark this moment',
+    group: 'Time',
+    keys: ['b'],
+    run: bookmark,
+    blocked: noRecording
+  },
   {
     id: 'time.link',
     title: 'Copy link to this moment',
     group: 'Time',
     run: () => void copyMomentLink(),
-    blocked: noRecord
+    blocked: noRecording
   },
   {
     id: 'time.fork',
@@ -90,14 +97,14 @@ export const TIME_COMMANDS: readonly Command[] = [
     group: 'Time',
     keys: ['f'],
     run: (state) => (state.fork === null ? openFork() : closeFork()),
-    blocked: noRecord
+    blocked: noRecording
   },
   {
     id: 'time.restore',
     title: 'Start from here…',
     group: 'Time',
     run: startFromHere,
-    blocked: (state) => (isPast(state) ? noRecord(state) : noPast(state))
+    blocked: (state) => (isPast(state) ? noRecording(state) : noPast(state))
   },
   {
     id: 'time.live',

@@ -1,4 +1,4 @@
-/** Commands on the window alone. */
+/** Commands that affect only the window. */
 import { copyLink } from '../state/links'
 import { stage } from '../state/stage-handle'
 import {
@@ -14,7 +14,7 @@ import { SERVICE_WORDS, SERVICES } from '../../shared/services'
 import { showService } from '../actions/service'
 import type { Command } from './command'
 
-/** The filter stands over the table of nodes, which has to be there first. */
+/** The filter is part of the node table, which must render first. */
 function filterNodes(): void {
   showInDrawer('nodes')
   requestAnimationFrame(() => document.querySelector<HTMLElement>('#node-filter')?.focus())
@@ -46,7 +46,7 @@ export const VIEW_COMMANDS: readonly Command[] = [
   { id: 'view.spacing', title: 'True angle or even spacing', group: 'View', keys: ['a'], run: toggleSpacing },
   { id: 'view.zoomIn', title: 'Zoom in', group: 'View', keys: ['+', '='], run: () => stage()?.zoomIn() },
   { id: 'view.zoomOut', title: 'Zoom out', group: 'View', keys: ['-'], run: () => stage()?.zoomOut() },
-  { id: 'view.fit', title: 'Whole ring in view', group: 'View', keys: ['0'], run: () => stage()?.fit() },
+  { id: 'view.fit', title: 'Fit ring to window', group: 'View', keys: ['0'], run: () => stage()?.fit() },
   ...(['node', 'keys', 'rpcs', 'history'] as const).map((tab, i): Command => ({
     id: `view.inspector.${tab}`,
     title: `Selected node: ${['Node', 'Keys', 'Calls', 'History'][i] ?? tab}`,
@@ -63,7 +63,7 @@ export const VIEW_COMMANDS: readonly Command[] = [
   },
   {
     id: 'view.link',
-    title: 'Copy link to what is selected',
+    title: 'Copy link to the selection',
     group: 'View',
     run: () => void copyLink(),
     blocked: (state) => (state.selection === null && state.pinned === null ? 'Nothing is selected.' : null)

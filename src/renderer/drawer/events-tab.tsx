@@ -21,14 +21,13 @@ function Kind({ event }: { event: Recorded }) {
   return <span className={tone === 'plain' ? 'soft' : `tone-${tone}`}>{kind}</span>
 }
 
-/** What the log is narrowed to. */
 interface Filter {
   kind: string
   search: string
   traffic: boolean
 }
 
-/** The log, newest first: everything but traffic, or traffic too where asked. */
+/** The event log, newest first. Traffic events are included only on request. */
 export function EventsTab() {
   const [filter, setFilter] = useState<Filter>({ kind: '', search: '', traffic: false })
   const rows = useRows(filter)
@@ -51,7 +50,7 @@ export function EventsTab() {
         keyOf={(event) => (event.type === 'lookup' ? `lookup ${event.lookup.lookup}` : String(event.seq))}
         selected={selected}
         onSelect={selectEvent}
-        empty={narrowed ? 'No event matches.' : 'Events are listed here from the first node on.'}
+        empty={narrowed ? 'No event matches.' : 'Events appear here once a node starts.'}
       />
     </div>
   )
@@ -121,16 +120,16 @@ async function copyEvents(rows: readonly Recorded[]): Promise<void> {
 
 function useRows({ kind, search, traffic }: Filter): readonly Recorded[] {
   const events = useLab((lab) => lab.events)
-  const pulses = useLab((lab) => (traffic ? lab.traffic : NONE))
+  const trafficEvents = useLab((lab) => (traffic ? lab.traffic : NONE))
   return useMemo(() => {
     const types = EVENT_KINDS.find((entry) => entry.kind === kind)?.types
-    return [...events, ...pulses]
+    return [...events, ...trafficEvents]
       .filter((event) => (types === undefined || types.includes(event.type)) && eventMatches(event, search))
       .sort(newestFirst)
-  }, [events, pulses, kind, search])
+  }, [events, trafficEvents, kind, search])
 }
 
 const NONE: readonly Recorded[] = []
 
-/** By when they happened: what a node told may come in after what happened here a moment later. */
+/** Sorts by time of occurrence, because a node's event may arrive after a later local one. */
 const newestFirst = (a: Recorded, b: Recorded): number => b.atMs - a.atMs || b.seq - a.seq

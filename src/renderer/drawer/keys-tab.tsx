@@ -46,7 +46,7 @@ const COLUMNS: readonly Column<KeyRow>[] = [
   }
 ]
 
-/** The owner by the truth; marked where it does not hold the key. */
+/** The owner in the ideal ring, highlighted if it does not hold the key. */
 function Owner({ row }: { row: KeyRow }) {
   const held = row.holders.includes(row.owner)
   return (

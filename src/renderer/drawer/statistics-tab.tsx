@@ -12,7 +12,7 @@ const FORMS = [
   { value: 'table', label: 'Tables' }
 ] as const
 
-/** What was measured: rates, latency, hops, the spread of the keys, bytes, the host; each as chart, table and CSV. */
+/** Rates, latency, hops, key distribution, bytes and host lag, each as a chart, a table and CSV. */
 export function StatisticsTab() {
   const [form, setForm] = useState<Form>('chart')
   const { cards, sample } = useCards()
@@ -37,7 +37,7 @@ export function StatisticsTab() {
   )
 }
 
-/** One card alone, or all of them with their names as the first column. */
+/** Copies one card as CSV, or several with their titles in the first column. */
 async function copy(cards: readonly Figures[]): Promise<void> {
   const one = cards.length === 1 ? cards[0] : undefined
   const csv =
@@ -50,7 +50,7 @@ async function copy(cards: readonly Figures[]): Promise<void> {
   if (await copyText(csv)) toast('ok', `${one === undefined ? 'Statistics' : one.title} copied as CSV`)
 }
 
-/** One card, with its copy as CSV. */
+/** One card, with a button to copy it as CSV. */
 export function Card({ card, form }: { card: Figures; form: Form }) {
   const { title, note, bars, rows } = card
   return (

@@ -4,7 +4,7 @@ import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile 
 
 const lookup = (hops: number, ok = true) => ({ hops, ok }) as LookupView
 
-it('counts lookups by hops, failed ones apart', () => {
+it('counts lookups by hops, ignoring failed ones', () => {
   expect(hopHistogram([lookup(0), lookup(2), lookup(2), lookup(5, false)])).toEqual([
     { label: '0', value: 1 },
     { label: '1', value: 0 },
@@ -24,7 +24,7 @@ it('takes percentiles by nearest rank', () => {
   expect(mean([])).toBe(0)
 })
 
-it('lists the seconds up to now, quiet ones as none', () => {
+it('lists the seconds up to now, with zeros for quiet ones', () => {
   const at = (atMs: number, rpcs: number) => ({ atMs, rpcs, requests: 0, bytes: 0, dropped: 0 })
   const shown = lastSeconds([at(0, 9), at(1000, 5), at(3000, 7)], 5_000, 4)
   expect(shown.map(({ atMs, rpcs }) => [atMs, rpcs])).toEqual([
@@ -33,7 +33,7 @@ it('lists the seconds up to now, quiet ones as none', () => {
     [3000, 7],
     [4000, 0]
   ])
-  // In the middle of a second the samples are found as well.
+  // The samples are also found when the time is not a whole second.
   expect(lastSeconds([at(0, 9), at(3000, 7)], 5_400, 4).map(({ rpcs }) => rpcs)).toEqual([0, 7, 0, 0])
   expect(lastSeconds([], 5_000, 4)).toEqual([])
 })

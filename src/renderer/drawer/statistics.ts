@@ -1,4 +1,4 @@
-/** Figures for the Statistics tab, counted from what the window heard. Pure. */
+/** Computes the Statistics tab's numbers from the events that the window has received. Pure. */
 import type { LookupView, NodeView } from '../../shared/model'
 import { LIVE_STATES } from '../../shared/model'
 import { arcShare, idSpace } from '../../shared/ids'
@@ -7,11 +7,11 @@ import type { SecondSample } from '../../shared/recording/types'
 export interface Bar {
   label: string
   value: number
-  /** What theory leads to expect. */
+  /** The value that theory predicts. */
   expected?: number
 }
 
-/** Lookups by number of hops, 0 to the most seen. */
+/** Lookups by hop count, from 0 to the highest seen. */
 export function hopHistogram(lookups: readonly LookupView[]): Bar[] {
   const done = lookups.filter((lookup) => lookup.ok)
   if (done.length === 0) return []
@@ -22,25 +22,25 @@ export function hopHistogram(lookups: readonly LookupView[]): Bar[] {
   }))
 }
 
-/** Mean forward hops to the key's predecessor by the paper: ½·log2 N. */
+/** Mean forward hops to the key's predecessor according to the Chord paper: ½·log2 N. */
 export const expectedHops = (nodes: number): number => (nodes < 2 ? 0 : Math.log2(nodes) / 2)
 
 export const mean = (values: readonly number[]): number =>
   values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length
 
-/** The value below which a share of the values lies, by nearest rank; NaN of none. */
+/** The nearest-rank percentile, or NaN for an empty list. */
 export function percentile(values: readonly number[], share: number): number {
   if (values.length === 0) return Number.NaN
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(share * sorted.length) - 1))] ?? Number.NaN
 }
 
-/** The closed seconds up to `nowMs`, quiet ones in between as none, at most `most` of them, oldest first. */
+/** Up to `most` completed seconds before `nowMs`, oldest first. Seconds with no sample are filled with zeros. */
 export function lastSeconds(seconds: readonly SecondSample[], nowMs: number, most: number): SecondSample[] {
   const known = new Map(seconds.map((sample) => [sample.atMs, sample]))
   const first = seconds[0]
   if (first === undefined) return []
-  // Samples are a second apart: the first one that is shown is one of theirs.
+  // Samples are one second apart, so align the start with them.
   const over = Math.max(0, Math.ceil((nowMs - first.atMs) / 1000) - most)
   const from = first.atMs + over * 1000
   const shown: SecondSample[] = []
@@ -56,7 +56,7 @@ export interface Spread {
   least: number
 }
 
-/** Keys of each live node in ring order, with as many as its arc leads to expect. */
+/** The key count of each live node in ring order, with the count expected from the size of its arc. */
 export function keysPerNode(nodes: readonly NodeView[], keys: number, bits: number): Spread {
   const live = nodes.filter((node) => LIVE_STATES.includes(node.state))
   const values = live.map((node) => node.keys)

@@ -2,7 +2,7 @@ import { count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 import { cancelTask } from '../actions/lab'
 
-/** Long work under way, with how far it is and a way to stop it. */
+/** Long-running tasks, each with its progress and a Cancel button. */
 export function Tasks() {
   const tasks = useLab((lab) => lab.tasks)
   const running = tasks.filter((task) => task.state === 'running')

@@ -1,13 +1,13 @@
-/** The cards of the Statistics tab, worked out anew at most once a second of lab time. */
+/** The cards of the Statistics tab, recomputed at most once per second of lab time. */
 import { useMemo } from 'react'
 import type { CopiesView, LagView, LookupView, NodeView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import type { SecondSample } from '../../shared/recording/types'
-import { count } from '../../shared/util/words'
+import { count, plural } from '../../shared/util/words'
 import { bytes, millis } from '../text/format'
 import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile, type Bar } from './statistics'
 
-/** What a card shows: rows for its table and CSV, bars for its chart; a card without bars is a list of figures. */
+/** A card's content: rows for its table and CSV, and bars for its chart. Without bars, it is shown as a list. */
 export interface Figures {
   title: string
   note: string
@@ -15,13 +15,13 @@ export interface Figures {
   rows: string[][]
   bars: readonly Bar[] | null
   empty: string
-  /** A value in words. */
+  /** Formats a value. */
   words: (value: number) => string
-  /** The axis reaches at least to here. */
+  /** The smallest upper limit of the axis. */
   least?: number
-  /** An upright line between bars: `at` is a bar's number, with a fraction. */
+  /** A vertical marker line. `at` is a fractional bar index. */
   mark?: { at: number; label: string }
-  /** The label under a bar where there are too many for all. */
+  /** The label under a bar when there are too many bars to label each. */
   dense?: (index: number, of: number) => string
   wide?: boolean
 }
@@ -30,7 +30,7 @@ const SHOWN_SECONDS = 60
 const RATE_SECONDS = 10
 const SHARES = [0.5, 0.75, 0.9, 0.95, 0.99] as const
 
-/** All cards, and the number of requests that latency and hops are about. */
+/** All cards, and the number of requests behind the latency and hop cards. */
 export function useCards(): { cards: Figures[]; sample: string } {
   const lookups = useLab((lab) => lab.lookups)
   const nodes = useLab((lab) => lab.nodes)
@@ -53,9 +53,9 @@ export function useCards(): { cards: Figures[]; sample: string } {
       latencyCard(lookups),
       hopsCard(lookups, live),
       keysCard(nodes, keys, bits),
-      secondsCard(['Requests a second', 'requests'], recent, (sample) => sample.requests, count),
-      secondsCard(['Calls a second', 'calls'], recent, (sample) => sample.rpcs, count),
-      secondsCard(['Bytes a second', 'bytes'], recent, (sample) => sample.bytes, bytes),
+      secondsCard(['Requests per second', 'requests'], recent, (sample) => sample.requests, count),
+      secondsCard(['Calls per second', 'calls'], recent, (sample) => sample.rpcs, count),
+      secondsCard(['Bytes per second', 'bytes'], recent, (sample) => sample.bytes, bytes),
       lagCard(lags),
       secondsCard(['Events not sent', 'events'], recent, (sample) => sample.dropped, count)
     ]
@@ -79,7 +79,7 @@ function nowCard(now: {
     ['calls/s', count(rate((sample) => sample.rpcs))],
     ['bytes/s', bytes(Math.round(rate((sample) => sample.bytes)))],
     ['bytes moved since the start', bytes(now.total)],
-    ['host late, worst of the last second', lag === undefined ? '–' : millis(lag.maxMs)],
+    ['host lag, worst in the last second', lag === undefined ? '–' : millis(lag.maxMs)],
     ['events not sent to this window', count(now.dropped)],
     ['gaps in the stream', count(now.gaps)]
   ]
@@ -114,7 +114,7 @@ function latencyCard(lookups: readonly LookupView[]): Figures {
     heads: ['percentile', 'ms'],
     rows: bars.map((bar) => [bar.label, bar.value.toFixed(2)]),
     bars,
-    empty: 'No request has ended yet.',
+    empty: 'No request has finished yet.',
     words: millis
   }
 }
@@ -129,8 +129,8 @@ function hopsCard(lookups: readonly LookupView[], live: number): Figures {
     heads: ['hops', 'lookups'],
     rows: bars.map((bar) => [bar.label, String(bar.value)]),
     bars,
-    empty: 'No request has ended yet.',
-    words: (value) => `${count(value)} lookups`,
+    empty: 'No request has finished yet.',
+    words: (value) => plural(value, 'lookup'),
     ...(expected <= bars.length - 1 ? { mark: { at: expected, label: `½·log2 N = ${expected.toFixed(2)}` } } : {})
   }
 }
@@ -142,12 +142,12 @@ function keysCard(nodes: readonly NodeView[], keys: number, bits: number): Figur
     note:
       bars.length === 0
         ? ''
-        : `mean ${middle.toFixed(1)}, ${count(least)} to ${count(most)}; lines: expected by the arc`,
+        : `mean ${middle.toFixed(1)}, ${count(least)} to ${count(most)}; lines: expected from arc size`,
     heads: ['node', 'keys', 'expected'],
     rows: bars.map((bar) => [bar.label, String(bar.value), (bar.expected ?? 0).toFixed(1)]),
     bars,
     empty: 'No live node.',
-    words: (value) => `${count(value)} keys`,
+    words: (value) => plural(value, 'key'),
     wide: true
   }
 }
@@ -157,7 +157,7 @@ const secondsAgo = (index: number, of: number): string => {
   return ago % 20 === 0 ? (ago === 0 ? 'now' : `−${ago}`) : ''
 }
 
-/** A figure of each second. */
+/** A card with one value per second. */
 export function secondsCard(
   [title, unit]: [string, string],
   recent: readonly SecondSample[],
@@ -171,7 +171,7 @@ export function secondsCard(
     note:
       bars.length === 0
         ? ''
-        : `last ${bars.length} s: mean ${words(Math.round(mean(values)))}, most ${words(Math.max(...values))}`,
+        : `last ${bars.length} s: mean ${words(Math.round(mean(values)))}, max ${words(Math.max(...values))}`,
     heads: ['second', unit],
     rows: bars.map((bar) => [bar.label, String(bar.value)]),
     bars,
@@ -185,7 +185,7 @@ function lagCard(lags: readonly LagView[]): Figures {
   const recent = lags.slice(-SHOWN_SECONDS)
   const last = recent.at(-1)
   return {
-    title: 'Host late',
+    title: 'Host lag',
     note:
       last === undefined
         ? ''
@@ -198,7 +198,7 @@ function lagCard(lags: readonly LagView[]): Figures {
       lag.maxMs.toFixed(2)
     ]),
     bars: recent.map((lag): Bar => ({ label: `${(lag.atMs / 1000).toFixed(1)} s`, value: lag.maxMs })),
-    empty: 'Not measured yet: the host tells once a second while a node is up.',
+    empty: 'Not measured yet: the host reports once a second while a node is up.',
     words: millis,
     least: 10,
     dense: secondsAgo

@@ -15,7 +15,7 @@ import { showAtLeft, showInDrawer } from '../actions/window'
 import { type Experiment, experimentsFor } from './experiments'
 import './experiments.css'
 
-/** What can be done to a ring to see what it makes of it: a list of plain sentences, each started by one click. */
+/** A list of one-click experiments that show how the ring reacts to faults and load. */
 export function ExperimentsPanel() {
   const nodes = useLab((lab) => lab.nodes)
   const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
@@ -28,8 +28,8 @@ export function ExperimentsPanel() {
       <p className="panel-about">
         {readOnly ??
           (groups.length === 0
-            ? 'Experiments need a ring of two nodes at least.'
-            : 'Point at one to see what it would touch. One click starts it, one takes it back.')}
+            ? 'Experiments need at least two nodes.'
+            : 'Point at one to see what it affects. One click starts it, another undoes it.')}
       </p>
       <Held />
       <div className="experiments scroll" tabIndex={0} role="group" aria-label="Experiments">
@@ -44,44 +44,44 @@ export function ExperimentsPanel() {
           </section>
         ))}
         {groups.length === 0 ? null : <LoadRow off={readOnly !== null} />}
-        <Stories />
+        <Scenarios />
       </div>
       <footer className="panel-foot">
         <button type="button" className="button" onClick={() => showInDrawer('faults')}>
-          All links, one by one
+          Faults per link
         </button>
         <button type="button" className="button" onClick={() => showInDrawer('scenarios')}>
-          All stories
+          All scenarios
         </button>
       </footer>
     </>
   )
 }
 
-/** Messages that wait for a person, while there are some. */
+/** The held messages, if there are any. */
 function Held() {
   const hasSome = useLab((lab) => lab.held.length > 0)
   return hasSome ? <HeldMessageList /> : null
 }
 
 function FaultRow({ experiment, off }: { experiment: Experiment; off: boolean }) {
-  const { summary: sentence, detail, faults, preview } = experiment
-  const on = useLab((lab) => lab.faults.filter(({ title }) => title === sentence), shallowEqual)
+  const { summary, detail, faults, preview } = experiment
+  const on = useLab((lab) => lab.faults.filter(({ title }) => title === summary), shallowEqual)
   return (
     <Row
-      summary={sentence}
+      summary={summary}
       detail={on.length === 0 ? detail : (touchedWords(on) ?? detail)}
       isOn={on.length > 0}
       off={off}
       onPoint={(isOver) => showPreview(isOver && on.length === 0 ? preview : null)}
-      onStart={() => void setFaults(faults, { title: sentence })}
-      onTakeBack={() => void clearFaults(on.map(({ fault }) => fault))}
+      onStart={() => void setFaults(faults, { title: summary })}
+      onUndo={() => void clearFaults(on.map(({ fault }) => fault))}
       onEdit={() => showInDrawer('faults')}
     />
   )
 }
 
-/** What it did so far, where the lab counts that. */
+/** How many messages the faults have affected so far, if the lab counts them. */
 function touchedWords(on: readonly FaultView[]): string | null {
   const touched = on.flatMap((fault) => fault.touched ?? [])
   if (touched.length === 0) return null
@@ -94,17 +94,17 @@ const LOAD = { mix: { get: 9, put: 1, delete: 0 }, distribution: 'uniform', rate
 function LoadRow({ off }: { off: boolean }) {
   const isOn = useLab((lab) => lab.workload?.state === 'running')
   return (
-    <section aria-label="The load">
-      <h3>The load</h3>
+    <section aria-label="Load">
+      <h3>Load</h3>
       <ul>
         <Row
-          summary="Ask 200 times a second"
-          detail="nine gets to one put, every key alike"
+          summary="Send 200 requests per second"
+          detail="nine gets per put, uniform over keys"
           isOn={isOn}
           off={off}
           onPoint={() => undefined}
           onStart={() => void startLoad(LOAD)}
-          onTakeBack={() => void stopLoad()}
+          onUndo={() => void stopLoad()}
           onEdit={() => showInDrawer('load')}
         />
       </ul>
@@ -119,10 +119,10 @@ function Row(props: {
   off: boolean
   onPoint: (isOver: boolean) => void
   onStart: () => void
-  onTakeBack: () => void
+  onUndo: () => void
   onEdit: () => void
 }) {
-  const { summary: sentence, detail, isOn, off, onPoint, onStart, onTakeBack, onEdit } = props
+  const { summary, detail, isOn, off, onPoint, onStart, onUndo, onEdit } = props
   return (
     <li
       className="experiment"
@@ -133,22 +133,16 @@ function Row(props: {
       onBlur={() => onPoint(false)}
     >
       <button type="button" className="experiment-start" disabled={off || isOn} onClick={onStart}>
-        <span>{sentence}</span>
+        <span>{summary}</span>
         <span className="cut">{detail}</span>
       </button>
       {isOn ? (
-        <button
-          type="button"
-          className="button small"
-          aria-label={`Take back: ${sentence}`}
-          disabled={off}
-          onClick={onTakeBack}
-        >
+        <button type="button" className="button small" aria-label={`Undo: ${summary}`} disabled={off} onClick={onUndo}>
           <Undo2 size={13} strokeWidth={2} aria-hidden="true" />
-          Take back
+          Undo
         </button>
       ) : (
-        <button type="button" className="button bare small" aria-label={`Edit: ${sentence}`} onClick={onEdit}>
+        <button type="button" className="button bare small" aria-label={`Edit: ${summary}`} onClick={onEdit}>
           Edit
         </button>
       )}
@@ -156,30 +150,30 @@ function Row(props: {
   )
 }
 
-const SHOWN_STORIES = 3
+const SHOWN_SCENARIOS = 3
 
-/** The first of the scenarios that the lab brings; a click opens one to be read and run. */
-function Stories() {
-  const [stories, setStories] = useState<readonly ShippedScenario[]>([])
+/** The first few built-in scenarios. A click opens one in the editor. */
+function Scenarios() {
+  const [scenarios, setScenarios] = useState<readonly ShippedScenario[]>([])
   useEffect(() => {
-    void shippedScenarios().then((found) => setStories(found ?? []))
+    void shippedScenarios().then((found) => setScenarios(found ?? []))
   }, [])
-  if (stories.length === 0) return null
-  const open = (story: ShippedScenario) => {
-    editScenario(story.text, story.file)
+  if (scenarios.length === 0) return null
+  const open = (scenario: ShippedScenario) => {
+    editScenario(scenario.text, scenario.file)
     showInDrawer('scenarios')
   }
   return (
-    <section aria-label="Stories in steps">
+    <section aria-label="Scenarios">
       <h3>
-        Stories in steps <span className="hint">{count(stories.length)}</span>
+        Scenarios <span className="hint">{count(scenarios.length)}</span>
       </h3>
       <ul>
-        {stories.slice(0, SHOWN_STORIES).map((story) => (
-          <li key={story.file}>
-            <button type="button" className="story" title={story.about} onClick={() => open(story)}>
+        {scenarios.slice(0, SHOWN_SCENARIOS).map((scenario) => (
+          <li key={scenario.file}>
+            <button type="button" className="story" title={scenario.about} onClick={() => open(scenario)}>
               <StepForward size={14} strokeWidth={1.75} aria-hidden="true" />
-              <span className="cut">{story.name}</span>
+              <span className="cut">{scenario.name}</span>
             </button>
           </li>
         ))}

@@ -1,4 +1,4 @@
-/** Experiments that teach with one click: each a plain sentence, with whom it touches as the ring is now. Pure. */
+/** Defines the one-click experiments: a summary, the faults to inject, and the nodes that they would affect. Pure. */
 import type { FaultInput } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { shortId } from '../../shared/ids'
@@ -6,9 +6,9 @@ import { LIVE_STATES, type NodeView } from '../../shared/model'
 import type { Preview } from '../state/preview'
 
 export interface Experiment {
-  /** Also the title of its faults, by which it is found again. */
+  /** Also the title of its faults, which identifies them later. */
   summary: string
-  /** What it does as the ring is now. */
+  /** What it would do to the current ring. */
   detail: string
   faults: FaultInput[]
   preview: Preview
@@ -19,15 +19,15 @@ export interface ExperimentGroup {
   experiments: readonly Experiment[]
 }
 
-/** The experiments for a ring; none without enough nodes. A selected node is the one that is meant. */
+/** The experiments for a ring of two or more live nodes. They target the selected node, if there is one. */
 export function experimentsFor(nodes: readonly NodeView[], selected: Id | null): readonly ExperimentGroup[] {
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).map(({ id }) => id)
   if (live.length < 2) return []
-  const meant = selected !== null && live.includes(selected) ? selected : null
-  const at = (share: number): Id => meant ?? live[Math.floor(share * live.length)] ?? ''
+  const target = selected !== null && live.includes(selected) ? selected : null
+  const at = (share: number): Id => target ?? live[Math.floor(share * live.length)] ?? ''
   return [
-    { name: 'The network', experiments: network(live, at(0.5)) },
-    { name: 'The nodes', experiments: ofNodes(at(0.35), meant ?? fullest(nodes), at(0.2)) }
+    { name: 'Network', experiments: network(live, at(0.5)) },
+    { name: 'Nodes', experiments: ofNodes(at(0.35), target ?? fullest(nodes), at(0.2)) }
   ]
 }
 
@@ -36,7 +36,7 @@ const fullest = (nodes: readonly NodeView[]): Id =>
     .filter(({ state }) => LIVE_STATES.includes(state))
     .reduce<NodeView | null>((most, node) => (most === null || node.keys > most.keys ? node : most), null)?.id ?? ''
 
-/** The smaller side is one arc, so that the cut is one line through the ring. */
+/** The smaller side is one contiguous arc, so that the partition is drawn as a single line through the ring. */
 function network(live: readonly Id[], slow: Id): Experiment[] {
   const few = Math.max(1, Math.floor(live.length * 0.45))
   const start = Math.floor(live.length / 2)
@@ -44,7 +44,7 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
   const others = live.filter((id) => !side.includes(id))
   return [
     {
-      summary: 'Cut the network in two',
+      summary: 'Partition the network',
       detail: `${few} ${few === 1 ? 'node' : 'nodes'} on one side, ${others.length} on the other`,
       faults: [
         { kind: 'cut', from: side, to: others },
@@ -65,21 +65,21 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
       preview: { nodes: [slow], words: 'would be slow' }
     },
     {
-      summary: 'Hold the messages of requests',
-      detail: 'you say whether they arrive',
+      summary: 'Hold request messages',
+      detail: 'you decide whether they arrive',
       faults: [{ kind: 'hold', from: null, to: null, trace: 'request' }],
       preview: { nodes: [], words: '' }
     }
   ]
 }
 
-function ofNodes(frozen: Id, owner: Id, early: Id): Experiment[] {
+function ofNodes(hung: Id, owner: Id, skewed: Id): Experiment[] {
   return [
     {
-      summary: 'Freeze a node',
-      detail: `${shortId(frozen)} never answers`,
-      faults: [{ kind: 'hang', nodes: frozen }],
-      preview: { nodes: [frozen], words: 'would freeze' }
+      summary: 'Hang a node',
+      detail: `${shortId(hung)} never answers`,
+      faults: [{ kind: 'hang', nodes: hung }],
+      preview: { nodes: [hung], words: 'would hang' }
     },
     {
       summary: 'Crash an owner',
@@ -88,10 +88,10 @@ function ofNodes(frozen: Id, owner: Id, early: Id): Experiment[] {
       preview: { nodes: [owner], words: 'would crash' }
     },
     {
-      summary: 'Turn a clock',
-      detail: `${shortId(early)} runs 5 s ahead`,
-      faults: [{ kind: 'clock', nodes: early, offsetMs: 5000 }],
-      preview: { nodes: [early], words: 'would run ahead' }
+      summary: 'Skew a clock',
+      detail: `${shortId(skewed)} runs 5 s ahead`,
+      faults: [{ kind: 'clock', nodes: skewed, offsetMs: 5000 }],
+      preview: { nodes: [skewed], words: 'would run ahead' }
     }
   ]
 }

@@ -5,7 +5,7 @@ import type { LabState, LookupView, NodeState, NodeView } from '../../shared/mod
 import { causesOf } from '../text/causes'
 import { detailFrom, trueFingers } from '../state/truth'
 import { bestPath, hopTruths, hopVerdict, liveIds } from './hop-truth'
-import { lifeOf, placementReason } from './key-history'
+import { historyOf, placementReason } from './key-history'
 import { effectTree, lastOf, otherEnd } from './repairs'
 import { wrongBeliefs } from './stale-beliefs'
 import { nodeView } from '../test/node-view'
@@ -30,7 +30,7 @@ const crash = (id: string, atMs: number): [number, LabEvent] => [
   { type: 'node-state', node: id, address: '', before: 'running', after: 'crashed' }
 ]
 
-it('tells the life of a key: written, handed over, let go, gone with a node', () => {
+it('describes the history of a key: written, handed off, dropped, lost with a node', () => {
   const transfer: LabEvent = {
     type: 'transfer',
     transfer: 't1',
@@ -51,49 +51,49 @@ it('tells the life of a key: written, handed over, let go, gone with a node', ()
     change(105, '40aa', 'dropped', '5.0.40aa'),
     change(901, '30aa', 'dropped', '5.0.40aa')
   ]
-  const steps = lifeOf({ changes }, '2aaa', events)
+  const steps = historyOf({ changes }, '2aaa', events)
   expect(steps.map(({ nodes, text, tone, event }) => [nodes.join(), text, tone, event?.seq])).toEqual([
     ['40aa', 'written here', 'ok', undefined],
     ['30aa', 'copied here from 40aa (join)', 'move', 1],
-    ['40aa', 'let go after the hand-off; 30aa holds it', 'plain', 1],
-    ['30aa', 'gone with this node, which crashed; no copy is left', 'bad', 2]
+    ['40aa', 'dropped after the hand-off; 30aa holds it', 'plain', 1],
+    ['30aa', 'lost with this node, which crashed; no copy is left', 'bad', 2]
   ])
   const row = { key: 'k', id: '2aaa', owner: '30aa', holders: ['30aa'], size: 1, expiresAt: null }
   expect(placementReason(row, steps)).toBe('30aa is the first live node at or after its id: copied from 40aa (join).')
-  expect(placementReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it and does not yet.')
+  expect(placementReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it but does not yet.')
   expect(placementReason(null, steps)).toBe('No node holds it.')
 })
 
-it('folds copies of one write that are made side by side, and tells a newer version apart', () => {
+it('merges parallel copies of one write, and lists a newer version separately', () => {
   const changes = [
     change(10, '40aa', 'took', '5.0.40aa'),
     change(11, '50aa', 'took', '5.0.40aa'),
     change(12, '60aa', 'took', '5.0.40aa'),
     change(500, '40aa', 'replaced', '9.0.40aa')
   ]
-  const steps = lifeOf({ changes }, '2aaa', [])
+  const steps = historyOf({ changes }, '2aaa', [])
   expect(steps.map(({ nodes, text }) => [nodes.length, text])).toEqual([
     [1, 'written here'],
     [1, 'copied here from 40aa'],
     [1, 'copied here'],
-    [1, 'written anew here']
+    [1, 'overwritten here']
   ])
 })
 
-// Stoica et al., §4.2, figure 4: N8 looks up K54 by way of N42 and N51; N56 owns it.
+// Stoica et al., §4.2, figure 4: N8 looks up K54 via N42 and N51; N56 owns it.
 const PAPER = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56].map((id) => id.toString(16).padStart(2, '0'))
 const settings = { bits: 6, successors: 1, stabilizeIntervalMs: 2000 }
 
-it('takes the way of the paper with right pointers', () => {
+it('takes the route of the paper when all pointers are correct', () => {
   const path = bestPath(PAPER, '08', '36', settings)
   expect(path.map((id) => Number.parseInt(id, 16))).toEqual([42, 51, 56])
   expect(bestPath(PAPER, '38', '36', settings)).toEqual([])
 })
 
-it('judges each hop by what the taker believed then and what was so', () => {
+it('compares the pointer that each hop used with the correct one', () => {
   const nodes = PAPER.map((id) => {
     const fingers = trueFingers(PAPER, id, 6)
-    // N8 has not heard of N42 yet, and still knows N51, which crashed.
+    // N8 has not learned of N42 yet, and still points to N51, which crashed.
     return node(id, id === '33' ? 'crashed' : 'running', {
       fingers: id === '08' ? fingers.map((span) => (span.from === 5 ? { ...span, node: '30' } : span)) : fingers,
       successors: detailFrom([], node(id), 1, 6).truth.successors
@@ -112,11 +112,11 @@ it('judges each hop by what the taker believed then and what was so', () => {
     ['30', '2a', 'wrong', '2a'],
     ['33', '38', 'dead', '38']
   ])
-  expect(truths.map(hopVerdict)).toEqual(['in truth it was 2a', '33 was no longer there; right pointers lead to 38'])
+  expect(truths.map(hopVerdict)).toEqual(['the correct node was 2a', '33 was gone; correct pointers lead to 38'])
   expect(liveIds(nodes)).not.toContain('33')
 })
 
-it('says since when a belief is wrong, and by what', () => {
+it('says since when a pointer is wrong, and why', () => {
   const events = log(
     [10, { type: 'successors-changed', node: '10', before: ['20'], after: ['20', '30'], cause: 'stabilize' }],
     crash('20', 50),
@@ -127,15 +127,15 @@ it('says since when a belief is wrong, and by what', () => {
   const { truth } = detailFrom(nodes, view, 2, 6)
   const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6 } })
   expect(wrong.map(({ label, text, sinceMs, event }) => [label, text, sinceMs, event?.seq])).toEqual([
-    ['successor 1', 'names 20, which crashed', 50, 2],
-    ['successor list', 'misses 38', 70, 3]
+    ['successor 1', 'points to 20, which crashed', 50, 2],
+    ['successor list', 'lacks 38', 70, 3]
   ])
   expect(wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6 } })).toEqual(
     []
   )
 })
 
-it('grows the tree of what a crash set off, and folds what many nodes did alike', () => {
+it('builds the tree of the effects of a crash, and merges similar events', () => {
   const dead = (by: string, atMs: number): [number, LabEvent] => [
     atMs,
     { type: 'peer-dead', node: by, peer: '20', evidence: 'refused' }
@@ -153,7 +153,7 @@ it('grows the tree of what a crash set off, and folds what many nodes did alike'
   expect(lastOf([], 50)).toBe(50)
 })
 
-it('ties what broke a predicate to what healed it', () => {
+it('pairs the violation of a predicate with its recovery', () => {
   const broke = (level: 'healing' | 'broken'): LabEvent => ({
     type: 'invariant-broken',
     name: 'L0',

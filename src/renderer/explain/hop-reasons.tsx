@@ -8,7 +8,7 @@ import { contacts } from '../text/lookups'
 import { bestPath, type HopTruth, hopTruths, hopVerdict, liveIds } from './hop-truth'
 import './explain.css'
 
-/** Hops beside the truth, by their place in the path; empty until the moment has been read, or where it is not kept. */
+/** Each hop checked against the ideal ring, in order. Empty until that moment is loaded, or if it is unrecorded. */
 export function useHopTruths(lookup: LookupView): { truths: readonly HopTruth[]; moment: LabState | null } {
   const [read, setRead] = useState<{ lookup: LookupView; moment: LabState | null } | null>(null)
   useEffect(() => {
@@ -21,7 +21,7 @@ export function useHopTruths(lookup: LookupView): { truths: readonly HopTruth[];
   return { truths, moment }
 }
 
-/** What was true where a hop was taken, if it was not the best one. */
+/** Shows the correct choice for a hop that was not the best one. */
 export function HopVerdict({ truth }: { truth: HopTruth | undefined }) {
   if (truth === undefined) return null
   const words = hopVerdict(truth)
@@ -29,7 +29,7 @@ export function HopVerdict({ truth }: { truth: HopTruth | undefined }) {
   return <span className={`hop-truth tone-${truth.verdict === 'right' ? 'accent' : 'warn'}`}>{words}</span>
 }
 
-/** Why the lookup took as many hops as it did: how many it takes when all pointers are right. */
+/** Compares the lookup's hop count with what it would be if all pointers were correct. */
 export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabState | null }) {
   const path = useMemo(
     () => (moment === null ? null : bestPath(liveIds(moment.nodes), lookup.origin, lookup.target, moment.settings)),
@@ -41,10 +41,10 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
   const usual = live > 1 ? (Math.log2(live) / 2).toFixed(1) : '0'
   const verdict =
     took + lookup.timeouts === path.length
-      ? 'no more than with right pointers'
+      ? 'no more than with correct pointers'
       : took < path.length
-        ? 'fewer than by the tables alone'
-        : `${plural(path.length, 'hop')} with right pointers`
+        ? 'fewer than the tables alone need'
+        : `${plural(path.length, 'hop')} with correct pointers`
   return (
     <section className="section" aria-label="Why these hops">
       <h3 className="row-head">
@@ -52,8 +52,8 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
         <span className="end soft">{verdict}</span>
       </h3>
       <p className="why soft">
-        {`${plural(live, 'node')} were live; ½·log₂ N is ${usual}. `}
-        {path.length === 0 ? `${shortId(lookup.origin)} owns it itself.` : 'With right pointers: '}
+        {`${plural(live, 'node')} ${live === 1 ? 'was' : 'were'} live; ½·log₂ N is ${usual}. `}
+        {path.length === 0 ? `${shortId(lookup.origin)} is the owner.` : 'With correct pointers: '}
         {path.map((id, i) => (
           <span key={`${id} ${i}`}>
             {i === 0 ? '' : ' → '}

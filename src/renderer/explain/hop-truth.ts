@@ -1,17 +1,17 @@
-/** The hops of a lookup beside the truth of that moment: what the taker believed, and where right pointers would have led. Pure. */
+/** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
 import { between, shortId, type Id } from '../../shared/ids'
 import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../shared/model'
 import { successorOf, trueFingers } from '../state/truth'
 
 export interface HopTruth {
   hop: Hop
-  /** What the taker held to be there; null where the moment does not show it. */
+  /** The pointer that the sender held. Null if the recorded state does not show it. */
   believed: Id | null
-  /** What was there in truth. */
+  /** The correct value of that pointer. */
   truth: Id
-  /** `right`; `wrong`: another node stood there; `dead`: nobody was there any more; `silent`: it did not answer in time. */
+  /** `wrong`: the pointer should name another node; `dead`: the target was not live; `silent`: it timed out. */
   verdict: 'right' | 'wrong' | 'dead' | 'silent'
-  /** The node that right pointers would have led to from here. */
+  /** The next node if all pointers were correct. */
   best: Id
 }
 
@@ -22,7 +22,7 @@ export const liveIds = (nodes: readonly NodeView[]): Id[] =>
     .map((node) => node.id)
     .sort()
 
-/** Each hop that the lookup took, judged by the state of the lab when it began. */
+/** Checks each hop against the state of the lab when the lookup began. */
 export function hopTruths(lookup: LookupView, { nodes, settings }: Pick<LabState, 'nodes' | 'settings'>): HopTruth[] {
   const live = liveIds(nodes)
   const byId = new Map(nodes.map((node) => [node.id, node]))
@@ -80,7 +80,7 @@ function successorsOf(live: readonly Id[], id: Id, length: number): Id[] {
   )
 }
 
-/** Where a node with right pointers sends a lookup next: to the closest node before the target that it knows, or to the owner. */
+/** The next hop with correct pointers: the closest preceding node, or else the owner. */
 export function bestFrom(live: readonly Id[], from: Id, target: Id, settings: Settings): Id {
   const known = [
     ...successorsOf(live, from, settings.successors),
@@ -91,7 +91,7 @@ export function bestFrom(live: readonly Id[], from: Id, target: Id, settings: Se
   return best === from ? successorOf(live, target) : best
 }
 
-/** The way that a lookup takes when all pointers are right, the origin left out. */
+/** The route of a lookup when all pointers are correct, without the origin. */
 export function bestPath(live: readonly Id[], origin: Id, target: Id, settings: Settings): Id[] {
   const path: Id[] = []
   const owner = successorOf(live, target)
@@ -103,10 +103,10 @@ export function bestPath(live: readonly Id[], origin: Id, target: Id, settings: 
   return path
 }
 
-/** What was true where a hop was taken; empty where it was the best one, or led to the owner at once. */
+/** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
 export function hopVerdict({ hop, truth, verdict, best }: HopTruth): string {
-  if (verdict === 'dead') return `${shortId(hop.to)} was no longer there; right pointers lead to ${shortId(best)}`
+  if (verdict === 'dead') return `${shortId(hop.to)} was gone; correct pointers lead to ${shortId(best)}`
   if (verdict === 'silent') return `${shortId(hop.to)} did not answer in time`
-  if (verdict === 'wrong') return `in truth it was ${shortId(truth)}`
-  return best === hop.to || hop.via === 'owner' ? '' : `right pointers lead to ${shortId(best)}`
+  if (verdict === 'wrong') return `the correct node was ${shortId(truth)}`
+  return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${shortId(best)}`
 }

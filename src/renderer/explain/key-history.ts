@@ -1,30 +1,34 @@
-/** The life of a key in words: written by whom, moved when and with which hand-off, copied where, gone with whom. Pure. */
+/** Describes a key's history: where it was written, which hand-offs moved it, and where it was copied or lost. Pure. */
 import type { KeyHistoryView } from '../../shared/api/responses'
 import type { Recorded } from '../../shared/events'
 import { inArc, shortId, type Id } from '../../shared/ids'
 import type { KeyChange } from '../../shared/recording/types'
 import { hasEnded } from '../state/members'
 
-export interface LifeStep {
+export interface HistoryStep {
   atMs: number
   tone: 'plain' | 'ok' | 'move' | 'bad'
-  /** Several nodes that did the same at nearly the same time are one step. */
+  /** Nodes that did the same thing at nearly the same time share one step. */
   nodes: Id[]
   text: string
-  /** The event of the log that explains it best, where one does. */
+  /** The logged event that best explains it, if any. */
   event: Recorded | null
 }
 
-/** Steps nearer together than this belong to one doing, ms: copies of a write are made side by side. */
+/** Steps closer together than this are merged, ms: the replicas of a write are stored in parallel. */
 const TOGETHER_MS = 50
-/** A node's end and the end of its copies are told within this, ms. */
+/** A node's stop and the loss of its replicas are reported within this interval, ms. */
 const NEAR_MS = 250
 
-/** The steps of a key's life, oldest first. `keyId` is where it lies, `log` what the window knows of events. */
-export function lifeOf({ changes }: Pick<KeyHistoryView, 'changes'>, keyId: Id, log: readonly Recorded[]): LifeStep[] {
+/** The steps of a key's history, oldest first. `keyId` is its ring position; `log` holds the window's events. */
+export function historyOf(
+  { changes }: Pick<KeyHistoryView, 'changes'>,
+  keyId: Id,
+  log: readonly Recorded[]
+): HistoryStep[] {
   const holders = new Map<Id, string>()
   const seen = new Set<string>()
-  const steps: LifeStep[] = []
+  const steps: HistoryStep[] = []
   for (const change of changes) {
     const { node, did, version } = change
     if (did === 'dropped') holders.delete(node)
@@ -46,19 +50,19 @@ function taken(
   seen: ReadonlySet<string>,
   keyId: Id,
   log: readonly Recorded[]
-): LifeStep {
+): HistoryStep {
   if (!seen.has(version)) {
-    const text = deleted ? 'deleted here' : did === 'replaced' ? 'written anew here' : 'written here'
+    const text = deleted ? 'deleted here' : did === 'replaced' ? 'overwritten here' : 'written here'
     return { atMs, tone: 'ok', nodes: [node], text, event: requestNear(log, keyId, atMs) }
   }
-  const givers = [...holders].filter(([holder, held]) => held === version && holder !== node).map(([holder]) => holder)
+  const sources = [...holders].filter(([holder, held]) => held === version && holder !== node).map(([holder]) => holder)
   const transfer = transferNear(
     log,
     keyId,
     atMs,
-    (from, to) => to === node && (givers.length === 0 || givers.includes(from))
+    (from, to) => to === node && (sources.length === 0 || sources.includes(from))
   )
-  const from = transfer?.from ?? (givers.length === 1 ? givers[0] : undefined)
+  const from = transfer?.from ?? (sources.length === 1 ? sources[0] : undefined)
   const why = transfer === undefined ? '' : ` (${transfer.cause})`
   const text = from === undefined ? 'copied here' : `copied here from ${shortId(from)}${why}`
   return { atMs, tone: 'move', nodes: [node], text, event: transfer ?? null }
@@ -69,7 +73,7 @@ function dropped(
   left: ReadonlyMap<Id, string>,
   keyId: Id,
   log: readonly Recorded[]
-): LifeStep {
+): HistoryStep {
   const end = log.findLast(
     (event) =>
       event.type === 'node-state' &&
@@ -84,17 +88,17 @@ function dropped(
       : `${others.map(shortId).join(', ')} ${others.length === 1 ? 'holds' : 'hold'} it`
   if (end !== undefined && end.type === 'node-state') {
     const tone = others.length === 0 ? 'bad' : 'plain'
-    return { atMs, tone, nodes: [node], text: `gone with this node, which ${end.after}; ${rest}`, event: end }
+    return { atMs, tone, nodes: [node], text: `lost with this node, which ${end.after}; ${rest}`, event: end }
   }
   const transfer = transferNear(log, keyId, atMs, (from) => from === node)
   const tone = others.length === 0 && !deleted ? 'bad' : 'plain'
-  const verb = transfer === undefined ? 'dropped here' : 'let go after the hand-off'
+  const verb = transfer === undefined ? 'dropped here' : 'dropped after the hand-off'
   return { atMs, tone, nodes: [node], text: `${verb}; ${rest}`, event: transfer ?? null }
 }
 
 type TransferEvent = Extract<Recorded, { type: 'transfer' }>
 
-/** The newest news of a hand-off over the key at that time. */
+/** The latest event of a hand-off that covered the key at that time. */
 function transferNear(
   log: readonly Recorded[],
   keyId: Id,
@@ -111,7 +115,7 @@ function transferNear(
   )
 }
 
-/** The request that wrote the key then. */
+/** The request that wrote the key at that time. */
 function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorded | null {
   return (
     log.findLast(
@@ -125,11 +129,11 @@ function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorde
   )
 }
 
-/** Why the key is where it is, in one sentence. */
-export function placementReason(row: KeyHistoryView['row'], steps: readonly LifeStep[]): string {
+/** Explains the key's location in one sentence. */
+export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[]): string {
   if (row === null) return 'No node holds it.'
   const owner = shortId(row.owner)
-  if (!row.holders.includes(row.owner)) return `${owner} should hold it and does not yet.`
+  if (!row.holders.includes(row.owner)) return `${owner} should hold it but does not yet.`
   const step = steps.findLast((one) => one.nodes.includes(row.owner) && one.event?.type === 'transfer')
   const first = steps.find((one) => one.nodes.includes(row.owner))
   const how =

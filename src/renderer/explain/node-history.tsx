@@ -6,7 +6,7 @@ import { useLab } from '../state/lab'
 import { eventWords } from '../text/events'
 import { HistoryLane, type Step, StepList } from './steps'
 
-/** What happened to a node, and what it did, until the moment that is shown: as a lane and a list. */
+/** The events that involve a node, up to the displayed moment, as a timeline and a list. */
 export function NodeHistory({ node }: { node: NodeView }) {
   const events = useLab((lab) => lab.events)
   const atMs = useLab((lab) => lab.atMs)
@@ -26,7 +26,7 @@ export function NodeHistory({ node }: { node: NodeView }) {
           <span className="strong">History</span>
           <span className="end hint">{plural(steps.length, 'event')}</span>
         </h3>
-        {steps.length === 0 ? <p className="hint padded">The log tells nothing of it.</p> : null}
+        {steps.length === 0 ? <p className="hint padded">The log has no events for it.</p> : null}
         {steps.length === 0 ? null : <HistoryLane label="History of the node" steps={steps} toMs={atMs} />}
         <StepList label="History of the node" steps={steps} />
       </section>

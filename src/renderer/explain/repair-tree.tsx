@@ -9,10 +9,10 @@ import { type Branch, effectTree, lastOf, otherEnd } from './repairs'
 import { causesOf } from '../text/causes'
 import './explain.css'
 
-/** Branches deeper than this are counted. */
+/** Deeper branches are shown only as a count. */
 const DEEPEST = 6
 
-/** Everything that an event set off, cause by cause, with the time since it. Nothing where nothing followed. */
+/** The causal tree of an event's effects, each with its delay. Renders nothing if there are none. */
 export function RepairTree({ event, second }: { event: Recorded; second: number }) {
   const branches = useMemo(() => {
     const { events } = shownLab(windowStore.get())
@@ -21,10 +21,10 @@ export function RepairTree({ event, second }: { event: Recorded; second: number 
   }, [event, second])
   if (branches.length === 0) return null
   return (
-    <section className="section" aria-label="Tree of what followed">
+    <section className="section" aria-label="Tree of effects">
       <h3 className="row-head">
-        <span className="strong">One after the other</span>
-        <span className="end hint">{`over after ${seconds(lastOf(branches, event.atMs) - event.atMs)}`}</span>
+        <span className="strong">Chain of effects</span>
+        <span className="end hint">{`ended after ${seconds(lastOf(branches, event.atMs) - event.atMs)}`}</span>
       </h3>
       <Branches branches={branches} fromMs={event.atMs} depth={0} />
     </section>
@@ -52,7 +52,7 @@ function Branches({ branches, fromMs, depth }: { branches: readonly Branch[]; fr
             {more.length === 0 ? null : depth < DEEPEST ? (
               <Branches branches={more} fromMs={fromMs} depth={depth + 1} />
             ) : (
-              <p className="hint">{`and ${count(more.length)} more behind it`}</p>
+              <p className="hint">{`and ${count(more.length)} more after it`}</p>
             )}
           </li>
         )
@@ -61,7 +61,7 @@ function Branches({ branches, fromMs, depth }: { branches: readonly Branch[]; fr
   )
 }
 
-/** The other end of a predicate's fall, which its own event cannot know; undefined for all other events. */
+/** The matching event of a predicate violation, which the event itself cannot name. Undefined for other events. */
 export function useOtherEnd(event: Recorded, second: number): Recorded | undefined {
   return useMemo(() => {
     if (event.type !== 'invariant-broken' && event.type !== 'invariant-restored') return undefined

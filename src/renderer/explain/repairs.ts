@@ -1,16 +1,16 @@
-/** What an event set off, as a tree; and what broke and healed a predicate. Pure. */
+/** Builds the causal tree of an event's effects, and pairs a predicate's violation with its recovery. Pure. */
 import type { Recorded } from '../../shared/events'
 import { eventWords } from '../text/events'
 
 export interface Branch {
   event: Recorded
-  /** What followed from it directly, in the order of the log; like doings of many nodes are folded into one branch. */
+  /** The direct effects, in log order. Similar events from many nodes are merged into one branch. */
   branches: Branch[]
-  /** Events of the same kind with nothing behind them that this branch stands for, itself included. */
+  /** How many leaf events of the same kind this branch represents, including itself. */
   count: number
 }
 
-/** The tree of what followed from the event numbered `seq`, by the causes that `causesOf` tells. */
+/** The tree of effects of event `seq`, built from the result of `causesOf`. */
 export function effectTree(seq: number, log: readonly Recorded[], causes: ReadonlyMap<number, number>): Branch[] {
   const family = new Map<number, Recorded[]>([[seq, []]])
   for (const event of log) {
@@ -24,23 +24,23 @@ export function effectTree(seq: number, log: readonly Recorded[], causes: Readon
   return grow(seq)
 }
 
-/** Leaves of one kind become one branch with their number. */
+/** Merges leaves of the same kind into one branch with a count. */
 function folded(branches: Branch[]): Branch[] {
-  const kept: Branch[] = []
+  const merged: Branch[] = []
   const leaves = new Map<string, Branch>()
   for (const branch of branches) {
     const { kind } = eventWords(branch.event)
     const alike = branch.branches.length === 0 ? leaves.get(kind) : undefined
     if (alike !== undefined) alike.count++
     else {
-      kept.push(branch)
+      merged.push(branch)
       if (branch.branches.length === 0) leaves.set(kind, branch)
     }
   }
-  return kept
+  return merged
 }
 
-/** Lab time of the last thing that the tree tells, ms; `fromMs` where it is empty. */
+/** Lab time of the last event in the tree, ms, or `fromMs` if the tree is empty. */
 export function lastOf(branches: readonly Branch[], fromMs: number): number {
   return branches.reduce((last, { event, branches: more }) => Math.max(last, event.atMs, lastOf(more, fromMs)), fromMs)
 }
@@ -48,7 +48,7 @@ export function lastOf(branches: readonly Branch[], fromMs: number): number {
 type Broken = Extract<Recorded, { type: 'invariant-broken' }>
 type Restored = Extract<Recorded, { type: 'invariant-restored' }>
 
-/** The other end of a predicate's fall: what healed it, or what broke it first; undefined while it is open or out of the log. */
+/** The event that ended a violation, or the one that began it. Undefined if it is ongoing or no longer in the log. */
 export function otherEnd(event: Broken | Restored, log: readonly Recorded[]): Broken | Restored | undefined {
   if (event.type === 'invariant-broken')
     return log.find(

@@ -1,4 +1,4 @@
-/** What a node believes wrongly, and since when: the belief is as old as the later of two changes, its own and the ring's. Pure. */
+/** Finds a node's wrong pointers, and dates each from the later of two changes: the node's own and the ring's. Pure. */
 import type { NodeDetail } from '../../shared/api/responses'
 import type { Recorded } from '../../shared/events'
 import { shortId, type Id } from '../../shared/ids'
@@ -9,7 +9,7 @@ export interface WrongBelief {
   /** "successor 1", "fingers 2^0 to 2^156". */
   label: string
   text: string
-  /** Lab time, ms; null where the log does not reach back to it. */
+  /** Lab time, ms. Null if the log does not reach back that far. */
   sinceMs: number | null
   /** The change that made it wrong. */
   event: Recorded | null
@@ -17,7 +17,7 @@ export interface WrongBelief {
 
 type Lab = { nodes: readonly NodeView[]; events: readonly Recorded[]; settings: { bits: number } }
 
-/** Every belief of the node that is not true, the one that has been wrong for longest first. */
+/** All wrong pointers of the node, the oldest first. */
 export function wrongBeliefs(view: NodeView, truth: NodeDetail['truth'], lab: Lab): WrongBelief[] {
   const reader = new Reader(view.id, lab)
   const neighbours = neighbourRows(view, truth)
@@ -55,11 +55,11 @@ class Reader {
   }
 
   #words(believes: Id | null, truth: Id | null): string {
-    const is = truth === null ? '' : `; it is ${shortId(truth)}`
-    if (believes === null) return `misses ${shortId(truth ?? '')}`
+    const is = truth === null ? '' : `; should be ${shortId(truth)}`
+    if (believes === null) return `lacks ${shortId(truth ?? '')}`
     const state = this.#byId.get(believes)?.state
-    const fate = state === undefined || isLive(state) ? '' : `, which ${state === 'hung' ? 'is frozen' : state}`
-    return `names ${shortId(believes)}${fate}${is}`
+    const fate = state === undefined || isLive(state) ? '' : `, which ${state === 'hung' ? 'is hung' : state}`
+    return `points to ${shortId(believes)}${fate}${is}`
   }
 
   /** When a node stopped being live. */
@@ -76,7 +76,7 @@ class Reader {
     )
   }
 
-  /** When the node itself took up the wrong entry, or let go of the right one. */
+  /** When the node itself adopted the wrong entry or dropped the correct one. */
   #adopted(believes: Id | null, truth: Id | null): Recorded | undefined {
     const turned = (before: readonly Id[], after: readonly Id[]): boolean =>
       (believes !== null && after.includes(believes) && !before.includes(believes)) ||

@@ -6,10 +6,10 @@ import { clockTime } from '../text/format'
 import { wrongBeliefs } from './stale-beliefs'
 import { type Step, StepList } from './steps'
 
-/** How many wrong beliefs are named. */
+/** How many wrong pointers are listed. */
 const MOST = 6
 
-/** What a node believes wrongly, since when, and what made it so; nothing while all of it is right. */
+/** A node's wrong pointers, each with its time and cause. Renders nothing if all are correct. */
 export function WrongSince({ node, detail }: { node: NodeView; detail: NodeDetail | null }) {
   const lab = useLab(({ nodes, events, settings }) => ({ nodes, events, settings }), shallowEqual)
   const wrong = useMemo(() => (detail === null ? [] : wrongBeliefs(node, detail.truth, lab)), [node, detail, lab])

@@ -1,6 +1,7 @@
-/** A history as a list, with a lane over it: what happened when, each step a way to its event or its moment. */
+/** Shows a history as a timeline and a list. Each step links to its event and its moment. */
 import type { ReactNode } from 'react'
 import type { Recorded } from '../../shared/events'
+import { plural } from '../../shared/util/words'
 import { MomentLink } from '../inspector/moment-link'
 import { goTo } from '../state/rewind'
 import { selectEvent } from '../actions/window'
@@ -11,14 +12,14 @@ export interface Step {
   atMs: number
   tone: 'plain' | 'ok' | 'warn' | 'bad' | 'move' | 'accent'
   text: ReactNode
-  /** The text alone, for what cannot see the rest. */
+  /** A plain-text version for screen readers. */
   words: string
   event: Recorded | null
 }
 
 const WIDTH = 1000
 
-/** The marks of a history over the time between its first and its last; a click shows the nearest moment. */
+/** A timeline with one mark per step. A click shows the moment of the nearest step. */
 export function HistoryLane({ label, steps, toMs }: { label: string; steps: readonly Step[]; toMs: number }) {
   const fromMs = steps.reduce((least, { atMs }) => Math.min(least, atMs), toMs)
   const span = Math.max(1, toMs - fromMs)
@@ -33,7 +34,7 @@ export function HistoryLane({ label, steps, toMs }: { label: string; steps: read
     <div className="history-lane" onClick={onClick}>
       <svg
         role="img"
-        aria-label={`${label}: ${steps.length} changes from ${clockTime(fromMs)} to ${clockTime(toMs)}`}
+        aria-label={`${label}: ${plural(steps.length, 'change')} from ${clockTime(fromMs)} to ${clockTime(toMs)}`}
         viewBox={`0 0 ${WIDTH} 20`}
         preserveAspectRatio="none"
       >
@@ -46,7 +47,7 @@ export function HistoryLane({ label, steps, toMs }: { label: string; steps: read
   )
 }
 
-/** The steps, newest first; the time of each leads to its moment, its text to its event. */
+/** The steps, newest first. The time links to the moment, and the text to the event. */
 export function StepList({ label, steps, most = 200 }: { label: string; steps: readonly Step[]; most?: number }) {
   const shown = steps.slice(-most).reverse()
   return (
@@ -72,7 +73,7 @@ export function StepList({ label, steps, most = 200 }: { label: string; steps: r
         ))}
       </ol>
       {steps.length > shown.length ? (
-        <p className="hint padded">{`and ${steps.length - shown.length} before`}</p>
+        <p className="hint padded">{`and ${steps.length - shown.length} earlier`}</p>
       ) : null}
     </>
   )

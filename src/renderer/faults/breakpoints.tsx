@@ -4,24 +4,24 @@ import { wordsOf } from '../../shared/formats/condition'
 import { shortId, type Id } from '../../shared/ids'
 import { count } from '../../shared/util/words'
 import { Select } from '../controls/select'
-import { clearBreak, setBreak } from '../actions/fault'
+import { clearBreakpoint, setBreakpoint } from '../actions/fault'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { EndSelect, usePickedEnd } from './end-select'
 import { MOMENTS } from './moments'
 
 const MESSAGE = 'message'
 
-/** Breaks: the protocol clock stops at the moment at which a condition comes true. */
-export function Breaks() {
+/** The list of breakpoints. Each stops the protocol clock when its condition becomes true. */
+export function Breakpoints() {
   const breaks = useLab((lab) => lab.breaks)
   const readOnly = useReadOnlyReason()
   return (
-    <section className="fault-list" aria-label="Breaks">
+    <section className="fault-list" aria-label="Breakpoints">
       <header>
         <h3>Stop the clock when</h3>
         <span className="hint">{count(breaks.length)}</span>
       </header>
-      <BreakForm />
+      <BreakpointForm />
       <ul>
         {breaks.map(({ name, when, state, text }) => (
           <li key={name} data-state={state}>
@@ -31,9 +31,9 @@ export function Breaks() {
             <button
               type="button"
               className="button bare icon small"
-              aria-label={`Take back: ${wordsOf(when, shortId)}`}
+              aria-label={`Remove breakpoint: ${wordsOf(when, shortId)}`}
               disabled={readOnly !== null}
-              onClick={() => void clearBreak(name)}
+              onClick={() => void clearBreakpoint(name)}
             >
               <X size={14} strokeWidth={1.75} />
             </button>
@@ -44,33 +44,33 @@ export function Breaks() {
   )
 }
 
-function BreakForm() {
+function BreakpointForm() {
   const [moment, setMoment] = useState(MESSAGE)
   const [method, setMethod] = useState('notify')
   const [node, setNode] = useState<Id | null>(null)
-  // One node is about to send, not several.
+  // The sender must be a single node, so do not offer the chosen ones.
   const from = { ...usePickedEnd(node, setNode), chosen: 0 }
   const readOnly = useReadOnlyReason()
   const isWord = moment !== MESSAGE || /^[a-zA-Z]{1,40}$/.test(method.trim())
   const submit = (event: FormEvent) => {
     event.preventDefault()
     const message = { message: method.trim(), ...(node === null ? {} : { from: node }) }
-    if (isWord && readOnly === null) void setBreak(MOMENTS[moment]?.when ?? message)
+    if (isWord && readOnly === null) void setBreakpoint(MOMENTS[moment]?.when ?? message)
   }
   return (
-    <form className="break-form" onSubmit={submit} noValidate aria-label="New break">
+    <form className="break-form" onSubmit={submit} noValidate aria-label="New breakpoint">
       <Select
-        label="Moment"
+        label="Condition"
         value={moment}
         options={[
-          { value: MESSAGE, label: 'a message is about to go' },
+          { value: MESSAGE, label: 'a message is about to be sent' },
           ...Object.entries(MOMENTS).map(([value, { label }]) => ({ value, label }))
         ]}
         onChange={setMoment}
       />
       {moment === MESSAGE ? (
         <>
-          <EndSelect label="Who sends" picked={from} />
+          <EndSelect label="Sender" picked={from} />
           <input
             className="input"
             aria-label="Method"

@@ -9,7 +9,7 @@ import { shallowEqual, useLab, useWindow } from '../state/lab'
 const ANY = ''
 const CHOSEN = 'chosen'
 
-/** Whom something is about, as it was picked: any node, one, or the chosen ones, whoever these are by then. */
+/** One end of a fault as picked in a form: any node, a single node, or the nodes that are chosen at the time. */
 export interface PickedEnd {
   end: FaultEnd
   value: string
@@ -18,7 +18,7 @@ export interface PickedEnd {
   onChange: (value: string) => void
 }
 
-/** Remembers whether the chosen nodes are meant; the one node is the caller's. */
+/** Remembers whether the chosen nodes are picked. The caller stores the single node. */
 export function usePickedEnd(node: Id | null, onNode: (node: Id | null) => void): PickedEnd {
   const ids = useWindow(chosenNodes, shallowEqual).map(({ id }) => id)
   const [wantsChosen, wantChosen] = useState(false)
@@ -34,7 +34,7 @@ export function usePickedEnd(node: Id | null, onNode: (node: Id | null) => void)
   }
 }
 
-/** Any node, the chosen ones, or one by name. */
+/** A drop-down of "any node", the chosen nodes, and each single node. */
 export function EndSelect({ label, picked }: { label: string; picked: PickedEnd }) {
   const ids = useLab((lab) => lab.nodes.map(({ id }) => id), shallowEqual)
   const options = [

@@ -1,7 +1,7 @@
-/** What is asked of each kind of fault: figures, and ways that it comes in. Their names are those of the fault's own fields. */
+/** The form fields for each kind of fault: numbers and variants. They are named like the fault's own fields. */
 import type { FaultEnd, FaultInput, FaultKind } from '../../shared/api/fault'
 
-/** A figure as it is typed: what it begins with, and from where to where it goes. */
+/** A numeric field with its initial text and its bounds. */
 export interface Figure {
   name: string
   label: string
@@ -10,7 +10,7 @@ export interface Figure {
   most: number
 }
 
-export interface Directions {
+export interface Variants {
   name: string
   label: string
   options: readonly { value: string; label: string; is: unknown }[]
@@ -33,12 +33,12 @@ const FIGURES: Partial<Record<FaultKind, readonly Figure[]>> = {
   bandwidth: [{ name: 'bytesPerSecond', label: 'bytes/s', start: '4096', least: 1, most: 1e9 }],
   slow: [{ name: 'ms', label: 'ms', start: '20', least: 0.001, most: MINUTE_MS }],
   clock: [
-    { name: 'offsetMs', label: 'ms off', start: '500', least: -HOUR_MS, most: HOUR_MS },
+    { name: 'offsetMs', label: 'Offset, ms', start: '500', least: -HOUR_MS, most: HOUR_MS },
     { name: 'driftPpm', label: 'Drift, ppm', start: '0', least: -500_000, most: 500_000 }
   ]
 }
 
-const WAYS: Partial<Record<FaultKind, Directions>> = {
+const VARIANTS: Partial<Record<FaultKind, Variants>> = {
   drop: {
     name: 'what',
     label: 'Which',
@@ -63,38 +63,38 @@ const WAYS: Partial<Record<FaultKind, Directions>> = {
   }
 }
 
-/** What was typed, by the names of the fields. */
+/** The entered text, by field name. */
 export type Typed = Readonly<Record<string, string>>
 
 export const figuresOf = (kind: FaultKind): readonly Figure[] => FIGURES[kind] ?? []
-export const directionsOf = (kind: FaultKind): Directions | undefined => WAYS[kind]
+export const variantsOf = (kind: FaultKind): Variants | undefined => VARIANTS[kind]
 
-/** What a kind begins with. */
+/** The initial values for a kind of fault. */
 export const firstTyped = (kind: FaultKind): Typed =>
   Object.fromEntries(figuresOf(kind).map(({ name, start }) => [name, start]))
 
-/** What is wrong with a figure, or null. */
+/** The validation error of a numeric field, or null. */
 export function figureProblem({ name, label, least, most }: Figure, typed: Typed): string | null {
   const text = typed[name] ?? ''
   const value = Number(text)
   const isRight = text.trim() !== '' && Number.isFinite(value) && value >= least && value <= most
-  return isRight ? null : `${label} is not ${least} to ${most}: ${text}`
+  return isRight ? null : `${label} is not from ${least} to ${most}: ${text}`
 }
 
-/** The fault that was typed, from one end to the other, or of the nodes of the first end. */
+/** Builds the fault from the form. A link fault uses both ends; a node fault uses only the first. */
 export function typedFault(
   kind: Exclude<FaultKind, 'hold'>,
   of: 'link' | 'node',
   ends: { from: FaultEnd; to: FaultEnd },
   typed: Typed
 ): FaultInput {
-  const ways = directionsOf(kind)
-  const way = ways?.options.find(({ value }) => value === typed[ways.name])?.is
+  const variants = variantsOf(kind)
+  const variant = variants?.options.find(({ value }) => value === typed[variants.name])?.is
   return {
     kind,
     ...(of === 'link' ? ends : { nodes: ends.from ?? [] }),
     ...Object.fromEntries(figuresOf(kind).map(({ name }) => [name, Number(typed[name])])),
-    ...(ways === undefined || way === undefined ? {} : { [ways.name]: way })
-    // The fields of each kind are named as the lab names them, which looks at them again.
+    ...(variants === undefined || variant === undefined ? {} : { [variants.name]: variant })
+    // The field names match the lab's, and the lab validates them again.
   } as FaultInput
 }

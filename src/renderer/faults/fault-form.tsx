@@ -5,7 +5,7 @@ import { setFaults } from '../actions/fault'
 import { useReadOnlyReason } from '../state/lab'
 import { FAULT_KINDS } from '../text/faults'
 import { EndSelect, usePickedEnd } from './end-select'
-import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, directionsOf } from './fault-fields'
+import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, variantsOf } from './fault-fields'
 import type { Spot } from './fault-matrix'
 import { Field } from './field'
 import { ANY_MESSAGE, HoldFields, holdFault, holdProblem } from './hold-fields'
@@ -17,7 +17,7 @@ const STARTS = [
   ...Object.entries(MOMENTS).map(([value, { label }]) => ({ value, label: `when ${label}` }))
 ]
 
-/** One more fault, from one end to the other, or of nodes. */
+/** The form that adds a link fault or a node fault. */
 export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) => void }) {
   const [kind, setKind] = useState<FaultKind>('cut')
   const [typed, setTyped] = useState<Typed>({})
@@ -73,7 +73,7 @@ export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) =
       <Field
         id="fault-time"
         label="For, s"
-        placeholder="until taken back"
+        placeholder="until undone"
         value={forText}
         isWrong={timeProblem(forText) !== null}
         onChange={setForText}
@@ -88,10 +88,10 @@ export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) =
   )
 }
 
-/** The figures of a kind, and the ways that it comes in. */
+/** The numeric fields and variants of one kind of fault. */
 function KindFields(props: { kind: FaultKind; typed: Typed; onChange: (changed: Typed) => void }) {
   const { kind, typed, onChange } = props
-  const ways = directionsOf(kind)
+  const variants = variantsOf(kind)
   return (
     <>
       {figuresOf(kind).map((figure) => (
@@ -104,14 +104,14 @@ function KindFields(props: { kind: FaultKind; typed: Typed; onChange: (changed: 
           onChange={(text) => onChange({ [figure.name]: text })}
         />
       ))}
-      {ways === undefined ? null : (
+      {variants === undefined ? null : (
         <>
-          <span className="soft">{ways.label}</span>
+          <span className="soft">{variants.label}</span>
           <Select
-            label={ways.label}
-            value={typed[ways.name] ?? ways.options[0]?.value ?? ''}
-            options={ways.options}
-            onChange={(value) => onChange({ [ways.name]: value })}
+            label={variants.label}
+            value={typed[variants.name] ?? variants.options[0]?.value ?? ''}
+            options={variants.options}
+            onChange={(value) => onChange({ [variants.name]: value })}
           />
         </>
       )}
@@ -125,4 +125,4 @@ function timeProblem(text: string): string | null {
 }
 
 const endProblem = (of: 'link' | 'node', end: FaultEnd): string | null =>
-  of === 'node' && end === null ? 'Choose the node that it is about.' : null
+  of === 'node' && end === null ? 'Choose a node for this fault.' : null

@@ -11,14 +11,14 @@ import { plural, count } from '../../shared/util/words'
 import { faultWords, TRACE_WORDS } from '../text/faults'
 import { Sides } from './partitions'
 
-/** Everything that is on, or waits for its time; each taken back by its cross, all of them at once by one button. */
+/** The active and scheduled faults, with buttons to clear one or all. */
 export function FaultsOn() {
   const faults = useLab((lab) => lab.faults)
   const readOnly = useReadOnlyReason()
   return (
-    <section className="fault-list" aria-label="Faults that are on">
+    <section className="fault-list" aria-label="Active faults">
       <header>
-        <h3>On</h3>
+        <h3>Active</h3>
         <span className="hint">{count(faults.length)}</span>
         <button
           type="button"
@@ -26,12 +26,12 @@ export function FaultsOn() {
           disabled={faults.length === 0 || readOnly !== null}
           onClick={() => void clearAllFaults()}
         >
-          Take all back
+          Undo all
         </button>
       </header>
       <Sides />
       {faults.length === 0 ? (
-        <p className="hint">Nothing is wrong on purpose.</p>
+        <p className="hint">No faults are injected.</p>
       ) : (
         <ul>
           {faults.map(({ fault, what, state, when, flap }) => (
@@ -39,14 +39,14 @@ export function FaultsOn() {
               <span className="cut" title={faultWords(what)}>
                 {faultWords(what)}
                 {state === 'waiting' ? (
-                  <span className="hint">{when === null ? ' · waits' : ` · when ${wordsOf(when, shortId)}`}</span>
+                  <span className="hint">{when === null ? ' · waiting' : ` · when ${wordsOf(when, shortId)}`}</span>
                 ) : null}
                 {flap === null ? null : <span className="hint"> · flapping</span>}
               </span>
               <button
                 type="button"
                 className="button bare icon small"
-                aria-label={`Take back ${faultWords(what)}`}
+                aria-label={`Undo ${faultWords(what)}`}
                 disabled={readOnly !== null}
                 onClick={() => void clearFaults([fault])}
               >
@@ -60,7 +60,7 @@ export function FaultsOn() {
   )
 }
 
-/** Messages in hand, the oldest first: each with its fields, to be delivered, dropped, doubled or delayed in any order. */
+/** Held messages, oldest first. The user can inspect, deliver, drop, duplicate or delay them in any order. */
 export function HeldMessageList() {
   const held = useLab((lab) => lab.held)
   const readOnly = useReadOnlyReason()
@@ -78,7 +78,7 @@ export function HeldMessageList() {
         </button>
       </header>
       {held.length === 0 ? (
-        <p className="hint">No message waits. The fault “hold” puts them here.</p>
+        <p className="hint">None yet. A “hold” fault collects messages here.</p>
       ) : (
         <ul>
           {byRequest(held).map((messages) => (
@@ -90,7 +90,7 @@ export function HeldMessageList() {
   )
 }
 
-/** Messages that belong together, in the order of the first of each. */
+/** Groups messages by trace, in the order of each group's first message. */
 function byRequest(held: readonly HeldView[]): readonly HeldView[][] {
   const groups = new Map<string, HeldView[]>()
   for (const one of held) {
@@ -100,7 +100,7 @@ function byRequest(held: readonly HeldView[]): readonly HeldView[][] {
   return [...groups.values()]
 }
 
-/** One row a request, its messages folded; a single message stands for itself. */
+/** One collapsible row per request. A single message is shown directly. */
 function Request({ messages, off }: { messages: readonly HeldView[]; off: boolean }) {
   const [open, setOpen] = useState<string | null>(null)
   const [isUnfolded, setUnfolded] = useState(false)
@@ -159,7 +159,7 @@ const DECISIONS = [
   ['delay', '+1 s']
 ] as const
 
-/** `of` is the request that it belongs to, where nothing else names that. */
+/** `of` is the message's request, if no parent row names it. */
 function Message(props: { of: string | null; message: HeldView; isOpen: boolean; off: boolean; onOpen: () => void }) {
   const { message, isOpen, off, onOpen } = props
   const { held, from, to, method, isAnswer, trace, fields, deliverAtMs } = message
@@ -193,7 +193,7 @@ function Message(props: { of: string | null; message: HeldView; isOpen: boolean;
   )
 }
 
-/** What a message belongs to, all of which can be held as well. */
+/** The message's trace, with a button to hold all of its messages. */
 function Belongs({ trace: { trace, kind }, off }: { trace: NonNullable<HeldView['trace']>; off: boolean }) {
   const hold = { kind: 'hold', from: null, to: null, trace, what: 'both' } as const
   return (
@@ -206,7 +206,7 @@ function Belongs({ trace: { trace, kind }, off }: { trace: NonNullable<HeldView[
   )
 }
 
-/** What a message says, field by field; ids by their first digits. */
+/** The fields of a message, with ids shortened. */
 function Fields({ fields }: { fields: Record<string, unknown> }) {
   const entries = Object.entries(fields)
   if (entries.length === 0) return <p className="hint held-fields">It has no fields.</p>

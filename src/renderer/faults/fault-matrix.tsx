@@ -1,7 +1,7 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react'
 import type { LinkView } from '../../shared/api/fault'
 import { shortId, type Id } from '../../shared/ids'
-import { count } from '../../shared/util/words'
+import { count, plural } from '../../shared/util/words'
 import { shallowEqual, useLab } from '../state/lab'
 import type { Token } from '../ring/figure/shape'
 import { FONT_FAMILIES, type Palette } from '../ring/figure/standalone'
@@ -20,14 +20,14 @@ export interface Spot {
   to: Id | null
 }
 
-/** Who sends to whom: what is on, and what was measured. Arrows walk it, a click or Enter chooses the ends of the next fault. */
+/** Faults and measurements per link. Arrow keys move the cursor; a click or Enter picks the next fault's ends. */
 export function FaultMatrix({ onPick }: { onPick: (spot: Spot) => void }) {
   const ids = useLab((lab) => lab.nodes.map(({ id }) => id), shallowEqual)
   const measured = useMeasured()
   const box = useRef<HTMLDivElement>(null)
-  const room = useSize(box)?.height ?? 200
+  const space = useSize(box)?.height ?? 200
   const [spot, setSpot] = useState<Spot>({ from: null, to: null })
-  const grid = useMemo(() => gridOf(ids, room), [ids, room])
+  const grid = useMemo(() => gridOf(ids, space), [ids, space])
   const onKey = (event: KeyboardEvent) => {
     if (event.key === 'Enter' || event.key === ' ') onPick(spot)
     else {
@@ -52,7 +52,7 @@ export function FaultMatrix({ onPick }: { onPick: (spot: Spot) => void }) {
         ref={box}
         className="matrix-box scroll"
         role="application"
-        aria-label={`Fault matrix of ${count(ids.length)} nodes, rows send, columns receive`}
+        aria-label={`Fault matrix of ${plural(ids.length, 'node')}, rows send, columns receive`}
         aria-describedby="matrix-reading"
         tabIndex={0}
         onKeyDown={onKey}
@@ -76,7 +76,7 @@ const STEPS: Record<string, readonly [row: number, column: number] | undefined> 
   ArrowRight: [0, 1]
 }
 
-/** One step on; before the first node stands "any". */
+/** Moves the cursor one step. "Any" comes before the first node. */
 function moved({ from, to }: Spot, key: string, ids: readonly Id[]): Spot | null {
   if (key === 'Home') return { from: null, to: null }
   const step = STEPS[key]
@@ -89,8 +89,8 @@ function moved({ from, to }: Spot, key: string, ids: readonly Id[]): Spot | null
 }
 
 function reveal(box: HTMLDivElement | null, { ids, cell, head }: Grid, { from, to }: Spot): void {
-  const place = (id: Id | null) => (id === null ? 0 : head + ids.indexOf(id) * cell - 3 * cell)
-  box?.scrollTo({ left: place(to) - box.clientWidth / 2, top: place(from) - box.clientHeight / 2 })
+  const offset = (id: Id | null) => (id === null ? 0 : head + ids.indexOf(id) * cell - 3 * cell)
+  box?.scrollTo({ left: offset(to) - box.clientWidth / 2, top: offset(from) - box.clientHeight / 2 })
 }
 
 function MatrixCanvas(props: {
@@ -151,7 +151,7 @@ function draw(
     const [x, y] = [head + column * cell, head + row * cell]
     context.globalAlpha = tone === 'measured' ? 0.15 + heat * 0.6 : 1
     context.fillStyle = colour(FILLS[tone])
-    // What was only seen to be lost is a dot: nobody broke it on purpose.
+    // Loss that was measured but not injected is drawn as a dot.
     const inset = tone === 'lost' ? Math.ceil(cell / 3) : 0.5
     context.fillRect(x + inset, y + inset, cell - 2 * inset, cell - 2 * inset)
     context.globalAlpha = 1
@@ -171,7 +171,7 @@ function draw(
   )
 }
 
-/** The names of nodes at the left and along the top; where rows are low, some of them. */
+/** Draws the node labels on the left and at the top, skipping some if the rows are too small. */
 function drawHeads(
   context: CanvasRenderingContext2D,
   { ids, cell, head }: Grid,
@@ -194,11 +194,11 @@ function drawHeads(
   }
 }
 
-/** The cell in words, for everybody: what is on there, and what was measured. */
+/** Describes the cell's faults and measurements in text, also for screen readers. */
 function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: ReadonlyMap<string, LinkView> }) {
   const faults = useLab((lab) => lab.faults)
   const on = faults.filter(({ state }) => state === 'on').map(({ what }) => what)
-  const way = `${from === null ? 'any' : shortId(from)} → ${to === null ? 'any' : shortId(to)}`
+  const link = `${from === null ? 'any' : shortId(from)} → ${to === null ? 'any' : shortId(to)}`
   const here = from === null || to === null ? [] : from === to ? faultsOfNode(on, from) : faultsBetween(on, from, to)
   const seen = measured.get(`${from} ${to}`)
   const figures =
@@ -211,7 +211,7 @@ function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: Reado
       : `${seen.roundTripMs === null ? 'no answer' : millis(seen.roundTripMs)}, ${(seen.loss * 100).toFixed(0)} % lost of ${count(seen.calls)}`
   return (
     <p id="matrix-reading" className="matrix-reading cut" role="status" data-testid="matrix-reading">
-      <span className="mono">{way}</span>
+      <span className="mono">{link}</span>
       {here.length === 0 ? null : <span className="tone-warn">{` · ${here.map(effectWords).join(', ')}`}</span>}
       <span className="hint">{figures === '' ? '' : ` · ${figures}`}</span>
     </p>

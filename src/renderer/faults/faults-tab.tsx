@@ -1,16 +1,16 @@
 import { useState } from 'react'
 import { PRESETS } from '../../shared/api/fault'
 import { plural } from '../../shared/util/words'
-import { meantNodes, setPreset } from '../actions/fault'
+import { targetNodes, setPreset } from '../actions/fault'
 import { shallowEqual, useReadOnlyReason, useWindow } from '../state/lab'
 import { PRESET_WORDS } from '../text/faults'
-import { Breaks } from './breakpoints'
+import { Breakpoints } from './breakpoints'
 import { FaultForm } from './fault-form'
 import { FaultsOn, HeldMessageList } from './fault-lists'
 import { FaultMatrix, type Spot } from './fault-matrix'
 import './faults.css'
 
-/** Breaking it on purpose: the matrix of who sends to whom, what is on, and the messages in hand. */
+/** Fault injection: the link matrix, the active faults and the held messages. */
 export function FaultsTab() {
   const [spot, setSpot] = useState<Spot>({ from: null, to: null })
   return (
@@ -19,10 +19,10 @@ export function FaultsTab() {
       <div className="faults">
         <FaultMatrix onPick={setSpot} />
         <FaultForm spot={spot} onSpot={setSpot} />
-        <div className="fault-lists scroll" tabIndex={0} role="group" aria-label="What is on, and held messages">
+        <div className="fault-lists scroll" tabIndex={0} role="group" aria-label="Active faults and held messages">
           <div>
             <FaultsOn />
-            <Breaks />
+            <Breakpoints />
           </div>
           <HeldMessageList />
         </div>
@@ -31,13 +31,13 @@ export function FaultsTab() {
   )
 }
 
-/** Faults that people call by a name, for the chosen nodes. */
+/** Buttons that apply a fault preset to the chosen nodes. */
 function Presets() {
-  const nodes = useWindow(meantNodes, shallowEqual)
+  const nodes = useWindow(targetNodes, shallowEqual)
   const readOnly = useReadOnlyReason()
   const reason = readOnly ?? (nodes.length === 0 ? 'Choose nodes first: draw around them with O, or select one.' : null)
   return (
-    <div className="tool-row" role="group" aria-label="Faults by name">
+    <div className="tool-row" role="group" aria-label="Fault presets">
       {PRESETS.map((preset) => (
         <button
           key={preset}

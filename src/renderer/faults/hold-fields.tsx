@@ -4,14 +4,14 @@ import { Select } from '../controls/select'
 import { TRACE_WORDS } from '../text/faults'
 import { Field } from './field'
 
-/** Which messages are held, as it was typed; empty for any. */
+/** Which messages to hold, as entered. An empty field matches any. */
 export interface HoldFilter {
   method: string
   key: string
   trace: TraceKind | ''
   next: string
   what: 'requests' | 'answers' | 'both'
-  /** Whether those who wait for a held message wait as long as it is held. */
+  /** Whether the caller's deadline is paused while its message is held. */
   freeze: boolean
 }
 
@@ -23,11 +23,11 @@ const WHATS = [
   { value: 'both', label: 'both' }
 ]
 const DEADLINES = [
-  { value: 'frozen', label: 'stand still' },
-  { value: 'running', label: 'go on' }
+  { value: 'frozen', label: 'paused' },
+  { value: 'running', label: 'running' }
 ]
 
-/** What narrows a hold: the method, the key, what the message belongs to, and how many. */
+/** The fields that filter a hold: method, key, kind of trace, and count. */
 export function HoldFields({ which, onChange }: { which: HoldFilter; onChange: (which: HoldFilter) => void }) {
   const field = (name: 'method' | 'key' | 'next', label: string, placeholder: string) => (
     <Field
@@ -78,14 +78,14 @@ function problems({ method, next }: HoldFilter): Partial<Record<keyof HoldFilter
   const isCount = /^\d+$/.test(next.trim()) && Number(next) >= 1 && Number(next) <= MOST_NEXT
   return {
     ...(/^[a-zA-Z]{0,40}$/.test(method.trim()) ? {} : { method: `Method is not a word such as notify: ${method}` }),
-    ...(next.trim() === '' || isCount ? {} : { next: `Number of messages is not 1 to ${MOST_NEXT}: ${next}` })
+    ...(next.trim() === '' || isCount ? {} : { next: `Number of messages is not from 1 to ${MOST_NEXT}: ${next}` })
   }
 }
 
-/** What is wrong with what was typed, or null. */
+/** The validation error, or null. */
 export const holdProblem = (which: HoldFilter): string | null => Object.values(problems(which))[0] ?? null
 
-/** The hold that was typed. */
+/** Builds the hold fault from the form. */
 export function holdFault(from: FaultEnd, to: FaultEnd, which: HoldFilter): FaultInput {
   const { method, key, trace, next, what, freeze } = which
   return {

@@ -5,7 +5,7 @@ const IDS = ['a', 'b', 'c'].map((digit) => digit.repeat(40))
 const [A = '', B = '', C = ''] = IDS
 
 describe('the matrix', () => {
-  it('fits its room, and scrolls where cells would be too small to read', () => {
+  it('fits its space, and scrolls where cells would be too small to read', () => {
     expect(sideOf(gridOf(IDS, 200))).toBe(40 + 3 * 24)
     const many = gridOf(
       Array.from({ length: 256 }, (_, i) => String(i)),
@@ -24,7 +24,7 @@ describe('the matrix', () => {
     expect(spotAt(grid, 400, 65)).toBeNull()
   })
 
-  it('shows what is on before what was measured, each way for itself', () => {
+  it('shows active faults in preference to measurements, per direction', () => {
     const cells = cellsOf(
       gridOf(IDS, 200),
       [

@@ -1,4 +1,4 @@
-/** The fault matrix as a drawing: rows are senders, columns receivers. Geometry apart from the canvas, so that it can be tested. */
+/** Geometry of the fault matrix: rows are senders, columns are receivers. Separate from the canvas for testing. */
 import type { LinkView, Fault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { cellLetter, faultsBetween, faultsOfNode } from '../text/faults'
@@ -7,25 +7,25 @@ export interface Grid {
   ids: readonly Id[]
   /** Side of a cell, px. */
   cell: number
-  /** Room for the names at the left and at the top, px. */
+  /** Space for the labels on the left and at the top, px. */
   head: number
 }
 
 const HEAD = 40
 const MAX_CELL = 24
 const MIN_CELL = 9
-/** Cells too small for letters still have their colour. */
+/** Smaller cells show only a colour, without a letter. */
 export const LETTERED_CELL = 13
 
-/** The grid of these nodes that fits into `room` px, or the smallest one that can be read, which then scrolls. */
-export function gridOf(ids: readonly Id[], room: number): Grid {
-  const fitting = Math.floor((room - HEAD) / Math.max(1, ids.length))
+/** The grid that fits into `space` px, or else the smallest legible grid, which then scrolls. */
+export function gridOf(ids: readonly Id[], space: number): Grid {
+  const fitting = Math.floor((space - HEAD) / Math.max(1, ids.length))
   return { ids, cell: Math.min(MAX_CELL, Math.max(MIN_CELL, fitting)), head: HEAD }
 }
 
 export const sideOf = ({ ids, cell, head }: Grid): number => head + ids.length * cell
 
-/** What lies at a point: a cell, a whole row or column by its name, everything by the corner, or nothing. */
+/** Hit test: a cell, a whole row or column (its label), everything (the corner), or nothing. */
 export function spotAt({ ids, cell, head }: Grid, x: number, y: number): { from: Id | null; to: Id | null } | null {
   const column = Math.floor((x - head) / cell)
   const row = Math.floor((y - head) / cell)
@@ -37,9 +37,9 @@ export interface Cell {
   row: number
   column: number
   letter: string
-  /** How loud it is drawn: what is on, else what was measured (`lost`: hardly a call was answered), else nothing. */
+  /** An active fault takes priority over a measurement. `lost` means that most calls went unanswered. */
   tone: 'bad' | 'warn' | 'measured' | 'lost' | 'self' | 'none'
-  /** For what was measured: 0 quick to 1 slow, on a log scale from 0.1 ms to 1 s. */
+  /** Measured round trip, from 0 (fast) to 1 (slow), on a log scale from 0.1 ms to 1 s. */
   heat: number
 }
 

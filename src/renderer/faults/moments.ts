@@ -1,4 +1,4 @@
-/** Moments that something can wait for, beside that of a message. */
+/** The conditions, other than a message, that a fault or a breakpoint can wait for. */
 import type { Condition } from '../../shared/formats/condition'
 
 export const MOMENTS: Record<string, { label: string; when: Condition }> = {

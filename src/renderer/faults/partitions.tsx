@@ -2,16 +2,16 @@ import { shortId } from '../../shared/ids'
 import { plural, count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 
-/** So many sides are told one by one. */
+/** How many sides are listed individually. */
 const MOST = 4
 
-/** The sides of a ring that is cut apart, and how many of the keys each can still write. */
+/** The sides of a partition, and how many keys each can still write. */
 export function Sides() {
   const sides = useLab((lab) => lab.health.sides)
   const keys = useLab((lab) => lab.keys)
   if (sides === undefined) return null
   return (
-    <ul className="sides" aria-label="Sides of the cut">
+    <ul className="sides" aria-label="Sides of the partition">
       {sides.slice(0, MOST).map(({ nodes, writes }) => (
         <li key={nodes[0]}>
           <span>

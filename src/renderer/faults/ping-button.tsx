@@ -5,33 +5,33 @@ import { useReadOnlyReason } from '../state/lab'
 import { failureMessage } from '../actions/lab'
 import { millis } from '../text/format'
 
-/** What came of a ping, in words. */
+/** Display text for a failed ping. */
 const ERROR_WORDS: Record<string, string> = { timeout: 'no answer', unavailable: 'refused' }
 
-/** One node asks another one whether it is there: the quickest way to see what a fault does to a call. */
+/** Makes one node ping another, which is the quickest way to see what a fault does to a call. */
 export function PingButton({ from, to }: { from: Id; to: Id }) {
   const readOnly = useReadOnlyReason()
-  const [said, setSaid] = useState<{ text: string; isBad: boolean } | null>(null)
+  const [result, setResult] = useState<{ text: string; isBad: boolean } | null>(null)
   const [isWaiting, setWaiting] = useState(false)
   const ping = async () => {
     setWaiting(true)
     const answer = await sendRequest('fault.ping', { from, to })
     setWaiting(false)
-    if (!answer.ok) return setSaid({ text: failureMessage(answer.error), isBad: true })
+    if (!answer.ok) return setResult({ text: failureMessage(answer.error), isBad: true })
     const { tookMs, error } = answer.value
     const text = error === null ? millis(tookMs) : `${ERROR_WORDS[error] ?? error} after ${millis(tookMs)}`
-    setSaid({ text, isBad: error !== null })
+    setResult({ text, isBad: error !== null })
   }
   return (
     <>
-      <span role="status" className={said?.isBad === true ? 'tone-bad cut' : 'cut'} title={said?.text}>
-        {isWaiting ? '…' : said?.text}
+      <span role="status" className={result?.isBad === true ? 'tone-bad cut' : 'cut'} title={result?.text}>
+        {isWaiting ? '…' : result?.text}
       </span>
       <button
         type="button"
         className="button small"
         disabled={readOnly !== null || isWaiting}
-        title={readOnly ?? `${shortId(from)} asks ${shortId(to)} whether it is there`}
+        title={readOnly ?? `${shortId(from)} pings ${shortId(to)}`}
         onClick={() => void ping()}
       >
         Ping

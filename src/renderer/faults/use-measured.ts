@@ -5,7 +5,7 @@ import { isPast, useWindow } from '../state/lab'
 
 const EVERY_MS = 1000
 
-/** What was measured between pairs of nodes, by "from to"; asked for once a second while somebody looks. */
+/** Link measurements, keyed by "from to". Polled once a second while the component is mounted. */
 export function useMeasured(): ReadonlyMap<string, LinkView> {
   const [cells, setCells] = useState<ReadonlyMap<string, LinkView>>(new Map())
   const past = useWindow(isPast)

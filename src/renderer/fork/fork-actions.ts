@@ -1,4 +1,4 @@
-/** Forks from the window: open one, run it, and make a moment the living ring. */
+/** Actions for forks (what-if simulations from a recorded moment), and for restoring a moment as the live ring. */
 import type { ForkResult, ForkRun } from '../../shared/api/fork'
 import type { Request } from '../../shared/api/contract'
 import { plural } from '../../shared/util/words'
@@ -12,7 +12,7 @@ import { confirmFirst, toast } from '../actions/window'
 import { clockTime } from '../text/format'
 import { deletedWords } from '../text/parked-ring'
 
-/** Opens the fork of the moment that is shown. */
+/** Opens the fork view for the displayed moment. */
 export function openFork(): void {
   const atMs = labNowMs()
   windowStore.update((state) => (isOneMoment(state) ? state : { ...state, fork: { atMs } }))
@@ -23,7 +23,7 @@ export const closeFork = (): void =>
 
 export type ForkAnswer = { ok: true; value: ForkResult & { real: ForkRun } } | { ok: false; message: string }
 
-/** Runs a fork, and reads what really happened in that time as far as it has. */
+/** Runs a fork, and loads the real run of the same period, up to the present. */
 export async function runFork(request: Request<'fork.run'>): Promise<ForkAnswer> {
   const [fork, real] = await Promise.all([
     sendRequest('fork.run', { ...request, ...recordShown() }),
@@ -50,26 +50,26 @@ async function realRun(atMs: number, toMs: number): Promise<ForkRun | string> {
   return { state: { ...state, atMs }, batches }
 }
 
-/** Makes the moment that is shown the living ring, after asking. */
+/** Replaces the live ring with the displayed moment, after confirmation. */
 export function startFromHere(): void {
   const state = windowStore.get()
   if (!isPast(state) || isOneMoment(state)) return
   const atMs = labNowMs(state)
-  const record = recordShown(state)
+  const recording = recordShown(state)
   const then = shownLab(state)
   confirmFirst({
     title: 'Start from here?',
-    text: `The living ring of ${plural(state.live.health.live, 'node')} and ${plural(state.live.keys, 'key')} stops.${deletedWords(state.live)} ${plural(then.health.live, 'node')} with the same ids and ${plural(then.keys, 'key')} start as they were at ${clockTime(atMs)}${state.snapshot === null ? '' : ` of ${state.snapshot.fileName}`}. The record goes on.`,
+    text: `The live ring of ${plural(state.live.health.live, 'node')} and ${plural(state.live.keys, 'key')} will be stopped.${deletedWords(state.live)} ${plural(then.health.live, 'node')} with the same ids and ${plural(then.keys, 'key')} will start as they were at ${clockTime(atMs)}${state.snapshot === null ? '' : ` of ${state.snapshot.fileName}`}. The recording continues.`,
     verb: 'Start from here',
-    run: () => void restore(atMs, record)
+    run: () => void restore(atMs, recording)
   })
 }
 
-async function restore(atMs: number, record: { of?: string }): Promise<void> {
-  const answer = await sendRequest('fork.restore', { atMs, confirm: true, ...record })
+async function restore(atMs: number, recording: { of?: string }): Promise<void> {
+  const answer = await sendRequest('fork.restore', { atMs, confirm: true, ...recording })
   if (!answer.ok) return toast('bad', `Start failed: ${failureMessage(answer.error)}`)
   closeFork()
   returnToLive()
   returnToPresent()
-  toast('ok', `Started ${plural(answer.value.nodes.length, 'node')} as at ${clockTime(atMs)}`)
+  toast('ok', `Started ${plural(answer.value.nodes.length, 'node')} as of ${clockTime(atMs)}`)
 }

@@ -41,7 +41,7 @@ const run = {
   ]
 }
 
-it('tells from a run when the ring was ideal for good, and what that took', () => {
+it('computes when the ring became and stayed ideal, and what that cost', () => {
   expect(figuresOf(run, 1000)).toEqual({
     idealAfterMs: 150,
     rounds: 3,
@@ -68,8 +68,8 @@ it('gives the state at the cursor', () => {
   ])
 })
 
-it('sets the runs side by side, with a dash where one is not there', () => {
+it('sets the runs side by side, with a dash for a missing one', () => {
   const rows = figureRows([null, figuresOf(run, 1000)])
   expect(rows.map(({ name, values }) => [name, ...values])).toContainEqual(['Rounds to Ideal', '–', '3 rounds'])
-  expect(rows.map(({ name, values }) => [name, ...values])).toContainEqual(['Ideal for good after', '–', '0.1 s'])
+  expect(rows.map(({ name, values }) => [name, ...values])).toContainEqual(['Stays Ideal after', '–', '0.1 s'])
 })

@@ -1,4 +1,4 @@
-/** What is compared between the real run and the runs of a fork: worked out the same way from a state and its batches. Pure. */
+/** Computes the metrics that compare the real run with a fork's runs, each from a state and its batches. Pure. */
 import type { ForkRun } from '../../shared/api/fork'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState } from '../../shared/model'
@@ -7,11 +7,11 @@ import type { Batch } from '../../shared/api/stream'
 import { seconds } from '../text/format'
 
 export interface ForkFigures {
-  /** From the moment until the ring was Ideal for good, ms; null while it is not at the end. */
+  /** Time from the fork until the ring became and stayed Ideal, ms. Null if it is not Ideal at the end. */
   idealAfterMs: number | null
-  /** Rounds of maintenance that a node ran until then, the most of any; null while it is not Ideal. */
+  /** The most maintenance rounds that any node ran until then. Null if the ring is not Ideal. */
   rounds: number | null
-  /** Rounds may have been dropped from a busy stream: there were at least so many. */
+  /** Set if `rounds` is a lower bound, because a busy stream dropped events. */
   roundsAtLeast: boolean
   rpcs: number
   keysMoved: number
@@ -20,7 +20,7 @@ export interface ForkFigures {
   summary: string
 }
 
-/** The state at a lab time: the run's batches until then, applied. */
+/** The state at a lab time, after applying the run's batches up to then. */
 export function stateAt({ state, batches }: ForkRun, atMs: number): LabState {
   let at = state
   for (const batch of batches) {
@@ -30,7 +30,7 @@ export function stateAt({ state, batches }: ForkRun, atMs: number): LabState {
   return at
 }
 
-/** The figures of a run from its beginning until `toMs`. */
+/** The metrics of a run from its start to `toMs`. */
 export function figuresOf({ state, batches }: ForkRun, toMs: number): ForkFigures {
   const shown = batches.filter((batch) => batch.atMs <= toMs)
   let at = state
@@ -67,7 +67,7 @@ function roundsUntil(batches: readonly Batch[], toMs: number): number {
   return Math.max(0, ...rounds.values())
 }
 
-/** Keys of the hand-offs that were done, each counted once. */
+/** Keys moved by completed hand-offs, counting each hand-off once. */
 function moved(batches: readonly Batch[]): number {
   const done = new Map<string, number>()
   for (const { transfers } of batches)
@@ -75,15 +75,15 @@ function moved(batches: readonly Batch[]): number {
   return [...done.values()].reduce((sum, keys) => sum + keys, 0)
 }
 
-/** The table of differences: a line for each figure, a column for each run. */
+/** The comparison table: one row per metric, one column per run. */
 export function figureRows(runs: readonly (ForkFigures | null)[]): { name: string; values: string[] }[] {
   const row = (name: string, write: (figures: ForkFigures) => string): { name: string; values: string[] } => ({
     name,
     values: runs.map((run) => (run === null ? '–' : write(run)))
   })
   return [
-    row('Ring', ({ summary: sentence }) => sentence),
-    row('Ideal for good after', ({ idealAfterMs }) => (idealAfterMs === null ? 'not yet' : seconds(idealAfterMs))),
+    row('Ring', ({ summary }) => summary),
+    row('Stays Ideal after', ({ idealAfterMs }) => (idealAfterMs === null ? 'not yet' : seconds(idealAfterMs))),
     row('Rounds to Ideal', ({ rounds, roundsAtLeast }) =>
       rounds === null ? 'not yet' : `${roundsAtLeast ? 'at least ' : ''}${plural(rounds, 'round')}`
     ),

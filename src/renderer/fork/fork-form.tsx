@@ -1,4 +1,4 @@
-/** What is other in the fork: settings, one act, how long, by which seed. */
+/** The form that configures a fork: settings, one extra event, duration and seed. */
 import { useId, useState } from 'react'
 import type { Request } from '../../shared/api/contract'
 import { type Fault, presetFaults, steadyDelay } from '../../shared/api/fault'
@@ -19,24 +19,24 @@ import { numberProblem, type NumberBounds } from '../overlays/number-row'
 type Act = 'nothing' | 'join' | 'crash' | 'hang' | 'leave' | 'cut-off' | 'late' | 'lossy'
 
 const ACTS: readonly { value: Act; label: string }[] = [
-  { value: 'nothing', label: 'Nothing besides' },
-  { value: 'join', label: 'One node more' },
+  { value: 'nothing', label: 'Nothing else' },
+  { value: 'join', label: 'A node joins' },
   { value: 'crash', label: 'A node crashes' },
-  { value: 'hang', label: 'A node freezes' },
+  { value: 'hang', label: 'A node hangs' },
   { value: 'leave', label: 'A node leaves' },
   { value: 'cut-off', label: 'A node is cut off' },
   { value: 'late', label: 'Messages take 100 ms longer' },
   { value: 'lossy', label: 'One message in ten is lost' }
 ]
 
-/** What is a fault, and not an act. */
+/** The options that are sent as faults rather than as acts. */
 const FAULTS: Partial<Record<Act, (node: Id) => Fault[]>> = {
   'cut-off': (node) => presetFaults('isolated', [node], null),
   late: () => [steadyDelay(null, null, 100)],
   lossy: () => [{ kind: 'drop', from: null, to: null, percent: 10 }]
 }
 
-/** Acts that concern no single node. */
+/** Options that do not target a single node. */
 const OF_ALL: ReadonlySet<Act> = new Set(['nothing', 'late', 'lossy'])
 
 const FIELDS = [
@@ -49,7 +49,7 @@ const FIELDS = [
 
 type Numbers = Record<(typeof FIELDS)[number]['name'], string>
 
-/** Halfway between two ids, clockwise: where one node more takes half of what the second one owns. */
+/** The clockwise midpoint of two ids, where a new node takes half of the second one's range. */
 function halfway(ids: readonly Id[]): Id {
   const [first = '', second = ''] = ids
   const bits = BigInt(first.length * 4)
@@ -67,7 +67,7 @@ interface Filled {
   again: boolean
 }
 
-/** What the form asks for; `up` are the running nodes in ring order. */
+/** Builds the request. `up` lists the running nodes in ring order. */
 function requestOf({ atMs, numbers, act, node, again }: Filled, up: readonly Id[]): Request<'fork.run'> {
   const next = up[(up.indexOf(node) + 1) % up.length] ?? node
   const target = act === 'join' ? halfway([node, next]) : node
@@ -88,7 +88,7 @@ function requestOf({ atMs, numbers, act, node, again }: Filled, up: readonly Id[
   }
 }
 
-/** The form; `onRun` gets what to ask for. */
+/** The form. `onRun` receives the request. */
 export function ForkForm(props: {
   atMs: number
   state: LabState
@@ -137,7 +137,7 @@ export function ForkForm(props: {
       <ActField act={act} node={node} up={up} onAct={setAct} onNode={setNode} />
       <label className="check">
         <input type="checkbox" checked={again} onChange={(event) => setAgain(event.target.checked)} />
-        What happened then happens again
+        Replay the original events
       </label>
       <button type="submit" className="button primary" disabled={isRunning || problem !== null}>
         {isRunning ? 'Running' : 'Run'}
@@ -161,10 +161,10 @@ function ActField(props: {
   const { act, node, up, onAct, onNode } = props
   return (
     <>
-      <Select label="What is done besides" value={act} options={ACTS} onChange={(value) => onAct(value as Act)} />
+      <Select label="Extra event" value={act} options={ACTS} onChange={(value) => onAct(value as Act)} />
       {OF_ALL.has(act) ? null : (
         <Select
-          label={act === 'join' ? 'Behind which node' : 'Which node'}
+          label={act === 'join' ? 'After which node' : 'Which node'}
           value={node}
           options={up.map(({ id }) => ({ value: id, label: shortId(id) }))}
           onChange={onNode}

@@ -1,4 +1,4 @@
-/** A fork over the whole body of the window: what is changed, both rings under one cursor, and what differs. */
+/** The fork view, which fills the window: the form, both rings with a shared time cursor, and their differences. */
 import { GitFork } from 'lucide-react'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import type { Request } from '../../shared/api/contract'
@@ -35,7 +35,7 @@ export function ForkView({ atMs }: { atMs: number }) {
     let current = true
     void momentOf(atMs).then((moment) => {
       if (!current) return
-      if (moment === null) setProblem(`The moment is not in the record: ${clockTime(atMs)}`)
+      if (moment === null) setProblem(`This moment is not in the recording: ${clockTime(atMs)}`)
       else setState(moment)
     })
     return () => void (current = false)
@@ -67,11 +67,11 @@ export function ForkView({ atMs }: { atMs: number }) {
           </p>
         )}
         {runs === null || runs.again.length === 0 ? null : (
-          <p className="fork-problem hint">{`${plural(runs.again.length, 'thing')} that happened to nodes then, in both`}</p>
+          <p className="fork-problem hint">{`${plural(runs.again.length, 'node event')} replayed in both runs`}</p>
         )}
         {runs?.leftOut === undefined ? null : (
           <p className="fork-problem hint">
-            {`Without what ran beside the ring: ${runs.leftOut.map((one) => SERVICE_WORDS[one].title.toLowerCase()).join(', ')}`}
+            {`Services not simulated: ${runs.leftOut.map((one) => SERVICE_WORDS[one].title.toLowerCase()).join(', ')}`}
           </p>
         )}
       </aside>
@@ -80,7 +80,7 @@ export function ForkView({ atMs }: { atMs: number }) {
   )
 }
 
-/** Both rings, the cursor under them, and the table of differences. */
+/** Both rings, the time cursor, and the comparison table. */
 function ForkStage(props: {
   state: LabState | null
   runs: Runs | null
@@ -94,7 +94,7 @@ function ForkStage(props: {
       {state === null ? null : <Pair state={state} runs={runs} atMs={atMs + cursorMs} />}
       {runs === null ? (
         <p className="fork-hint hint">
-          The ring of this moment runs on in the simulator, as it was and as you change it, beside what really happened.
+          The simulator continues from this moment, with and without your changes, next to what really happened.
         </p>
       ) : (
         <>
@@ -118,7 +118,7 @@ function ForkStage(props: {
   )
 }
 
-/** Both rings at the cursor. Before anything has run both are the moment. */
+/** Both rings at the cursor. Before the first run, both show the starting moment. */
 function Pair({ state, runs, atMs }: { state: LabState; runs: Runs | null; atMs: number }) {
   const real = useMemo(() => (runs === null ? state : stateAt(runs.real, atMs)), [state, runs, atMs])
   const changed = useMemo(() => (runs === null ? state : stateAt(runs.changed, atMs)), [state, runs, atMs])
@@ -188,7 +188,7 @@ function Differences({ runs, toMs }: { runs: Runs; toMs: number }) {
     <table className="fork-table" aria-label="What differs">
       <thead>
         <tr>
-          <th scope="col">until the cursor</th>
+          <th scope="col">up to the cursor</th>
           <th scope="col">as it was</th>
           <th scope="col">simulated, unchanged</th>
           <th scope="col">simulated, changed</th>

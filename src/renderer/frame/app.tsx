@@ -16,11 +16,11 @@ import { LiveRegion, Toasts } from './toasts'
 import { TopBar } from './top-bar'
 import { useRootStyle, useViewport } from './viewport'
 
-/** The whole window: a bar, what there is to say, the ring with its panels, the drawer, a bar. */
+/** The whole window: top bar, banner, the ring with its side panels, drawer and bottom bar. */
 export function App() {
   const viewport = useViewport()
   useRootStyle()
-  // First, for who composes letters is at the window too.
+  // Register this first, so that typing through an input method also counts as activity.
   useEffect(watchAttention, [])
   useEffect(listenToKeys, [])
   const open = useWindow((state) => state.connection.state === 'open')
@@ -35,7 +35,7 @@ export function App() {
   return (
     <div className="frame" {...drop.handlers}>
       <a className="skip" href="#stage">
-        To the ring
+        Skip to the ring
       </a>
       <TopBar viewport={viewport} />
       <div className="banners">

@@ -1,5 +1,5 @@
 import { FlaskConical, Gauge, History, PlugZap } from 'lucide-react'
-import { count } from '../../shared/util/words'
+import { count, plural } from '../../shared/util/words'
 import { Kbd } from '../controls/kbd'
 import { openFork, startFromHere } from '../fork/fork-actions'
 import { useLessonRun } from '../lessons/lesson-store'
@@ -18,10 +18,10 @@ import { waitingWords } from '../text/parked-ring'
 import { HostEnded } from './host-ended'
 import { usePresent } from './use-now'
 
-/** One line under the top bar, when the window does not show one's own living ring or cannot reach it. */
+/** The line under the top bar. It appears when the window is not showing the user's live ring, or cannot reach it. */
 export function Banner() {
   const snapshot = useWindow((state) => state.snapshot)
-  const door = useWindow((state) => state.connection)
+  const connection = useWindow((state) => state.connection)
   const rewound = useWindow((state) => state.rewound)
   const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
   if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
@@ -42,23 +42,23 @@ export function Banner() {
       </div>
     )
   if (rewound !== null) return <Rewinding {...rewound} file={null} />
-  if (door.state !== 'closed') return ended === null ? <Overloaded /> : <HostEnded {...ended} />
+  if (connection.state !== 'closed') return ended === null ? <Overloaded /> : <HostEnded {...ended} />
   return (
     <div className="banner lost" role="alert">
       <PlugZap size={16} strokeWidth={1.75} aria-hidden="true" />
       <p className="cut">
         <b>Disconnected</b>
-        {`: ${door.reason}. The window shows the last known state.`}
+        {`: ${connection.reason}. The window shows the last known state.`}
       </p>
-      {door.final ? null : <span className="hint">Trying again</span>}
-      <button type="button" className="button" onClick={door.final ? () => location.reload() : reconnect}>
-        {door.final ? 'Reload' : 'Reconnect'}
+      {connection.final ? null : <span className="hint">Trying again</span>}
+      <button type="button" className="button" onClick={connection.final ? () => location.reload() : reconnect}>
+        {connection.final ? 'Reload' : 'Reconnect'}
       </button>
     </div>
   )
 }
 
-/** The window shows a moment of the record, of the living lab or of the file that is open. */
+/** Shown while viewing a past moment of the live lab or of the open file. */
 function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null }) {
   const now = usePresent()
   const mode = rate === null ? 'read-only' : `playing at ${rate === 1 ? '1×' : `1/${1 / rate}×`}`
@@ -67,12 +67,12 @@ function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null
   )
   const missing =
     detail === 'coarse'
-      ? ' · of this stretch only one moment is kept'
+      ? ' · only one moment of this period is saved'
       : detail === 'quiet'
-        ? ' · single calls of then are no longer kept'
+        ? ' · individual calls are no longer available'
         : dropped === undefined || dropped === 0
           ? ''
-          : ` · ${count(dropped)} events of this second were only counted`
+          : ` · ${plural(dropped, 'event')} in this second not recorded`
   return (
     <div className="banner past" role="status">
       <History size={16} strokeWidth={1.75} aria-hidden="true" />
@@ -89,7 +89,7 @@ function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null
       </button>
       {file === null ? null : (
         <button type="button" className="button" onClick={returnToPresent}>
-          To its end
+          Go to end
         </button>
       )}
       <button
@@ -107,11 +107,11 @@ function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null
 const sameEnd = (a: HostEnd | null, b: HostEnd | null) =>
   a?.reason === b?.reason && a?.nodes === b?.nodes && a?.isPartial === b?.isPartial
 
-/** The host has more to do than it can; the way forward is to ask less of it. */
+/** Shown while the host is overloaded, with a button that reduces its work. */
 function Overloaded() {
   const lateMs = useLab((lab) => overloadMs(lab.lags, lab.atMs))
   const clock = useLab((lab) => lab.clock)
-  if (lateMs === null) return <TryingOut />
+  if (lateMs === null) return <TemporaryRing />
   const [verb, run] = clock.paused
     ? (['Show statistics', () => showInDrawer('statistics')] as const)
     : clock.rate === 1
@@ -122,7 +122,7 @@ function Overloaded() {
       <Gauge size={16} strokeWidth={1.75} aria-hidden="true" />
       <p className="cut">
         <b>Host is overloaded</b>
-        {`: its event loop runs ${count(lateMs)} ms late, so that times are longer than the ring's own.`}
+        {`: its event loop runs ${count(lateMs)} ms late, which inflates all measured times.`}
       </p>
       <button type="button" className="button" onClick={run}>
         {verb}
@@ -131,19 +131,19 @@ function Overloaded() {
   )
 }
 
-/** One's own ring waits while that of a lesson or a scenario takes its place. */
-function TryingOut() {
-  const aside = useLab((lab) => lab.aside)
+/** Shown while the user's ring is parked and a temporary ring runs instead. */
+function TemporaryRing() {
+  const parked = useLab((lab) => lab.aside)
   const isReturning = useWindow((state) => state.isReturning)
   const canReturn = useWindow((state) => noReturn(state) === null)
   const isLesson = useLessonRun() !== null
-  if (aside === undefined || isReturning || isLesson) return null
+  if (parked === undefined || isReturning || isLesson) return null
   return (
     <div className="banner aside" role="status">
       <FlaskConical size={16} strokeWidth={1.75} aria-hidden="true" />
       <p className="cut">
-        <b>This ring is for trying out</b>
-        {waitingWords(aside)}
+        <b>This is a temporary ring</b>
+        {waitingWords(parked)}
       </p>
       {canReturn ? (
         <button type="button" className="button" onClick={() => void returnToParkedRing()}>

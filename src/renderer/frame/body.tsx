@@ -4,13 +4,13 @@ import { useLessonRun } from '../lessons/lesson-store'
 import { Stage } from '../ring/stage'
 import { chosenNodes } from '../actions/multi-select'
 import { useWindow } from '../state/lab'
-import { Guarded } from './error-boundary'
+import { ErrorBoundary } from './error-boundary'
 import { panelAt } from './panels'
 import type { Viewport } from './viewport'
 
 /**
- * The ring over the whole width, and over its free sides what one does (left) and what one selected (right). In a window
- * without room for both, what is selected takes the place of what is done; a lesson keeps its own.
+ * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
+ * for both, the inspector replaces the panel, unless that is a lesson.
  */
 export function Body({ viewport }: { viewport: Viewport }) {
   const lesson = useLessonRun()
@@ -28,9 +28,9 @@ export function Body({ viewport }: { viewport: Viewport }) {
           {lesson !== null ? (
             <LessonPanel run={lesson} />
           ) : panel === null ? null : (
-            <Guarded key={panel.id} name={panel.label}>
+            <ErrorBoundary key={panel.id} name={panel.label}>
               <panel.Component isPinned />
-            </Guarded>
+            </ErrorBoundary>
           )}
         </aside>
       ) : null}
@@ -39,9 +39,9 @@ export function Body({ viewport }: { viewport: Viewport }) {
       </main>
       {isSelected ? (
         <aside className="side inspector" aria-label="Inspector">
-          <Guarded name="What is selected">
+          <ErrorBoundary name="The selection">
             <Inspector short={viewport.height === 'short'} icons={viewport.width === 'full'} />
-          </Guarded>
+          </ErrorBoundary>
         </aside>
       ) : null}
     </div>

@@ -12,7 +12,7 @@ import { clockTime } from '../text/format'
 import { GROUPS, openPanel, type Panel, PANELS, panelAt } from './panels'
 import { useNow } from './use-now'
 
-/** The bar that never moves: what can be opened, the pace of the protocol, and the whole session as a strip. */
+/** The fixed bottom bar: panel buttons, protocol speed, and a strip that covers the whole session. */
 export function BottomBar() {
   return (
     <footer className="bottom">
@@ -23,23 +23,23 @@ export function BottomBar() {
       </nav>
       <ClockControls />
       <SessionStrip />
-      <SystemClock />
+      <LabTime />
       <LivePill />
     </footer>
   )
 }
 
-/** The panel of a group that is open in its own place, if one is. */
+/** The group's panel that is open in its default location, if any. */
 function openOf(group: string, state: WindowState): Panel | null {
-  const places = ['left', 'drawer'] as const
+  const locations = ['left', 'drawer'] as const
   return (
-    places
-      .map((place) => panelAt(place, state))
-      .find((panel, i) => panel?.group === group && panel.place === places[i]) ?? null
+    locations
+      .map((location) => panelAt(location, state))
+      .find((panel, i) => panel?.group === group && panel.place === locations[i]) ?? null
   )
 }
 
-/** Opens the first panel of its group, or the one of the drawer that was there last; a second click closes it. */
+/** Opens the group's first panel or, in the drawer, the one last used. A second click closes it. */
 function GroupButton({ group }: { group: string }) {
   const open = useWindow((state) => openOf(group, state))
   const last = useWindow((state) => state.preferences.drawerPanel)
@@ -115,7 +115,7 @@ function ClockControls() {
             ))}
             <MenuLine />
             <MenuItem icon={<Timer size={14} />} onRun={() => openSheet('latency')}>
-              {latency === 0 ? 'Delay messages…' : `${plural(latency, 'delay')} on…`}
+              {latency === 0 ? 'Delay messages…' : `${plural(latency, 'delay')} active…`}
             </MenuItem>
           </>
         }
@@ -127,7 +127,7 @@ function ClockControls() {
   )
 }
 
-function SystemClock() {
+function LabTime() {
   const now = useNow()
   const paused = useLab((lab) => lab.clock.paused)
   const isEmpty = useLab((lab) => lab.nodes.length === 0)
@@ -142,7 +142,7 @@ function SystemClock() {
   )
 }
 
-/** Whether this is the present. */
+/** Shows whether the window displays the present. */
 function LivePill() {
   const pill = useWindow((state) => {
     if (state.snapshot !== null) return 'FILE'

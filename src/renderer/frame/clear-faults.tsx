@@ -3,10 +3,10 @@ import { command } from '../commands/commands'
 import { runCommand } from '../commands/command'
 import { useLab, useWindow } from '../state/lab'
 
-/** Takes all faults back at once; there while something is wrong on purpose. */
-export function TakeBackButton() {
+/** Clears all faults. Shown only while there are any. */
+export function ClearFaultsButton() {
   const isOn = useLab((lab) => lab.faults.length > 0)
-  const isSplit = useLab((lab) => lab.health.sides !== undefined)
+  const isPartitioned = useLab((lab) => lab.health.sides !== undefined)
   const clear = command('faults.clear')
   const off = useWindow((state) => clear.blocked?.(state) ?? null)
   if (!isOn || off !== null) return null
@@ -15,11 +15,11 @@ export function TakeBackButton() {
       type="button"
       className="button small acknowledge"
       aria-keyshortcuts="Shift+M"
-      title="Take all faults back (Shift M)"
+      title="Undo all faults (Shift M)"
       onClick={() => runCommand(clear)}
     >
       <Undo2 size={14} strokeWidth={2} aria-hidden="true" />
-      <span className="acknowledge-word">{isSplit ? 'Heal' : 'Take back'}</span>
+      <span className="acknowledge-word">{isPartitioned ? 'Heal' : 'Undo'}</span>
     </button>
   )
 }

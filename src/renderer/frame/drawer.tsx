@@ -2,11 +2,11 @@ import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import { useWindow } from '../state/lab'
 import { prefer, showInDrawer } from '../actions/window'
-import { Guarded } from './error-boundary'
+import { ErrorBoundary } from './error-boundary'
 import { PANELS, panelAt } from './panels'
 import { Splitter } from './splitter'
 
-/** Over the bar, and shut at rest: what happened over time, and tables of everything. */
+/** The drawer above the bottom bar, closed by default. It holds the timeline and the tables. */
 export function Drawer() {
   const panel = useWindow((state) => panelAt('drawer', state))
   if (panel === null) return null
@@ -38,9 +38,9 @@ export function Drawer() {
           </div>
         )}
         <div className="drawer-body" role={isAlone ? 'group' : 'tabpanel'} aria-label={panel.label} key={panel.id}>
-          <Guarded name={panel.label}>
+          <ErrorBoundary name={panel.label}>
             <panel.Component />
-          </Guarded>
+          </ErrorBoundary>
         </div>
       </Ariakit.TabProvider>
     </section>

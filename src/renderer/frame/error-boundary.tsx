@@ -6,8 +6,8 @@ interface Props {
   children: ReactNode
 }
 
-/** Keeps a mistake in one panel from taking the window with it: the panel says what went wrong, and can be tried again. */
-export class Guarded extends Component<Props, { problem: string | null }> {
+/** An error boundary, so that a bug in one panel does not break the window. It shows the error and a retry button. */
+export class ErrorBoundary extends Component<Props, { problem: string | null }> {
   override state = { problem: null }
 
   static getDerivedStateFromError(cause: unknown): { problem: string } {

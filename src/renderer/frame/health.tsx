@@ -6,30 +6,30 @@ import { seconds } from '../text/format'
 import { splitSummary } from '../text/sentence'
 import { InvariantsAnchor } from './invariants'
 import { AcknowledgeButton } from './losses'
-import { TakeBackButton } from './clear-faults'
+import { ClearFaultsButton } from './clear-faults'
 
-/** The ring's condition in a sentence, from which the predicates open. */
+/** The ring's health summary. A click opens the list of predicates. */
 export function Health({ short }: { short: boolean }) {
   const health = useLab((lab) => lab.health)
-  const door = useWindow((state) => state.connection.state)
+  const connection = useWindow((state) => state.connection.state)
   const past = useWindow(isPast)
   const isPaused = useLab((lab) => lab.clock.paused && lab.health.live > 0)
-  if (!past && door === 'connecting')
+  if (!past && connection === 'connecting')
     return (
       <p className="health" data-testid="health">
         <HealthGlyph level="none" />
         <span className="soft">Connecting to the lab</span>
       </p>
     )
-  if (!past && door === 'silent') return <Silent />
-  if (!past && door === 'closed')
+  if (!past && connection === 'silent') return <Silent />
+  if (!past && connection === 'closed')
     return (
       <p className="health" data-testid="health" data-level="none">
         <HealthGlyph level="none" />
         <span className="cut soft">{`Last known: ${short ? health.short : health.sentence}`}</span>
       </p>
     )
-  const { lead, rest } = saidOf(short ? health.short : health.sentence, isPaused)
+  const { lead, rest } = summaryParts(short ? health.short : health.sentence, isPaused)
   const title =
     health.broken.length === 0 ? health.sentence : `${health.sentence} Broken now: ${health.broken.join(', ')}`
   return (
@@ -54,18 +54,18 @@ export function Health({ short }: { short: boolean }) {
         </Ariakit.PopoverDisclosure>
       </InvariantsAnchor>
       <AcknowledgeButton />
-      <TakeBackButton />
+      <ClearFaultsButton />
     </div>
   )
 }
 
-/** While maintenance stands still nothing heals: that comes first. */
-const saidOf = (sentence: string, isPaused: boolean) =>
-  isPaused ? { lead: 'Paused', rest: ` · ${sentence}` } : splitSummary(sentence)
+/** "Paused" comes first, because nothing heals while maintenance is paused. */
+const summaryParts = (summary: string, isPaused: boolean) =>
+  isPaused ? { lead: 'Paused', rest: ` · ${summary}` } : splitSummary(summary)
 
-/** The way to the lab is there, and its process does not answer: all that the window shows is from before. */
+/** The connection is open but the lab's process is not responding, so everything displayed is stale. */
 function Silent() {
-  const since = useWindow(({ connection: door }) => (door.state === 'silent' ? door.since : 0))
+  const since = useWindow(({ connection }) => (connection.state === 'silent' ? connection.since : 0))
   const [now, setNow] = useState(Date.now)
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 1000)
@@ -75,8 +75,8 @@ function Silent() {
     <p className="health" data-testid="health" data-level="none" role="alert">
       <HealthGlyph level="lost" />
       <span className="cut">
-        <b>The lab does not answer</b>
-        {` · for ${seconds(Math.max(0, now - since))}; the ring is as it was last`}
+        <b>The lab is not responding</b>
+        {` · for ${seconds(Math.max(0, now - since))}; showing the last known state`}
       </span>
     </p>
   )

@@ -12,10 +12,10 @@ import { clockTime } from '../text/format'
 import { LEVEL_TONES, PREDICATE_MEANINGS, REGIME_WORDS, verdict } from '../text/predicates'
 import { Losses } from './losses'
 
-/** Nodes that a row names; the others are counted. */
+/** How many nodes a row lists; the rest are shown as a count. */
 const NAMED_NODES = 8
 
-/** Makes what it holds the place from which the predicates open. */
+/** Makes its children the anchor of the invariants popover. */
 export function InvariantsAnchor({ children }: { children: ReactNode }) {
   const open = useWindow((state) => state.sheet === 'invariants')
   return (
@@ -47,7 +47,7 @@ function Invariants() {
         </Ariakit.PopoverDismiss>
       </div>
       <p className="invariants-note soft">
-        {isEmpty ? 'No node is live: there is no ring to judge.' : `${verdict(predicates)}. ${REGIME_WORDS[regime]}.`}
+        {isEmpty ? 'No node is live: there is no ring to check.' : `${verdict(predicates)}. ${REGIME_WORDS[regime]}.`}
       </p>
       {isEmpty ? null : (
         <ul className="invariants-list" aria-label="Predicates">
@@ -58,7 +58,7 @@ function Invariants() {
       )}
       <Losses />
       <p className="invariants-note invariants-foot hint">
-        Seen by the lab’s observer, which looks into all nodes; no node knows this.
+        Checked by the lab’s observer, which sees all nodes; no single node knows this.
       </p>
     </>
   )
@@ -97,7 +97,7 @@ function Nodes({ nodes }: { nodes: readonly string[] }) {
   )
 }
 
-/** The event that brought a predicate to its level; a click shows it in the inspector. */
+/** The event that last changed a predicate's level. A click shows it in the inspector. */
 function Cause({ seq }: { seq: number | null }) {
   const event = useLab((lab) => (seq === null ? undefined : lab.events.findLast((one) => one.seq === seq)))
   if (seq === null) return <span className="hint">–</span>

@@ -13,10 +13,10 @@ import { clockTime } from '../text/format'
 import { lossLines, unnamedLosses } from '../text/losses'
 import { stateName } from '../text/node-status'
 
-/** Lost keys that are named; the others are counted. */
+/** How many lost keys are listed; the rest are shown as a count. */
 const NAMED_KEYS = 6
 
-/** What is lost, by what happened, with the newest keys; nothing where nothing is. */
+/** The losses by cause, with the most recently lost keys. Renders nothing if no key is lost. */
 export function Losses() {
   const health = useLab((lab) => lab.health)
   const past = useWindow(isPast)
@@ -49,12 +49,12 @@ export function Losses() {
   )
 }
 
-/** Says that the loss is known: the sentence goes back to the ring as it is now. Not there once nothing is news. */
+/** Acknowledges the loss, so that the summary shows the ring's current health again. Hidden if there is no new loss. */
 export function AcknowledgeButton() {
-  const isNews = useLab((lab) => lab.health.level === 'lost')
+  const isNew = useLab((lab) => lab.health.level === 'lost')
   const acknowledge = command('losses.acknowledge')
   const off = useWindow((state) => acknowledge.blocked?.(state) ?? null)
-  if (!isNews || off !== null) return null
+  if (!isNew || off !== null) return null
   return (
     <button
       type="button"
@@ -71,7 +71,7 @@ export function AcknowledgeButton() {
 
 const NONE: Responses['losses.list'] = { total: 0, rows: [] }
 
-/** The newest losses, asked for again when their number changes; of the past only how many there were is known. */
+/** The latest losses, fetched again when their count changes. For a past moment only the count is known. */
 function useNewest(lostKeys: number, past: boolean): Responses['losses.list'] {
   const [page, setPage] = useState(NONE)
   useEffect(() => {
@@ -84,6 +84,6 @@ function useNewest(lostKeys: number, past: boolean): Responses['losses.list'] {
       current = false
     }
   }, [lostKeys, past])
-  // The present's keys must not stand beside the number of then, not even until the effect has run.
+  // Never show the present's keys next to a past count, even before the effect has run.
   return past ? NONE : page
 }

@@ -1,4 +1,4 @@
-/** All panels of the window in one table: a new one is one more entry. */
+/** The table of all panels. To add a panel, add an entry. */
 import {
   ChartNoAxesColumn,
   ChartNoAxesGantt,
@@ -31,11 +31,11 @@ export interface Panel {
   id: string
   label: string
   Icon: typeof List
-  /** In the words of `comboOf`. */
+  /** In the format of `comboOf`. */
   shortcut: string
-  /** Over the free side of the ring at the left, or in the drawer over the bar. */
+  /** Left of the ring, or in the drawer above the bottom bar. */
   place: 'left' | 'drawer'
-  /** The button of the bar that it belongs to; the first panel of a group opens with it. */
+  /** The bottom-bar button that it belongs to. The button opens the group's first panel. */
   group: string
   Component: ComponentType<{ isPinned?: boolean }>
 }
@@ -81,15 +81,15 @@ function inDrawer(
   return { id, label, Icon, shortcut, place: 'drawer', group, Component }
 }
 
-/** The buttons of the bar, in their order. */
+/** The buttons of the bottom bar, in order. */
 export const GROUPS: readonly string[] = [...new Set(PANELS.map(({ group }) => group))]
 
-/** The panel that is open in a place, or null. */
+/** The panel that is open at a location, or null. */
 export function panelAt(place: Panel['place'], { preferences }: Pick<WindowState, 'preferences'>): Panel | null {
   const { leftPanel, pinnedPanel, drawerPanel, drawerOpen } = preferences
   const id = place === 'left' ? leftPanel || pinnedPanel : drawerOpen ? drawerPanel : ''
   return PANELS.find((panel) => panel.id === id) ?? null
 }
 
-/** Shows a panel in its place. */
+/** Opens a panel at its location. */
 export const openPanel = ({ id, place }: Panel): void => (place === 'left' ? showAtLeft(id) : showInDrawer(id))

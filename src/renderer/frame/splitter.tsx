@@ -8,7 +8,7 @@ const STEP = 8
 const height = (): number => Math.round(document.querySelector('.drawer')?.getBoundingClientRect().height ?? 0)
 const resize = (to: number): void => prefer({ drawerHeight: Math.round(Math.min(MOST, Math.max(LEAST, to))) })
 
-/** The upper edge of the drawer: it can be dragged, or moved with the arrow keys; a double click gives the usual height back. */
+/** The drawer's top edge. Dragging or the arrow keys resize the drawer; a double click restores the default height. */
 export function Splitter() {
   const start = useRef<{ at: number; height: number } | null>(null)
   const onKeyDown = (event: KeyboardEvent) => {

@@ -9,7 +9,7 @@ import { useLatestNarrative } from '../state/narrative'
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const
 
-/** Short messages in the corner of the stage; each with at most one way forward. */
+/** Short messages in the corner of the stage, each with at most one action. */
 export function Toasts() {
   const toasts = useWindow((state) => state.toasts)
   if (toasts.length === 0) return null
@@ -57,18 +57,18 @@ function ToastLine({ entry }: { entry: Toast }) {
 
 const SPOKEN_EVERY_MS = 2_000
 
-/** The one polite live region: the newest message, what just happened, and how the ring is; throttled. */
+/** The only polite live region. It announces the newest toast, the latest caption and the ring's health, throttled. */
 export function LiveRegion() {
   const toast = useWindow((state) => state.toasts.map(toastWords).at(-1) ?? '')
   const level = useLab((lab) => lab.health.level)
-  const sentence = useLab((lab) => lab.health.short)
-  const isAsked = useHasOpenQuestion()
+  const summary = useLab((lab) => lab.health.short)
+  const hasOpenQuestion = useHasOpenQuestion()
   const what = useLatestNarrative()?.caption.what ?? ''
-  const told = isAsked ? '' : what
+  const caption = hasOpenQuestion ? '' : what
   const latest = useRef('')
   const spokenAt = useRef(0)
   const [spoken, setSpoken] = useState('')
-  latest.current = [toast === '' ? '' : `${toast}.`, told, sentence].filter(Boolean).join(' ')
+  latest.current = [toast === '' ? '' : `${toast}.`, caption, summary].filter(Boolean).join(' ')
   useEffect(() => {
     const wait = Math.max(0, SPOKEN_EVERY_MS - (performance.now() - spokenAt.current))
     const timer = setTimeout(() => {
@@ -76,7 +76,7 @@ export function LiveRegion() {
       setSpoken(latest.current)
     }, wait)
     return () => clearTimeout(timer)
-  }, [toast, told, level])
+  }, [toast, caption, level])
   return (
     <div className="unseen" role="status" aria-live="polite" data-testid="live-region">
       {spoken}

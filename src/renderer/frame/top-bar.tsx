@@ -24,7 +24,7 @@ import { openSheet } from '../actions/window'
 import { Health } from './health'
 import type { Viewport } from './viewport'
 
-/** The bar across the top: how the ring is, what one asks of it, and everything that is needed seldom. */
+/** The top bar: the ring's health, the request form, and a menu of less common commands. */
 export function TopBar({ viewport }: { viewport: Viewport }) {
   return (
     <header className="top">
@@ -58,14 +58,14 @@ const ICON = { size: 14, strokeWidth: 1.75 } as const
 const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<typeof ICON>] | null)[] = [
   ['view.theme', 'Switch theme', ThemeIcon],
   ['view.settings', 'Settings…', SettingsIcon],
-  ['help.keys', 'All keys', Keyboard],
+  ['help.keys', 'Keyboard shortcuts', Keyboard],
   null,
   ['file.export', 'Export JSON snapshot', FileJson],
   ['file.svg', 'Export picture as SVG', Spline],
   ['file.png', 'Export picture as PNG', Image],
   null,
   ['file.open', 'Open snapshot…', FileUp],
-  ['file.records', 'Records…', History],
+  ['file.records', 'Recordings…', History],
   ['file.restore', 'Restore as live ring…', ListRestart]
 ]
 

@@ -1,4 +1,4 @@
-/** The window's size classes, written on <html> for the style sheets, and the theme. */
+/** Sets the window's size classes and the theme on <html>, for the style sheets. */
 import { useEffect, useState } from 'react'
 import { useMedia, useReducedMotion } from '../ring/use-media'
 import { isPast, shallowEqual, usePreference, useWindow } from '../state/lab'
@@ -8,13 +8,13 @@ export type WidthClass = 'full' | 'medium' | 'narrow'
 export interface Viewport {
   width: WidthClass
   height: 'tall' | 'short'
-  /** Wide enough for a panel at each side without the ring giving way. */
+  /** Wide enough for a panel on each side without moving the ring. */
   isWide: boolean
   /** Width of a side panel, px. */
   side: number
 }
 
-/** The classes of a window of this size. */
+/** The size classes for a window of this size. */
 export function viewportOf(width: number, height: number): Viewport {
   return {
     width: width >= 1280 ? 'full' : width >= 1100 ? 'medium' : 'narrow',
@@ -24,7 +24,7 @@ export function viewportOf(width: number, height: number): Viewport {
   }
 }
 
-/** The classes of the window, kept up to date here and on <html>. */
+/** Tracks the window's size classes and mirrors them on <html>. */
 export function useViewport(): Viewport {
   const [viewport, setViewport] = useState(() => viewportOf(innerWidth, innerHeight))
   useEffect(() => {
@@ -46,17 +46,17 @@ export function useViewport(): Viewport {
   return viewport
 }
 
-/** Writes theme, motion, view and the dragged height on <html>. */
+/** Sets the theme, motion, view and drawer height on <html>. */
 export function useRootStyle(): void {
   const theme = usePreference('theme')
   const isLight = useMedia('(prefers-color-scheme: light)')
-  const look = theme === 'system' ? (isLight ? 'light' : 'dark') : theme
+  const resolvedTheme = theme === 'system' ? (isLight ? 'light' : 'dark') : theme
   const motion = useReducedMotion() ? 'reduced' : 'full'
   const view = useWindow(isPast) ? 'past' : 'live'
   const drawer = usePreference('drawerHeight')
   useEffect(() => {
-    Object.assign(document.documentElement.dataset, { theme: look, motion, view })
-  }, [look, motion, view])
+    Object.assign(document.documentElement.dataset, { theme: resolvedTheme, motion, view })
+  }, [resolvedTheme, motion, view])
   useEffect(() => {
     const { style } = document.documentElement
     if (drawer === null) style.removeProperty('--drawer-height')

@@ -1,4 +1,4 @@
-/** The columns that every table of beliefs shares, so that they stand under one another. */
+/** Column widths shared by all pointer tables, so that they line up. */
 export const BeliefColumns = () => (
   <colgroup>
     <col className="belief-name" />

@@ -19,11 +19,11 @@ import { NodeLink } from './node-link'
 import { ScrollRegion } from './scroll-region'
 import { RepairTree, useOtherEnd } from '../explain/repair-tree'
 
-/** An event: what happened, to whom, why, what it changed and what it set off. */
+/** Inspects an event: the nodes involved, its cause, what it changed, and its effects. */
 export function EventInspector({ event }: { event: Recorded }) {
   const words = eventWords(event)
   const tone = words.tone === 'plain' ? 'soft' : `tone-${words.tone}`
-  const second = useNow(LOOK_EVERY_MS)
+  const second = useNow(REFRESH_MS)
   const { cause, effects } = useCauses(event, second)
   const other = useOtherEnd(event, second)
   return (
@@ -58,7 +58,7 @@ export function EventInspector({ event }: { event: Recorded }) {
           </dl>
           {event.type === 'keys-lost' || event.type === 'keys-found' ? <Keys event={event} /> : null}
           <Change event={event} />
-          <SetOff effects={effects} />
+          <Effects effects={effects} />
           <RepairTree event={event} second={second} />
         </ScrollRegion>
       </div>
@@ -66,10 +66,10 @@ export function EventInspector({ event }: { event: Recorded }) {
   )
 }
 
-/** How often what follows from the event is looked for anew, ms. */
-const LOOK_EVERY_MS = 1_000
+/** How often the event's effects are recomputed, ms. */
+const REFRESH_MS = 1_000
 
-/** What the event follows from, and what follows from it, as far as the log tells by now. */
+/** The event's cause and effects, as far as the log shows them so far. */
 function useCauses(event: Recorded, second: number): { cause: Recorded | undefined; effects: readonly Recorded[] } {
   return useMemo(() => {
     const { events } = shownLab(windowStore.get())
@@ -80,13 +80,13 @@ function useCauses(event: Recorded, second: number): { cause: Recorded | undefin
   }, [event, second])
 }
 
-/** Nodes that the event names; a person where there are none. */
+/** The nodes that the event names, plus the user if it is a user event. */
 function Who({ event, nodes }: { event: Recorded; nodes: readonly Id[] }) {
   const others = [...new Set(nodes)].map((id) => <NodeLink key={id} id={id} className="spaced" />)
   if (event.type !== 'user') return others.length > 0 ? others : 'the ring'
   return (
     <>
-      {others.length === 0 ? 'you, or a program' : 'you, or a program, to '}
+      {others.length === 0 ? 'you or a program' : 'you or a program, on '}
       {others}
     </>
   )
@@ -106,13 +106,13 @@ function EventLink({ event }: { event: Recorded }) {
   )
 }
 
-/** What healed a predicate, or broke it first, with what was behind that. */
+/** The event that ended or began a predicate's violation, with its cause. */
 function OtherEnd({ event, other }: { event: Recorded; other: Recorded }) {
   const { cause } = useCauses(other, 0)
   const took = seconds(Math.abs(other.atMs - event.atMs))
   return (
     <Fact name={event.type === 'invariant-broken' ? 'Healed' : 'Broke'}>
-      {event.type === 'invariant-broken' ? `after ${took}, ` : `${took} before, `}
+      {event.type === 'invariant-broken' ? `after ${took}, ` : `${took} earlier, `}
       <EventLink event={other} />
       {cause === undefined ? null : (
         <>
@@ -124,7 +124,7 @@ function OtherEnd({ event, other }: { event: Recorded; other: Recorded }) {
   )
 }
 
-/** Keys that an event names, and how many more there are. */
+/** The keys that an event lists, and a count of the rest. */
 function Keys({ event }: { event: Extract<Recorded, { type: 'keys-lost' | 'keys-found' }> }) {
   const { keys, sample } = event
   return (
@@ -151,13 +151,13 @@ function byKind(events: readonly Recorded[]): ReadonlyMap<string, readonly Recor
   return kinds
 }
 
-/** What followed, by kind, the first of each as a link. */
-function SetOff({ effects }: { effects: readonly Recorded[] }) {
+/** The effects grouped by kind, with a link to the first of each. */
+function Effects({ effects }: { effects: readonly Recorded[] }) {
   const kinds = byKind(effects)
   return (
-    <section className="section" aria-label="What it set off">
-      <h3 className="event-head">Set off</h3>
-      {kinds.size === 0 ? <p className="hint">Nothing that the log knows of.</p> : null}
+    <section className="section" aria-label="Effects">
+      <h3 className="event-head">Effects</h3>
+      {kinds.size === 0 ? <p className="hint">None in the log.</p> : null}
       <ul>
         {[...kinds].map(([kind, events]) => (
           <li key={kind} className="set-off">
@@ -176,36 +176,36 @@ function SetOff({ effects }: { effects: readonly Recorded[] }) {
 const POINTER_REASONS: Readonly<Record<PointerCause, string>> = {
   bootstrap: 'it is the first node of the ring',
   join: 'a node joins',
-  stabilize: 'a round of maintenance asked its neighbours',
-  notify: 'a neighbour made itself known',
+  stabilize: 'a maintenance round queried its neighbours',
+  notify: 'a neighbour notified it',
   dead: 'a neighbour does not answer',
   leave: 'a neighbour leaves',
   restore: 'a snapshot is restored'
 }
 
-/** Why, in the words of the event itself, or null where only its place in the log can tell. */
+/** The cause stated in the event itself, or null if it can only be inferred from the log. */
 function reasonOf(event: Recorded): string | null {
   switch (event.type) {
     case 'predecessor-changed':
     case 'successors-changed':
       return POINTER_REASONS[event.cause]
     case 'fingers-changed':
-      return 'a lookup for a finger had another answer'
+      return 'a finger lookup returned a different node'
     case 'served-changed':
       return event.cause
     case 'keys-lost':
       return event.cause === undefined ? null : LOSS_REASONS[event.cause]
     case 'keys-found':
-      return 'a node within reach holds them again'
+      return 'a reachable node holds them again'
     case 'peer-dead':
       return EVIDENCE[event.evidence]
     case 'node-state':
     case 'transfer':
       return event.reason ?? null
     case 'node-error':
-      return 'a fault of the program, which no peer and no network explains'
+      return 'a bug in the program, not caused by a peer or the network'
     case 'lookup':
-      return `a request that ${shortId(event.lookup.origin)} took`
+      return `a request that ${shortId(event.lookup.origin)} received`
     default:
       return null
   }
@@ -214,7 +214,7 @@ function reasonOf(event: Recorded): string | null {
 const EVIDENCE = {
   refused: 'its port refuses connections',
   timeout: 'it did not answer in time',
-  told: 'another node said so'
+  told: 'another node reported it'
 } as const
 
 function More({ event }: { event: Recorded }) {
@@ -249,7 +249,7 @@ function More({ event }: { event: Recorded }) {
   }
 }
 
-/** Before and after, entry by entry, for events that changed a pointer. */
+/** For an event that changed pointers, their values before and after. */
 function Change({ event }: { event: Recorded }) {
   if (event.type === 'predecessor-changed') return <Changed rows={[['predecessor', event.before, event.after]]} />
   if (event.type !== 'successors-changed') return null

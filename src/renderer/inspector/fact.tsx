@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import { CopyButton } from '../controls/copy-button'
 
-/** One line of a list of facts; with `copy`, a button puts that text on the clipboard. */
+/** One row of a definition list. With `copy`, a button copies that text to the clipboard. */
 export function Fact(props: { name: string; children: ReactNode; copy?: string; className?: string }) {
   const { name, children, copy, className = '' } = props
   return (

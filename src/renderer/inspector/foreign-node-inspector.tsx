@@ -9,18 +9,18 @@ import { InspectorHead } from './inspector-head'
 import { NodeLink } from './node-link'
 import { ScrollRegion } from './scroll-region'
 
-/** A member of the ring that is no node of ours: what it says of itself, does wrong and cannot do. */
-export function ForeignNodeInspector({ foreignNode: stranger }: { foreignNode: ForeignNodeView }) {
-  const { id, address, kind, flaws } = stranger
-  const look = flaws.length > 0 ? 'flawed' : 'stranger'
+/** Inspects a foreign node: what it reports, which rules it violates, and what it does not support. */
+export function ForeignNodeInspector({ foreignNode }: { foreignNode: ForeignNodeView }) {
+  const { id, address, kind, flaws: violations } = foreignNode
+  const status = violations.length > 0 ? 'flawed' : 'stranger'
   const { cannot, broken } = FOREIGN_KINDS[kind]
   return (
     <>
       <InspectorHead
-        glyph={<NodeGlyph status={look} size={14} />}
+        glyph={<NodeGlyph status={status} size={14} />}
         title={shortId(id)}
-        summary={foreignNodeSummary(stranger)}
-        tone={STATUS_TONE[look]}
+        summary={foreignNodeSummary(foreignNode)}
+        tone={STATUS_TONE[status]}
       />
       <div className="inspector-body">
         <ScrollRegion label="Node">
@@ -31,22 +31,22 @@ export function ForeignNodeInspector({ foreignNode: stranger }: { foreignNode: F
             <Fact name="Address" copy={address}>
               <span className="mono">{address}</span>
             </Fact>
-            <Neighbours foreignNode={stranger} />
+            <Neighbours foreignNode={foreignNode} />
           </dl>
-          <Flaws flaws={flaws} />
+          <Violations flaws={violations} />
           <Points title="What it cannot do" points={cannot} />
-          <Points title="Does not hold for its keys" points={broken} />
-          <p className="section hint">Among our own nodes every promise holds as before.</p>
+          <Points title="Not guaranteed for its keys" points={broken} />
+          <p className="section hint">All guarantees still hold among lab nodes.</p>
         </ScrollRegion>
       </div>
     </>
   )
 }
 
-/** By its own word. */
+/** The neighbours that the node itself reports. */
 function Neighbours({ foreignNode: { id, predecessor, successors } }: { foreignNode: ForeignNodeView }) {
   const bits = useLab((lab) => lab.settings.bits)
-  if (predecessor === null) return <Fact name="Place">it has not answered yet</Fact>
+  if (predecessor === null) return <Fact name="Position">it has not answered yet</Fact>
   const [next] = successors
   return (
     <>
@@ -54,21 +54,21 @@ function Neighbours({ foreignNode: { id, predecessor, successors } }: { foreignN
         <span className="mono">{`(${shortId(predecessor)}, ${shortId(id)}]`}</span>
         {` · ${percent(arcShare(idSpace(bits), predecessor, id))}`}
       </Fact>
-      <Fact name="Before it">
+      <Fact name="Predecessor">
         <NodeLink id={predecessor} />
       </Fact>
-      <Fact name="After it">{next === undefined ? 'nobody' : <NodeLink id={next} />}</Fact>
+      <Fact name="Successor">{next === undefined ? 'none' : <NodeLink id={next} />}</Fact>
     </>
   )
 }
 
-function Flaws({ flaws }: Pick<ForeignNodeView, 'flaws'>) {
-  if (flaws.length === 0) return null
+function Violations({ flaws: violations }: Pick<ForeignNodeView, 'flaws'>) {
+  if (violations.length === 0) return null
   return (
     <section className="section points" aria-label="What it does wrong">
       <h3>What it does wrong</h3>
       <ul>
-        {flaws.map(({ method, field, expected, got, says }) => (
+        {violations.map(({ method, field, expected, got, says }) => (
           <li key={`${method} ${field} ${says}`}>
             <p className="tone-warn">{`${method}: ${says}`}</p>
             <dl className="flaw">
@@ -84,7 +84,7 @@ function Flaws({ flaws }: Pick<ForeignNodeView, 'flaws'>) {
   )
 }
 
-/** An id is named as everywhere; the whole of it is in the title. */
+/** Ids are shortened as usual; the tooltip has the full value. */
 const Value = ({ text }: { text: string }) => (
   <span className="mono" title={text}>
     {/^[0-9a-f]{40}$/.test(text) ? shortId(text) : text}

@@ -4,7 +4,7 @@ import { useWindow, windowStore } from '../state/lab'
 import { copyLink } from '../state/links'
 import { select, togglePin } from '../actions/window'
 
-/** Head of any inspector: glyph, title, what it is in a sentence, pin and close. */
+/** The header of every inspector: glyph, title, summary, and the pin and close buttons. */
 export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summary: ReactNode; tone?: string }) {
   const pinned = useWindow((state) => state.pinned !== null)
   const close = () => {
@@ -21,7 +21,7 @@ export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summa
         className="button bare icon small"
         aria-label={pinned ? 'Unpin the inspector' : 'Pin the inspector'}
         aria-pressed={pinned}
-        title={pinned ? 'Unpin: follow the selection' : 'Pin: stay with this'}
+        title={pinned ? 'Unpin: follow the selection' : 'Pin: keep showing this'}
         onClick={togglePin}
       >
         {pinned ? (
@@ -44,7 +44,6 @@ export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summa
   )
 }
 
-/** Copies a link to what the inspector shows. */
 function LinkButton() {
   return (
     <button

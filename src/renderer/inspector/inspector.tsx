@@ -5,15 +5,15 @@ import { ServicePanel } from '../services'
 import { EventInspector } from './event-inspector'
 import { KeyInspector } from './key-inspector'
 import { LookupInspector } from './lookup-inspector'
-import { ManyInspector } from './multi-inspector'
+import { MultiInspector } from './multi-inspector'
 import { NodeInspector } from './node-inspector'
 
-/** Explains the one thing that is selected, or pinned. */
+/** Shows the details of the pinned or selected item. */
 export function Inspector({ short, icons }: { short: boolean; icons: boolean }) {
   const selection = useWindow((state) => state.pinned ?? state.selection)
   const chosen = useWindow(chosenNodes, shallowEqual)
   const pinned = useWindow((state) => state.pinned !== null)
-  if (!pinned && chosen.length > 0) return <ManyInspector nodes={chosen} icons={icons} />
+  if (!pinned && chosen.length > 0) return <MultiInspector nodes={chosen} icons={icons} />
   if (selection === null) return null
   if (selection.kind === 'service') return <ServicePanel service={selection.service} />
   return <Chosen selection={selection} short={short} icons={icons} />

@@ -8,7 +8,7 @@ import { NodeLink } from './node-link'
 
 type Copy = NonNullable<KeyHistoryView['copies']>[number]
 
-/** Every copy of a key with the write that it holds, and the view that keeps them; nothing where there is one copy. */
+/** The replicas of a key, the version that each holds, and their view. Renders nothing without replication. */
 export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
   const nodes = useLab((lab) => lab.nodes)
   const startedAt = useLab((lab) => lab.startedAt)
@@ -44,7 +44,7 @@ export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
         <p className="why tone-warn">
           {view.state === 'changing'
             ? 'The next view is being decided; requests wait for it.'
-            : 'Too few of them answer: nobody here can read or write by quorum.'}
+            : 'Too few copies answer: quorum reads and writes fail here.'}
         </p>
       )}
     </section>
@@ -56,9 +56,9 @@ function roleOf(node: Id, { members }: RangeView): string {
   return members.some((member) => member.id === node) ? 'copy' : 'left over'
 }
 
-/** When the write was made that a copy holds: its version begins with the time of day. */
+/** When the replica's value was written. A version starts with the wall-clock time. */
 function wordsOf({ version, deleted, stale }: Copy, startedAt: number): string {
   const atMs = Number(version.slice(0, version.indexOf('.'))) - startedAt
-  const made = atMs < 0 ? 'written before this lab' : `${deleted ? 'deleted' : 'written'} ${clockTime(atMs)}`
+  const made = atMs < 0 ? 'written in an earlier run' : `${deleted ? 'deleted' : 'written'} ${clockTime(atMs)}`
   return stale ? `stale: ${made}` : made
 }

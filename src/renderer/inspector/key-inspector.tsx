@@ -9,7 +9,7 @@ import { failureMessage } from '../actions/lab'
 import { isPast as isPastShown, labNowMs, useLab, useReadOnlyReason, useWindow, windowStore } from '../state/lab'
 import { beginRequest } from '../actions/request'
 import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../state/sources'
-import { KeyLife } from '../explain/key-history-view'
+import { KeyHistory } from '../explain/key-history-view'
 import { bytes, expiry, groupId } from '../text/format'
 import { ownerReason, resultLine } from '../text/lookups'
 import type { RawValue } from '../text/value'
@@ -32,7 +32,7 @@ interface Reading {
 
 const UNREAD: Reading = { row: null, value: null, lookup: null, history: null, error: null, done: false }
 
-/** A key: where it is, why there, and what it holds: read by a real get, or as it was. */
+/** Inspects a key: its location, the reason for it, and its value, from a real get or from the recording. */
 export function KeyInspector({ name, id }: { name: string; id: Id }) {
   const reading = useReading(name)
   const { row, value, lookup, error, done, history } = reading
@@ -64,7 +64,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
             </section>
           )}
           {history?.copies === undefined ? null : <KeyCopies id={id} copies={history.copies} />}
-          {history === null ? null : <KeyLife id={id} history={history} />}
+          {history === null ? null : <KeyHistory id={id} history={history} />}
           {value === null ? null : <ValueView value={value} />}
         </ScrollRegion>
       </div>
@@ -116,8 +116,8 @@ function KeyFacts({ id, row }: { id: Id; row: KeyRow | null }) {
 const SETTLE_MS = 150
 
 /**
- * Reads the row and the life of the key; and its value: by a get, or as it was at the moment that is shown. Waits a
- * moment, so that running down a list does not read each key.
+ * Reads the key's row, history and value. The value comes from a get or, for a past moment, from the recording.
+ * Debounced, so that moving through a list does not read every key.
  */
 function useReading(name: string): Reading {
   const [reading, setReading] = useState(UNREAD)
@@ -170,7 +170,7 @@ function useReading(name: string): Reading {
   return { ...reading, value: record === null ? null : { encoding: record.encoding, data: record.value }, done: true }
 }
 
-/** Lays the path of the reading on the ring, while the key is still what is looked at. */
+/** Draws the route of the get on the ring, if the key is still selected. */
 function showPath(name: string, lookup: LookupView): void {
   windowStore.update((state) =>
     state.selection?.kind === 'key' && state.selection.key === name ? { ...state, shownLookup: lookup } : state

@@ -21,7 +21,7 @@ const COLUMNS: readonly Column<KeyRow>[] = [
   { id: 'size', head: 'size', track: '60px', numeric: true, cell: (row) => bytes(row.size) }
 ]
 
-/** The keys that a node holds, and those on their way. */
+/** The keys that a node holds, and those in transit. */
 export function KeysTab({ node }: { node: NodeView }) {
   const moving = useLab((lab) =>
     lab.transfers.find((t) => t.state === 'moving' && (t.to === node.id || t.from === node.id))
@@ -52,7 +52,7 @@ function Moving({ transfer, node }: { transfer: TransferView; node: NodeView }) 
   const arriving = transfer.to === node.id
   const share = transfer.total === 0 ? 1 : transfer.moved / transfer.total
   return (
-    <section className="section moving" aria-label="Keys on the move">
+    <section className="section moving" aria-label="Keys in transit">
       <h3 className="row-head">
         <span className="strong">{arriving ? 'Arriving from' : 'Going to'}</span>
         <span className="mono strong">{shortId(arriving ? transfer.from : transfer.to)}</span>

@@ -9,14 +9,14 @@ const ANSWERS: Record<ContactedView['answer'], readonly [words: string, tone: st
   answered: ['answered', 'tone-ok'],
   refused: ['refused', 'tone-warn'],
   late: ['no answer in time', 'tone-bad'],
-  gone: ['nobody there', 'tone-bad'],
+  gone: ['node gone', 'tone-bad'],
   open: ['not waited for', 'hint']
 }
 
-/** The record hears of the calls among the copies with the next batches, ms. */
+/** How long until the calls between replicas reach the recording, in later batches, ms. */
 const LATER_MS = 600
 
-/** Everybody who was asked: the lookup says who stood on the way, the record a moment later who holds the copies. */
+/** All contacted nodes. The lookup lists those on the route; the recording adds the replicas a moment later. */
 export function useContacted(lookup: LookupView): readonly ContactedView[] {
   const [later, setLater] = useState<LookupView | null>(null)
   const copies = useLab((lab) => lab.settings.replicas ?? 1)
@@ -29,17 +29,17 @@ export function useContacted(lookup: LookupView): readonly ContactedView[] {
   return (later?.lookup === lookup.lookup ? later.asked : lookup.asked) ?? []
 }
 
-/** Who was asked for the copies of a key, and what came of it; nothing where the owner alone has to do with it. */
-export function LookupCopies({ lookup, asked: everybody }: { lookup: LookupView; asked: readonly ContactedView[] }) {
-  const asked = everybody.filter(({ role }) => role !== 'way')
-  if (lookup.stopped !== undefined || asked.length < 2) return null
+/** The replicas contacted for a request, with their responses. Renders nothing if only the owner was involved. */
+export function LookupCopies({ lookup, contacted }: { lookup: LookupView; contacted: readonly ContactedView[] }) {
+  const replicas = contacted.filter(({ role }) => role !== 'way')
+  if (lookup.stopped !== undefined || replicas.length < 2) return null
   return (
     <section className="section" aria-label="Copies asked">
       <h3 className="row-head">
         <span className="strong">Copies</span>
       </h3>
       <ul className="copies">
-        {asked.map(({ node, role, answer }, i) => {
+        {replicas.map(({ node, role, answer }, i) => {
           const [words, tone] = role === 'copy' && answer === 'answered' ? ['confirmed', 'tone-ok'] : ANSWERS[answer]
           return (
             <li key={`${node} ${i}`}>
@@ -54,7 +54,7 @@ export function LookupCopies({ lookup, asked: everybody }: { lookup: LookupView;
   )
 }
 
-/** Of a request that failed: why it got no further, which copies there are, and what would help. */
+/** For a failed request: why it stopped, which replicas exist, and what would help. */
 export function Stopped({ lookup }: { lookup: LookupView }) {
   const { stopped } = lookup
   if (stopped === undefined) return null
@@ -73,7 +73,7 @@ export function Stopped({ lookup }: { lookup: LookupView }) {
                 <NodeLink id={node} />
                 <span className="soft">{i === 0 ? 'owner' : `copy ${i + 1}`}</span>
                 <span className={`num ${inReach ? 'tone-ok' : 'tone-bad'}`}>
-                  {inReach ? 'in reach' : 'out of reach'}
+                  {inReach ? 'reachable' : 'unreachable'}
                 </span>
               </li>
             ))}

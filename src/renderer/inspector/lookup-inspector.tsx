@@ -3,7 +3,7 @@ import { useMemo, useState } from 'react'
 import { shortId } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
-import { sameByKademlia } from '../kademlia/compare'
+import { repeatWithKademlia } from '../kademlia/compare'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { repeatLookup } from '../actions/request'
 import { selectKey, showTrace } from '../actions/window'
@@ -25,14 +25,14 @@ const Diamond = ({ ok }: { ok: boolean }) => (
   </svg>
 )
 
-/** A request with the path that it really took: every hop, why it was taken, and when. */
+/** Inspects a request and its actual route: each hop, its reason and its timing. */
 export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
   const lookup = useMemo(() => farthestPath(whole), [whole])
   const value = useWindow((state) =>
     state.outcome.state === 'done' && state.outcome.lookup.lookup === lookup.lookup ? state.outcome.value : null
   )
   const { truths, moment } = useHopTruths(lookup)
-  const asked = useContacted(lookup)
+  const contacted = useContacted(lookup)
   return (
     <>
       <InspectorHead
@@ -44,29 +44,29 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
       <div className="inspector-body head-line">
         <ScrollRegion label="Lookup">
           <RepeatBar lookup={lookup} />
-          <section className="section" aria-label="The way">
+          <section className="section" aria-label="Route">
             <h3 className="row-head">
-              <span className="strong">{lookup.stopped === undefined ? 'The way' : 'How far it came'}</span>
+              <span className="strong">{lookup.stopped === undefined ? 'Route' : 'How far it got'}</span>
               <span className="end soft">{howOften(whole, lookup)}</span>
             </h3>
             {lookup.path.length === 0 ? (
-              <p className="padded soft">{`${shortId(lookup.origin)} owns the key and was asked itself.`}</p>
+              <p className="padded soft">{`${shortId(lookup.origin)} received the request and owns the key.`}</p>
             ) : (
               <Waterfall
                 lookup={lookup}
                 reasons={(i) => (
                   <>
                     <Reason lookup={lookup} index={i} />
-                    {/* What was true on the other side of a cut could not be known on this one. */}
+                    {/* A node could not know the state on the other side of a partition. */}
                     {lookup.stopped === undefined ? <HopVerdict truth={truths[i]} /> : null}
                   </>
                 )}
               />
             )}
             {lookup.stopped === undefined ? <p className="why soft">{ownerReason(lookup)}</p> : null}
-            <OtherWay lookup={lookup} />
+            <KademliaButton lookup={lookup} />
           </section>
-          <LookupCopies lookup={lookup} asked={asked} />
+          <LookupCopies lookup={lookup} contacted={contacted} />
           <Stopped lookup={lookup} />
           {value === null ? null : <ValueView value={value} />}
           {lookup.stopped === undefined ? <WhyHops lookup={lookup} moment={moment} /> : null}
@@ -77,10 +77,10 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
   )
 }
 
-/** "3 nodes asked", or how many messages a failed request took in vain. */
-const howOften = (whole: LookupView, way: LookupView): string =>
-  whole.path.length === way.path.length
-    ? `${plural(contacts(way), 'node')} asked`
+/** "3 nodes asked", or the total number of messages that a failed request sent. */
+const howOften = (whole: LookupView, route: LookupView): string =>
+  whole.path.length === route.path.length
+    ? `${plural(contacts(route), 'node')} asked`
     : `the best of ${plural(whole.path.length, 'message')}`
 
 function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
@@ -110,18 +110,18 @@ function RepeatBar({ lookup }: { lookup: LookupView }) {
         type="button"
         className="button"
         disabled={readOnly !== null}
-        title={readOnly ?? 'Ask again, from the same node'}
+        title={readOnly ?? 'Repeat the lookup from the same node'}
         onClick={() => void repeat()}
       >
         <RotateCw size={14} strokeWidth={1.75} />
-        Ask again
+        Repeat
       </button>
       {lookup.trace === undefined ? null : (
         <button
           type="button"
           className="button"
           aria-label="Show its calls"
-          title="Every call that it took"
+          title="Every call that it made"
           onClick={() => showTrace(lookup.trace ?? 0)}
         >
           Calls
@@ -132,7 +132,7 @@ function RepeatBar({ lookup }: { lookup: LookupView }) {
           type="button"
           className="button"
           aria-label="Show the key"
-          title="What is known of the key"
+          title="Inspect the key"
           onClick={() => selectKey(lookup.key ?? '', lookup.target)}
         >
           Key
@@ -143,7 +143,7 @@ function RepeatBar({ lookup }: { lookup: LookupView }) {
   )
 }
 
-function OtherWay({ lookup }: { lookup: LookupView }) {
+function KademliaButton({ lookup }: { lookup: LookupView }) {
   const readOnly = useReadOnlyReason()
   return (
     <p className="why">
@@ -151,10 +151,10 @@ function OtherWay({ lookup }: { lookup: LookupView }) {
         type="button"
         className="button"
         disabled={readOnly !== null}
-        title={readOnly ?? 'Lets the same node find it by XOR, and shows both ways'}
-        onClick={() => void sameByKademlia(lookup)}
+        title={readOnly ?? 'Repeats the lookup by XOR distance, and shows both routes'}
+        onClick={() => void repeatWithKademlia(lookup)}
       >
-        Same by Kademlia
+        Compare with Kademlia
       </button>
     </p>
   )

@@ -3,23 +3,23 @@ import { chooseMachine } from '../actions/multi-select'
 import { useLab } from '../state/lab'
 import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../state/machines'
 
-/** Numbers of places that are compared. */
+/** The virtual node counts to compare. */
 const COMPARED = [1, 4, 16, 64]
 
-/** Keys of each machine beside the fair share, and what more or fewer places would do. */
+/** Each machine's keys against its fair share, and the effect of more or fewer virtual nodes. */
 export function MachineSection({ name }: { name: string }) {
   const nodes = useLab((lab) => lab.nodes)
   const density = useLab((lab) => lab.density)
   const machines = machinesOf(nodes)
-  const own = machines.find((one) => one.name === name)
+  const current = machines.find((one) => one.name === name)
   const most = Math.max(1, ...machines.flatMap(({ keys, fair }) => [keys, fair]))
-  const places = own?.virtualNodes.length ?? 1
-  const compared = [...new Set([...COMPARED, places])].sort((a, b) => a - b)
+  const vnodes = current?.virtualNodes.length ?? 1
+  const compared = [...new Set([...COMPARED, vnodes])].sort((a, b) => a - b)
   return (
     <section className="section machines" aria-label="Machines">
       <h3>
         Keys per machine
-        <span className="hint">{`fair share ${count(Math.round(own?.fair ?? 0))}`}</span>
+        <span className="hint">{`fair share ${count(Math.round(current?.fair ?? 0))}`}</span>
       </h3>
       <ul>
         {machines.map((machine) => (
@@ -29,8 +29,8 @@ export function MachineSection({ name }: { name: string }) {
       <table>
         <thead>
           <tr>
-            <th scope="col">Places per machine</th>
-            <th scope="col">least</th>
+            <th scope="col">Virtual nodes</th>
+            <th scope="col">fewest</th>
             <th scope="col">most keys</th>
           </tr>
         </thead>
@@ -38,8 +38,8 @@ export function MachineSection({ name }: { name: string }) {
           {compared.map((one) => {
             const { least, most: fullest } = withVirtualNodes(density, machines.length, one)
             return (
-              <tr key={one} className={one === places ? 'strong' : 'soft'}>
-                <th scope="row">{plural(one, 'place')}</th>
+              <tr key={one} className={one === vnodes ? 'strong' : 'soft'}>
+                <th scope="row">{`${count(one)} each`}</th>
                 <td className="num">{count(least)}</td>
                 <td className="num">{count(fullest)}</td>
               </tr>
@@ -48,15 +48,15 @@ export function MachineSection({ name }: { name: string }) {
         </tbody>
       </table>
       <p className="hint">
-        An example for each number, with the keys of now. More places spread them more evenly, and give each machine
-        more neighbours to look after.
+        One example per row, using the current keys. More virtual nodes spread keys more evenly, but give each machine
+        more neighbours to track.
       </p>
     </section>
   )
 }
 
 function Row({ machine, most, isOwn }: { machine: Machine; most: number; isOwn: boolean }) {
-  const { name, virtualNodes: places, keys, fair } = machine
+  const { name, virtualNodes: vnodes, keys, fair } = machine
   const width = (part: number): string => `${(100 * part) / most}%`
   return (
     <li>
@@ -64,7 +64,7 @@ function Row({ machine, most, isOwn }: { machine: Machine; most: number; isOwn: 
         type="button"
         className="link machine-row"
         aria-current={isOwn}
-        title={`${plural(places.length, 'place')}, fair share ${count(Math.round(fair))}`}
+        title={`${plural(vnodes.length, 'virtual node')}, fair share ${count(Math.round(fair))}`}
         onClick={() => chooseMachine(name)}
       >
         <span className={isOwn ? 'strong' : 'soft'}>{machineTitle(name)}</span>

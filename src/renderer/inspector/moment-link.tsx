@@ -2,7 +2,7 @@ import { isOneMoment, useWindow } from '../state/lab'
 import { goTo, goToEvent } from '../state/rewind'
 import { clockTime } from '../text/format'
 
-/** A lab time; a click shows the lab as it was then, or when the event `seq` had just happened. */
+/** A lab time. A click rewinds to that time, or to just after event `seq`. */
 export function MomentLink({ atMs, seq, className = '' }: { atMs: number; seq?: number; className?: string }) {
   const isAlone = useWindow(isOneMoment)
   const time = clockTime(atMs)

@@ -26,8 +26,8 @@ const ACTS: readonly { act: ManyAct; key: string; icon: ReactNode }[] = [
   { act: 'restart', key: 'R', icon: <RotateCw size={13} strokeWidth={1.75} /> }
 ]
 
-/** Several chosen nodes: what they hold together, what can be done to all of them, and who they are. */
-export function ManyInspector({ nodes, icons }: { nodes: readonly NodeView[]; icons: boolean }) {
+/** Inspects the chosen nodes: bulk actions, totals, and a list of the nodes. */
+export function MultiInspector({ nodes, icons }: { nodes: readonly NodeView[]; icons: boolean }) {
   const machine = useLab((lab) => machineOfAll(nodes, lab.nodes))
   return (
     <>
@@ -36,10 +36,10 @@ export function ManyInspector({ nodes, icons }: { nodes: readonly NodeView[]; ic
         title={machine === null ? `${plural(nodes.length, 'node')} chosen` : machineTitle(machine)}
         summary={
           machine === null
-            ? 'What is done here is done to all of them.'
-            : `${plural(nodes.length, 'place')} on the ring, which come and go together.`
+            ? 'These actions apply to all of them.'
+            : `${plural(nodes.length, 'virtual node')} that start and stop together.`
         }
-        out={{ words: 'Let go of the chosen nodes', run: clearChoice }}
+        out={{ words: 'Deselect the chosen nodes', run: clearChoice }}
       />
       <div className="inspector-body">
         <Acts nodes={nodes} icons={icons} isMachine={machine !== null} />
@@ -58,7 +58,7 @@ function Acts({ nodes, icons, isMachine }: { nodes: readonly NodeView[]; icons: 
     <div className="node-actions many" role="group" aria-label="Actions on the chosen nodes">
       {shown.map(({ act, key, icon }) => {
         const fit = nodes.filter((node) => canDo(act, node)).length
-        const reason = readOnly ?? (fit === 0 ? 'for none of them as they are now' : null)
+        const reason = readOnly ?? (fit === 0 ? 'applies to none of them now' : null)
         return (
           <button
             key={act}

@@ -5,7 +5,7 @@ import { fingerRows, foldAgreeing, neighbourRows } from './neighbours'
 const view = { predecessor: 'p', successors: ['a', 'dead', 'c', 'd', 'e', 'f', 'g', 'h'] } as NodeView
 const truth = { predecessor: 'p', successors: ['a', 'c', 'd', 'e', 'f', 'g', 'h', 'i'], fingers: [] }
 
-it('compares successor lists by id, not by place', () => {
+it('compares successor lists by id, not by index', () => {
   const rows = neighbourRows(view, truth)
   expect(rows.map((row) => row.verdict)).toEqual([
     'right',
@@ -45,7 +45,7 @@ it('does not fold a single row', () => {
   expect(foldAgreeing(rows, 5)).toEqual({ shown: rows, folded: 0 })
 })
 
-it('parts finger rows wherever belief or truth changes, farthest first', () => {
+it('splits finger rows wherever belief or truth changes, farthest first', () => {
   const believed = [
     { from: 0, to: 3, node: 'a' },
     { from: 4, to: 5, node: 'b' }

@@ -1,4 +1,4 @@
-/** What a node believes beside what is true, as rows. Successor lists are compared by id, not by place. */
+/** Compares a node's pointers with the correct ones, as table rows. Successor lists are matched by id, not index. */
 import type { NodeDetail } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
 import type { FingerSpan, NodeView } from '../../shared/model'
@@ -6,13 +6,13 @@ import type { FingerSpan, NodeView } from '../../shared/model'
 export interface BeliefRow {
   label: string
   believes: Id | null
-  /** What is true there; null where the belief names nothing that is. */
+  /** The correct value. Null if the entry should not exist. */
   truth: Id | null
-  /** `right`; `stale`: the entry should not be there; `missing`: an entry should be there; `wrong`: another one should. */
+  /** `stale`: the entry should not exist; `missing`: an entry is absent; `wrong`: it should name another node. */
   verdict: 'right' | 'stale' | 'missing' | 'wrong'
 }
 
-/** Predecessor, successors in believed order, then what is missing. */
+/** The predecessor, the successors in the node's order, then the missing successors. */
 export function neighbourRows(view: NodeView, truth: NodeDetail['truth']): BeliefRow[] {
   const should = new Set(truth.successors)
   const has = new Set(view.successors)
@@ -29,12 +29,12 @@ export function neighbourRows(view: NodeView, truth: NodeDetail['truth']): Belie
   ]
 }
 
-/** Rows after the first `kept` that agree, folded into one; null stands where they were. */
+/** Collapses the correct rows after the first `visible` into one, marked by null. */
 export function foldAgreeing(
   rows: readonly BeliefRow[],
-  kept: number
+  visible: number
 ): { shown: (BeliefRow | null)[]; folded: number } {
-  const foldable = (row: BeliefRow, i: number) => i >= kept && row.verdict === 'right'
+  const foldable = (row: BeliefRow, i: number) => i >= visible && row.verdict === 'right'
   const folded = rows.filter(foldable).length
   if (folded < 2) return { shown: [...rows], folded: 0 }
   const first = rows.findIndex(foldable)
@@ -49,7 +49,7 @@ export interface FingerRow {
   truth: Id | null
 }
 
-/** Fingers from the farthest to the nearest, parted wherever belief or truth changes. */
+/** Fingers from farthest to nearest. A new row starts wherever the actual or the correct value changes. */
 export function fingerRows(believed: readonly FingerSpan[], truth: readonly FingerSpan[], bits: number): FingerRow[] {
   const rows: FingerRow[] = []
   for (let exponent = bits - 1; exponent >= 0; exponent--) {

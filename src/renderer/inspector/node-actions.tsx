@@ -21,24 +21,24 @@ const CRASH: Action = {
   key: 'X',
   need: 'live',
   icon: <NodeGlyph status="crashed" size={12} />,
-  why: 'stops answering at once, its memory is gone',
+  why: 'stops at once and loses its memory',
   act: crashNode
 }
 const HANG: Action = {
-  verb: 'Freeze',
+  verb: 'Hang',
   key: 'H',
   need: 'running',
   icon: <NodeGlyph status="hung" size={12} tone="" />,
   why: 'accepts requests and never answers',
   act: hangNode
 }
-const RESUME: Action = { ...HANG, verb: 'Wake', need: 'hung', why: 'answers again', act: resumeNode }
+const RESUME: Action = { ...HANG, verb: 'Resume', need: 'hung', why: 'answers again', act: resumeNode }
 const GONE: Action = {
   verb: 'Declare gone',
   key: '',
   need: 'hung',
   icon: <Unplug size={13} strokeWidth={1.75} />,
-  why: 'others serve its range, without the keys that it alone holds',
+  why: 'others serve its range, without the keys that only it holds',
   act: declareGone
 }
 const LEAVE: Action = {
@@ -57,19 +57,19 @@ const RESTART: Action = {
   why: 'comes back on its port, empty',
   act: restartNode
 }
-const RESTART_KEPT: Action = { ...RESTART, why: 'comes back on its port, with what it keeps on disk' }
+const RESTART_SAVED: Action = { ...RESTART, why: 'comes back on its port, with the keys saved on disk' }
 const FORGET: Action = {
   verb: 'Forget',
   key: '',
   need: 'gone',
   icon: <Trash2 size={13} strokeWidth={1.75} />,
-  why: 'takes it off the list',
+  why: 'removes it from the list',
   act: forgetNode
 }
 
-/** The actions that make sense for a node in its state, with those that do not now greyed in their places. */
+/** The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. */
 export function actionsOf(node: NodeView): Action[] {
-  if (meets(node, 'gone')) return [node.kept ? RESTART_KEPT : RESTART, FORGET]
+  if (meets(node, 'gone')) return [node.kept ? RESTART_SAVED : RESTART, FORGET]
   return node.state === 'hung' ? [CRASH, RESUME, GONE] : [CRASH, HANG, LEAVE]
 }
 

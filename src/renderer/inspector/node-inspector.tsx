@@ -17,12 +17,12 @@ import { NodeHistory } from '../explain/node-history'
 import { ForeignNodeInspector } from './foreign-node-inspector'
 import { RpcsTab } from './rpcs-tab'
 
-/** A node: its state, what can be done to it, what it believes, its keys, its calls. */
+/** Inspects a node: its state, actions, pointers, keys and calls. */
 export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; icons: boolean }) {
   const node = useLab((lab) => lab.byId.get(id))
-  const stranger = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
+  const foreignNode = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
   const tab = useWindow((state) => state.inspectorTab)
-  if (node === undefined && stranger !== undefined) return <ForeignNodeInspector foreignNode={stranger} />
+  if (node === undefined && foreignNode !== undefined) return <ForeignNodeInspector foreignNode={foreignNode} />
   if (node === undefined)
     return (
       <InspectorHead
@@ -51,13 +51,13 @@ function Head({ node }: { node: NodeView }) {
   const transfers = useLab((lab) => lab.transfers)
   const now = useNow()
   const behind = useMemo(() => behindById(behindList), [behindList])
-  const look = statusOf(node, behind)
+  const status = statusOf(node, behind)
   return (
     <InspectorHead
-      glyph={<NodeGlyph status={look} size={14} tone={look === 'running' ? 'tone-accent' : STATUS_TONE[look]} />}
+      glyph={<NodeGlyph status={status} size={14} tone={status === 'running' ? 'tone-accent' : STATUS_TONE[status]} />}
       title={shortId(node.id)}
       summary={stateSummary(node, behind.get(node.id), transfers, now)}
-      tone={STATUS_TONE[look]}
+      tone={STATUS_TONE[status]}
     />
   )
 }

@@ -2,7 +2,7 @@ import { shortId, type Id } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { hover, openContextMenu, selectNode } from '../actions/window'
 
-/** A node's short name; a click selects it. An id that no node has, such as a placeholder after a crash, is plain text. */
+/** A short node id that selects the node. An unknown id, such as a placeholder after a crash, is plain text. */
 export function NodeLink({ id, className = '' }: { id: Id; className?: string }) {
   const known = useLab((lab) => lab.byId.has(id) || lab.health.strangers?.some((one) => one.id === id) === true)
   if (!known)

@@ -22,7 +22,7 @@ import { lastOf, useNodeDetail } from './use-detail'
 import { ScrollRegion } from './scroll-region'
 import { WrongSince } from '../explain/stale-since'
 
-/** What a node is, and what it believes beside what is true. */
+/** A node's properties, and its pointers next to the correct ones. */
 export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
   const result = useNodeDetail(node.id)
   const detail = lastOf(result)
@@ -39,7 +39,7 @@ export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
           <Neighbours node={node} detail={detail} short={short} />
           <WrongSince node={node} detail={detail} />
           {node.outside === true ? (
-            <p className="section hint">Seen from outside: its fingers, keys and calls are not known here.</p>
+            <p className="section hint">Seen from outside: its fingers, keys and calls are unknown.</p>
           ) : (
             <>
               <Fingers node={node} detail={detail} short={short} />
@@ -48,14 +48,14 @@ export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
           )}
         </>
       ) : (
-        <p className="section hint">It holds no beliefs now: its memory is gone.</p>
+        <p className="section hint">It has no pointers: its memory is gone.</p>
       )}
       <MoreFacts node={node} detail={detail} />
     </ScrollRegion>
   )
 }
 
-/** What the others make of a node that does not answer. */
+/** How the other nodes have reacted to a node that does not answer. */
 function RingAnswer({ node }: { node: NodeView }) {
   const answer = useLab((lab) => ringAnswer(lab.nodes, node.id))
   return (
@@ -74,9 +74,9 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
   const share =
     detail?.owns.share ?? (node.servedFrom === null ? null : arcShare(idSpace(bits), node.servedFrom, node.id))
   const from = detail?.owns.from ?? node.servedFrom
-  // A hung node's range waits for it, or is served by another.
+  // A hung node's range is either unserved or served by another node.
   const owns = up && node.state !== 'hung' && from !== null && share !== null
-  // Where there are several copies others answer for its keys.
+  // With replication, other nodes serve its keys.
   const isOnlyCopy = node.keys > 0 && node.views === undefined
   return (
     <dl className="facts section">
@@ -87,7 +87,7 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
             {` · ${percent(share)} · ${node.outside === true ? 'keys unknown' : plural(node.keys, 'key')}`}
           </>
         ) : (
-          `nothing${isOnlyCopy ? `; ${plural(node.keys, 'key')} out of reach` : ''}${up || !node.kept ? '' : `; ${plural(node.kept, 'key')} kept on disk`}`
+          `nothing${isOnlyCopy ? `; ${plural(node.keys, 'key')} unreachable` : ''}${up || !node.kept ? '' : `; ${plural(node.kept, 'key')} saved on disk`}`
         )}
       </Fact>
       {node.machine === undefined ? null : <MachineFact name={node.machine} />}
@@ -98,19 +98,19 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
   )
 }
 
-/** The machine of a place; a click shows all of it. */
+/** The machine of a virtual node. A click chooses all of the machine's nodes. */
 function MachineFact({ name }: { name: string }) {
-  const places = useLab((lab) => lab.nodes.filter(({ machine }) => machine === name).length)
+  const vnodes = useLab((lab) => lab.nodes.filter(({ machine }) => machine === name).length)
   return (
     <Fact name="Machine">
       <button type="button" className="link" onClick={() => chooseMachine(name)}>
-        {`${machineTitle(name)} · ${plural(places, 'place')}`}
+        {`${machineTitle(name)} · ${plural(vnodes, 'virtual node')}`}
       </button>
     </Fact>
   )
 }
 
-/** What one seldom needs: the whole id, the process, for how long. */
+/** Rarely needed details: the full id, the process and the uptime. */
 function MoreFacts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) {
   const now = useNow()
   const up = isUp(node)
@@ -132,7 +132,7 @@ function MoreFacts({ node, detail }: { node: NodeView; detail: NodeDetail | null
   )
 }
 
-/** The process of a node; what it costs only it can say. */
+/** Describes a node's process. Only the process itself can report its resource use. */
 function processWords(pid: number, { state }: NodeView, detail: NodeDetail | null): string {
   const use = detail?.process
   const name = `pid ${pid}`
@@ -141,7 +141,7 @@ function processWords(pid: number, { state }: NodeView, detail: NodeDetail | nul
   return `${name} · ${percent(use.cpuShare)} CPU · ${bytes(use.rssBytes)}${use.clock === undefined ? '' : clockWords(use.clock)}`
 }
 
-/** How far the clock of another machine is off, where that is more than the error of measuring it. */
+/** The clock offset of a remote host, if it exceeds the measurement error. */
 function clockWords({ aheadMs, withinMs }: ClockOffset): string {
   if (Math.abs(aheadMs) <= withinMs) return ''
   return ` · clock ${millis(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead' : 'behind'}`
@@ -237,13 +237,13 @@ function Truth({ row }: { row: BeliefRow }) {
   )
 }
 
-/** What became of a node that is still believed in. */
+/** The state of a node that a stale pointer still names. */
 function Gone({ id }: { id: string }) {
   const node = useLab((lab) => lab.byId.get(id))
   const now = useNow()
   const isForeign = useLab((lab) => lab.health.strangers?.some((one) => one.id === id) === true)
   if (node === undefined && !isForeign) return <span className="hint">no such node</span>
-  if (node === undefined || LIVE_STATES.includes(node.state)) return <span className="soft">not within the list</span>
+  if (node === undefined || LIVE_STATES.includes(node.state)) return <span className="soft">beyond the list</span>
   return (
     <>
       <NodeGlyph status={statusOf(node, null)} size={12} />
@@ -340,7 +340,7 @@ function Finger({ row }: { row: FingerRow }) {
 function Rate({ node }: { node: NodeView }) {
   const rates = useLab((lab) => lab.nodeRates.get(node.id))
   return (
-    <section className="section rate" aria-label="Calls a second">
+    <section className="section rate" aria-label="Calls per second">
       <h3>Calls/s</h3>
       <Spark values={rates ?? []} />
       <span className="num">{count(node.rpcPerSecond)}</span>

@@ -15,7 +15,7 @@ import { ScrollRegion } from './scroll-region'
 const MOST = 100
 const EVERY_MS = 400
 
-/** What a node says to others and hears from them. */
+/** A node's recent outgoing and incoming calls. */
 export function RpcsTab({ node }: { node: NodeView }) {
   const lookup = useLab((lab) => lab.lookups.findLast((entry) => entry.origin === node.id))
   const [paused, setPaused] = useState(false)
@@ -37,7 +37,7 @@ export function RpcsTab({ node }: { node: NodeView }) {
           <button
             type="button"
             className="button bare icon small end"
-            aria-label={paused ? 'Follow the list' : 'Hold the list'}
+            aria-label={paused ? 'Resume the list' : 'Pause the list'}
             aria-pressed={paused}
             onClick={() => setPaused(!paused)}
           >
@@ -51,7 +51,7 @@ export function RpcsTab({ node }: { node: NodeView }) {
 }
 
 function RpcTable({ rows }: { rows: readonly RpcRow[] }) {
-  if (rows.length === 0) return <p className="hint padded">No call yet.</p>
+  if (rows.length === 0) return <p className="hint padded">No calls yet.</p>
   return (
     <table className="rpcs" aria-label="Recent calls">
       <thead>
@@ -90,9 +90,9 @@ function RpcTable({ rows }: { rows: readonly RpcRow[] }) {
   )
 }
 
-/** Newest first; asked a few times a second, or read from the events of a file. */
+/** Newest first. Polled a few times a second or, for the past, taken from the recorded events. */
 function useRecentRpcs(id: Id, paused: boolean): readonly RpcRow[] {
-  const [heard, setHeard] = useState<{ id: Id; rows: readonly RpcRow[] }>({ id, rows: NONE })
+  const [received, setReceived] = useState<{ id: Id; rows: readonly RpcRow[] }>({ id, rows: NONE })
   const past = useWindow(pastLab)
   const recorded = useMemo(() => (past === null ? null : fromEvents([...past.events, ...past.traffic], id)), [past, id])
   useEffect(() => {
@@ -101,7 +101,7 @@ function useRecentRpcs(id: Id, paused: boolean): readonly RpcRow[] {
     const read = async () => {
       const answer = await nodeDetail(id)
       if (!current || !answer.ok) return
-      setHeard({ id, rows: [...answer.value.recentRpcs].sort((a, b) => b.atMs - a.atMs).slice(0, MOST) })
+      setReceived({ id, rows: [...answer.value.recentRpcs].sort((a, b) => b.atMs - a.atMs).slice(0, MOST) })
     }
     void read()
     const timer = setInterval(() => void read(), EVERY_MS)
@@ -110,7 +110,7 @@ function useRecentRpcs(id: Id, paused: boolean): readonly RpcRow[] {
       clearInterval(timer)
     }
   }, [id, paused, past])
-  return recorded ?? (heard.id === id ? heard.rows : NONE)
+  return recorded ?? (received.id === id ? received.rows : NONE)
 }
 
 const NONE: readonly RpcRow[] = []

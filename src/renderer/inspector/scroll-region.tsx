@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, type ReactNode } from 'react'
 
 const WHOLE = 'tr, .facts > div, h3.row-head, .fingers > h3, li, .node-actions, .section, p'
 
-/** A part of the inspector that scrolls. At rest its lower edge falls between rows: none is cut in half. */
+/** A scrolling part of the inspector. Its bottom edge snaps to a row boundary, so that no row is cut in half. */
 export function ScrollRegion({ label, children }: { label: string; children: ReactNode }) {
   const box = useRef<HTMLDivElement>(null)
   const region = useRef<HTMLDivElement>(null)

@@ -2,15 +2,15 @@ import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { togglePin } from '../actions/window'
 
-/** Head of the panel of a protocol beside the ring, or of several nodes: what it is, in a sentence, and the way out. */
+/** The header of a service panel or of the multi-node inspector: title, summary and close button. */
 export function ServiceHead(props: {
   glyph: ReactNode
   title: string
   summary: string
-  /** Other words for the way out, and what it does. */
+  /** Overrides the label and the action of the close button. */
   out?: { words: string; run: () => void }
 }) {
-  const { glyph, title, summary: sentence, out = { words: `Close ${title}`, run: togglePin } } = props
+  const { glyph, title, summary, out = { words: `Close ${title}`, run: togglePin } } = props
   return (
     <header className="inspector-head plain">
       <span className="glyph">{glyph}</span>
@@ -24,7 +24,7 @@ export function ServiceHead(props: {
       >
         <X size={16} strokeWidth={1.75} />
       </button>
-      <p className="sentence soft">{sentence}</p>
+      <p className="sentence soft">{summary}</p>
     </header>
   )
 }

@@ -1,4 +1,4 @@
-/** A small line of the last minute; the figure beside it says what it is now. */
+/** A sparkline of the last minute. The caller shows the current value next to it. */
 export function Spark({ values }: { values: readonly number[] }) {
   const [width, height] = [168, 20]
   const most = Math.max(1, ...values)

@@ -12,7 +12,7 @@ export type Detail =
 
 const REFRESH_MS = 250
 
-/** A node's beliefs beside the truth; asked again, at most a few times a second, when the ring changed. */
+/** A node's pointers and their correct values. Fetched again when the ring changes, at most a few times a second. */
 export function useNodeDetail(id: Id): Detail {
   const node = useLab((lab) => lab.byId.get(id))
   const health = useLab((lab) => lab.health)
@@ -46,7 +46,7 @@ function settled(answer: Answer<'node.detail'>, last: NodeDetail | null): Detail
   return answer.ok ? { state: 'known', detail: answer.value } : { state: 'failed', message: answer.error.message, last }
 }
 
-/** The newest values that are known, however old. */
+/** The last known values, however old. */
 export function lastOf(detail: Detail): NodeDetail | null {
   return detail.state === 'known' ? detail.detail : detail.state === 'failed' ? detail.last : null
 }

@@ -7,7 +7,7 @@ import { bytesOf, hexOf, jsonOf, textOf, type RawValue } from '../text/value'
 type Form = 'text' | 'json' | 'hex'
 const MOST = 64 * 1024
 
-/** A value as text, JSON or hex; only the forms that it has are offered. */
+/** Shows a value as text, JSON or hex. Only the formats that are valid for it are offered. */
 export function ValueView({ value }: { value: RawValue }) {
   const forms = useMemo(() => {
     const raw = bytesOf(value)

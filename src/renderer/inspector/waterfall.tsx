@@ -5,7 +5,7 @@ import { contacts, lookupTitle, ownerReason } from '../text/lookups'
 import { selectLookup } from '../actions/window'
 import { NodeLink } from './node-link'
 
-/** The hops of a lookup one under another, each at its place in time. */
+/** The hops of a lookup, one per row, on a time axis. */
 export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (index: number) => React.ReactNode }) {
   const total = lookup.path.reduce((sum, hop) => sum + hop.tookMs, 0)
   const share = (ms: number) => (total === 0 ? 0 : (ms / total) * 100)
@@ -33,7 +33,7 @@ export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (
   )
 }
 
-/** The newest lookup of a node, in short. */
+/** A summary of a node's latest lookup. */
 export function LookupSummary({ lookup }: { lookup: LookupView }) {
   const { op } = lookup
   return (

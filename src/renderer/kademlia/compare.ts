@@ -1,4 +1,4 @@
-/** Looks for one key in two ways: by Chord, and from the same node by Kademlia. */
+/** Actions that look up the same key from the same node with both Chord and Kademlia. */
 import { LIVE_STATES, type LookupView } from '../../shared/model'
 import type { SearchView } from '../../shared/services/kademlia'
 import { contacts } from '../text/lookups'
@@ -7,44 +7,44 @@ import { windowStore } from '../state/lab'
 import { showService } from '../actions/service'
 import { keyPage } from '../state/sources'
 
-/** Lets the node that looked something up find it by Kademlia too, and shows both ways. */
-export async function sameByKademlia(lookup: LookupView): Promise<void> {
+/** Repeats a lookup with Kademlia from the same origin, and shows both routes. */
+export async function repeatWithKademlia(lookup: LookupView): Promise<void> {
   const order = { kademlia: { do: 'find', id: lookup.target } } as const
   if ((await requestOrToast('node.order', { node: lookup.origin, order })) === null) return
   showService('kademlia')
   windowStore.update((state) => ({ ...state, shownLookup: lookup }))
 }
 
-/** The same for the next key in the list; for the first one where nothing was looked up. */
+/** Compares the next key in the list, or the first key if none was looked up yet. */
 export async function anotherKey({ key, origin }: Pick<LookupView, 'key' | 'origin'>): Promise<void> {
   const page = await keyPage({ limit: 1000 })
   const rows = page.ok ? page.value.rows : []
   const next = rows[(rows.findIndex((row) => row.key === key) + 1) % rows.length]
   if (next === undefined) return
   const lookup = await requestOrToast('key.lookup', { key: next.key, from: origin })
-  if (lookup !== null) await sameByKademlia(lookup)
+  if (lookup !== null) await repeatWithKademlia(lookup)
 }
 
-/** The same from the next node on the ring. */
+/** Compares the same key from the next node on the ring. */
 export async function anotherNode({ key, target, origin }: LookupView): Promise<void> {
   const live = windowStore.get().live.nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const from = live[(live.findIndex(({ id }) => id === origin) + 1) % live.length]?.id
   if (from === undefined) return
   const lookup = await requestOrToast('key.lookup', key === null ? { id: target, from } : { key, from })
-  if (lookup !== null) await sameByKademlia(lookup)
+  if (lookup !== null) await repeatWithKademlia(lookup)
 }
 
-/** Keys that both ways are measured by. */
+/** How many keys the averages are measured over. */
 const MANY = 200
 
-/** How many nodes each way asks, on average over so many keys. */
+/** The mean number of nodes that each protocol contacts, over `keys` keys. */
 export interface Averages {
   readonly keys: number
   readonly chord: number
   readonly kademlia: number
 }
 
-/** Looks for many keys in both ways, and at last for the same key as before. Null where one of them was not found. */
+/** Looks up many keys with both protocols, then the displayed key again. Returns null if a lookup fails. */
 export async function manyKeys(shown: LookupView): Promise<Averages | null> {
   const { origin: from } = shown
   const page = await keyPage({ limit: MANY })
@@ -62,6 +62,6 @@ export async function manyKeys(shown: LookupView): Promise<Averages | null> {
     'key.lookup',
     shown.key === null ? { id: shown.target, from } : { key: shown.key, from }
   )
-  if (again !== null) await sameByKademlia(again)
+  if (again !== null) await repeatWithKademlia(again)
   return { keys: keys.length, chord: chord / keys.length, kademlia: kademlia / keys.length }
 }

@@ -1,4 +1,4 @@
-/** One key, looked for in two ways: the last search by XOR, and the lookup of the same key from the same node. Pure. */
+/** Pairs the latest Kademlia search with the Chord lookup of the same key from the same node. Pure. */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView, NodeView } from '../../shared/model'
@@ -7,11 +7,11 @@ import type { SearchView } from '../../shared/services/kademlia'
 export interface Compared {
   readonly lookup: LookupView
   readonly search: SearchView
-  /** How many others the node that asked knows, for Chord and for Kademlia. */
+  /** How many other nodes the origin knows, in Chord and in Kademlia. */
   readonly known: { readonly chord: number; readonly kademlia: number }
 }
 
-/** Null where nobody searched by XOR until the moment that is shown, or the lookup is no longer kept. */
+/** Null if there was no Kademlia search before the displayed moment, or if its lookup has been discarded. */
 export function comparedIn(lab: {
   readonly events: readonly Recorded[]
   readonly lookups: readonly LookupView[]

@@ -7,17 +7,17 @@ import { useCompared } from './use-compared'
 import './kademlia.css'
 
 const HEAD = 10
-/** Deeper inside than the way of Chord, so that the two do not cover each other. */
+/** Curves further inward than the Chord route, so that the two do not overlap. */
 const DEPTH = 0.6
 const DISC = 8
 
-/** The questions of the search by XOR, each with its round, over the way of the lookup. */
+/** Draws the queries of the Kademlia search, each with its round, over the Chord route. */
 export function KademliaLayer({ ring }: { ring: PlacedRing }) {
   const compared = useCompared()
   if (compared === null) return null
   const { lookup, search } = compared
   const shown = ring.model.lookup
-  // Another lookup is looked at.
+  // A different lookup is displayed.
   if (shown !== null && shown.lookup !== lookup.lookup) return null
   const drawn = search.questions.flatMap((question) => {
     const [from, to] = [ring.byId.get(question.namedBy), ring.byId.get(question.node)]
@@ -26,7 +26,7 @@ export function KademliaLayer({ ring }: { ring: PlacedRing }) {
     return [{ question, chord: trimmedChord(chord, clearance(ring, from) + 1, clearance(ring, to) + 2) }]
   })
   const size = { width: 2 * DISC, height: 2 * DISC }
-  const places = placeOnChords(
+  const positions = placeOnChords(
     drawn.map(({ chord }): Chord => chord),
     () => size,
     { preferred: 0.34 }
@@ -37,13 +37,13 @@ export function KademliaLayer({ ring }: { ring: PlacedRing }) {
       {shown === null ? <LookupLayer ring={{ ...ring, model: { ...ring.model, lookup } }} /> : null}
       {drawn.map(({ question, chord }, i) => {
         const { line, head } = arrowChord(chord, HEAD)
-        const place = places[i]
+        const position = positions[i]
         return (
           <g key={question.node} className={question.answer === 'answered' ? undefined : 'missed'}>
             <path className="way" d={line} />
             <path className="head" d={head} />
-            {place == null ? null : (
-              <g transform={`translate(${px(place.x)} ${px(place.y)})`}>
+            {position == null ? null : (
+              <g transform={`translate(${px(position.x)} ${px(position.y)})`}>
                 <circle r={DISC} />
                 <text y={4}>{question.round}</text>
               </g>

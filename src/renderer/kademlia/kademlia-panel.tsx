@@ -30,8 +30,8 @@ export function KademliaPanel() {
         <ScrollRegion label="Kademlia">
           {compared === null ? (
             <p className="section soft">
-              Nobody has looked for a key in both ways. Chord asks one node at a time and goes round the circle;
-              Kademlia asks three, each nearer by XOR.
+              No key has been compared yet. Chord asks one node at a time, going round the ring; Kademlia asks three at
+              a time, each closer by XOR.
             </p>
           ) : (
             <>
@@ -54,10 +54,10 @@ function Figures({ compared: { lookup, search, known } }: { compared: Compared }
     ['Rounds', lookup.path.length, roundsOf(search)],
     ['Time', millis(lookup.tookMs), millis(search.tookMs)],
     [`${shortId(lookup.origin)} knows`, plural(known.chord, 'node'), plural(known.kademlia, 'node')],
-    ['Ends at', lookup.owner === null ? 'nobody' : <NodeLink id={lookup.owner} />, <Nearest key="" search={search} />]
+    ['Ends at', lookup.owner === null ? 'no node' : <NodeLink id={lookup.owner} />, <Nearest key="" search={search} />]
   ]
   return (
-    <table className="two-ways" aria-label="Both ways">
+    <table className="two-ways" aria-label="Chord and Kademlia">
       <thead>
         <tr>
           <td />
@@ -84,10 +84,10 @@ function Figures({ compared: { lookup, search, known } }: { compared: Compared }
 
 function Nearest({ search }: Pick<Compared, 'search'>) {
   const first = search.nearest[0]
-  return first === undefined ? 'nobody' : <NodeLink id={first.node} />
+  return first === undefined ? 'no node' : <NodeLink id={first.node} />
 }
 
-/** Where each way ends, and by which rule. */
+/** Explains where each protocol ends, and why. */
 function Why({ compared: { lookup, search } }: { compared: Compared }) {
   const isSame = search.nearest[0]?.node === lookup.owner
   const target = shortId(search.id)
@@ -96,9 +96,9 @@ function Why({ compared: { lookup, search } }: { compared: Compared }) {
     owner === null || predecessor === null ? '' : `, between ${shortId(predecessor)} and ${shortId(owner)}`
   return (
     <section className="section" aria-label="Why it ends there">
-      <h3 className="row-head strong">{isSame ? 'Both end at one node' : 'Why it ends in two places'}</h3>
+      <h3 className="row-head strong">{isSame ? 'Both end at the same node' : 'Why they end at different nodes'}</h3>
       <p>
-        {`The key lies at ${target}${between}. Chord takes the next node clockwise. Kademlia takes the smallest XOR, and ends when the ${search.nearest.length === 1 ? 'nearest has' : `${search.nearest.length} nearest have`} answered:`}
+        {`The key lies at ${target}${between}. Chord takes the next node clockwise. Kademlia takes the smallest XOR distance, and stops when the ${search.nearest.length === 1 ? 'nearest has' : `${search.nearest.length} nearest have`} answered:`}
       </p>
       <ol className="distances">
         {search.nearest.map(({ node, distance }) => (
@@ -118,14 +118,14 @@ function Actions({ compared }: { compared: Compared | null }) {
   const keys = useLab((lab) => lab.keys)
   const first = useLab((lab) => lab.nodes[0]?.id)
   const start = compared?.lookup ?? (first === undefined ? null : { key: null, origin: first })
-  const noKey = start === null ? 'There is no node' : keys === 0 ? 'There is no key' : null
+  const noKey = start === null ? 'There are no nodes' : keys === 0 ? 'There are no keys' : null
   return (
     <div className="node-actions" role="group" aria-label="Compare">
       <button
         type="button"
         className="button"
         disabled={readOnly !== null || noKey !== null}
-        title={readOnly ?? noKey ?? 'Looks for the next key in both ways'}
+        title={readOnly ?? noKey ?? 'Looks up the next key with both protocols'}
         onClick={() => start !== null && void anotherKey(start)}
       >
         {compared === null ? 'Compare a key' : 'Another key'}
@@ -135,7 +135,7 @@ function Actions({ compared }: { compared: Compared | null }) {
           type="button"
           className="button"
           disabled={readOnly !== null}
-          title={readOnly ?? 'Looks for the same from the next node'}
+          title={readOnly ?? 'Looks up the same key from the next node'}
           onClick={() => void anotherNode(compared.lookup)}
         >
           From another node

@@ -5,7 +5,7 @@ import { plural } from '../../shared/util/words'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { type Averages, manyKeys } from './compare'
 
-/** How many nodes both ways ask for a key on average, once somebody wants to know. */
+/** Measures, on request, how many nodes each protocol contacts per key on average. */
 export function ManyKeys({ lookup }: { lookup: LookupView }) {
   const readOnly = useReadOnlyReason()
   const keys = useLab((lab) => lab.keys)
@@ -23,10 +23,10 @@ export function ManyKeys({ lookup }: { lookup: LookupView }) {
           type="button"
           className="button"
           disabled={readOnly !== null || keys === 0 || isBusy}
-          title={readOnly ?? 'Looks for up to 200 keys in both ways, one after the other'}
+          title={readOnly ?? 'Looks up as many as 200 keys with both protocols, one at a time'}
           onClick={() => void measure()}
         >
-          {isBusy ? 'Looking for many keys' : 'Many keys'}
+          {isBusy ? 'Looking up keys' : 'Many keys'}
         </button>
       </div>
     )
@@ -36,13 +36,13 @@ export function ManyKeys({ lookup }: { lookup: LookupView }) {
       <h3 className="row-head strong">
         {plural(averages.keys, 'key')} <span className="soft">from {shortId(lookup.origin)}</span>
       </h3>
-      {(['chord', 'kademlia'] as const).map((way) => (
-        <div key={way} className={way}>
-          <span>{way === 'chord' ? 'Chord' : 'Kademlia'}</span>
+      {(['chord', 'kademlia'] as const).map((protocol) => (
+        <div key={protocol} className={protocol}>
+          <span>{protocol === 'chord' ? 'Chord' : 'Kademlia'}</span>
           <span className="track">
-            <span style={{ width: `${(averages[way] / most) * 100}%` }} />
+            <span style={{ width: `${(averages[protocol] / most) * 100}%` }} />
           </span>
-          <span className="end">{averages[way].toFixed(1)} asked</span>
+          <span className="end">{averages[protocol].toFixed(1)} asked</span>
         </div>
       ))}
     </section>

@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import { useLab } from '../state/lab'
 import { type Compared, comparedIn } from './compared'
 
-/** The two ways that are shown, as they were at the moment that is shown. */
+/** The Chord and Kademlia lookups to compare, as of the displayed moment. */
 export function useCompared(): Compared | null {
   const events = useLab((lab) => lab.events)
   const lookups = useLab((lab) => lab.lookups)

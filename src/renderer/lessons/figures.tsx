@@ -1,4 +1,4 @@
-/** Drawings beside a lesson's text, made of what the ring is at the moment. */
+/** The figures next to a lesson's text, drawn from the current state of the ring. */
 import { useEffect, useMemo, useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
 import { arcShare, idSpace, shortId } from '../../shared/ids'
@@ -49,28 +49,30 @@ function useRows(): readonly KeyRow[] {
 const live = (nodes: readonly NodeView[]): NodeView[] => nodes.filter(({ state }) => LIVE_STATES.includes(state))
 
 /**
- * The same keys twice, in the order of their ids: which move by mod N, and which did on the ring. How many do is what the
- * lesson asks, so that it shows once that is answered.
+ * Shows the keys twice, in id order: those that mod N hashing would move, and those that moved on the ring. The lesson
+ * asks for the count, so it stays hidden until the question is answered.
  */
 function Modulo({ run }: { run: LessonRun }) {
   const rows = useRows()
   const servers = useLab((lab) => live(lab.nodes).length)
   const { measured, phase } = run
-  const isTold = phase === 'told'
-  const hasChanged = isTold && measured !== null && measured.numbers['moved'] !== 0
+  const isRevealed = phase === 'told'
+  const hasChanged = isRevealed && measured !== null && measured.numbers['moved'] !== 0
   const [from, to] = !hasChanged
     ? [servers, servers + 1]
     : servers < 9
       ? [servers + 1, servers]
       : [servers - 1, servers]
-  const moves = (row: KeyRow): boolean => isTold && remainder(row.id, from) !== remainder(row.id, to)
+  const moves = (row: KeyRow): boolean => isRevealed && remainder(row.id, from) !== remainder(row.id, to)
   const moved = new Set(hasChanged ? measured.movedKeys : [])
   return (
     <figure className="lesson-figure" aria-label="Keys that move">
       <figcaption>
         <span>{`mod ${from} → mod ${to}`}</span>
         <span className="num">
-          {isTold ? `${rows.filter(moves).length} of ${plural(rows.length, 'key')} move` : plural(rows.length, 'key')}
+          {isRevealed
+            ? `${rows.filter(moves).length} of ${plural(rows.length, 'key')} would move`
+            : plural(rows.length, 'key')}
         </span>
       </figcaption>
       <Cells rows={rows} isLit={moves} />
@@ -91,19 +93,19 @@ const Cells = ({ rows, isLit }: { rows: readonly KeyRow[]; isLit: (row: KeyRow) 
   </div>
 )
 
-/** What is left of the way to the key after each step of the lookup that is shown. */
+/** The remaining distance to the key after each hop of the displayed lookup. */
 function Halving() {
   const lookup = useShownLookup()
   const bits = useLab((lab) => lab.settings.bits)
   const steps = useMemo(() => {
     if (lookup === null) return []
     const space = idSpace(bits)
-    const places = [lookup.origin, ...lookup.path.filter(({ ok }) => ok).map(({ to }) => to)]
-    return places.slice(0, lookup.hops + 1).map((id) => ({ id, share: arcShare(space, id, lookup.target) }))
+    const route = [lookup.origin, ...lookup.path.filter(({ ok }) => ok).map(({ to }) => to)]
+    return route.slice(0, lookup.hops + 1).map((id) => ({ id, share: arcShare(space, id, lookup.target) }))
   }, [lookup, bits])
-  if (steps.length === 0) return <p className="hint">The bars come with the lookup.</p>
+  if (steps.length === 0) return <p className="hint">The bars appear after the lookup.</p>
   return (
-    <figure className="lesson-figure" aria-label="Way that is left after each hop">
+    <figure className="lesson-figure" aria-label="Distance left after each hop">
       <ol className="lesson-bars">
         {steps.map(({ id, share }, i) => (
           <li key={`${i} ${id}`}>
@@ -121,7 +123,7 @@ function Halving() {
 
 const SHOWN_ENTRIES = 4
 
-/** Each node's successor list beside what is true: dead entries are struck through. */
+/** Each node's successor list, with dead entries struck through. */
 function Lists() {
   const nodes = useLab((lab) => lab.nodes)
   const behindList = useLab((lab) => lab.health.behind)
@@ -194,15 +196,15 @@ function Invariants() {
   )
 }
 
-/** Who names whom as the next node, by halves of the circle: two rings are two sides that each close upon themselves. */
+/** Each node's successor, in two columns by half of the ring. If the ring has split, each side forms its own cycle. */
 function Sides() {
   const nodes = useLab((lab) => live(lab.nodes), shallowEqual)
   const cuts = useLab((lab) => lab.faults.filter(({ what }) => what.kind === 'cut').length)
   return (
-    <figure className="lesson-figure" aria-label="Next nodes">
+    <figure className="lesson-figure" aria-label="Successors">
       <figcaption>
-        <span>each node and who it takes for its next</span>
-        <span className={cuts > 0 ? 'tone-bad' : 'hint'}>{cuts > 0 ? 'cut' : 'no cut'}</span>
+        <span>each node and its successor</span>
+        <span className={cuts > 0 ? 'tone-bad' : 'hint'}>{cuts > 0 ? 'partitioned' : 'no partition'}</span>
       </figcaption>
       <ul className="lesson-lists two">
         {nodes.map((node) => (

@@ -1,13 +1,13 @@
 import { Options, VerdictLine } from './question-form'
 import { chooseInCheck, closeLesson, finishCheck, type LessonRun, startOver } from './lesson-store'
 
-/** The check at the end: all questions, then all answers. */
+/** The final quiz. The correct answers appear after all questions are answered. */
 export function LessonCheck({ run }: { run: LessonRun }) {
   const { lesson, check, isChecked } = run
   const right = lesson.check.filter(({ answer }, i) => check[i] === answer).length
   return (
     <>
-      {lesson.check.length === 0 ? <p>That was all.</p> : null}
+      {lesson.check.length === 0 ? <p>End of the lesson.</p> : null}
       {lesson.check.map(({ ask, options, answer, why }, i) => {
         const chosen = check[i] ?? null
         return (
@@ -40,7 +40,7 @@ export function LessonCheck({ run }: { run: LessonRun }) {
               Close
             </button>
             <button type="button" className="button" onClick={startOver}>
-              Once more
+              Start over
             </button>
             <span className="hint" role="status">
               {lesson.check.length === 0 ? '' : `${right} of ${lesson.check.length} right`}

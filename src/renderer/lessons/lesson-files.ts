@@ -1,4 +1,4 @@
-/** Lessons that somebody wrote, and results that somebody collects: files. */
+/** Opens lesson files and exports the learners' results. */
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { plural } from '../../shared/util/words'
@@ -11,7 +11,7 @@ import { resultsCsv } from './progress'
 
 const MAX_LESSON_BYTES = 1024 * 1024
 
-/** Lets the person choose a lesson file and begins it; what is wrong in it is named with line and column. */
+/** Opens the file picker and starts the lesson. Errors in the file are reported with line and column. */
 export function openLessonFile(): void {
   chooseFile('.json,.jsonc,application/json', (file) => void open(file))
 }
@@ -29,7 +29,7 @@ async function open(file: File): Promise<void> {
   }
 }
 
-/** Hands the answers of all learners of this window to the person, as CSV. */
+/** Downloads the answers of all learners in this window as CSV. */
 export function saveResults(): void {
   const progress = currentProgress()
   const name = fileName(new Date(), 'lessons.csv')
@@ -37,7 +37,7 @@ export function saveResults(): void {
   toast('ok', `Exported ${name} · ${plural(progress.rows.length, 'answer')}`)
 }
 
-/** Begins the first lesson that the lab brings. */
+/** Starts the first built-in lesson. */
 export async function startFirstLesson(): Promise<void> {
   const answer = await sendRequest('lesson.list', {})
   const [first] = answer.ok ? answer.value.lessons : []

@@ -8,20 +8,21 @@ import { closeLesson, hasAct, isBusy, type LessonRun, nextFrame, proceed } from 
 import { QuestionForm } from './question-form'
 import './lessons.css'
 
-/** The lesson that runs, in the place of the list of nodes: one frame at a time. */
+/** The running lesson in the left panel, one frame at a time. */
 export function LessonPanel({ run }: { run: LessonRun }) {
   const { lesson, at, score } = run
   const frame = lesson.frames[at]
   const steps = lesson.frames.length + (lesson.check.length > 0 ? 1 : 0)
   const title = useRef<HTMLHeadingElement>(null)
-  // Each frame is read from its beginning, by eye and by ear. A dialog that closes lets go of the keyboard a moment later.
+  // Focus the title, so that each frame is read from its start, also by screen readers. Wait one animation frame,
+  // because a closing dialog releases the focus late.
   useEffect(() => {
     const soon = requestAnimationFrame(() => title.current?.focus())
     return () => cancelAnimationFrame(soon)
   }, [at])
   return (
     <section className="lesson" aria-label={`Lesson: ${lesson.title}`}>
-      <PanelHead title={lesson.title} what="the lesson" onClose={() => askToClose(run)} />
+      <PanelHead title={lesson.title} what="the lesson" onClose={() => confirmClose(run)} />
       <div className="lesson-steps" aria-hidden="true">
         {Array.from({ length: steps }, (_, i) => (
           <i key={i} data-step={i < at ? 'done' : i === at ? 'now' : 'next'} />
@@ -33,7 +34,7 @@ export function LessonPanel({ run }: { run: LessonRun }) {
       </p>
       <div className="lesson-body scroll" tabIndex={0} role="group" aria-label="Frame" key={at}>
         <h3 ref={title} tabIndex={-1}>
-          {frame === undefined ? 'What you take away' : frame.title}
+          {frame === undefined ? 'Check your understanding' : frame.title}
         </h3>
         {frame === undefined ? <LessonCheck run={run} /> : <Frame run={run} />}
       </div>
@@ -41,12 +42,12 @@ export function LessonPanel({ run }: { run: LessonRun }) {
   )
 }
 
-function askToClose(run: LessonRun): void {
+function confirmClose(run: LessonRun): void {
   const isOver = run.isChecked || run.at === 0
   if (isOver) return void closeLesson()
   confirmFirst({
     title: 'Close the lesson?',
-    text: 'What you answered is kept. Your own ring comes back.',
+    text: 'Your answers are saved. Your ring comes back.',
     verb: 'Close',
     run: () => void closeLesson()
   })
@@ -58,7 +59,7 @@ function Frame({ run }: { run: LessonRun }) {
   const { lesson, at, phase, guess, verdict, measured, problem } = run
   const frame = lesson.frames[at]
   if (frame === undefined) return null
-  const isTold = phase === 'told'
+  const isRevealed = phase === 'told'
   const why = frame.ask?.kind === 'choice' ? frame.ask.why : null
   return (
     <>
@@ -69,7 +70,7 @@ function Frame({ run }: { run: LessonRun }) {
       {frame.ask === undefined ? null : (
         <QuestionForm key={at} question={frame.ask} guess={guess} verdict={verdict} open={phase === 'reading'} />
       )}
-      {isTold && measured !== null ? (
+      {isRevealed && measured !== null ? (
         <div className="lesson-after" role="status">
           {why === null ? null : <p className="strong">Why</p>}
           {why === null ? null : paragraphs(why).map((text) => <p key={text}>{text}</p>)}
@@ -103,15 +104,15 @@ function Foot({ run }: { run: LessonRun }) {
         disabled={doing || (acts && unanswered)}
         onClick={() => void (acts ? proceed() : nextFrame())}
       >
-        {acts ? (frame.act.length === 0 ? 'Answer' : frame.verb) : at + 1 < lesson.frames.length ? 'Next' : 'Go on'}
+        {acts ? (frame.act.length === 0 ? 'Answer' : frame.verb) : at + 1 < lesson.frames.length ? 'Next' : 'Continue'}
       </button>
       <span className="hint" role="status">
         {phase === 'preparing'
-          ? 'The ring gets ready.'
+          ? 'Preparing the ring.'
           : phase === 'doing'
-            ? 'Under way.'
+            ? 'In progress.'
             : acts && unanswered
-              ? 'Answer first: then you see it.'
+              ? 'Answer first, then watch.'
               : ''}
       </span>
     </footer>

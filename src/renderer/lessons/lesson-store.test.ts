@@ -21,13 +21,13 @@ const LESSON: Lesson = {
 }
 
 let disconnect = (): void => undefined
-let door: FixtureConnection
+let connection: FixtureConnection
 let ids: string[]
 beforeEach(async () => {
   windowStore.update(() => initialWindow())
-  door = new FixtureConnection(await picturedRing(4, 8))
-  ids = door.ring.liveIds()
-  disconnect = connect(door)
+  connection = new FixtureConnection(await picturedRing(4, 8))
+  ids = connection.ring.liveIds()
+  disconnect = connect(connection)
   begin()
 })
 afterEach(async () => {
@@ -40,27 +40,27 @@ function begin(): void {
   windowStore.get().confirmation?.run()
 }
 
-const expectOwnRing = () => {
-  expect(door.ring.liveIds()).toEqual(ids)
-  expect(door.ring.keys.size).toBe(8)
+const expectUserRing = () => {
+  expect(connection.ring.liveIds()).toEqual(ids)
+  expect(connection.ring.keys.size).toBe(8)
   expect(windowStore.get().live.aside).toBeUndefined()
 }
 
-test('the ring of before comes back when the lesson is closed', async () => {
+test('the parked ring comes back when the lesson is closed', async () => {
   await expect.poll(() => currentRun()?.phase).toBe('reading')
   expect(windowStore.get().live).toMatchObject({ keys: 20, aside: { nodes: 4, keys: 8 } })
   await closeLesson()
-  expectOwnRing()
+  expectUserRing()
 })
 
-/** Does something when the lesson has asked the lab for this, before it hears what came of it. */
-const once = (asked: CommandName, act: () => Promise<unknown>): Promise<unknown> =>
+/** Runs `act` after the lesson has sent this command, but before it receives the reply. */
+const once = (awaited: CommandName, act: () => Promise<unknown>): Promise<unknown> =>
   new Promise((resolve) => {
-    const call = door.call.bind(door)
-    door.call = (command, request) => {
+    const call = connection.call.bind(connection)
+    connection.call = (command, request) => {
       const reply = call(command, request)
-      if (command !== asked) return reply
-      door.call = call
+      if (command !== awaited) return reply
+      connection.call = call
       resolve(act())
       return reply
     }
@@ -68,17 +68,17 @@ const once = (asked: CommandName, act: () => Promise<unknown>): Promise<unknown>
 
 test('a lesson that is closed while its ring starts does nothing to the one that comes back', async () => {
   await once('lab.start', closeLesson)
-  expectOwnRing()
-  expect(door.calls.at(-1)?.command).toBe('lab.reopen')
+  expectUserRing()
+  expect(connection.calls.at(-1)?.command).toBe('lab.reopen')
 })
 
-test('a lesson ends when somebody else brings the ring of before back, and does nothing to it', async () => {
-  await once('clock.set', () => door.call('lab.reopen', {}))
+test('a lesson ends when another client restores the parked ring, and does nothing to it', async () => {
+  await once('clock.set', () => connection.call('lab.reopen', {}))
   expect(currentRun()).toBeNull()
-  // The next one begins when the first has done all that it would.
+  // The next lesson starts only after the first has finished all of its work.
   begin()
   await expect.poll(() => currentRun()?.phase).toBe('reading')
   expect(windowStore.get().live.aside).toEqual({ nodes: 4, keys: 8 })
   await closeLesson()
-  expectOwnRing()
+  expectUserRing()
 })

@@ -1,4 +1,4 @@
-/** The lesson that runs in the window: where it stands, and its steps. Its acts go through the door like any other. */
+/** The state and the steps of the running lesson. A lesson drives the lab through the same API as any other client. */
 import { shortId } from '../../shared/ids'
 import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
@@ -21,22 +21,22 @@ import { createStore, useStore } from '../state/store'
 import { returnToParkedRing } from '../state/parked-ring'
 import { confirmFirst, select, selectKey, selectNode, selectLookup, toast } from '../actions/window'
 import { parkedRingText } from '../text/parked-ring'
-import { keepProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
+import { saveProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
 
 export interface LessonRun {
   lesson: Lesson
-  /** Number of the frame; after the last one comes the check, then the end. */
+  /** Index of the frame. The last frame is followed by the quiz, then the end. */
   at: number
-  /** `preparing`: its ring starts, or a frame's first acts are done; `told`: the question is answered and the act done. */
+  /** `preparing`: the ring is starting or the frame's setup is running; `told`: the frame's result is revealed. */
   phase: 'preparing' | 'reading' | 'doing' | 'told'
   guess: Guess | null
   verdict: Verdict | null
   measured: Measured | null
   problem: string | null
-  /** Options chosen in the check at the end. */
+  /** The options chosen in the final quiz. */
   check: readonly (number | null)[]
   isChecked: boolean
-  /** Answers until now, those of the check included. */
+  /** The score so far, including the quiz. */
   score: { right: number; of: number }
   course: Course
 }
@@ -49,7 +49,7 @@ interface Lessons {
 const store = createStore<Lessons>({ run: null, progress: readProgress(storage()) })
 
 export const useLessonRun = (): LessonRun | null => useStore(store, (state) => state.run)
-/** Whether a question waits for its answer: until then nothing may tell where the lesson's keys were stored. */
+/** Whether a question is unanswered. Until it is answered, nothing may reveal where the lesson's keys are stored. */
 export const useHasOpenQuestion = (): boolean =>
   useStore(store, ({ run }) => {
     const isOpen = run?.phase === 'preparing' || run?.phase === 'reading'
@@ -65,37 +65,37 @@ function storage(): Pick<Storage, 'getItem' | 'setItem'> {
 const patch = (change: Partial<LessonRun>): void =>
   store.update((state) => (state.run === null ? state : { ...state, run: { ...state.run, ...change } }))
 
-function keep(change: (progress: Progress) => Progress): void {
+function save(change: (progress: Progress) => Progress): void {
   store.update((state) => ({ ...state, progress: change(state.progress) }))
-  keepProgress(store.get().progress, storage())
+  saveProgress(store.get().progress, storage())
 }
 
-export const setLearner = (learner: string): void => keep((progress) => ({ ...progress, learner }))
+export const setLearner = (learner: string): void => save((progress) => ({ ...progress, learner }))
 export const currentProgress = (): Progress => store.get().progress
 
-/** Grows with each lesson that begins or ends: what an older one still waits for is nobody's any more. */
-let turn = 0
-/** Resolves when the ring has rest from what lessons did to it. */
+/** Incremented whenever a lesson starts or ends, so that pending work of an earlier lesson is discarded. */
+let currentRunId = 0
+/** Resolves when no lesson is working on the ring. */
 let working: Promise<void> = Promise.resolve()
 
-/** The lab as one lesson asks it: what is left to do when that is over must not meet the ring that comes next. */
-const ioOf = (mine: number): LessonIo => ({
+/** The lab API for one lesson. It refuses calls once the lesson is over, so that they cannot hit the next ring. */
+const ioOf = (runId: number): LessonIo => ({
   call: async (command, request) =>
-    mine === turn
+    runId === currentRunId
       ? sendRequest(command, request)
       : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 })
 
-// Whoever ends the ring of a lesson, here or in another window, ends the lesson: its next act is not for one's own ring.
-let wasAside = false
+// End the lesson when any window ends its ring. Otherwise its next step would run on the user's ring.
+let wasParked = false
 windowStore.subscribe(() => {
-  const isAside = windowStore.get().live.aside !== undefined
-  if (wasAside && !isAside && currentRun() !== null) endLesson()
-  wasAside = isAside
+  const isParked = windowStore.get().live.aside !== undefined
+  if (wasParked && !isParked && currentRun() !== null) endLesson()
+  wasParked = isParked
 })
 
-/** Begins a lesson, whose ring takes the place of the one that runs until it is closed. */
+/** Starts a lesson. Its ring replaces the live one until the lesson is closed. */
 export function startLesson(lesson: Lesson): void {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
@@ -103,14 +103,14 @@ export function startLesson(lesson: Lesson): void {
   if (state.live.nodes.length === 0) return void begin(lesson)
   confirmFirst({
     title: `Begin “${lesson.title}”?`,
-    text: `The lesson has a ring of its own, in memory only. ${parkedRingText(state.live, 'you close the lesson')}`,
+    text: `The lesson runs on a temporary ring. ${parkedRingText(state.live, 'you close the lesson')}`,
     verb: 'Begin',
     run: () => void begin(lesson)
   })
 }
 
 async function begin(lesson: Lesson): Promise<void> {
-  const mine = ++turn
+  const runId = ++currentRunId
   select(null)
   endAnswer()
   const fresh: LessonRun = {
@@ -127,29 +127,29 @@ async function begin(lesson: Lesson): Promise<void> {
     course: newCourse()
   }
   store.update((state) => ({ ...state, run: fresh }))
-  await attempt(mine, async () => {
-    await startLessonRing(ioOf(mine), lesson)
-    if (mine === turn) await enter(mine, 0)
+  await attempt(runId, async () => {
+    await startLessonRing(ioOf(runId), lesson)
+    if (runId === currentRunId) await enter(runId, 0)
   })
 }
 
-/** Does some work of the lesson when what was begun before is done; what goes wrong is told in its panel. */
-function attempt(mine: number, work: () => Promise<void>): Promise<void> {
-  working = working.then(() => (mine === turn ? tryTo(mine, work) : undefined))
+/** Queues work for the lesson behind any earlier work. Errors are shown in the lesson's panel. */
+function attempt(runId: number, work: () => Promise<void>): Promise<void> {
+  working = working.then(() => (runId === currentRunId ? tryTo(runId, work) : undefined))
   return working
 }
 
-async function tryTo(mine: number, work: () => Promise<void>): Promise<void> {
+async function tryTo(runId: number, work: () => Promise<void>): Promise<void> {
   try {
     await work()
   } catch (cause) {
-    if (mine !== turn) return
+    if (runId !== currentRunId) return
     const message = messageOf(cause)
     patch({ problem: failureMessage({ message }), phase: store.get().run?.phase === 'doing' ? 'reading' : 'told' })
   }
 }
 
-async function enter(mine: number, at: number): Promise<void> {
+async function enter(runId: number, at: number): Promise<void> {
   const run = store.get().run
   if (run === null) return
   endAnswer()
@@ -159,14 +159,14 @@ async function enter(mine: number, at: number): Promise<void> {
     if (run.lesson.check.length === 0) finish()
     return patch({ phase: 'reading' })
   }
-  if (frame.before.length > 0) show(await runActs(ioOf(mine), frame.before, run.course))
-  if (mine !== turn) return
+  if (frame.before.length > 0) show(await runActs(ioOf(runId), frame.before, run.course))
+  if (runId !== currentRunId) return
   patch({ phase: 'reading' })
   const kind = frame.ask?.kind
   if (kind === 'place' || kind === 'node') startPicking(kind, (id) => answer({ kind, id }))
 }
 
-/** Takes an answer to the question of the frame; it can be changed until it is predicted. */
+/** Stores a guess for the frame's question. It can be changed until it is submitted. */
 export function answer(guess: Guess): void {
   const run = store.get().run
   if (run === null || run.phase !== 'reading') return
@@ -175,27 +175,27 @@ export function answer(guess: Guess): void {
   patch({ guess })
 }
 
-/** Does the act of the frame, measures it, and says whether the answer was right. */
+/** Runs the frame's acts, measures the result, and grades the guess. */
 export async function proceed(): Promise<void> {
   const run = store.get().run
   const frame = run?.lesson.frames[run.at]
   if (run === null || frame === undefined || run.phase !== 'reading') return
   if (frame.ask !== undefined && run.guess === null) return
-  const mine = turn
+  const runId = currentRunId
   patch({ phase: 'doing', problem: null })
-  await attempt(mine, async () => {
-    const measured = await runActs(ioOf(mine), frame.act, run.course)
-    if (mine !== turn) return
+  await attempt(runId, async () => {
+    const measured = await runActs(ioOf(runId), frame.act, run.course)
+    if (runId !== currentRunId) return
     show(measured)
     const verdict =
-      frame.ask === undefined || run.guess === null ? null : await judge(ioOf(mine), frame.ask, run.guess, measured)
-    if (mine !== turn) return
-    if (verdict !== null && run.guess !== null) told(run, frame, run.guess, verdict)
+      frame.ask === undefined || run.guess === null ? null : await judge(ioOf(runId), frame.ask, run.guess, measured)
+    if (runId !== currentRunId) return
+    if (verdict !== null && run.guess !== null) recordVerdict(run, frame, run.guess, verdict)
     patch({ phase: 'told', measured, verdict })
   })
 }
 
-function told(run: LessonRun, frame: LessonFrame, guess: Guess, verdict: Verdict): void {
+function recordVerdict(run: LessonRun, frame: LessonFrame, guess: Guess, verdict: Verdict): void {
   if (guess.kind === 'place' || guess.kind === 'node') markAnswer(guess.id, verdict.at ?? guess.id)
   const answered = frame.ask === undefined ? '' : guessWords(frame.ask, guess)
   noteAnswer(run.lesson.id, frame.title, answered, verdict.truth, verdict.isRight)
@@ -205,10 +205,10 @@ function noteAnswer(lesson: string, question: string, given: string, truth: stri
   const at = new Date().toISOString()
   const score = store.get().run?.score ?? { right: 0, of: 0 }
   patch({ score: { right: score.right + (right ? 1 : 0), of: score.of + 1 } })
-  keep((progress) => withAnswer(progress, { lesson, question, answer: given, truth, right, at }))
+  save((progress) => withAnswer(progress, { lesson, question, answer: given, truth, right, at }))
 }
 
-/** What the acts are about comes into the inspector and onto the ring. */
+/** Selects the subject of the acts, in the inspector and on the ring. */
 function show({ show: what, lookup }: Measured): void {
   if (lookup !== null) selectLookup(lookup)
   else if (what === null) return
@@ -216,7 +216,7 @@ function show({ show: what, lookup }: Measured): void {
   else selectKey(what.key, what.id)
 }
 
-/** An answer in words. */
+/** Formats a guess for display. */
 export function guessWords(question: Question, guess: Guess): string {
   switch (guess.kind) {
     case 'place':
@@ -231,12 +231,12 @@ export function guessWords(question: Question, guess: Guess): string {
   }
 }
 
-/** Goes on to the next frame, or to the check at the end. */
+/** Advances to the next frame, or to the final quiz. */
 export async function nextFrame(): Promise<void> {
   const run = store.get().run
   if (run === null || run.phase === 'doing' || run.phase === 'preparing') return
-  const mine = turn
-  await attempt(mine, () => enter(mine, run.at + 1))
+  const runId = currentRunId
+  await attempt(runId, () => enter(runId, run.at + 1))
 }
 
 export function chooseInCheck(question: number, option: number): void {
@@ -245,13 +245,13 @@ export function chooseInCheck(question: number, option: number): void {
   patch({ check: run.check.map((one, i) => (i === question ? option : one)) })
 }
 
-/** Judges the check and ends the lesson. */
+/** Grades the quiz and completes the lesson. */
 export function finishCheck(): void {
   const run = store.get().run
   if (run === null || run.isChecked || run.check.includes(null)) return
-  for (const [i, { ask: asked, options, answer: right }] of run.lesson.check.entries()) {
+  for (const [i, { ask: question, options, answer: right }] of run.lesson.check.entries()) {
     const chosen = run.check[i] ?? -1
-    noteAnswer(run.lesson.id, asked, options[chosen] ?? '', options[right] ?? '', chosen === right)
+    noteAnswer(run.lesson.id, question, options[chosen] ?? '', options[right] ?? '', chosen === right)
   }
   finish()
 }
@@ -259,32 +259,32 @@ export function finishCheck(): void {
 function finish(): void {
   const run = store.get().run
   if (run === null) return
-  keep((progress) => withDone(progress, run.lesson.id))
+  save((progress) => withDone(progress, run.lesson.id))
   patch({ isChecked: true })
 }
 
-/** Begins the lesson that runs from its start. */
+/** Restarts the running lesson. */
 export function startOver(): void {
   const run = store.get().run
   if (run !== null) void begin(run.lesson)
 }
 
 function endLesson(): void {
-  turn++
+  currentRunId++
   endAnswer()
   store.update((state) => ({ ...state, run: null }))
 }
 
-/** Closes the lesson and brings back the ring of before. */
+/** Closes the lesson and restores the user's ring. */
 export async function closeLesson(): Promise<void> {
   if (currentRun() === null) return
   endLesson()
   if (readOnlyReason(windowStore.get()) === null) await returnToParkedRing(working)
 }
 
-/** Acts that a frame does before anything is asked, for the head of the panel. */
+/** Whether the lesson is setting up a frame or running its acts. */
 export const isBusy = ({ phase }: LessonRun): boolean => phase === 'preparing' || phase === 'doing'
 
-/** Whether a frame has something to do. */
+/** Whether a frame has acts or a question. */
 export const hasAct = (frame: { act: readonly LessonAct[]; ask?: unknown }): boolean =>
   frame.act.length > 0 || frame.ask !== undefined

@@ -11,7 +11,7 @@ import { setLearner, startLesson, useProgress } from './lesson-store'
 import { type Progress, standing } from './progress'
 import './lessons.css'
 
-/** The lessons that the lab brings, how far one is, and the way to others. */
+/** The built-in lessons, the learner's progress, and a button to open other lessons. */
 export function LessonsPanel() {
   const [lessons, setLessons] = useState<readonly Lesson[] | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
@@ -30,8 +30,8 @@ export function LessonsPanel() {
     <>
       <PanelHead title="Lessons" what="the lessons" onClose={() => showAtLeft('')} />
       <p className="panel-about">
-        You say what will happen, then the ring shows it.
-        {done === 0 ? '' : ` ${done} of ${all.length} are done.`}
+        Predict what will happen, then watch the ring.
+        {done === 0 ? '' : ` ${done} of ${all.length} done.`}
       </p>
       {problem === null ? null : <p className="panel-empty tone-bad">{problem}</p>}
       <ol className="lesson-list scroll" aria-label="Lessons">
@@ -78,13 +78,13 @@ function Entry(props: { lesson: Lesson; number: number; progress: Progress; isOp
   )
 }
 
-/** Whose answers are kept, and what a teacher does with them. */
+/** The learner's name, and the buttons for teachers: open a lesson, export the results. */
 function Teachers({ progress }: { progress: Progress }) {
   return (
     <footer className="panel-foot">
       <input
         className="input"
-        aria-label="Who learns"
+        aria-label="Your name"
         autoComplete="off"
         maxLength={80}
         placeholder="Your name, for the results"
@@ -98,7 +98,7 @@ function Teachers({ progress }: { progress: Progress }) {
         type="button"
         className="button"
         disabled={progress.rows.length === 0}
-        title={`All answers of everybody who learned at this window: ${plural(progress.rows.length, 'answer')}`}
+        title={`Answers of all learners in this window: ${plural(progress.rows.length, 'answer')}`}
         onClick={saveResults}
       >
         Export results

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { keepProgress, NO_PROGRESS, readProgress, resultsCsv, standing, withAnswer, withDone } from './progress'
+import { saveProgress, NO_PROGRESS, readProgress, resultsCsv, standing, withAnswer, withDone } from './progress'
 
 const row = (question: string, right: boolean) => ({
   lesson: 'hashing',
@@ -13,7 +13,7 @@ const row = (question: string, right: boolean) => ({
 describe('progress', () => {
   const ada = withAnswer(withAnswer({ ...NO_PROGRESS, learner: 'Ada' }, row('one', false)), row('two', true))
 
-  it('counts the last answer to each question, of the learner that is here', () => {
+  it('counts the last answer to each question, for the current learner', () => {
     expect(standing(ada, 'hashing')).toEqual({ isDone: false, right: 1, of: 2 })
     const again = withDone(withAnswer(ada, row('one', true)), 'hashing')
     expect(standing(again, 'hashing')).toEqual({ isDone: true, right: 2, of: 2 })
@@ -21,21 +21,21 @@ describe('progress', () => {
     expect(standing(again, 'modulo')).toEqual({ isDone: false, right: 0, of: 0 })
   })
 
-  it('is told as CSV that a spreadsheet takes as text', () => {
+  it('is exported as CSV that a spreadsheet reads as text', () => {
     expect(resultsCsv(withAnswer({ ...NO_PROGRESS, learner: 'Ada' }, row('one', false)))).toBe(
       'learner,lesson,question,answer,truth,right,at\nAda,hashing,one,\'=1+1,"b, ""c""",no,2026-01-31T14:25:01.000Z\n'
     )
   })
 
-  it('is kept, and what is damaged costs only itself', () => {
-    const kept = new Map<string, string>()
-    keepProgress(ada, { setItem: (place, text) => void kept.set(place, text) })
-    const storage = { getItem: (place: string) => kept.get(place) ?? null }
+  it('is saved, and only damaged entries are lost', () => {
+    const saved = new Map<string, string>()
+    saveProgress(ada, { setItem: (key, text) => void saved.set(key, text) })
+    const storage = { getItem: (key: string) => saved.get(key) ?? null }
     expect(readProgress(storage)).toEqual(ada)
     expect(readProgress({ getItem: () => '{"learner": 4, "rows": [{}, 3], "done": [1]}' })).toEqual(NO_PROGRESS)
     expect(readProgress({ getItem: () => 'no JSON' })).toEqual(NO_PROGRESS)
     expect(() =>
-      keepProgress(ada, {
+      saveProgress(ada, {
         setItem: () => {
           throw new Error('full')
         }

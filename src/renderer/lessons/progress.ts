@@ -1,4 +1,4 @@
-/** What learners answered: kept by the window, told as CSV. Pure but for the storage that is handed in. */
+/** Saves the learners' answers in the window's storage and exports them as CSV. Pure, apart from that storage. */
 import { toCsv } from '../controls/clipboard'
 
 /** One answer of one learner. */
@@ -14,27 +14,27 @@ export interface AnswerRow {
 }
 
 export interface Progress {
-  /** Who learns at this window; empty until somebody says. */
+  /** The current learner's name. Empty until it is entered. */
   learner: string
   rows: readonly AnswerRow[]
-  /** Lessons that were gone through to their end: `learner` and the lesson's id, joined by a line's end. */
+  /** Completed lessons, each as the learner and the lesson id joined by a newline. */
   done: readonly string[]
 }
 
 export const NO_PROGRESS: Progress = { learner: '', rows: [], done: [] }
 
-const PLACE = 'torus-lab.lessons'
-/** A class of thirty with nine lessons gives some two thousand. */
+const STORAGE_KEY = 'torus-lab.lessons'
+/** A class of thirty doing nine lessons produces about two thousand rows. */
 const MAX_ROWS = 10_000
 
-/** Reads what was kept; what is damaged is left out. */
+/** Reads the saved progress, skipping damaged entries. */
 export function readProgress(storage: Pick<Storage, 'getItem'>): Progress {
   try {
-    const kept = JSON.parse(storage.getItem(PLACE) ?? '{}') as Partial<Record<keyof Progress, unknown>>
+    const saved = JSON.parse(storage.getItem(STORAGE_KEY) ?? '{}') as Partial<Record<keyof Progress, unknown>>
     return {
-      learner: typeof kept.learner === 'string' ? kept.learner : '',
-      rows: Array.isArray(kept.rows) ? kept.rows.filter(isRow) : [],
-      done: Array.isArray(kept.done) ? kept.done.filter((one) => typeof one === 'string') : []
+      learner: typeof saved.learner === 'string' ? saved.learner : '',
+      rows: Array.isArray(saved.rows) ? saved.rows.filter(isRow) : [],
+      done: Array.isArray(saved.done) ? saved.done.filter((one) => typeof one === 'string') : []
     }
   } catch {
     return NO_PROGRESS
@@ -50,10 +50,10 @@ function isRow(row: unknown): row is AnswerRow {
   )
 }
 
-/** Keeps the progress; a full or forbidden storage is no reason to stop a lesson. */
-export function keepProgress(progress: Progress, storage: Pick<Storage, 'setItem'>): void {
+/** Saves the progress. Errors are ignored: full or blocked storage should not stop a lesson. */
+export function saveProgress(progress: Progress, storage: Pick<Storage, 'setItem'>): void {
   try {
-    storage.setItem(PLACE, JSON.stringify(progress))
+    storage.setItem(STORAGE_KEY, JSON.stringify(progress))
   } catch {
     return
   }
@@ -71,7 +71,7 @@ export const withDone = (progress: Progress, lesson: string): Progress => {
   return progress.done.includes(name) ? progress : { ...progress, done: [...progress.done, name] }
 }
 
-/** How far the present learner is with a lesson. The last answer to a question counts. */
+/** The current learner's score in a lesson. The latest answer to each question counts. */
 export function standing(
   { learner, rows, done }: Progress,
   lesson: string
@@ -82,7 +82,7 @@ export function standing(
   return { isDone: done.includes(doneName(learner, lesson)), right, of: last.size }
 }
 
-/** The answers of all learners of this window, in the order in which they were given. */
+/** The answers of all learners in this window, oldest first. */
 export const resultsCsv = ({ rows }: Progress): string =>
   `${toCsv(
     ['learner', 'lesson', 'question', 'answer', 'truth', 'right', 'at'],

@@ -15,7 +15,7 @@ interface Props {
   open: boolean
 }
 
-/** A question and its answer: by a click on the ring or by keyboard; afterwards what was right. */
+/** A question, answered by a click on the ring or by keyboard, followed by the verdict. */
 export function QuestionForm({ question, guess, verdict, open }: Props) {
   return (
     <div className="lesson-ask" role="group" aria-label="Question">
@@ -28,7 +28,7 @@ export function QuestionForm({ question, guess, verdict, open }: Props) {
   )
 }
 
-/** Right or wrong, with what was answered and what is so. */
+/** Says whether the answer was right. Both answers are quoted, because an option can be a whole sentence. */
 export function VerdictLine({ verdict, given }: { verdict: Verdict; given: string }) {
   const Icon = verdict.isRight ? Check : X
   return (
@@ -38,15 +38,17 @@ export function VerdictLine({ verdict, given }: { verdict: Verdict; given: strin
       role="status"
     >
       <Icon size={16} strokeWidth={2} aria-hidden="true" />
-      <span>{verdict.isRight ? `Right: ${verdict.truth}` : `You said ${given}; it is ${verdict.truth}`}</span>
+      <span>
+        {verdict.isRight ? `Right: ${verdict.truth}` : `You said “${given}”; the answer is “${verdict.truth}”`}
+      </span>
     </p>
   )
 }
 
-function Answer({ question, guess, open, isRevealed: isTold }: Omit<Props, 'verdict'> & { isRevealed: boolean }) {
+function Answer({ question, guess, open, isRevealed }: Omit<Props, 'verdict'> & { isRevealed: boolean }) {
   switch (question.kind) {
     case 'place':
-      return <PlaceAnswer guess={guess} open={open} />
+      return <PositionAnswer guess={guess} open={open} />
     case 'node':
       return <NodeAnswer guess={guess} open={open} />
     case 'number':
@@ -59,7 +61,7 @@ function Answer({ question, guess, open, isRevealed: isTold }: Omit<Props, 'verd
           name={question.ask}
           options={question.options}
           chosen={guess?.kind === 'choice' ? guess.option : null}
-          right={isTold ? question.answer : null}
+          right={isRevealed ? question.answer : null}
           open={open}
           onChoose={(option) => answer({ kind: 'choice', option })}
         />
@@ -67,7 +69,7 @@ function Answer({ question, guess, open, isRevealed: isTold }: Omit<Props, 'verd
   }
 }
 
-/** One of a few answers. Once it is told, the right one is marked. */
+/** Multiple choice. The correct option is marked once it is revealed. */
 export function Options(props: {
   name: string
   options: readonly string[]
@@ -94,7 +96,7 @@ export function Options(props: {
   )
 }
 
-function PlaceAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
+function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
   const [text, setText] = useState('')
   const wrong = text !== '' && !/^[0-9a-f]{1,40}$/i.test(text)
   const change = (next: string) => {
@@ -106,7 +108,7 @@ function PlaceAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
       <span className="hint">{guess?.kind === 'place' ? `Marked at ${shortId(guess.id)}` : 'Click the ring'}</span>
       <input
         className="input mono"
-        aria-label="Place, in hex digits"
+        aria-label="Position, in hex digits"
         placeholder="or type: 2b"
         autoComplete="off"
         spellCheck={false}

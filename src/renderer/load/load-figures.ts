@@ -1,4 +1,4 @@
-/** What a person typed into the load panel, and the request that it makes. Pure. */
+/** Validates the load panel's fields and builds the request from them. Pure. */
 import type { Request } from '../../shared/api/contract'
 import type { FaultEnd } from '../../shared/api/fault'
 import { namesOf } from '../../shared/api/fault'
@@ -12,14 +12,14 @@ type Figure = keyof typeof LOAD_FIGURES
 export interface LoadTexts extends Record<Exclude<Figure, 'forMs'>, string> {
   asks: NonNullable<LoadRequest['asks']>
   distribution: NonNullable<LoadRequest['distribution']>
-  /** Empty: as fast as they go. */
+  /** Empty means unlimited. */
   rate: string
   forSeconds: string
 }
 
 const standard = (figure: Figure): string => String(LOAD_FIGURES[figure].standard)
 
-export const STANDARD_LOAD: LoadTexts = {
+export const DEFAULT_LOAD: LoadTexts = {
   asks: 'keys',
   get: standard('get'),
   put: standard('put'),
@@ -43,7 +43,7 @@ const WORDS: Record<Exclude<Figure, 'forMs'>, string> = {
 const WHOLE = Object.keys(WORDS) as Exclude<Figure, 'forMs'>[]
 const LONGEST_S = LOAD_FIGURES.forMs.most / 1000
 
-/** What is wrong with each field that something is wrong with, in a sentence. */
+/** An error message for each invalid field. */
 export function loadProblems(texts: LoadTexts): Partial<Record<keyof LoadTexts, string>> {
   const problems: Partial<Record<keyof LoadTexts, string>> = {}
   for (const figure of WHOLE) {
@@ -53,9 +53,9 @@ export function loadProblems(texts: LoadTexts): Partial<Record<keyof LoadTexts, 
       problems[figure] = `${WORDS[figure]} is not a whole number from ${count(least)} to ${count(most)}: ${text}`
   }
   if (Object.keys(problems).length === 0 && Number(texts.get) + Number(texts.put) + Number(texts.delete) === 0)
-    problems.get = 'A mix of nothing asks for nothing: 0, 0, 0'
+    problems.get = 'Mix has no requests: 0, 0, 0'
   if (texts.rate.trim() !== '' && !isWithin(texts.rate, 0.1, 100_000))
-    problems.rate = `Rate is not 0.1 to 100,000 a second: ${texts.rate}`
+    problems.rate = `Rate is not from 0.1 to 100,000 per second: ${texts.rate}`
   if (!isWithin(texts.forSeconds, 0.001, LONGEST_S))
     problems.forSeconds = `Time is not above 0 and at most ${count(LONGEST_S)} s: ${texts.forSeconds}`
   return problems
@@ -64,7 +64,7 @@ export function loadProblems(texts: LoadTexts): Partial<Record<keyof LoadTexts, 
 const isWithin = (text: string, least: number, most: number): boolean =>
   text.trim() !== '' && Number(text) >= least && Number(text) <= most
 
-/** The load that the fields say, from these nodes; for fields without problems. */
+/** Builds the request that starts the load from these nodes. The fields must be valid. */
 export function loadRequest(texts: LoadTexts, from: FaultEnd): LoadRequest {
   const nodes = namesOf(from)
   return {

@@ -12,25 +12,25 @@ const SHOWN_SECONDS = 60
 
 const STATE_WORDS: Record<WorkloadView['state'], string> = {
   running: 'Running',
-  judging: 'Judging the histories',
+  judging: 'Checking the histories',
   done: 'Done',
   stopped: 'Stopped'
 }
 
-/** What clients see: throughput, latency, errors, stale reads, and whether their histories can be explained. */
-export function LoadSeen({ workload }: { workload: WorkloadView | null }) {
+/** What the clients observe: throughput, latency, errors, stale reads, and whether their histories are linearizable. */
+export function LoadResults({ workload }: { workload: WorkloadView | null }) {
   if (workload === null)
     return (
       <div className="load-seen" role="group" aria-label="What clients see">
         <p className="hint load-none">
-          Clients put, get and delete keys of their own. What they saw is checked for linearizability at the end.
+          Clients put, get and delete their own keys. Their histories are checked for linearizability at the end.
         </p>
       </div>
     )
   return (
     <div className="load-seen scroll" tabIndex={0} role="group" aria-label="What clients see">
       <Figures workload={workload} />
-      <Course workload={workload} />
+      <RateChart workload={workload} />
     </div>
   )
 }
@@ -69,13 +69,13 @@ function Figures({ workload }: { workload: WorkloadView }) {
   )
 }
 
-/** Requests of each second, as long as the load ran. */
-function Course({ workload: { startedAtMs, tookMs } }: { workload: WorkloadView }) {
+/** Requests per second over the duration of the load. */
+function RateChart({ workload: { startedAtMs, tookMs } }: { workload: WorkloadView }) {
   const sampled = useLab((lab) => lab.seconds)
   const card = useMemo(() => {
     const during = lastSeconds(sampled, startedAtMs + tookMs, SHOWN_SECONDS)
-    const own = during.filter(({ atMs }) => atMs + 1000 > startedAtMs)
-    return secondsCard(['Requests a second', 'requests'], own, (sample) => sample.requests, count)
+    const samples = during.filter(({ atMs }) => atMs + 1000 > startedAtMs)
+    return secondsCard(['Requests per second', 'requests'], samples, (sample) => sample.requests, count)
   }, [sampled, startedAtMs, tookMs])
   return <Card card={card} form="chart" />
 }

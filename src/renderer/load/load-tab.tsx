@@ -7,50 +7,50 @@ import { EndSelect, usePickedEnd } from '../faults/end-select'
 import { useGroup } from '../raft/use-group'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { startLoad, stopLoad } from '../actions/load'
-import { type LoadTexts, loadProblems, loadRequest, STANDARD_LOAD } from './load-figures'
-import { LoadSeen } from './load-seen'
+import { type LoadTexts, loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
+import { LoadResults } from './load-seen'
 import './load.css'
 
-/** Clients that ask the ring: what they ask, how fast, from where; and beside it what they see. */
+/** The load generator: the request mix, rate and origin nodes, next to the results. */
 export function LoadTab() {
   const workload = useLab((lab) => lab.workload)
   return (
     <div className="tab load">
       <LoadForm isRunning={workload?.state === 'running' || workload?.state === 'judging'} state={workload?.state} />
-      <LoadSeen workload={workload} />
+      <LoadResults workload={workload} />
     </div>
   )
 }
 
-const ASKED = [
+const TARGETS = [
   { value: 'keys', label: 'keys of the ring' },
-  { value: 'group', label: 'settings of the group' }
+  { value: 'group', label: 'Raft group settings' }
 ]
 
 const DISTRIBUTIONS = [
-  { value: 'uniform', label: 'all alike' },
+  { value: 'uniform', label: 'uniform' },
   { value: 'zipf', label: 'Zipf' },
   { value: 'hot', label: 'one hot key' }
 ]
 
-// What was typed outlives the tab.
-let kept: { texts: LoadTexts; node: Id | null } = { texts: STANDARD_LOAD, node: null }
+// Module state, so that the input survives closing the tab.
+let saved: { texts: LoadTexts; node: Id | null } = { texts: DEFAULT_LOAD, node: null }
 
 function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadView['state'] | undefined }) {
-  const [{ texts, node }, setTyped] = useState(kept)
-  const keep = (typed: typeof kept) => setTyped((kept = typed))
-  const from = usePickedEnd(node, (next) => keep({ texts, node: next }))
+  const [{ texts, node }, setTyped] = useState(saved)
+  const save = (typed: typeof saved) => setTyped((saved = typed))
+  const from = usePickedEnd(node, (next) => save({ texts, node: next }))
   const live = useLab((lab) => lab.health.live)
   const [problem] = Object.values(loadProblems(texts))
   const readOnly = useReadOnlyReason()
-  const off = readOnly ?? (live === 0 ? 'No node is there to be asked.' : (problem ?? null))
+  const off = readOnly ?? (live === 0 ? 'Add a node first.' : (problem ?? null))
   const submit = (event: FormEvent) => {
     event.preventDefault()
     if (off === null && !isRunning) void startLoad(loadRequest(texts, from.end))
   }
   return (
     <form className="load-form" onSubmit={submit} noValidate aria-label="Load">
-      <Fields texts={texts} onChange={(changed) => keep({ texts: { ...texts, ...changed }, node })} />
+      <Fields texts={texts} onChange={(changed) => save({ texts: { ...texts, ...changed }, node })} />
       <span className="soft">From</span>
       <EndSelect label="From" picked={from} />
       {isRunning ? (
@@ -93,11 +93,11 @@ function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Par
     <>
       {hasGroup || texts.asks === 'group' ? (
         <>
-          <span className="soft">Asks for</span>
+          <span className="soft">Target</span>
           <Select
-            label="What clients ask for"
+            label="Target of the requests"
             value={texts.asks}
-            options={ASKED}
+            options={TARGETS}
             onChange={(value) => onChange({ asks: value as LoadTexts['asks'] })}
           />
         </>
@@ -110,9 +110,9 @@ function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Par
       </span>
       <span className="soft">Keys</span>
       {field('keys', 'Number of keys')}
-      <span className="soft">Each key</span>
+      <span className="soft">Spread</span>
       <Select
-        label="How often each key is asked for"
+        label="Spread of requests over keys"
         value={texts.distribution}
         options={DISTRIBUTIONS}
         onChange={(value) => onChange({ distribution: value as LoadTexts['distribution'] })}
@@ -122,7 +122,7 @@ function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Par
       <span className="soft">In flight</span>
       {field('inFlight', 'Requests in flight')}
       <span className="soft">Rate, /s</span>
-      {field('rate', 'Requests a second', 'as fast as they go')}
+      {field('rate', 'Requests per second', 'unlimited')}
       <span className="soft">For, s</span>
       {field('forSeconds', 'For, s')}
     </>

@@ -12,13 +12,13 @@ const shown = (seen: Partial<WorkloadView>): string => {
   return renderToStaticMarkup(createElement(LoadVerdict, { workload })).replace(/<[^>]*>/g, '')
 }
 
-it('says of a load that nobody answered that it was not judged, whatever an older record says', () => {
-  expect(shown({})).toBe('Not judged: nothing was answered.')
-  expect(shown({ verdict: NOTHING })).toBe('Not judged: nothing was answered.')
-  expect(shown({ answered: 3 })).toBe('Not judged: no answered read could be judged.')
+it('reports a load with no answers as not checked, even if an older recording has a verdict', () => {
+  expect(shown({})).toBe('Not checked: nothing was answered.')
+  expect(shown({ verdict: NOTHING })).toBe('Not checked: nothing was answered.')
+  expect(shown({ answered: 3 })).toBe('Not checked: no answered read could be judged.')
 })
 
-it('says nothing before a load is over, and the verdict of one that was judged', () => {
+it('says nothing before a load is over, and the verdict of one that was checked', () => {
   expect(shown({ state: 'running' })).toBe('')
   expect(shown({ state: 'judging', answered: 3 })).toBe('')
   expect(shown({ answered: 40, verdict: NOTHING })).toContain('Linearizable: one order explains the 40 operations')

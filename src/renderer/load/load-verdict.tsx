@@ -2,7 +2,7 @@ import { Check, Minus, X } from 'lucide-react'
 import { unjudgedWords, type WorkloadView } from '../../shared/api/load'
 import { plural } from '../../shared/util/words'
 
-/** Whether one order explains what clients saw, once that is known; or why there was nothing to judge. */
+/** The result of the linearizability check once it is known, or why nothing could be checked. */
 export function LoadVerdict({ workload }: { workload: WorkloadView }) {
   const { verdict } = workload
   const unjudged = unjudgedWords(workload)
@@ -10,7 +10,7 @@ export function LoadVerdict({ workload }: { workload: WorkloadView }) {
     return (
       <p className="load-verdict" data-testid="load-verdict">
         <Minus size={14} className="soft" aria-hidden="true" />
-        <span>Not judged: {unjudged}.</span>
+        <span>Not checked: {unjudged}.</span>
       </p>
     )
   if (verdict === null) return null
@@ -23,8 +23,8 @@ export function LoadVerdict({ workload }: { workload: WorkloadView }) {
       <span>
         {isGood
           ? `Linearizable: one order explains the ${plural(operations, 'operation')} on ${plural(keys, 'key')}.`
-          : `Not linearizable: no order explains ${plural(wrongReads, 'read')}, of ${sample.join(' ')}.`}
-        {undecidedKeys === 0 ? '' : ` ${plural(undecidedKeys, 'key')} too busy to judge to the end.`}
+          : `Not linearizable: no order explains ${plural(wrongReads, 'read')}, on ${sample.join(' ')}.`}
+        {undecidedKeys === 0 ? '' : ` ${plural(undecidedKeys, 'key')} too contended to check fully.`}
       </span>
     </p>
   )

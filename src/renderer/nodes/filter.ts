@@ -3,7 +3,7 @@ import type { RingMember } from '../state/members'
 import type { Id } from '../../shared/ids'
 import { stateWord } from '../text/node-status'
 
-/** Whether a node answers to the filter: each word must be in its id (from the start), port, machine or state. */
+/** Whether a node matches the filter. Each word must match its id (as a prefix), port, address, machine or state. */
 export function matches(node: RingMember, filter: string, behind: ReadonlyMap<Id, BehindView>): boolean {
   const words = filter.trim().toLowerCase().split(/\s+/).filter(Boolean)
   const state = stateWord(node, behind.get(node.id))

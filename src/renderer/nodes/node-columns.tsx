@@ -1,4 +1,4 @@
-/** The columns of the one table of nodes: another one is another entry. */
+/** The columns of the node table. To add a column, add an entry. */
 import { arcShare, idSpace, shortId } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
 import { type BehindView, isRingBehind } from '../../shared/model'
@@ -12,15 +12,15 @@ import { statusOf, stateWord } from '../text/node-status'
 export interface NodeRow {
   node: RingMember
   behind: BehindView | undefined
-  /** Its keys as a share of those of the node with most. */
+  /** Its key count relative to the fullest node. */
   share: number
   bits: number
 }
 
 export interface NodeColumn extends Column<NodeRow> {
-  /** Also there when the table is pinned beside the ring, where little has room. */
+  /** Also shown in the narrow table that is pinned beside the ring. */
   isPinned?: true
-  /** What the table is sorted by. */
+  /** The sort key. */
   value?: (row: NodeRow) => string | number
 }
 
@@ -32,7 +32,7 @@ const figure = (row: NodeRow, words: string): string => (!isUp(row) ? '–' : is
 
 const machineOf = ({ node }: NodeRow): string => ('machine' in node ? (node.machine ?? '') : '')
 
-/** There while some machine has several places. */
+/** Shown only if some machine has several virtual nodes. */
 export const MACHINE_COLUMN: NodeColumn = {
   id: 'machine',
   head: 'machine',
@@ -93,7 +93,7 @@ export const NODE_COLUMNS: readonly NodeColumn[] = [
   },
   {
     id: 'copies',
-    head: 'copies kept',
+    head: 'copies held',
     track: '80px',
     numeric: true,
     sortable: true,
@@ -111,7 +111,7 @@ export const NODE_COLUMNS: readonly NodeColumn[] = [
   },
   {
     id: 'calls',
-    head: 'calls a second',
+    head: 'calls/s',
     track: '88px',
     numeric: true,
     sortable: true,
@@ -120,7 +120,7 @@ export const NODE_COLUMNS: readonly NodeColumn[] = [
   },
   {
     id: 'beliefs',
-    head: 'believes and truth',
+    head: 'belief vs truth',
     track: '112px',
     numeric: true,
     cell: (row) => <Beliefs row={row} />

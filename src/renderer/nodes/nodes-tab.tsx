@@ -15,7 +15,7 @@ import { MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
 const WITHOUT_MACHINES = NODE_COLUMNS.filter((column) => column !== MACHINE_COLUMN)
 const PINNED = NODE_COLUMNS.filter(({ isPinned }) => isPinned)
 
-/** All nodes as a table: in the drawer with every column, or pinned beside the ring with those that have room. */
+/** The node table: with all columns in the drawer, or with fewer when pinned beside the ring. */
 export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
   const [sorting, setSorting] = useState<Sorting>({ column: 'node', descending: false })
   const { rows, total } = useRows(sorting)
@@ -56,7 +56,7 @@ export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
   )
 }
 
-/** The nodes that the filter lets through, sorted. */
+/** The nodes that match the filter, sorted. */
 function useRows({ column, descending }: Sorting): { rows: readonly NodeRow[]; total: number } {
   const nodes = useLab(membersOf)
   const behindList = useLab((lab) => lab.health.behind)
@@ -126,7 +126,7 @@ function Tools({ rows, total, isPinned }: { rows: readonly NodeRow[]; total: num
   )
 }
 
-/** Takes all nodes that have ended off the list; there while there are some. */
+/** Removes all stopped nodes from the list. Shown only if there are any. */
 function ForgetAll({ ended, isPinned }: { ended: number; isPinned: boolean }) {
   const readOnly = useReadOnlyReason()
   if (ended === 0 || readOnly !== null) return null
@@ -134,11 +134,11 @@ function ForgetAll({ ended, isPinned }: { ended: number; isPinned: boolean }) {
     <button
       type="button"
       className="button small"
-      title="Take all nodes that have ended off the list"
+      title="Remove all stopped nodes from the list"
       onClick={() => void forgetAll()}
     >
       <Trash2 size={13} strokeWidth={1.75} aria-hidden="true" />
-      {isPinned ? count(ended) : `Forget all ${count(ended)} that ended`}
+      {isPinned ? count(ended) : `Forget ${plural(ended, 'stopped node')}`}
     </button>
   )
 }

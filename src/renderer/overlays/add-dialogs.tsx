@@ -10,7 +10,7 @@ import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
 
-/** "Add many…". */
+/** The dialog that adds several nodes or machines. */
 export function AddMany() {
   const open = useWindow((state) => state.sheet === 'add-many')
   return (
@@ -23,18 +23,18 @@ export function AddMany() {
 function ManyForm() {
   const nodes = useLab((lab) => lab.nodes.length)
   const [text, setText] = useState('8')
-  const [places, setPlaces] = useState('1')
+  const [vnodes, setVnodes] = useState('1')
   const [weight, setWeight] = useState('1')
   const [tried, setTried] = useState(false)
-  const problem = machinesProblem({ text, places, weight }, MAX_NODES - nodes)
+  const problem = machinesProblem({ text, vnodes, weight }, MAX_NODES - nodes)
   const wrong = tried && problem !== null
-  const isMachines = places.trim() !== '1'
+  const isMachines = vnodes.trim() !== '1'
   const submit = (event: FormEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return
     close()
-    void addNodes(Number(text), Number(places), isMachines ? Number(weight) : 1)
+    void addNodes(Number(text), Number(vnodes), isMachines ? Number(weight) : 1)
   }
   const row = (id: string, label: string, value: string, onChange: (value: string) => void) => (
     <div className="dialog-row">
@@ -54,13 +54,13 @@ function ManyForm() {
   return (
     <form onSubmit={submit} noValidate>
       {row('add-many-count', isMachines ? 'Number of machines' : 'Number of nodes', text, setText)}
-      {row('add-many-places', 'Places on each machine', places, setPlaces)}
+      {row('add-many-places', 'Virtual nodes each', vnodes, setVnodes)}
       {isMachines ? row('add-many-weight', 'Weight', weight, setWeight) : null}
       <p id="add-many-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
         {wrong
           ? problem
           : isMachines
-            ? 'All places of a machine come and go together. One of weight 2 has twice as many.'
+            ? 'A machine’s virtual nodes start and stop together. Weight 2 doubles their number.'
             : `They start at once, each on a free port. At most ${count(MAX_NODES)} in the lab.`}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
@@ -68,7 +68,7 @@ function ManyForm() {
   )
 }
 
-/** "At a chosen id…". */
+/** The dialog that adds a node at a given id. */
 export function AddAt() {
   const open = useWindow((state) => state.sheet === 'add-at')
   return (
@@ -91,8 +91,8 @@ function AtForm() {
     setTried(true)
     if (problem !== null) return
     close()
-    const place = { id: padRight(id, bits) }
-    void addNode(port.trim() === '' ? place : { ...place, port: Number(port) })
+    const position = { id: padRight(id, bits) }
+    void addNode(port.trim() === '' ? position : { ...position, port: Number(port) })
   }
   return (
     <form onSubmit={submit} noValidate>
@@ -123,7 +123,7 @@ function AtForm() {
         />
       </div>
       <p id="add-at-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
-        {wrong ? problem : 'Fewer digits name the start of an arc: 8f means 8f00…00.'}
+        {wrong ? problem : 'A short id is padded with zeros: 8f means 8f00…00.'}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>

@@ -7,7 +7,7 @@ import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
 
-/** "Attach to a ring…". */
+/** The dialog that attaches to a ring of other processes. */
 export function Attach() {
   const open = useWindow((state) => state.sheet === 'attach')
   return (
@@ -22,12 +22,12 @@ function AttachForm() {
   const [token, setToken] = useState('')
   const [tls, setTls] = useState('')
   const [problem, setProblem] = useState<string | null>(null)
-  const [asking, setAsking] = useState(false)
+  const [isBusy, setBusy] = useState(false)
   const submit = async (event: FormEvent) => {
     event.preventDefault()
-    setAsking(true)
+    setBusy(true)
     const refused = await attachRing({ address: address.trim(), token: token.trim(), tls: tls.trim() })
-    setAsking(false)
+    setBusy(false)
     if (refused === null) close()
     else setProblem(refused)
   }
@@ -54,7 +54,7 @@ function AttachForm() {
           className="input mono"
           type="password"
           autoComplete="off"
-          placeholder="of its observers"
+          placeholder="observer token"
           value={token}
           onChange={(event) => setToken(event.target.value)}
         />
@@ -66,7 +66,7 @@ function AttachForm() {
           className="input mono"
           autoComplete="off"
           spellCheck={false}
-          placeholder="folder, if the ring speaks TLS"
+          placeholder="folder, if the ring uses TLS"
           value={tls}
           onChange={(event) => setTls(event.target.value)}
         />
@@ -78,7 +78,7 @@ function AttachForm() {
       >
         {problem ?? 'The rest of the ring is found from there. Without a token only neighbours are known.'}
       </p>
-      <DialogFoot verb={asking ? 'Attaching' : 'Attach'} disabled={asking || address.trim() === ''} onCancel={close} />
+      <DialogFoot verb={isBusy ? 'Attaching' : 'Attach'} disabled={isBusy || address.trim() === ''} onCancel={close} />
     </form>
   )
 }

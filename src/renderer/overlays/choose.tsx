@@ -13,7 +13,7 @@ import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
 
-/** "Choose nodes…": every n-th of the ring, or all of an arc. */
+/** The dialog that chooses every n-th node, or all nodes in an arc. */
 export function Choose() {
   const open = useWindow((state) => state.sheet === 'choose')
   return (
@@ -23,19 +23,19 @@ export function Choose() {
   )
 }
 
-type Way = 'nth' | 'arc'
+type Mode = 'nth' | 'arc'
 
 function ChooseForm() {
   const ids = useWindow(ringIds, shallowEqual)
   const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
   const [start, setStart] = useState<Id>(selected ?? ids[0] ?? '')
-  const [way, setWay] = useState<Way>('nth')
+  const [mode, setMode] = useState<Mode>('nth')
   const [step, setStep] = useState('3')
   const [upTo, setUpTo] = useState<Id>(ids[(ids.indexOf(start) + Math.ceil(ids.length / 4)) % ids.length] ?? '')
-  const problem = way === 'nth' ? countProblem(step, 'Every', ids.length) : null
+  const problem = mode === 'nth' ? countProblem(step, 'Every', ids.length) : null
   const chosen = useMemo(
-    () => (problem !== null ? [] : way === 'nth' ? everyNth(ids, Number(step), start) : ofArc(ids, start, upTo)),
-    [ids, way, step, start, upTo, problem]
+    () => (problem !== null ? [] : mode === 'nth' ? everyNth(ids, Number(step), start) : ofArc(ids, start, upTo)),
+    [ids, mode, step, start, upTo, problem]
   )
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -49,15 +49,15 @@ function ChooseForm() {
         <span>Which</span>
         <Segmented
           label="Which nodes"
-          value={way}
-          onChange={setWay}
+          value={mode}
+          onChange={setMode}
           choices={[
             { value: 'nth', label: 'Every n-th' },
-            { value: 'arc', label: 'All of an arc' }
+            { value: 'arc', label: 'All in an arc' }
           ]}
         />
       </div>
-      {way === 'nth' ? (
+      {mode === 'nth' ? (
         <div className="dialog-row">
           <label htmlFor="choose-step">Every</label>
           <input
@@ -72,8 +72,8 @@ function ChooseForm() {
           />
         </div>
       ) : null}
-      <NodeRow label={way === 'nth' ? 'Beginning with' : 'After'} ids={ids} value={start} onChange={setStart} />
-      {way === 'arc' ? <NodeRow label="Up to" ids={ids} value={upTo} onChange={setUpTo} /> : null}
+      <NodeRow label={mode === 'nth' ? 'Beginning with' : 'After'} ids={ids} value={start} onChange={setStart} />
+      {mode === 'arc' ? <NodeRow label="Up to" ids={ids} value={upTo} onChange={setUpTo} /> : null}
       <p id="choose-note" className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'} role="status">
         {problem ??
           `${plural(chosen.length, 'node')}: ${chosen.slice(0, 10).map(shortId).join(' ')}${chosen.length > 10 ? ' …' : ''}`}

@@ -2,7 +2,7 @@ import { Dialog } from '../controls/dialog'
 import { useWindow } from '../state/lab'
 import { confirmFirst } from '../actions/window'
 
-/** Asks before something is destroyed. */
+/** The confirmation dialog for destructive actions. */
 export function Confirm() {
   const confirmation = useWindow((state) => state.confirmation)
   const close = () => confirmFirst(null)

@@ -15,7 +15,7 @@ import { beginRequest, editRequest } from '../actions/request'
 import { openSheet, closeContextMenu, openAddAt, selectLookup, selectNode, toast } from '../actions/window'
 import type { MenuTarget } from '../state/window-state'
 
-/** The menu of a node, of a bare place on the ring, or of a key, wherever it was asked for. */
+/** The context menu of a node, an empty ring position or a key, shown where the user opened it. */
 export function ContextMenu() {
   const menu = useWindow((state) => state.contextMenu)
   const store = Ariakit.useMenuStore({
@@ -23,7 +23,7 @@ export function ContextMenu() {
     setOpen: (open) => !open && closeContextMenu(),
     placement: 'bottom-start'
   })
-  // No button opened it that would say where the focus begins.
+  // No button opens this menu, so set the initial focus here.
   useEffect(() => {
     if (menu === null) return
     store.setInitialFocus('container')
@@ -50,7 +50,7 @@ export function ContextMenu() {
 
 function labelOf(target: MenuTarget): string {
   if (target.kind === 'key') return `Key ${keyText(target.key)}`
-  return target.kind === 'node' ? `Node ${shortId(target.id)}` : `Place ${shortId(target.id)}`
+  return target.kind === 'node' ? `Node ${shortId(target.id)}` : `Position ${shortId(target.id)}`
 }
 
 function Items({ target }: { target: MenuTarget }) {
@@ -67,8 +67,8 @@ function Items({ target }: { target: MenuTarget }) {
 function NodeItems({ id }: { id: Id }) {
   const node = useLab((lab) => lab.byId.get(id))
   const readOnly = useReadOnlyReason()
-  const stranger = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
-  if (node === undefined && stranger !== undefined) return <StrangerItems foreignNode={stranger} />
+  const foreignNode = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
+  if (node === undefined && foreignNode !== undefined) return <ForeignNodeItems foreignNode={foreignNode} />
   if (node === undefined) return <MenuTitle>This node is no longer on the list.</MenuTitle>
   const live = LIVE_STATES.includes(node.state)
   return (
@@ -115,8 +115,8 @@ function NodeItems({ id }: { id: Id }) {
   )
 }
 
-/** Nothing can be done to a stranger from here. */
-const StrangerItems = ({ foreignNode: { id, address } }: { foreignNode: ForeignNodeView }) => (
+/** The lab cannot control a foreign node. */
+const ForeignNodeItems = ({ foreignNode: { id, address } }: { foreignNode: ForeignNodeView }) => (
   <>
     <MenuTitle>{`${shortId(id)} · ${address}`}</MenuTitle>
     <MenuItem icon={<Crosshair size={14} />} onRun={() => selectNode(id)}>

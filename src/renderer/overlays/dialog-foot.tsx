@@ -1,4 +1,4 @@
-/** Cancel, and the one verb of a dialog. */
+/** The Cancel and submit buttons of a dialog. */
 export function DialogFoot({
   verb,
   onCancel,

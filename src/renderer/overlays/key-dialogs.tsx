@@ -13,7 +13,7 @@ import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
 
-/** "Generate keys…". */
+/** The dialog that generates keys. */
 export function Generate() {
   const open = useWindow((state) => state.sheet === 'generate')
   const [text, setText] = useState('1000')
@@ -54,7 +54,7 @@ export function Generate() {
           />
         </div>
         <p id="generate-note" className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'}>
-          {problem ?? `Each is put through the ring by a real request. At most ${count(MAX_BULK_KEYS)} at a time.`}
+          {problem ?? `Each key is stored by a real put request. At most ${count(MAX_BULK_KEYS)} at a time.`}
         </p>
         <DialogFoot onCancel={close} verb="Generate" disabled={problem !== null} />
       </form>
@@ -62,7 +62,7 @@ export function Generate() {
   )
 }
 
-/** "Import keys…": a JSON or CSV file; the lab names a malformed line. */
+/** The dialog that imports keys from a JSON or CSV file. The lab reports malformed lines. */
 export function ImportKeys() {
   const open = useWindow((state) => state.sheet === 'import')
   return (
@@ -72,15 +72,17 @@ export function ImportKeys() {
   )
 }
 
-/** Begins an import, and closes the dialog; first says what it would replace, unless the person knows. */
-async function importKeys(file: File, knows: boolean): Promise<{ problem: string } | { atRisk: string | null }> {
+/** Starts an import and closes the dialog. Unless confirmed, it first returns a warning if keys would be replaced. */
+async function importKeys(file: File, isConfirmed: boolean): Promise<{ problem: string } | { atRisk: string | null }> {
   const read = await readTextFile(file)
-  if (!knows) {
-    const told = await sendRequest('key.stake', read)
-    if (!told.ok) return { problem: failureMessage(told.error) }
-    const { keys, replaced } = told.value
+  if (!isConfirmed) {
+    const result = await sendRequest('key.stake', read)
+    if (!result.ok) return { problem: failureMessage(result.error) }
+    const { keys, replaced } = result.value
     if (replaced > 0)
-      return { atRisk: `${count(replaced)} of ${plural(keys, 'key')} exist already and get new values.` }
+      return {
+        atRisk: `${count(replaced)} of ${plural(keys, 'key')} already ${replaced === 1 ? 'exists' : 'exist'} and will be overwritten.`
+      }
   }
   const answer = await sendRequest('key.import', read)
   if (!answer.ok) return { problem: failureMessage(answer.error) }
@@ -96,15 +98,17 @@ function ImportForm() {
   const [file, setFile] = useState<File | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const [busy, setBusy] = useState(false)
-  /** What the import would replace, once the person was told. */
-  const [stake, setStake] = useState<string | null>(null)
+  /** The warning about replaced keys, once it has been shown. */
+  const [warning, setWarning] = useState<string | null>(null)
   const submit = async (event: FormEvent) => {
     event.preventDefault()
     if (file === null || busy) return
     setBusy(true)
-    const told = await importKeys(file, stake !== null).catch((cause: Error) => ({ problem: failureMessage(cause) }))
-    if ('problem' in told) setProblem(`${file.name}: ${told.problem}`)
-    else setStake(told.atRisk)
+    const result = await importKeys(file, warning !== null).catch((cause: Error) => ({
+      problem: failureMessage(cause)
+    }))
+    if ('problem' in result) setProblem(`${file.name}: ${result.problem}`)
+    else setWarning(result.atRisk)
     setBusy(false)
   }
   return (
@@ -128,21 +132,21 @@ function ImportForm() {
           onChange={(event) => {
             setFile(event.target.files?.[0] ?? null)
             setProblem(null)
-            setStake(null)
+            setWarning(null)
           }}
         />
       </div>
       <p
         className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'}
-        role={problem === null && stake === null ? undefined : 'alert'}
+        role={problem === null && warning === null ? undefined : 'alert'}
       >
         {problem ??
-          stake ??
-          'JSON: {"key": "value"} or [{"key": …, "value": …}]. CSV: key,value on each line. When a line is malformed nothing is stored.'}
+          warning ??
+          'JSON: {"key": "value"} or [{"key": …, "value": …}]. CSV: key,value on each line. If a line is malformed, nothing is stored.'}
       </p>
       <DialogFoot
         onCancel={close}
-        verb={stake === null ? 'Import' : 'Replace and import'}
+        verb={warning === null ? 'Import' : 'Replace and import'}
         disabled={file === null || busy}
       />
     </form>

@@ -9,15 +9,15 @@ import { openSheet, prefer } from '../actions/window'
 
 const GROUPS: readonly Group[] = ['Nodes', 'Requests', 'Clock', 'View', 'Time', 'Files', 'Help']
 
-/** All keys on one sheet. */
+/** The dialog that lists all keyboard shortcuts. */
 export function KeySheet() {
   const open = useWindow((state) => state.sheet === 'keys-help')
   const single = usePreference('singleKeys')
   return (
-    <Dialog open={open} onClose={() => openSheet(null)} title="Keys" size="wide">
+    <Dialog open={open} onClose={() => openSheet(null)} title="Keyboard shortcuts" size="wide">
       <label className="check dialog-check">
         <input type="checkbox" checked={single} onChange={(event) => prefer({ singleKeys: event.target.checked })} />
-        Single keys act outside of text fields
+        Single-key shortcuts outside text fields
       </label>
       <button
         type="button"

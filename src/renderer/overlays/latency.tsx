@@ -13,17 +13,17 @@ import { millis } from '../text/format'
 const MOST_MS = 60_000
 const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(shortId).join(', '))
 
-/** Delays of messages: on every link, from or to a node, or on one link. */
+/** The dialog that delays messages: on all links, from or to one node, or on one link. */
 export function Latency() {
   const open = useWindow((state) => state.sheet === 'latency')
   const rules = useLab((lab) => lab.faults.filter(({ what }) => what.kind === 'delay'), shallowEqual)
   return (
     <Dialog open={open} onClose={() => openSheet(null)} title="Delay messages" size="wide">
       <p className="dialog-text soft">
-        Real calls take less than a millisecond. A delay holds each message back, so that its way can be seen.
+        Real calls take less than a millisecond. A delay holds each message back, so that you can follow it.
       </p>
       <NewRule />
-      <h3 className="dialog-sub">In force</h3>
+      <h3 className="dialog-sub">Active</h3>
       {rules.length === 0 ? (
         <p className="dialog-note hint">No message is delayed.</p>
       ) : (
@@ -39,15 +39,15 @@ export function Latency() {
 
 function Rule({ rule: { fault, what } }: { rule: FaultView }) {
   if (what.kind !== 'delay') return null
-  const way = `${end(what.from)} → ${end(what.to)}`
+  const link = `${end(what.from)} → ${end(what.to)}`
   return (
     <li>
-      <span className="mono">{way}</span>
+      <span className="mono">{link}</span>
       <span className="num">{millis(what.ms)}</span>
       <button
         type="button"
         className="button bare icon small"
-        aria-label={`Take back the delay ${way}`}
+        aria-label={`Undo the delay ${link}`}
         onClick={() => void clearFaults([fault])}
       >
         <X size={14} strokeWidth={1.75} />
@@ -67,7 +67,7 @@ function NewRule() {
   const ms = Number(text)
   const problem =
     text.trim() === '' || !Number.isFinite(ms) || ms < 0 || ms > MOST_MS
-      ? `Delay is not 0 to ${MOST_MS} ms: ${text}`
+      ? `Delay is not from 0 to ${MOST_MS} ms: ${text}`
       : null
   const options = [
     { value: '', label: 'any node' },

@@ -5,23 +5,23 @@ export interface NumberBounds {
   most: number
 }
 
-/** What is wrong with a number that a person typed, or null. */
+/** The validation error for an entered whole number, or null. */
 export function numberProblem(text: string, what: string, { least, most }: NumberBounds): string | null {
   const value = Number(text)
   if (/^\d+$/.test(text.trim()) && value >= least && value <= most) return null
   return `${what} is not a whole number from ${least.toLocaleString('en')} to ${most.toLocaleString('en')}: ${text}`
 }
 
-/** A whole number that is kept when the field is left or Enter is pressed; `onKeep` returns what was wrong, or null. */
+/** An integer field that is saved on blur or Enter. `onSave` returns an error message, or null. */
 export function NumberRow(props: {
   label: string
   unit?: string
   note?: string
   value: number
   bounds: NumberBounds
-  onKeep: (value: number) => Promise<string | null>
+  onSave: (value: number) => Promise<string | null>
 }) {
-  const { label, unit, note, value, bounds, onKeep } = props
+  const { label, unit, note, value, bounds, onSave } = props
   const id = useId()
   const [text, setText] = useState(String(value))
   const [problem, setProblem] = useState<string | null>(null)
@@ -29,14 +29,14 @@ export function NumberRow(props: {
     setText(String(value))
     setProblem(null)
   }, [value])
-  const keep = async () => {
+  const save = async () => {
     const wrong = numberProblem(text, label, bounds)
-    // What was wrong before is no longer: it goes before the lab has answered.
+    // Clear the previous error now, without waiting for the lab's reply.
     setProblem(wrong)
-    if (wrong === null && Number(text) !== value) setProblem(await onKeep(Number(text)))
+    if (wrong === null && Number(text) !== value) setProblem(await onSave(Number(text)))
   }
   const onKey = (event: KeyboardEvent) => {
-    if (event.key === 'Enter') void keep()
+    if (event.key === 'Enter') void save()
   }
   return (
     <div className="settings-row">
@@ -50,7 +50,7 @@ export function NumberRow(props: {
           aria-invalid={problem !== null}
           aria-describedby={`${id}-note`}
           onChange={(event) => setText(event.target.value)}
-          onBlur={() => void keep()}
+          onBlur={() => void save()}
           onKeyDown={onKey}
         />
         {unit === undefined ? null : <span>{unit}</span>}

@@ -4,15 +4,15 @@ import { viewportOf } from '../frame/viewport'
 import { countProblem, idProblem, padRight, portProblem } from './checks'
 import { rank } from './rank'
 
-describe('what a person typed', () => {
-  it('is a number within its bounds, or is named', () => {
+describe('dialog input', () => {
+  it('is a number within its bounds, or gets an error', () => {
     expect(countProblem('8', 'Nodes', 512)).toBeNull()
     expect(countProblem('0', 'Nodes', 512)).toBe('Nodes is not a whole number above 0: 0')
     expect(countProblem('1.5', 'Nodes', 512)).toBe('Nodes is not a whole number above 0: 1.5')
     expect(countProblem('1000', 'Nodes', 512)).toBe('Nodes is over 512: 1,000')
   })
 
-  it('is the beginning of an id, or is named', () => {
+  it('is the beginning of an id, or gets an error', () => {
     expect(padRight('0x8F b0', 32)).toBe('8fb00000')
     expect(idProblem('8f', 160)).toBeNull()
     expect(idProblem('', 160)).toBe('Id is empty.')
@@ -20,9 +20,9 @@ describe('what a person typed', () => {
     expect(idProblem('1'.repeat(41), 160)).toMatch(/^id does not fit in 160 bits/)
   })
 
-  it('is a port, or is named', () => {
+  it('is a port, or gets an error', () => {
     expect([portProblem(''), portProblem('0'), portProblem('65535')]).toEqual([null, null, null])
-    expect(portProblem('65536')).toBe('Port is not 0 to 65535: 65536')
+    expect(portProblem('65536')).toBe('Port is not from 0 to 65535: 65536')
   })
 })
 
@@ -45,7 +45,7 @@ it('quotes cells of CSV that need it', () => {
   ).toBe('key,size\n"a,""b""",3\nplain,4')
 })
 
-it('sorts windows into the classes of the look', () => {
+it('assigns size classes to windows', () => {
   expect(viewportOf(1440, 900)).toEqual({ width: 'full', height: 'tall', isWide: true, side: 320 })
   expect(viewportOf(1279, 799)).toEqual({ width: 'medium', height: 'short', isWide: false, side: 304 })
   expect(viewportOf(1024, 700)).toEqual({ width: 'narrow', height: 'short', isWide: false, side: 288 })

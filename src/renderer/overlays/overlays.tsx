@@ -6,11 +6,11 @@ import { ContextMenu } from './context-menu'
 import { Generate, ImportKeys } from './key-dialogs'
 import { KeySheet } from './key-sheet'
 import { Latency } from './latency'
-import { Records } from '../recordings/recordings-sheet'
+import { Recordings } from '../recordings/recordings-sheet'
 import { Palette } from './palette'
 import { Settings } from './settings'
 
-/** Everything that lies over the window for a moment. */
+/** All dialogs and the context menu. */
 export function Overlays() {
   return (
     <>
@@ -24,7 +24,7 @@ export function Overlays() {
       <Latency />
       <KeySheet />
       <Palette />
-      <Records />
+      <Recordings />
       <Settings />
       <Confirm />
     </>

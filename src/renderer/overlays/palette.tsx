@@ -19,7 +19,7 @@ import { rank } from './rank'
 
 const close = () => openSheet(null)
 
-/** The command palette: every action, every node, and keys by name. */
+/** The command palette, which searches commands, nodes and keys. */
 export function Palette() {
   const open = useWindow((state) => state.sheet === 'palette')
   return (
@@ -36,7 +36,7 @@ export function Palette() {
   )
 }
 
-/** The field and what it finds; begun anew each time the palette opens. */
+/** The search field and its results. They are reset each time the palette opens. */
 function Search() {
   const [text, setText] = useState('')
   return (
@@ -137,7 +137,7 @@ function Item(props: { value: string; onRun: () => void; kind: string; children:
   )
 }
 
-/** The palette gives the focus back first; what runs next may take it. */
+/** Let the palette restore the focus first, because the command may move it. */
 function runAfterClose(run: () => void): void {
   close()
   requestAnimationFrame(run)
@@ -145,7 +145,7 @@ function runAfterClose(run: () => void): void {
 
 const NO_KEYS: readonly KeyRow[] = []
 
-/** Keys whose name holds the text, read from the lab once the typing pauses. */
+/** Keys whose name contains the query, fetched from the lab when typing pauses. */
 function useFoundKeys(query: string): readonly KeyRow[] {
   const [found, setFound] = useState<{ query: string; rows: readonly KeyRow[] }>({ query: '', rows: NO_KEYS })
   useEffect(() => {

@@ -1,11 +1,11 @@
-/** The entries whose text holds every word of the query; those that begin with it first, otherwise in their order. */
+/** The entries that contain every word of the query. Prefix matches come first; ties keep their order. */
 export function rank<T>(entries: readonly T[], query: string, textOf: (entry: T) => string): T[] {
   const words = query.trim().toLowerCase().split(/\s+/).filter(Boolean)
   if (words.length === 0) return [...entries]
   return entries
-    .map((entry, place) => ({ entry, place, score: scoreOf(textOf(entry).toLowerCase(), words) }))
+    .map((entry, index) => ({ entry, index, score: scoreOf(textOf(entry).toLowerCase(), words) }))
     .filter(({ score }) => score > 0)
-    .sort((a, b) => b.score - a.score || a.place - b.place)
+    .sort((a, b) => b.score - a.score || a.index - b.index)
     .map(({ entry }) => entry)
 }
 

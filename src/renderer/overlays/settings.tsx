@@ -43,19 +43,19 @@ const LABELS: readonly Choice<Labels>[] = [
   { value: 'none', label: 'None' }
 ]
 
-/** Everything that can be set, on one sheet; each change holds and is kept at once. */
+/** The settings dialog. Each change is applied and saved at once. */
 export function Settings() {
   const open = useWindow((state) => state.sheet === 'settings')
   return (
     <Dialog open={open} onClose={close} title="Settings" size="settings">
-      <Look />
+      <Appearance />
       <AtStart />
       <Foot />
     </Dialog>
   )
 }
 
-function Look() {
+function Appearance() {
   const theme = usePreference('theme')
   const motion = usePreference('motion')
   const spacing = usePreference('spacing')
@@ -78,7 +78,7 @@ function Look() {
       </Row>
       <label className="check settings-check">
         <input type="checkbox" checked={single} onChange={(event) => prefer({ singleKeys: event.target.checked })} />
-        Single keys act outside of text fields
+        Single-key shortcuts outside text fields
       </label>
     </section>
   )
@@ -87,7 +87,7 @@ function Look() {
 function AtStart() {
   const settings = useWindow((state) => state.settings)
   const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
-  if (settings === null) return <p className="dialog-text hint">The lab's own settings come when it answers.</p>
+  if (settings === null) return <p className="dialog-text hint">Lab settings appear once the lab answers.</p>
   const { kept, defaults } = settings
   const other = period === kept.stabilizeIntervalMs ? '' : ` This ring was restored with ${period} ms.`
   return (
@@ -97,47 +97,47 @@ function AtStart() {
         <NumberRow
           label="Maintenance period"
           unit="ms"
-          note={`How long a quiet node rests at most; holds at once. Usually ${defaults.stabilizeIntervalMs}.${other}`}
+          note={`Longest wait between rounds; applies at once. Default: ${defaults.stabilizeIntervalMs}.${other}`}
           value={kept.stabilizeIntervalMs}
           bounds={{ least: MIN_PERIOD_MS, most: MAX_PERIOD_MS }}
-          onKeep={(stabilizeIntervalMs) => changeSettings({ stabilizeIntervalMs })}
+          onSave={(stabilizeIntervalMs) => changeSettings({ stabilizeIntervalMs })}
         />
         <NumberRow
           label="RPC timeout"
           unit="ms"
-          note={`A peer silent for twice as long is taken to be dead, later where all answers take long. Below what a loaded machine needs, living nodes are given up too. Usually ${defaults.rpcTimeoutMs}.`}
+          note={`A peer silent for twice this long is presumed dead, or later if all answers are slow. If this is too short for a busy machine, live nodes are dropped too. Default: ${defaults.rpcTimeoutMs}.`}
           value={kept.rpcTimeoutMs}
           bounds={{ least: MIN_RPC_TIMEOUT_MS, most: MAX_RPC_TIMEOUT_MS }}
-          onKeep={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
+          onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
         />
       </section>
       <Copies kept={kept} usual={defaults.replicas} />
-      <section aria-label="The next start">
-        <h3 className="dialog-sub">The next start</h3>
+      <section aria-label="Next start">
+        <h3 className="dialog-sub">Next start</h3>
         <NumberRow
           label="Nodes"
-          note={`0 starts with an empty lab. Usually ${defaults.nodes}.`}
+          note={`0 starts with an empty lab. Default: ${defaults.nodes}.`}
           value={kept.nodes}
           bounds={{ least: 0, most: MAX_NODES }}
-          onKeep={(nodes) => changeSettings({ nodes })}
+          onSave={(nodes) => changeSettings({ nodes })}
         />
         <NumberRow
           label="Sample keys"
-          note={`Usually ${defaults.sampleKeys}. What the command line says comes first.`}
+          note={`Default: ${defaults.sampleKeys}. The command line overrides this.`}
           value={kept.sampleKeys}
           bounds={{ least: 0, most: MAX_BULK_KEYS }}
-          onKeep={(sampleKeys) => changeSettings({ sampleKeys })}
+          onSave={(sampleKeys) => changeSettings({ sampleKeys })}
         />
         <NumberRow
           label="Threads"
-          note={`For the nodes to come. 0 takes as many as help; a ring up to ${NODES_ALONE} needs one.`}
+          note={`Applies to new nodes. 0 is automatic; up to ${NODES_ALONE} nodes need only one.`}
           value={kept.threads}
           bounds={{ least: 0, most: MAX_THREADS }}
-          onKeep={(threads) => changeSettings({ threads })}
+          onSave={(threads) => changeSettings({ threads })}
         />
-        <Keep label="Keep nodes and keys on disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
-        <Keep
-          label="Keep the record of each run on disk"
+        <Toggle label="Save nodes and keys to disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
+        <Toggle
+          label="Save the recording of each run to disk"
           keeps={kept.keepRecord}
           change={(keepRecord) => ({ keepRecord })}
         />
@@ -146,24 +146,24 @@ function AtStart() {
   )
 }
 
-/** How many copies there are of each record, and how many of them a request has to do with. */
+/** The replication factor, and how many replicas a request waits for. */
 function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
   const now = useLab((lab) => lab.settings.replicas ?? 1)
   const live = useLab((lab) => lab.health.live)
   const later =
     now === kept.replicas
       ? ''
-      : ` This ring keeps ${now} while a node is in it that knows one copy alone; the next one keeps ${kept.replicas}.`
+      : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${kept.replicas}.`
   const few = live > 0 && live < now ? ` ${live} for now: there are no more nodes.` : ''
   return (
     <section aria-label="Copies">
       <h3 className="dialog-sub">Copies</h3>
       <NumberRow
         label="Copies of each key"
-        note={`Held by its owner and the next nodes; the ring follows at once. Nodes of Torus and your own join a ring with 1 only. Usually ${usual}.${later}${few}`}
+        note={`Held by the owner and its successors; applies at once. Torus and custom nodes can join only with 1. Default: ${usual}.${later}${few}`}
         value={kept.replicas}
         bounds={{ least: 1, most: MAX_REPLICAS }}
-        onKeep={(replicas) => changeSettings({ replicas })}
+        onSave={(replicas) => changeSettings({ replicas })}
       />
       {kept.replicas === 1 ? null : (
         <Row label="Requests">
@@ -179,7 +179,7 @@ function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
   )
 }
 
-function Keep(props: { label: string; keeps: boolean; change: (keeps: boolean) => Request<'settings.set'> }) {
+function Toggle(props: { label: string; keeps: boolean; change: (keeps: boolean) => Request<'settings.set'> }) {
   const { label, keeps, change } = props
   const [problem, setProblem] = useState<string | null>(null)
   const keep = (next: boolean) => void changeSettings(change(next)).then(setProblem)
@@ -210,15 +210,15 @@ function Row({ label, children }: { label: string; children: React.ReactNode }) 
 function Foot() {
   const settings = useWindow((state) => state.settings)
   const [problem, setProblem] = useState<string | null>(null)
-  const said = problem ?? settings?.problem ?? null
-  const place =
+  const error = problem ?? settings?.problem ?? null
+  const where =
     settings === null || settings.file === null
-      ? 'Kept until the lab ends.'
-      : `The lab's own are kept in ${settings.file}`
+      ? 'Kept until the lab exits.'
+      : `Lab settings are saved in ${settings.file}`
   return (
     <footer className="dialog-foot settings-foot">
-      <p className={said === null ? 'hint' : 'tone-bad'} role={said === null ? undefined : 'alert'}>
-        {said ?? place}
+      <p className={error === null ? 'hint' : 'tone-bad'} role={error === null ? undefined : 'alert'}>
+        {error ?? where}
       </p>
       <button type="button" className="button" onClick={() => void resetAllSettings().then(setProblem)}>
         Reset all

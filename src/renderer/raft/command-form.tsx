@@ -4,7 +4,7 @@ import type { RaftAnswer } from '../../shared/services/raft'
 import { requestOrToast } from '../actions/lab'
 import { toast } from '../actions/window'
 
-/** A setting of the group, to be written or read. */
+/** The form that writes or reads a setting of the Raft group. */
 export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [name, setName] = useState('config/colour')
   const [value, setValue] = useState('red')
@@ -19,7 +19,7 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
     const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'get', name } } })
     if (reply === null) return
     const { found } = reply.answer as unknown as RaftAnswer
-    toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The group has no ${name}`)
+    toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The Raft group has no ${name}`)
   }
   return (
     <form className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>

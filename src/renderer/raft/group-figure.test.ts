@@ -32,18 +32,18 @@ const group = groupFigure([
   node('eeee', null)
 ]) as GroupFigure
 
-test('the leader stands first, and each member is told by what it does and lacks', () => {
+test('the leader comes first, and each member has a role and a lag', () => {
   expect(groupSummary(group)).toBe('aaaa leads term 4; 1 member down')
   expect(group.members.map((one) => `${memberWords(one, group)}: ${behindWords(one, group)}`)).toEqual([
     'leader: up to date',
     'voted for aaaa: up to date',
     'voted for aaaa: up to date',
-    'follows: 1 entry behind',
+    'follower: 1 entry behind',
     'crashed: '
   ])
 })
 
-test('what a member had when it crashed stays in sight, and counts for nobody who leads', () => {
+test('the log of a crashed member stays visible, but its term and role do not count', () => {
   const crashed = {
     ...node('eeee', [1, 1, 2, 3], { role: 'leader', term: 9, commit: 3 }),
     state: 'crashed'
@@ -51,7 +51,7 @@ test('what a member had when it crashed stays in sight, and counts for nobody wh
   const figure = groupFigure([node('aaaa', [1, 1, 2, 4], { role: 'leader' }), node('bbbb', [1, 1]), crashed])
   expect(figure?.term).toBe(4)
   expect(figure?.members.find(({ id }) => id === 'eeee')).toMatchObject({ raft: null, log: { last: 4 } })
-  expect(entryWords(figure as GroupFigure, 4)).toContain('eeee has another one there, which is replaced')
+  expect(entryWords(figure as GroupFigure, 4)).toContain('eeee has a conflicting entry, which will be overwritten')
 })
 
 test('a leader that was cut off is behind, however long its log is', () => {
@@ -65,7 +65,7 @@ test('a leader that was cut off is behind, however long its log is', () => {
   ).toBe('2 entries behind')
 })
 
-test('a member that is left of a group that is over does not hide the next one', () => {
+test('a leftover member of an old group does not hide the next one', () => {
   const left = node('eeee', [1, 1, 9], { group: 'over', term: 9 })
   const nodes = [node('aaaa', [1, 1], { role: 'leader', term: 1 }), node('bbbb', [1, 1], { term: 1 }), left]
   expect(groupFigure(nodes)?.first?.id).toBe('aaaa')
@@ -73,11 +73,11 @@ test('a member that is left of a group that is over does not hide the next one',
 })
 
 test('an entry says why it stays, or what it waits for', () => {
-  expect(entryWords(group, 2)).toBe('entry of 1. 3 of 5 have it: it is committed, and stays.')
+  expect(entryWords(group, 2)).toBe('entry of 1. 3 of 5 have it: it is committed and permanent.')
   expect(entryWords(group, 3)).toBe(
-    'entry of 2. 2 of 5 have it. It is of term 2: only an entry of term 4 behind it can commit it. cccc has another one there, which is replaced.'
+    'entry of 2. 2 of 5 have it. It is from term 2: only a later entry from term 4 can commit it. cccc has a conflicting entry, which will be overwritten.'
   )
-  expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 have it; it is committed when 3 do.')
+  expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 has it; it commits when 3 do.')
 })
 
 test('a ring without a group has none', () => {

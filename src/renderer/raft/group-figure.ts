@@ -1,4 +1,4 @@
-/** A group of nodes that keeps one log, as its panel and the ring show it. Pure. */
+/** Derives the state of the Raft group for display in its panel and on the ring. Pure. */
 import { majorityOf } from '../../shared/consistency'
 import { type Id, shortId } from '../../shared/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../shared/model'
@@ -6,7 +6,7 @@ import type { RaftEntryView, RaftView } from '../../shared/services/raft'
 import { plural } from '../../shared/util/words'
 import { firstMember } from '../../shared/services/raft-members'
 
-/** Entries that the panel has room for. */
+/** How many log entries fit in the panel. */
 const SHOWN = 8
 
 export interface GroupMember {
@@ -14,28 +14,28 @@ export interface GroupMember {
   readonly isLearner: boolean
   readonly state: NodeState
   readonly sinceMs: number
-  /** What it shows; null while it is down. */
+  /** Its Raft state. Null while it is down. */
   readonly raft: RaftView | null
-  /** The same, or what it last showed before it went down: its log is as it was when it comes back. */
+  /** Like `raft`, but keeps the last state while it is down, because the log survives a restart. */
   readonly log: RaftView | null
 }
 
 export interface GroupFigure {
   /** The leader first. */
   readonly members: readonly GroupMember[]
-  /** Who must agree. */
+  /** The quorum size. */
   readonly majority: number
   readonly term: number
-  /** Who leads the term, or stands for election in it, and who voted for it. */
+  /** The term's leader or candidate. `votes` lists its voters. */
   readonly first: GroupMember | null
   readonly votes: readonly Id[]
   /** The last entry that any member knows to be committed. */
   readonly commit: number
-  /** The entries that are shown. */
+  /** The log indexes to display. */
   readonly indexes: readonly number[]
 }
 
-/** The group of the ring: one that has a leader, and of the highest term, should there be several. Null for none. */
+/** The ring's Raft group, or null. Among several, one with a leader and the highest term is preferred. */
 export function groupFigure(nodes: readonly NodeView[]): GroupFigure | null {
   const up = nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const newest = (firstMember(up) ?? firstMember(nodes))?.raft
@@ -66,58 +66,58 @@ export function entryAt({ log }: Pick<GroupMember, 'log'>, index: number): RaftE
   return log?.entries.find((one) => one.index === index)
 }
 
-/** How the group is doing, in a sentence. */
+/** Summarizes the group's health. */
 export function groupSummary({ first, members, majority, term }: GroupFigure): string {
   const up = members.filter(({ state }) => LIVE_STATES.includes(state)).length
   const down = members.length - up
-  const who = first?.raft?.role === 'leader' ? `${shortId(first.id)} leads term ${term}` : `Nobody leads term ${term}`
-  if (up < majority) return `${who}; ${up} of ${members.length} are up, and ${majority} decide`
+  const who = first?.raft?.role === 'leader' ? `${shortId(first.id)} leads term ${term}` : `No leader in term ${term}`
+  if (up < majority) return `${who}; ${up} of ${members.length} up, but a majority is ${majority}`
   return down === 0 ? who : `${who}; ${plural(down, 'member')} down`
 }
 
-/** How an election stands: "3 of 5 votes: elected". */
+/** The state of the election: "3 of 5 votes: elected". */
 export function votesSummary({ first, votes, members, majority }: GroupFigure): string {
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
-  // A founder elects itself before the others are members.
+  // The founding member elects itself before the others join.
   if (first.raft?.role === 'leader' && votes.length < majority) return 'elected before the others joined'
   return `${votes.length} of ${voters} votes${first.raft?.role === 'leader' ? ': elected' : ' so far'}`
 }
 
-/** What a member does, in a few words. */
+/** A member's role in a few words. */
 export function memberWords({ id, state, isLearner, raft }: GroupMember, { first, votes }: GroupFigure): string {
-  if (raft === null) return state === 'running' ? 'keeps another log' : state
+  if (raft === null) return state === 'running' ? 'in another group' : state
   if (raft.role === 'leader') return 'leader'
-  if (raft.role === 'candidate') return 'stands for election'
-  if (isLearner) return 'learns, no vote yet'
+  if (raft.role === 'candidate') return 'candidate'
+  if (isLearner) return 'learner, no vote yet'
   if (first !== null && votes.includes(id)) return `voted for ${shortId(first.id)}`
-  return 'follows'
+  return 'follower'
 }
 
-/** How far it is behind what the group has committed. */
+/** How far a member lags behind the group's commit index. */
 export function behindWords({ raft }: GroupMember, { commit }: GroupFigure): string {
   if (raft === null) return ''
-  // Entries beyond that may be others than those of the group.
+  // Its entries past its commit index may conflict with the group's, so they do not count.
   const behind = commit - raft.commit
   return behind === 0 ? 'up to date' : `${behind === 1 ? '1 entry' : `${behind} entries`} behind`
 }
 
-/** What is to be known of an entry: what it does, who has it, and why it is committed or not. */
+/** Describes a log entry: its command, how many members have it, and why it is or is not committed. */
 export function entryWords(figure: GroupFigure, index: number): string {
   const { members, commit, majority, first, term } = figure
   const holders = members.filter((one) => entryAt(one, index) !== undefined)
   const isDone = (one: GroupMember): boolean => index <= (one.log?.commit ?? 0)
   const best = holders.find(isDone) ?? holders.find((one) => one === first) ?? holders[0]
-  const own = best === undefined ? undefined : entryAt(best, index)
-  if (own === undefined) return 'No member shows it any more.'
-  const same = holders.filter((one) => entryAt(one, index)?.term === own.term)
+  const entry = best === undefined ? undefined : entryAt(best, index)
+  if (entry === undefined) return 'No member shows it any more.'
+  const same = holders.filter((one) => entryAt(one, index)?.term === entry.term)
   const others = holders.filter((one) => !same.includes(one))
-  const what = `${own.text}. ${same.length} of ${members.length} have it`
+  const what = `${entry.text}. ${same.length} of ${members.length} ${same.length === 1 ? 'has' : 'have'} it`
   const replaced =
     others.length === 0
       ? ''
-      : ` ${others.map(({ id }) => shortId(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} another one there, which is replaced.`
-  if (index <= commit) return `${what}: it is committed, and stays.${replaced}`
-  if (own.term === term) return `${what}; it is committed when ${majority} do.${replaced}`
-  return `${what}. It is of term ${own.term}: only an entry of term ${term} behind it can commit it.${replaced}`
+      : ` ${others.map(({ id }) => shortId(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} a conflicting entry, which will be overwritten.`
+  if (index <= commit) return `${what}: it is committed and permanent.${replaced}`
+  if (entry.term === term) return `${what}; it commits when ${majority} do.${replaced}`
+  return `${what}. It is from term ${entry.term}: only a later entry from term ${term} can commit it.${replaced}`
 }

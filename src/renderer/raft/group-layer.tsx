@@ -7,10 +7,10 @@ import { votesSummary } from './group-figure'
 import { useGroup } from './use-group'
 
 const HEAD_PX = 8
-/** About as long as a member waits for its leader, ms of protocol time. */
+/** Roughly the election timeout, ms of protocol time. */
 const WAIT_MS = 1100
 
-/** Who is in the group and who leads it, who voted for whom, and how long the others still wait for a leader out of reach. */
+/** Draws the Raft members, the leader, the votes, and the election timers of followers that cannot reach the leader. */
 export function GroupLayer({ ring }: { ring: PlacedRing }) {
   const group = useGroup()
   const { paused, rate } = useLab((lab) => lab.clock)

@@ -10,7 +10,7 @@ import { ServiceHead } from '../inspector/service-head'
 import { chosenNodes } from '../actions/multi-select'
 import { crashNode } from '../actions/lab'
 import { shallowEqual, useLab, useReadOnlyReason, useSelection, useWindow } from '../state/lab'
-import { orderAll } from '../actions/service'
+import { sendToAll } from '../actions/service'
 import { selectNode } from '../actions/window'
 import { CommandForm } from './command-form'
 import { behindWords, type GroupFigure, groupSummary, memberWords } from './group-figure'
@@ -18,10 +18,10 @@ import { LogTable } from './log-table'
 import { useGroup } from './use-group'
 import './raft.css'
 
-/** Nodes that a group begins with where nobody chose any. */
-const USUAL = 5
+/** The size of a new group if the user has not chosen any nodes. */
+const DEFAULT_SIZE = 5
 
-/** The group of nodes that keeps one log: what can be done to it, its logs and its members. */
+/** The panel of the Raft group: actions, logs and members. */
 export function GroupPanel() {
   const group = useGroup()
   const size = group?.members.length ?? 0
@@ -29,13 +29,13 @@ export function GroupPanel() {
     <>
       <ServiceHead
         glyph={<CircleDot size={16} strokeWidth={1.75} />}
-        title={group === null ? 'Group' : `Group of ${size}`}
-        summary={group === null ? 'Nodes that keep one log, and elect who writes it.' : promiseOf(size)}
+        title={group === null ? 'Raft group' : `Raft group of ${size}`}
+        summary={group === null ? 'Nodes that replicate one log and elect a leader.' : promiseOf(size)}
       />
       <div className="inspector-body">
         {group === null ? <Form /> : <Actions group={group} />}
         {group === null ? null : (
-          <ScrollRegion label="Group">
+          <ScrollRegion label="Raft group">
             <LogTable group={group} />
             <section className="section group-members" aria-label="Members">
               <h3 className="padded">Members</h3>
@@ -57,28 +57,28 @@ export function GroupPanel() {
   )
 }
 
-/** The chosen nodes, or some of the ring, become a group. */
+/** Forms a Raft group from the chosen nodes, or from a sample of the ring. */
 function Form() {
   const readOnly = useReadOnlyReason()
   const chosen = useWindow(chosenNodes, shallowEqual)
   const nodes = useLab((lab) => lab.nodes)
   const live = (chosen.length > 0 ? chosen : nodes).filter(({ state }) => LIVE_STATES.includes(state))
-  const some = chosen.length > 0 ? live : live.filter((_, i) => (i * USUAL) % live.length < USUAL)
+  const some = chosen.length > 0 ? live : live.filter((_, i) => (i * DEFAULT_SIZE) % live.length < DEFAULT_SIZE)
   const ids = some.map(({ id }) => id)
   const isFit = ids.length >= MIN_GROUP && ids.length <= MAX_GROUP
-  const why = readOnly ?? (isFit ? null : `A group has ${MIN_GROUP} to ${MAX_GROUP} members`)
+  const why = readOnly ?? (isFit ? null : `A Raft group has ${MIN_GROUP} to ${MAX_GROUP} members`)
   const [first = '', ...others] = ids
   return (
     <>
-      <div className="node-actions many" role="group" aria-label="Actions on groups">
+      <div className="node-actions many" role="group" aria-label="Actions on Raft groups">
         <button
           type="button"
           className="button"
           disabled={why !== null}
           title={why ?? ids.map(shortId).join(', ')}
-          onClick={() => void orderAll([first], { raft: { do: 'form', nodes: others } })}
+          onClick={() => void sendToAll([first], { raft: { do: 'form', nodes: others } })}
         >
-          {`Form a group of ${ids.length}`}
+          {`Form a Raft group of ${ids.length}`}
         </button>
       </div>
       <p className="section soft">
@@ -86,7 +86,7 @@ function Form() {
           ? isFit
             ? promiseOf(ids.length)
             : why
-          : `Choose ${MIN_GROUP} to ${MAX_GROUP} nodes on the ring, or take these ${ids.length}: ${ids.map(shortId).join(', ')}.`}
+          : `Choose ${MIN_GROUP} to ${MAX_GROUP} nodes on the ring, or use these ${ids.length}: ${ids.map(shortId).join(', ')}.`}
       </p>
     </>
   )
@@ -98,13 +98,13 @@ function Actions({ group }: { group: GroupFigure }) {
   const [isWriting, setWriting] = useState(false)
   const { first, members } = group
   const leader = first?.raft?.role === 'leader' ? first : null
-  const meant = selection?.kind === 'node' ? selection.id : null
-  const member = members.find(({ id }) => id === meant)
+  const selected = selection?.kind === 'node' ? selection.id : null
+  const member = members.find(({ id }) => id === selected)
   const voter = member ?? members.find((one) => one !== leader && one.raft?.role === 'follower')
-  const ask = leader?.id ?? members.find(({ raft }) => raft !== null)?.id ?? ''
+  const contact = leader?.id ?? members.find(({ raft }) => raft !== null)?.id ?? ''
   return (
     <>
-      <div className="node-actions many" role="group" aria-label="Actions on the group">
+      <div className="node-actions many" role="group" aria-label="Actions on the Raft group">
         <button
           type="button"
           className="button"
@@ -119,7 +119,7 @@ function Actions({ group }: { group: GroupFigure }) {
           type="button"
           className="button"
           disabled={readOnly !== null || leader === null}
-          title={readOnly ?? (leader === null ? 'Nobody leads' : `Crashes ${shortId(leader.id)}`)}
+          title={readOnly ?? (leader === null ? 'There is no leader' : `Crashes ${shortId(leader.id)}`)}
           onClick={() => leader !== null && void crashNode(leader.id)}
         >
           <NodeGlyph status="crashed" size={12} /> Stop the leader
@@ -129,27 +129,27 @@ function Actions({ group }: { group: GroupFigure }) {
             type="button"
             className="button"
             disabled={readOnly !== null}
-            title={readOnly ?? 'It stands for election at once, whoever leads'}
-            onClick={() => void orderAll([voter.id], { raft: { do: 'time-out' } })}
+            title={readOnly ?? 'Starts an election at once, even if there is a leader'}
+            onClick={() => void sendToAll([voter.id], { raft: { do: 'time-out' } })}
           >
             {`Time out ${shortId(voter.id)}`}
           </button>
         )}
-        {meant === null || (member === undefined && members.length >= MAX_GROUP) ? null : (
+        {selected === null || (member === undefined && members.length >= MAX_GROUP) ? null : (
           <button
             type="button"
             className="button"
             disabled={readOnly !== null}
-            title={readOnly ?? 'One member after the other'}
+            title={readOnly ?? 'Membership changes one node at a time'}
             onClick={() =>
-              void orderAll([ask], { raft: { do: member === undefined ? 'add' : 'remove', nodes: [meant] } })
+              void sendToAll([contact], { raft: { do: member === undefined ? 'add' : 'remove', nodes: [selected] } })
             }
           >
-            {`${member === undefined ? 'Add' : 'Remove'} ${shortId(meant)}`}
+            {`${member === undefined ? 'Add' : 'Remove'} ${shortId(selected)}`}
           </button>
         )}
       </div>
-      {isWriting ? <CommandForm at={ask} onDone={() => setWriting(false)} /> : null}
+      {isWriting ? <CommandForm at={contact} onDone={() => setWriting(false)} /> : null}
     </>
   )
 }

@@ -2,10 +2,10 @@ import { useState } from 'react'
 import { shortId } from '../../shared/ids'
 import { entryAt, entryWords, type GroupFigure, type GroupMember } from './group-figure'
 
-/** Colours of terms; the number says which one. */
+/** How many colours the terms cycle through. Each cell also shows its term. */
 const COLOURS = 4
 
-/** The end of every member's log: a row a member, a column an entry, with what is to be known of one of them. */
+/** The tail of each member's log, one row per member and one column per entry, with details of the selected entry. */
 export function LogTable({ group }: { group: GroupFigure }) {
   const { members, indexes, commit } = group
   const [chosen, setChosen] = useState<number | null>(null)

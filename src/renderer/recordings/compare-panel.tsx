@@ -6,31 +6,31 @@ import { failureMessage } from '../actions/lab'
 import { useWindow } from '../state/lab'
 import { seconds } from '../text/format'
 import { aboutWords, valueWords } from './difference-words'
-import { compareThem, LIVING, recordNames, showSince } from './recording-actions'
+import { compareRecordings, LIVE, recordingNames, showSince } from './recording-actions'
 
-/** Two records from the start of each: whether, from when on, and in what their rings differ. */
+/** Compares two recordings, aligned at their starts: whether, when and how their rings differ. */
 export function ComparePanel() {
-  const records = useWindow((state) => state.records)
-  const [a, setA] = useState(LIVING)
+  const recordings = useWindow((state) => state.records)
+  const [a, setA] = useState(LIVE)
   const [b, setB] = useState<string | null>(null)
   const [found, setFound] = useState<{ comparison: Comparison; one: string; other: string } | string | null>(null)
   const [isBusy, setBusy] = useState(false)
-  const names = recordNames()
-  const other = b ?? records.at(-1)?.of ?? null
+  const names = recordingNames()
+  const other = b ?? recordings.at(-1)?.of ?? null
   if (other === null)
     return (
       <section aria-label="Compare">
         <h3 className="dialog-sub">Compare</h3>
-        <p className="dialog-note hint">Open a snapshot with its record, or an earlier run: then it can be compared.</p>
+        <p className="dialog-note hint">To compare, open an earlier run or a snapshot with a recording.</p>
       </section>
     )
   const run = async (): Promise<void> => {
     setBusy(true)
-    const answer = await compareThem(a, other)
+    const answer = await compareRecordings(a, other)
     setBusy(false)
     const nameOf = (of: string): string => names.find(({ value }) => value === of)?.label ?? of
-    // The lab names the living one first.
-    const [one, second] = other === LIVING ? [other, a] : [a, other]
+    // The lab lists the live recording first.
+    const [one, second] = other === LIVE ? [other, a] : [a, other]
     setFound(
       answer.ok ? { comparison: answer.value, one: nameOf(one), other: nameOf(second) } : failureMessage(answer.error)
     )
@@ -39,8 +39,8 @@ export function ComparePanel() {
     <section aria-label="Compare">
       <h3 className="dialog-sub">Compare</h3>
       <div className="record-row">
-        <Select label="One record" value={a} options={names} onChange={setA} />
-        <Select label="Other record" value={other} options={names} onChange={setB} />
+        <Select label="First recording" value={a} options={names} onChange={setA} />
+        <Select label="Second recording" value={other} options={names} onChange={setB} />
         <button type="button" className="button" disabled={a === other || isBusy} onClick={() => void run()}>
           {isBusy ? 'Comparing…' : 'Compare'}
         </button>
@@ -56,7 +56,7 @@ export function ComparePanel() {
   )
 }
 
-/** What is mended so soon is mostly a matter of timing, ms. */
+/** Differences shorter than this are mostly due to timing, ms. */
 const BRIEF_MS = 1000
 
 const isBrief = ({ sinceMs, untilMs }: Difference): boolean => untilMs !== null && untilMs - sinceMs < BRIEF_MS
@@ -72,7 +72,7 @@ function Found({ comparison, one, other }: { comparison: Comparison; one: string
       <p className="dialog-note" role="status">
         {firstMs === null
           ? `${reach}: the rings never differ.`
-          : `${reach}: the rings differ from ${seconds(firstMs)} on, in ${more ? 'more than ' : ''}${plural(differences.length, 'thing')}.`}
+          : `${reach}: ${more ? 'more than ' : ''}${plural(differences.length, 'difference')}, starting at ${seconds(firstMs)}.`}
       </p>
       {firstMs === null ? null : (
         <div className="record-differences scroll" tabIndex={0} role="region" aria-label="What differs">
@@ -97,7 +97,7 @@ function Found({ comparison, one, other }: { comparison: Comparison; one: string
       {lasting.length === 0 || lasting.length === differences.length ? null : (
         <label className="check record-brief">
           <input type="checkbox" checked={withBrief} onChange={(event) => setWithBrief(event.target.checked)} />
-          {`Also ${plural(differences.length - lasting.length, 'thing')} that differed for less than a second`}
+          {`Include ${plural(differences.length - lasting.length, 'difference')} shorter than a second`}
         </label>
       )}
     </>

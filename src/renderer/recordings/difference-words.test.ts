@@ -4,7 +4,7 @@ import { aboutWords, valueWords } from './difference-words'
 const [A, B] = ['5e91', '8f22'].map((start) => start.repeat(10)) as [string, string]
 const difference = { node: A, field: 'state', a: 'running', b: 'crashed', sinceMs: 0, untilMs: null }
 
-test('a difference says whom it is about', () => {
+test('a difference names its subject', () => {
   expect(aboutWords(difference)).toBe('state of 5e91')
   expect(aboutWords({ ...difference, b: null })).toBe('node 5e91')
   expect(aboutWords({ ...difference, node: null, field: 'keys' })).toBe('keys')

@@ -1,18 +1,18 @@
-/** What differs between two records, in words that fit a column. */
+/** Formats the differences between two recordings for a table. Pure. */
 import type { Difference } from '../../shared/recording/compare'
 import { shortId } from '../../shared/ids'
 import type { FingerSpan } from '../../shared/model'
 
 const FIELDS: Readonly<Record<string, string>> = { servedFrom: 'range' }
 
-/** What a difference is about: a node that only one record has is named alone. */
+/** The subject of a difference. A node that exists in only one recording is named without a field. */
 export function aboutWords({ node, field, a, b }: Difference): string {
   const name = FIELDS[field] ?? field
   if (node === null) return name
   return field === 'state' && (a === null || b === null) ? `node ${shortId(node)}` : `${name} of ${shortId(node)}`
 }
 
-/** A value as it was compared: plain, or the JSON of a list or an object. */
+/** Formats a compared value, which is a scalar or the JSON of a list or an object. */
 export function valueWords(field: string, value: string | null): string {
   if (value === null) return '–'
   if (field === 'servedFrom') return value === 'null' ? 'serves none' : `from ${idWords(value)}`

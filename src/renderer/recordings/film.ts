@@ -1,4 +1,4 @@
-/** A film of the ring from a span of the record, made by the browser's own recorder while the span is drawn once. */
+/** Makes a video of the ring by replaying a span of the recording into the browser's MediaRecorder. */
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState, LookupView } from '../../shared/model'
 import type { Batch } from '../../shared/api/stream'
@@ -7,19 +7,19 @@ import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
 import { recordShown } from '../state/lab'
 
-/** A longer span is played faster, ms. */
+/** Longer spans are sped up to fit this length, ms. */
 const MOST_MS = 20_000
 const FRAME_MS = 50
-/** The way of a lookup is seen for so long, ms of the film. */
+/** How long the route of a lookup stays visible, ms of video. */
 const LOOKUP_MS = 700
-/** Without the sharpness of a codec that not every browser writes. */
+/** No codec is named, because not every browser can encode the sharper one. */
 const TYPE = 'video/webm'
 const BITS_PER_SECOND = 4_000_000
 
-/** The film, or why there is none. */
+/** Returns the video, or an error message. */
 export async function filmOf(span: { fromMs?: number; toMs?: number }): Promise<Blob | string> {
   if (typeof MediaRecorder === 'undefined' || !MediaRecorder.isTypeSupported(TYPE))
-    return 'This browser records no films.'
+    return 'This browser cannot record video.'
   const reel = await openReel(span)
   if (typeof reel === 'string') return reel
   const canvas = pictureCanvas(1)
@@ -38,7 +38,7 @@ export async function filmOf(span: { fromMs?: number; toMs?: number }): Promise<
   return new Blob(parts, { type: TYPE })
 }
 
-/** What is being filmed: the state where it is, and the batches that come, read as they are needed. */
+/** The replay position: the current state and the upcoming batches, which are loaded on demand. */
 interface Reel {
   state: LabState
   fromMs: number
@@ -54,7 +54,7 @@ async function openReel({ fromMs = 0, toMs = Infinity }: { fromMs?: number; toMs
   const moment = await sendRequest('record.moment', { atMs: beginMs, events: 0, ...recordShown() })
   if (!moment.ok) return failureMessage(moment.error)
   const endMs = Math.min(toMs, info.value.toMs)
-  if (endMs - beginMs < FRAME_MS) return 'The span is shorter than one picture of a film.'
+  if (endMs - beginMs < FRAME_MS) return 'The span is shorter than one video frame.'
   return { state: moment.value.state, fromMs: beginMs, toMs: endMs, ahead: [], readToMs: beginMs }
 }
 
@@ -65,7 +65,7 @@ async function play(reel: Reel, canvas: HTMLCanvasElement, recorder: MediaRecord
     const beganMs = performance.now()
     atMs = Math.min(reel.toMs, atMs + FRAME_MS * speed)
     if (reel.readToMs < atMs) {
-      // Its clock is the wall's: what is waited for must not be seen.
+      // The recorder runs on wall-clock time, so pause it to keep the wait out of the video.
       recorder.pause()
       await readOn(reel)
       recorder.resume()

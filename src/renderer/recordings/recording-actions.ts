@@ -1,4 +1,4 @@
-/** What is done with records as a whole: written for others, compared, told about. */
+/** Actions that export and compare recordings. */
 import type { Responses } from '../../shared/api/contract'
 import type { ExportFormat } from '../../shared/recording/types'
 import { sendRequest, type Answer } from '../state/session'
@@ -10,51 +10,51 @@ import { openSheet, toast } from '../actions/window'
 import { bytes, fileName } from '../text/format'
 import { filmOf } from './film'
 
-/** A stretch of the record that ends with the moment that is shown: how long, ms; null for all of the record. */
+/** The length of a span that ends at the displayed moment, ms. Null means the whole recording. */
 export type SpanMs = number | null
 
-/** What a span is written as: a text of the lab's, or a film that the window makes. */
-export type EvidenceFormat = ExportFormat | 'film'
+/** An export format: one of the lab's text formats, or a video that the window renders. */
+export type SpanFormat = ExportFormat | 'film'
 
-/** Where a span lies, ms of lab time. */
+/** The bounds of a span, ms of lab time. */
 export function spanNow(lengthMs: SpanMs): { fromMs?: number; toMs?: number } {
   if (lengthMs === null) return {}
   const toMs = Math.ceil(labNowMs())
   return { fromMs: Math.max(0, toMs - lengthMs), toMs }
 }
 
-/** Writes a span of the record that is shown, and hands it to the person. Returns what was wrong, or null. */
-export async function exportSpan(format: EvidenceFormat, lengthMs: SpanMs): Promise<string | null> {
+/** Downloads a span of the displayed recording. Returns an error message, or null. */
+export async function exportSpan(format: SpanFormat, lengthMs: SpanMs): Promise<string | null> {
   const span = spanNow(lengthMs)
   if (format === 'film') {
     const film = await filmOf(span)
-    return typeof film === 'string' ? film : handOver('webm', film)
+    return typeof film === 'string' ? film : saveAs('webm', film)
   }
   const answer = await sendRequest('record.export', { format, ...span, ...recordShown() })
   if (!answer.ok) return failureMessage(answer.error)
   const { name, mime, text } = answer.value
   const ending = format === 'snapshot' ? 'torus.json' : name.slice(name.indexOf('.') + 1)
-  return handOver(ending, new Blob([text], { type: mime }))
+  return saveAs(ending, new Blob([text], { type: mime }))
 }
 
-function handOver(ending: string, content: Blob): null {
+function saveAs(ending: string, content: Blob): null {
   const name = fileName(new Date(), ending)
   download(name, content)
   toast('ok', `Exported ${name} · ${bytes(content.size)}`)
   return null
 }
 
-/** The living record, as the choices of a comparison call it. */
-export const LIVING = 'live'
+/** The option value that stands for the live recording in a comparison. */
+export const LIVE = 'live'
 
-/** Compares two records, each named by `of` or LIVING. */
-export function compareThem(a: string, b: string): Promise<Answer<'record.compare'>> {
-  // One of them is the living one at most, and then it is `a` that is left out.
-  const [first, second] = b === LIVING ? [b, a] : [a, b]
-  return sendRequest('record.compare', { ...(first === LIVING ? {} : { a: first }), b: second })
+/** Compares two recordings, each identified by its `of` or by LIVE. */
+export function compareRecordings(a: string, b: string): Promise<Answer<'record.compare'>> {
+  // At most one is the live recording. The API expresses that by omitting `a`.
+  const [first, second] = b === LIVE ? [b, a] : [a, b]
+  return sendRequest('record.compare', { ...(first === LIVE ? {} : { a: first }), b: second })
 }
 
-/** Shows the moment of the record that is open `sinceMs` after its start. */
+/** Shows the open recording at `sinceMs` after its start. */
 export async function showSince(sinceMs: number): Promise<void> {
   const info = await sendRequest('record.info', recordShown())
   if (!info.ok) return toast('bad', failureMessage(info.error))
@@ -62,9 +62,9 @@ export async function showSince(sinceMs: number): Promise<void> {
   goTo(info.value.fromMs + sinceMs)
 }
 
-/** Names for the two sides of a comparison. */
-export const recordNames = (): { value: string; label: string }[] => [
-  { value: LIVING, label: 'The living lab' },
+/** The options for both sides of a comparison. */
+export const recordingNames = (): { value: string; label: string }[] => [
+  { value: LIVE, label: 'The live lab' },
   ...windowStore.get().records.map(({ of, fileName: name }) => ({ value: of, label: name }))
 ]
 

@@ -10,25 +10,25 @@ import { recordShown, useWindow } from '../state/lab'
 import { openSheet } from '../actions/window'
 import { bytes, clockTime } from '../text/format'
 import { ComparePanel } from './compare-panel'
-import { type EvidenceFormat, exportSpan, type Reach, type SpanMs } from './recording-actions'
+import { type SpanFormat, exportSpan, type Reach, type SpanMs } from './recording-actions'
 import './recordings.css'
 
 const close = () => openSheet(null)
 
-/** The record that is shown, spans of it for others, those of earlier runs, and two of them beside each other. */
-export function Records() {
+/** The recordings dialog: the current recording's extent, export, comparison, and earlier runs. */
+export function Recordings() {
   const open = useWindow((state) => state.sheet === 'records')
   return (
-    <Dialog open={open} onClose={close} title="Records" size="wide">
+    <Dialog open={open} onClose={close} title="Recordings" size="wide">
       <ReachLine />
       <Export />
       <ComparePanel />
-      <Kept />
+      <EarlierRuns />
     </Dialog>
   )
 }
 
-/** How far back one can go, and what that costs. */
+/** How far back the recording goes, and how much memory it uses. */
 function ReachLine() {
   const file = useWindow((state) => state.snapshot?.fileName ?? null)
   const [reach, setReach] = useState<Reach | null>(null)
@@ -38,17 +38,17 @@ function ReachLine() {
   if (reach === null) return <p className="dialog-text hint">The lab has not answered yet.</p>
   const whole = reach.stretches.find(({ detail }) => detail === 'whole')
   const parts = [
-    `${file === null ? 'This run is recorded' : `The record of ${file} reaches`} from ${clockTime(reach.fromMs)} to ${clockTime(reach.toMs)}`,
-    whole === undefined || whole.fromMs <= reach.fromMs ? '' : `, with every call from ${clockTime(whole.fromMs)} on`,
+    `${file === null ? 'This run is recorded' : `The recording of ${file} runs`} from ${clockTime(reach.fromMs)} to ${clockTime(reach.toMs)}`,
+    whole === undefined || whole.fromMs <= reach.fromMs ? '' : `, with every call since ${clockTime(whole.fromMs)}`,
     `: ${plural(reach.rpcs, 'call')} in ${bytes(reach.bytes)} of memory.`
   ]
   return <p className="dialog-text soft">{parts.join('')}</p>
 }
 
-const FORMATS: readonly { value: EvidenceFormat; label: string }[] = [
-  { value: 'snapshot', label: 'Snapshot with its record' },
+const FORMATS: readonly { value: SpanFormat; label: string }[] = [
+  { value: 'snapshot', label: 'Snapshot with recording' },
   { value: 'html', label: 'Report (HTML)' },
-  { value: 'film', label: 'Film of the ring (WebM)' },
+  { value: 'film', label: 'Video of the ring (WebM)' },
   { value: 'otlp', label: 'Traces (OTLP, for Jaeger)' },
   { value: 'shiviz', label: 'Log for ShiViz' },
   { value: 'csv', label: 'Calls (CSV)' }
@@ -61,18 +61,14 @@ const SPANS: readonly { value: string; label: string; ms: SpanMs }[] = [
 ]
 
 function Export() {
-  const [format, setFormat] = useState<EvidenceFormat>('snapshot')
+  const [format, setFormat] = useState<SpanFormat>('snapshot')
   const [span, setSpan] = useState('60s')
   const [isBusy, setBusy] = useState(false)
   const [problem, setProblem] = useState<string | null>(null)
   const isRewound = useWindow((state) => state.rewound !== null)
   const isFile = useWindow((state) => state.snapshot !== null)
   const end =
-    isRewound && span !== 'all'
-      ? 'with the moment that is shown'
-      : isRewound || isFile
-        ? 'where the record ends'
-        : 'now'
+    isRewound && span !== 'all' ? 'at the moment shown' : isRewound || isFile ? 'where the recording ends' : 'now'
   const run = async (): Promise<void> => {
     setBusy(true)
     setProblem(null)
@@ -84,49 +80,44 @@ function Export() {
     <section aria-label="Export a span">
       <h3 className="dialog-sub">Export a span</h3>
       <div className="record-row">
-        <Select
-          label="Written as"
-          value={format}
-          options={FORMATS}
-          onChange={(value) => setFormat(value as EvidenceFormat)}
-        />
+        <Select label="Format" value={format} options={FORMATS} onChange={(value) => setFormat(value as SpanFormat)} />
         <Select label="Span" value={span} options={SPANS} onChange={setSpan} />
         <button type="button" className="button primary" disabled={isBusy} onClick={() => void run()}>
-          {isBusy ? (format === 'film' ? 'Filming…' : 'Writing…') : 'Export'}
+          {isBusy ? (format === 'film' ? 'Rendering…' : 'Writing…') : 'Export'}
         </button>
       </div>
       {isBusy ? <Tasks /> : null}
       <p className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'} role="status">
-        {problem ?? `A span ends ${end}. Longer films play faster.`}
+        {problem ?? `A span ends ${end}. Long videos are sped up.`}
       </p>
     </section>
   )
 }
 
-/** Records of earlier runs on disk. */
-function Kept() {
-  const [kept, setKept] = useState<SavedRuns | null>(null)
+/** The saved recordings of earlier runs. */
+function EarlierRuns() {
+  const [saved, setSaved] = useState<SavedRuns | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const isOn = useWindow((state) => state.settings?.kept.keepRecord === true)
   useEffect(() => {
     void sendRequest('record.kept', {}).then((answer) => {
-      if (answer.ok) setKept(answer.value)
+      if (answer.ok) setSaved(answer.value)
       else setProblem(answer.error.message)
     })
   }, [])
   if (problem !== null) return <p className="dialog-note tone-bad">{problem}</p>
-  if (kept === null || kept.folder === null) return null
+  if (saved === null || saved.folder === null) return null
   return (
     <section aria-label="Earlier runs">
       <h3 className="dialog-sub">Earlier runs</h3>
       <ul className="record-runs">
-        {kept.runs.map((run) => {
+        {saved.runs.map((run) => {
           const began = new Date(run.startedAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' })
           return (
             <li key={run.run}>
               <span className="strong">{began}</span>
               <span className="hint">
-                {`${clockTime(run.endedAt - run.startedAt)} long, ${bytes(run.bytes)}${run.isOpen ? ', did not end in order' : ''}`}
+                {`${clockTime(run.endedAt - run.startedAt)} long, ${bytes(run.bytes)}${run.isOpen ? ', not shut down cleanly' : ''}`}
               </span>
               <button
                 type="button"
@@ -144,9 +135,9 @@ function Kept() {
         })}
       </ul>
       <p className="dialog-note hint">
-        {kept.runs.length === 0 ? 'None is on disk. ' : ''}
-        {isOn ? 'This run is kept' : 'Settings can keep the record of each run'}
-        {` in ${kept.folder}: ${count(kept.mostBytes / 2 ** 20)} MiB for all of them, the oldest make room.`}
+        {saved.runs.length === 0 ? 'None on disk. ' : ''}
+        {isOn ? 'This run is saved' : 'A setting saves the recording of each run'}
+        {` in ${saved.folder}: ${count(saved.mostBytes / 2 ** 20)} MiB in total; the oldest are deleted first.`}
       </p>
     </section>
   )

@@ -14,7 +14,7 @@ function useOff(): string | null {
   return readOnly ?? (live === 0 ? 'Add a node to send requests.' : null)
 }
 
-/** The request over the ring: a key to get or put; everything else that can be said of it lies behind the chevron. */
+/** The request form above the ring: a key to get or put. The chevron opens the other options. */
 export function RequestBar({ isShort }: { isShort: boolean }) {
   const form = useRef<HTMLFormElement>(null)
   const key = useWindow((state) => state.request.key)
@@ -54,7 +54,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
       <Verb op="put" word="Put" off={off !== null} isOpen={isOpen} onRun={() => openSheet('request')} />
       <button
         type="button"
-        aria-label="More of the request"
+        aria-label="Request options"
         title="Value, time to live, copies to wait for, node to ask"
         aria-expanded={isOpen}
         disabled={off !== null}
@@ -68,7 +68,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   )
 }
 
-/** While the details are open they have the verbs, and the way from the key leads there. */
+/** While the options are open, they hold the submit button, so Tab skips this one. */
 function Verb(props: { op: RequestOp; word: string; off: boolean; isOpen: boolean; onRun: () => void }) {
   const { op, word, off, isOpen, onRun } = props
   const chosen = useWindow((state) => state.request.op === op && (isOpen || state.request.key !== ''))
@@ -88,7 +88,7 @@ function Verb(props: { op: RequestOp; word: string; off: boolean; isOpen: boolea
   )
 }
 
-/** The details close when somebody turns to something else; menus that they opened lie outside of them. */
+/** Closes the options on a click outside. Their menus render outside the form, so clicks there are exempt. */
 function useOutsideClick(form: React.RefObject<HTMLFormElement | null>, isOpen: boolean): void {
   useEffect(() => {
     if (!isOpen) return

@@ -9,15 +9,15 @@ import { editRequest, requestProblem, runRequest } from '../actions/request'
 import type { RequestOp } from '../state/window-state'
 import { ValueField } from './value-field'
 
-const USUAL: Consistencies = { writes: 'quorum', reads: 'quorum' }
+const DEFAULTS: Consistencies = { writes: 'quorum', reads: 'quorum' }
 const VERBS: Record<RequestOp, string> = { put: 'Put', get: 'Get', delete: 'Delete' }
 
-/** What a request needs besides its key, with the verb that sends it. */
+/** The options of a request, and its submit button. */
 export function RequestDetails() {
   const form = useWindow((state) => state.request)
   const problem = form.key === '' ? null : requestProblem(form)
   return (
-    <div className="request-details" role="group" aria-label="More of the request">
+    <div className="request-details" role="group" aria-label="Request options">
       {form.op === 'put' ? <ValueField /> : null}
       {form.op === 'put' ? <TtlField /> : null}
       <Copies />
@@ -53,13 +53,13 @@ function TtlField() {
   const ttl = useWindow((state) => state.request.ttl)
   return (
     <div className="form-row">
-      <label htmlFor="request-ttl">Keep it</label>
+      <label htmlFor="request-ttl">Expires</label>
       <span className="field">
         <input
           id="request-ttl"
           inputMode="decimal"
           autoComplete="off"
-          placeholder="for good"
+          placeholder="never"
           aria-label="TTL in seconds"
           value={ttl}
           style={ttl === '' ? undefined : { flex: '0 1 auto', width: `${ttl.length + 0.4}ch` }}
@@ -71,11 +71,11 @@ function TtlField() {
   )
 }
 
-/** How many copies the request waits for, and what that promises; nothing where there is one copy. */
+/** How many replicas the request waits for, and the resulting guarantee. Hidden without replication. */
 function Copies() {
   const copies = useLab((lab) => lab.settings.replicas ?? 1)
-  const kept = useWindow((state) => state.settings?.kept ?? USUAL)
-  const value = useWindow((state) => state.request.consistency) ?? kept
+  const saved = useWindow((state) => state.settings?.kept ?? DEFAULTS)
+  const value = useWindow((state) => state.request.consistency) ?? saved
   if (copies === 1) return null
   return (
     <>

@@ -35,7 +35,7 @@ export function ValueField() {
   )
 }
 
-/** In which form the value is given. */
+/** The menu that picks the value's encoding. */
 function FormMenu({ form }: { form: RequestForm }) {
   return (
     <MenuButton
@@ -54,7 +54,7 @@ function FormMenu({ form }: { form: RequestForm }) {
             Bytes as base64
           </MenuChoice>
           <MenuChoice checked={form.encoding === 'file'} onRun={() => chooseFile('', (file) => void takeFile(file))}>
-            Bytes of a file…
+            Bytes from a file…
           </MenuChoice>
         </>
       }

@@ -12,12 +12,12 @@ import {
   shippedScenarios,
   stopScenario,
   toggleRecording,
-  useBench
+  useScenarioEditor
 } from '../actions/scenario'
 import { seconds } from '../text/format'
 import './scenarios.css'
 
-/** Scenarios: those that the lab brings, the text of one with its flaws as it is written, and how its run goes. */
+/** The built-in scenarios, an editor that validates as the user types, and the progress of the run. */
 export function ScenariosTab() {
   const editor = useRef<HTMLTextAreaElement>(null)
   return (
@@ -33,12 +33,12 @@ export function ScenariosTab() {
 }
 
 function Tools() {
-  const { text, flaws, name, isRecording } = useBench()
+  const { text, flaws, name, isRecording } = useScenarioEditor()
   const running = useLab((lab) => lab.scenario?.state === 'running')
   const readOnly = useReadOnlyReason()
   const reason =
     readOnly ??
-    (text === '' ? 'Open a scenario first.' : flaws.length > 0 || name === null ? 'The text has flaws.' : null)
+    (text === '' ? 'Open a scenario first.' : flaws.length > 0 || name === null ? 'The scenario has errors.' : null)
   return (
     <div className="tool-row" role="group" aria-label="Scenario">
       {running ? (
@@ -66,7 +66,7 @@ function Tools() {
         onClick={() => void toggleRecording()}
       >
         <Circle size={12} strokeWidth={2} className={isRecording ? 'tone-bad' : ''} aria-hidden="true" />
-        {isRecording ? 'End recording' : 'Record by hand'}
+        {isRecording ? 'Stop recording' : 'Record my actions'}
       </button>
       <button type="button" className="button small" onClick={openScenarioFile}>
         Open…
@@ -80,12 +80,12 @@ function Tools() {
 
 function Shipped() {
   const [scenarios, setScenarios] = useState<readonly ShippedScenario[]>([])
-  const { file } = useBench()
+  const { file } = useScenarioEditor()
   useEffect(() => {
     void shippedScenarios().then((found) => setScenarios(found ?? []))
   }, [])
   return (
-    <ul className="scenario-list scroll" aria-label="Scenarios of the lab">
+    <ul className="scenario-list scroll" aria-label="Built-in scenarios">
       {scenarios.map((one) => (
         <li key={one.file}>
           <button
@@ -103,25 +103,25 @@ function Shipped() {
 }
 
 function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
-  const { text, flaws } = useBench()
+  const { text, flaws } = useScenarioEditor()
   const gutter = useRef<HTMLPreElement>(null)
-  const flawed = new Set(flaws.map(({ line }) => line))
+  const invalidLines = new Set(flaws.map(({ line }) => line))
   const lines = text.split('\n').length
   return (
     <div className="scenario-editor">
       <pre ref={gutter} aria-hidden="true">
         {Array.from({ length: lines }, (_, i) => (
-          <span key={i} data-flawed={flawed.has(i + 1) || undefined}>{`${i + 1}\n`}</span>
+          <span key={i} data-flawed={invalidLines.has(i + 1) || undefined}>{`${i + 1}\n`}</span>
         ))}
       </pre>
       <textarea
         ref={editor}
-        aria-label="Text of the scenario"
+        aria-label="Scenario text"
         aria-invalid={flaws.length > 0}
         aria-describedby="scenario-flaws"
         spellCheck={false}
         wrap="off"
-        placeholder="Choose a scenario at the left, open a file, or record what you do."
+        placeholder="Choose a scenario on the left, open a file, or record what you do."
         value={text}
         onChange={(event) => editScenario(event.target.value)}
         onScroll={(event) => gutter.current?.scrollTo({ top: event.currentTarget.scrollTop })}
@@ -131,15 +131,15 @@ function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
 }
 
 function Side({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
-  const { text, flaws, name } = useBench()
+  const { text, flaws, name } = useScenarioEditor()
   const run = useLab((lab) => lab.scenario)
   return (
-    <div className="scenario-side scroll" tabIndex={0} role="group" aria-label="Flaws and run">
+    <div className="scenario-side scroll" tabIndex={0} role="group" aria-label="Errors and run">
       <div id="scenario-flaws" role="status">
         {text === '' ? null : flaws.length === 0 ? (
-          <p className="hint">{name === null ? 'Being checked.' : 'No flaw found.'}</p>
+          <p className="hint">{name === null ? 'Checking.' : 'No errors found.'}</p>
         ) : (
-          <Flaws flaws={flaws} editor={editor} />
+          <Issues flaws={flaws} editor={editor} />
         )}
       </div>
       {run === null ? null : <Run run={run} />}
@@ -147,7 +147,7 @@ function Side({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
   )
 }
 
-function Flaws({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: RefObject<HTMLTextAreaElement | null> }) {
+function Issues({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: RefObject<HTMLTextAreaElement | null> }) {
   const go = ({ line, column }: ScenarioIssue) => {
     const box = editor.current
     if (box === null) return
@@ -159,11 +159,11 @@ function Flaws({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: Ref
     box.setSelectionRange(start + column - 1, start + column - 1)
   }
   return (
-    <ul aria-label="Flaws">
-      {flaws.map((flaw) => (
-        <li key={`${flaw.line}:${flaw.column} ${flaw.message}`}>
-          <button type="button" className="link tone-bad" onClick={() => go(flaw)}>
-            {`line ${flaw.line}, column ${flaw.column}: ${flaw.message}`}
+    <ul aria-label="Errors">
+      {flaws.map((issue) => (
+        <li key={`${issue.line}:${issue.column} ${issue.message}`}>
+          <button type="button" className="link tone-bad" onClick={() => go(issue)}>
+            {`line ${issue.line}, column ${issue.column}: ${issue.message}`}
           </button>
         </li>
       ))}

@@ -7,14 +7,14 @@ import { NodeLink } from '../inspector/node-link'
 import { clockTime, millis } from '../text/format'
 import { isCall } from './trace-list'
 
-/** One call: request and answer, what of it was wire, queue and handler, and how it stands among those of its kind. */
+/** Details of one call: its timing, split into wire, queue and handler, and percentiles for the same method. */
 export function CallDetail({ call, traffic }: { call: TracedRpc | null; traffic: readonly Recorded[] }) {
   const method = call?.method ?? null
   const like = useMemo(() => {
     const calls = traffic.filter(isCall).filter((one) => one.method === method && one.ok)
     const took = calls.map(({ tookMs }) => tookMs)
     const shares = [0.5, 0.9, 0.99].map((share) => `p${share * 100} ${millis(percentile(took, share))}`)
-    return took.length === 0 ? '' : ` · ${count(took.length)} like it: ${shares.join(', ')}`
+    return took.length === 0 ? '' : ` · ${count(took.length)} similar: ${shares.join(', ')}`
   }, [traffic, method])
   if (call === null) return <p className="call-detail hint">Choose a call to see its request and its answer.</p>
   const { from, to, startedMs, tookMs, ok, error, thereMs, queueMs, handlerMs, lamportSent, lamportReceived } = call
@@ -22,8 +22,8 @@ export function CallDetail({ call, traffic }: { call: TracedRpc | null; traffic:
   return (
     <p className="call-detail" role="status">
       <b>{call.method}</b> <NodeLink id={from} /> → <NodeLink id={to} />
-      {` · asked ${clockTime(startedMs)}`}
-      {thereMs === null ? '' : `, there after ${millis(thereMs)}`}
+      {` · sent ${clockTime(startedMs)}`}
+      {thereMs === null ? '' : `, arrived after ${millis(thereMs)}`}
       {ok ? `, answered after ${millis(tookMs)}` : `, no answer: ${error ?? 'failed'} after ${millis(tookMs)}`}
       {wire === null ? '' : ` · wire ${millis(wire)}, queue ${millis(queueMs ?? 0)}, handler ${millis(handlerMs ?? 0)}`}
       {lamportSent === 0 ? '' : ` · Lamport ${count(lamportSent)} → ${count(lamportReceived)}`}

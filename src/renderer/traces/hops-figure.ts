@@ -1,4 +1,4 @@
-/** Hops of many lookups beside what Chord expects of a ring of that size, and those that took the most. Pure. */
+/** A histogram of lookup hops against Chord's expectation for the ring size, and the longest lookups. Pure. */
 import type { LookupView } from '../../shared/model'
 import { count } from '../../shared/util/words'
 import { filled, type Shape, stroked, text } from '../ring/figure/shape'
@@ -14,10 +14,9 @@ export interface HopsView {
   outliers: LookupView[]
 }
 
-/** How many outliers are named. */
 const OUTLIERS = 8
 
-/** The spread of hops over the lookups that found an owner. */
+/** The hop distribution of the successful lookups. */
 export function hopsOf(lookups: readonly LookupView[], liveNodes: number): HopsView {
   const found = lookups.filter((lookup) => lookup.ok)
   const bins: number[] = Array.from({ length: Math.max(0, ...found.map(({ hops }) => hops)) + 1 }, () => 0)
@@ -35,22 +34,22 @@ export function hopsOf(lookups: readonly LookupView[], liveNodes: number): HopsV
   }
 }
 
-/** Bars for each number of hops, with a line at the mean and one at what is expected. */
+/** One bar per hop count, with lines at the mean and at the expected value. */
 export function hopsFigure({ bins, mean, expected }: HopsView, width: number, height: number): Shape[] {
   const [left, right, top, bottom] = [16, 16, 48, 22]
   const slots = Math.max(bins.length, Math.ceil(expected) + 2)
   const slot = (width - left - right) / slots
   const most = Math.max(1, ...bins)
   const xOf = (hops: number): number => left + (hops + 0.5) * slot
-  const room = height - top - bottom
+  const space = height - top - bottom
   const bar = (value: number, hops: number): Shape[] => {
-    const tall = (value / most) * room
+    const tall = (value / most) * space
     const wide = Math.min(36, slot * 0.7)
     const d = `M${(xOf(hops) - wide / 2).toFixed(1)} ${(height - bottom - tall).toFixed(1)}h${wide.toFixed(1)}v${tall.toFixed(1)}h${(-wide).toFixed(1)}Z`
     const label = text({ x: xOf(hops), y: height - bottom - tall - 4 }, count(value), { size: 11, tone: 'fg-3' })
     return value === 0 ? [] : [filled(d, 'line-3'), label]
   }
-  // Each says what it is on its own side of the other.
+  // The two labels point away from each other.
   const mark = (hops: number, tone: 'accent' | 'warn', words: string, isLeft: boolean): Shape[] => [
     stroked(`M${xOf(hops).toFixed(1)} ${isLeft ? 18 : 4}V${height - bottom}`, tone, 1.5, { 'stroke-dasharray': '4 3' }),
     text({ x: xOf(hops) + (isLeft ? -6 : 6), y: isLeft ? 26 : 12 }, words, {

@@ -11,7 +11,7 @@ import { LOOKUPS, lookUpMany } from './look-up-many'
 
 const LEAST_HEIGHT = 150
 
-/** Hops of the last lookups beside ½·log₂ N, and a way to each that took the most. */
+/** The hops of recent lookups against ½·log₂ N, with links to the longest lookups. */
 export function HopsPanel() {
   const lookups = useLab((lab) => lab.lookups)
   const live = useLab((lab) => lab.health.live)

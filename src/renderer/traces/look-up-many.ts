@@ -1,14 +1,14 @@
-/** Many lookups of random ids from random nodes, for the spread of their hops. */
+/** Looks up many random ids from all running nodes in turn, to sample the hop distribution. */
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
 import { windowStore } from '../state/lab'
 import { toast } from '../actions/window'
 
 export const LOOKUPS = 1000
-/** Lookups under way at once. */
+/** Concurrent lookups. */
 const AT_ONCE = 16
 
-/** Runs them all; `onDone` is told how many have ended, now and then. Stops at the first that the lab refuses. */
+/** Runs the lookups and periodically reports the completed count to `onDone`. Stops when the lab refuses one. */
 export async function lookUpMany(onDone: (done: number) => void): Promise<void> {
   const { live } = windowStore.get()
   const digits = Math.ceil(live.settings.bits / 4)
@@ -20,7 +20,7 @@ export async function lookUpMany(onDone: (done: number) => void): Promise<void> 
     while (begun < LOOKUPS && refused === null) {
       const from = running[begun++ % running.length]
       const answer = await sendRequest('key.lookup', { id: randomId(digits), ...(from === undefined ? {} : { from }) })
-      // One that got no answer is a finding; one that was refused would be again.
+      // An unanswered lookup is a valid result, but a refusal would only repeat.
       if (!answer.ok && (answer.error.code === 'conflict' || answer.error.code === 'not-found'))
         refused = failureMessage(answer.error)
       if (++done % 50 === 0) onDone(done)

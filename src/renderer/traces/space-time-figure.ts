@@ -1,4 +1,4 @@
-/** Calls between nodes over time: nodes across in ring order, time down, messages slanted. Pure. */
+/** A space-time diagram of calls: nodes across in ring order, time downward, messages as slanted lines. Pure. */
 import { shortId, type Id } from '../../shared/ids'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { circle, filled, type Shape, stroked, text } from '../ring/figure/shape'
@@ -18,7 +18,7 @@ export interface Message {
 export interface SpaceTime {
   nodes: Id[]
   messages: Message[]
-  /** Where a node works on a request. */
+  /** The intervals in which a node handles a request. */
   works: { rpc: number; x: number; y1: number; y2: number }[]
   fromMs: number
   toMs: number
@@ -28,7 +28,7 @@ const HEAD_PX = 28
 const LEFT_PX = 72
 const RIGHT_PX = 24
 
-/** Lays calls out on a sheet; its height is the time's. Where nobody told when a request arrived, halfway stands for it. */
+/** Lays out the calls with time scaled to the height. An unknown arrival time is taken to be the call's midpoint. */
 export function spaceTimeOf(calls: readonly TracedRpc[], width: number, height: number): SpaceTime {
   const nodes = [...new Set(calls.flatMap(({ from, to }) => [from, to]))].sort()
   const { fromMs, toMs } = spanOf(calls)
@@ -52,7 +52,7 @@ export function spaceTimeOf(calls: readonly TracedRpc[], width: number, height: 
 export function spaceTimeFigure(plan: SpaceTime, width: number, height: number, selected: number | null): Shape[] {
   const { nodes, messages, works, fromMs, toMs } = plan
   const step = nodes.length < 2 ? 0 : (width - LEFT_PX - RIGHT_PX) / (nodes.length - 1)
-  // Names stand side by side only where there is room for them.
+  // Skip labels that would overlap.
   const every = step === 0 ? 1 : Math.max(1, Math.ceil(40 / step))
   const ticks = [0, 0.25, 0.5, 0.75, 1].map((share) => ({
     y: HEAD_PX + 10 + share * (height - HEAD_PX - 22),
@@ -88,7 +88,7 @@ function messageShapes({ rpc, isAnswer, ok, x1, y1, x2, y2 }: Message, selected:
   return [line, circle({ x: x2, y: y2 }, rpc === selected ? 3 : 2, { fill: tone })]
 }
 
-/** The call whose message passes nearest to a point, within `reachPx`; null where none does. */
+/** The call whose message is closest to a point, or null if none is within `reachPx`. */
 export function callAt({ messages }: SpaceTime, x: number, y: number, reachPx = 8): number | null {
   let best: { rpc: number; px: number } | null = null
   for (const message of messages) {

@@ -1,13 +1,13 @@
-/** From one tree of calls to the next, as `[` and `]` go from event to event. */
+/** Steps from trace to trace, as `[` and `]` step from event to event. */
 import { sendRequest } from '../state/session'
 import { labNowMs, recordShown, sessionLab, shownLab, windowStore } from '../state/lab'
 import { goToEvent } from '../state/rewind'
 import { nextTrace, type TraceEnd } from './trace-list'
 
-/** So much of what follows is looked at for the next tree, ms. */
+/** How far ahead to search for the next trace, ms. */
 const AHEAD_MS = 10_000
 
-/** Shows the lab as it was when the tree before (−1) or after (1) the one that is shown had ended, and that tree. */
+/** Selects the previous (−1) or next (1) trace, and shows the lab at the moment when it ended. */
 export async function stepTrace(steps: -1 | 1): Promise<void> {
   const state = windowStore.get()
   const { traffic, seq: shownSeq } = shownLab(state)
@@ -19,7 +19,7 @@ export async function stepTrace(steps: -1 | 1): Promise<void> {
   windowStore.update((before) => ({ ...before, trace: end.trace }))
 }
 
-/** The window remembers the newest calls alone; the record has those that followed on the moment that is shown. */
+/** The window keeps only the latest calls, so read those after the displayed moment from the recording. */
 async function followingTrace(seq: number): Promise<TraceEnd | undefined> {
   const afterMs = shownLab(windowStore.get()).atMs
   const toMs = labNowMs() + AHEAD_MS

@@ -1,4 +1,4 @@
-/** Traces from the calls that the window knows: what each began with, how long it went on, who took part. Pure. */
+/** Groups the window's call events into traces, each with its first call, duration and nodes. Pure. */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
@@ -9,7 +9,7 @@ export type RpcEvent = Extract<Recorded, { type: 'rpc' }>
 export interface TraceRow {
   trace: number
   kind: string
-  /** Method of its first call, and who made it. */
+  /** The method and the caller of its first call. */
   method: string
   from: Id
   startedMs: number
@@ -19,7 +19,7 @@ export interface TraceRow {
   nodes: number
 }
 
-/** What the list of traces is narrowed to; empty for all. */
+/** An empty field matches all traces. */
 export interface TraceFilter {
   kind: string
   method: string
@@ -42,20 +42,17 @@ export function tracesOf(events: readonly Recorded[], filter: TraceFilter, most 
   return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, most)
 }
 
-/** The last call of a trace that events told of. */
+/** The last call of a trace that appears in the events. */
 export interface TraceEnd {
   trace: number
   seq: number
   atMs: number
 }
 
-/** What nodes do all the time, also when nothing happens: nobody looks for one of these. */
+/** Background traffic that runs even in an idle ring. Stepping skips these traces. */
 const ROUTINE: ReadonlySet<string | undefined> = new Set(['maintenance', 'fingers', 'probe', 'lease', 'strays'])
 
-/**
- * The trace that ended before (−1) or after (1) event `seq`, the nearest one that is no routine; undefined when the events
- * know of none.
- */
+/** The nearest non-routine trace that ended before (−1) or after (1) event `seq`, if the events contain one. */
 export function nextTrace(events: readonly Recorded[], seq: number, steps: -1 | 1): TraceEnd | undefined {
   const ends = new Map<number, TraceEnd>()
   for (const event of events)
@@ -87,9 +84,9 @@ function rowOf(trace: number, calls: readonly RpcEvent[]): TraceRow {
   }
 }
 
-const UNTOLD = { hop: 0, lamportSent: 0, lamportReceived: 0, thereMs: null, queueMs: null, handlerMs: null }
+const UNKNOWN = { hop: 0, lamportSent: 0, lamportReceived: 0, thereMs: null, queueMs: null, handlerMs: null }
 
-/** The calls of a trace as far as events tell of them: without what only the record knows. */
+/** The calls of a trace from the events alone, without the fields that only the recording has. */
 export function callsOf(events: readonly Recorded[], trace: number): TracedRpc[] {
   return events
     .filter(isCall)
@@ -97,14 +94,14 @@ export function callsOf(events: readonly Recorded[], trace: number): TracedRpc[]
     .map(({ rpc = 0, parent = 0, kind = 'other', from, to, method, startedMs, tookMs, ok, error, seq }) => ({
       ...{ rpc, parent, trace, kind, from, to, method, startedMs, tookMs, ok, seq },
       ...(error === undefined ? {} : { error }),
-      ...UNTOLD
+      ...UNKNOWN
     }))
     .sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc)
 }
 
 /**
- * The calls under the request that they were made for: what the node that it came to did itself is its handler, so that the
- * first step has its times too. Without a request they stay as they are.
+ * Nests the calls under a root span for their request. The work of the receiving node becomes the root's handler time,
+ * so that the first step has timings too. Without a request, the calls are returned unchanged.
  */
 export function underRequest(calls: readonly TracedRpc[], request: LookupView | undefined): readonly TracedRpc[] {
   if (request?.trace === undefined) return calls

@@ -1,4 +1,4 @@
-/** Traces: what one thing set off, as a waterfall or over nodes and time; and the hops of many lookups. */
+/** The Traces tab: one trace as a waterfall or a space-time diagram, or the hop distribution of many lookups. */
 import { Minus, Plus } from 'lucide-react'
 import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
 import { shortId } from '../../shared/ids'
@@ -19,7 +19,7 @@ import { HopsPanel } from './hops-panel'
 import { readTrace } from './read-trace'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
 import { callsOf, type TraceFilter, type TraceRow, tracesOf, underRequest } from './trace-list'
-import { ROW_PX, waterfallFigure, waterRows } from './waterfall-figure'
+import { ROW_PX, waterfallFigure, waterfallRows } from './waterfall-figure'
 import './traces.css'
 
 type Form = 'waterfall' | 'space-time' | 'hops'
@@ -32,7 +32,6 @@ const FORMS = [
 const KINDS = [{ value: '', label: 'All kinds' }, ...TRACE_KINDS.map((kind) => ({ value: kind, label: kind }))]
 const MOST_ZOOM = 16
 
-/** The drawer's tab of traces. */
 export function TracesTab() {
   const [form, setForm] = useState<Form>('waterfall')
   const [filter, setFilter] = useState<TraceFilter>({ kind: 'request', method: '', node: '' })
@@ -40,7 +39,7 @@ export function TracesTab() {
   const traffic = useLab((lab) => lab.traffic)
   const rows = useMemo(() => tracesOf(traffic, filter), [traffic, filter])
   const chosen = useWindow((state) => state.trace)
-  // Of a request a while ago the record knows the calls, when nobody heard of them any more.
+  // The recording still has the calls of an older request after the window has dropped their events.
   const last = useLab((lab) => lab.lookups.findLast(({ trace }) => trace !== undefined)?.trace ?? null)
   const shown = chosen ?? rows[0]?.trace ?? last
   return (
@@ -108,7 +107,7 @@ function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) =>
       <button
         type="button"
         className="button bare icon small"
-        aria-label="Less of the time at once"
+        aria-label="Zoom in on time"
         disabled={zoom >= MOST_ZOOM}
         onClick={() => onZoom(zoom * 2)}
       >
@@ -118,7 +117,7 @@ function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) =>
       <button
         type="button"
         className="button bare icon small"
-        aria-label="More of the time at once"
+        aria-label="Zoom out of time"
         disabled={zoom <= 1}
         onClick={() => onZoom(zoom / 2)}
       >
@@ -128,7 +127,7 @@ function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) =>
   )
 }
 
-/** The traces that the window knows, newest first. */
+/** The traces in the window's events, newest first. */
 function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onChoose: (trace: number) => void }) {
   const { rows, shown, onChoose } = props
   return (
@@ -153,29 +152,29 @@ function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onC
 }
 
 const traceWords = ({ kind, method, from, startedMs, calls, failed, tookMs, nodes }: TraceRow): string =>
-  `${kind} ${method} of ${shortId(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
+  `${kind} ${method} from ${shortId(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
 
 function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'space-time'; zoom: number }) {
   const traffic = useLab((lab) => lab.traffic)
-  const heard = useMemo(() => callsOf(traffic, trace), [traffic, trace])
+  const received = useMemo(() => callsOf(traffic, trace), [traffic, trace])
   const [read, setRead] = useState<{ trace: number; calls: readonly TracedRpc[] }>({ trace, calls: [] })
   const [selected, setSelected] = useState<number | null>(null)
   const request = useWindow((state) => requestOf(state, trace))
-  const nearMs = heard[0]?.startedMs ?? request?.atMs ?? null
+  const nearMs = received[0]?.startedMs ?? request?.atMs ?? null
   useEffect(() => {
     let current = true
-    const look = async (): Promise<void> => {
+    const load = async (): Promise<void> => {
       const found = await readTrace(trace, nearMs)
       if (current && found.length > 0) setRead({ trace, calls: found })
     }
-    // The newest trace is another one many times a second; what stays is worth a question.
-    const timer = setTimeout(() => void look(), REST_MS)
+    // Debounce: the newest trace changes many times a second, so fetch only one that stays on screen.
+    const timer = setTimeout(() => void load(), REST_MS)
     return () => {
       current = false
       clearTimeout(timer)
     }
-  }, [trace, nearMs, heard.length])
-  const calls = read.trace === trace && read.calls.length >= heard.length ? read.calls : heard
+  }, [trace, nearMs, received.length])
+  const calls = read.trace === trace && read.calls.length >= received.length ? read.calls : received
   const rows = useMemo(() => underRequest(calls, request), [calls, request])
   const call = rows.find(({ rpc }) => rpc === selected) ?? null
   return (
@@ -190,7 +189,7 @@ function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'spac
   )
 }
 
-/** The request of a trace: one that the window remembers, or an older one that is selected. */
+/** The request of a trace: a recent one that the window still has, or an older one that is selected. */
 function requestOf(state: WindowState, trace: number): LookupView | undefined {
   const { selection } = state
   const selected = selection?.kind === 'lookup' ? [selection.lookup] : []
@@ -209,7 +208,7 @@ interface FigureProps {
 function Waterfall({ calls, selected, zoom, onSelect }: FigureProps) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
-  const rows = useMemo(() => waterRows(calls), [calls])
+  const rows = useMemo(() => waterfallRows(calls), [calls])
   const width = Math.max(420, (size?.width ?? 0) - 8) * zoom
   const shapes = useMemo(() => waterfallFigure(rows, width, selected), [rows, width, selected])
   return (

@@ -8,7 +8,7 @@ import { DARK, LIGHT } from '../ring/test/palettes'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
 import { callsOf, nextTrace, tracesOf, underRequest } from './trace-list'
-import { piecesOf, spanOf, waterfallFigure, waterRows } from './waterfall-figure'
+import { piecesOf, spanOf, waterfallFigure, waterfallRows } from './waterfall-figure'
 
 const call = (
   rpc: number,
@@ -38,7 +38,7 @@ const call = (
   ...change
 })
 
-/** A get of three hops, one of them into the void, with a question asked while the last was answered. */
+/** A get of three hops, one of them to a dead node. The last hop makes a nested call. */
 const GET = [
   call(5, 0, '0a1f', '5e91', 100),
   call(7, 0, '0a1f', 'a6b4', 102.2, {
@@ -113,9 +113,9 @@ describe('the list', () => {
 })
 
 describe('the waterfall', () => {
-  it('begins with the request, whose handler is the node that it came to', () => {
+  it('begins with the request, handled by the node that received it', () => {
     const request = { trace: 1, op: 'get', origin: '0a1f', atMs: 99, tookMs: 12, ok: true, result: 'found' }
-    const rows = waterRows(underRequest(GET, request as LookupView))
+    const rows = waterfallRows(underRequest(GET, request as LookupView))
     expect(rows.map(({ call: { rpc }, depth }) => [rpc, depth])).toEqual([
       [1, 0],
       [5, 1],
@@ -128,18 +128,18 @@ describe('the waterfall', () => {
   })
 
   it('follows the tree, whatever order the calls come in', () => {
-    const rows = waterRows([...GET].reverse())
+    const rows = waterfallRows([...GET].reverse())
     expect(rows.map(({ call: { rpc }, depth }) => [rpc, depth])).toEqual([
       [5, 0],
       [7, 0],
       [8, 0],
       [9, 1]
     ])
-    // A call that names itself, or two that name each other, end nowhere but are no endless loop.
-    expect(waterRows([call(3, 3, '0a1f', '5e91', 1)])).toHaveLength(1)
+    // A call that is its own parent, or two that are each other's, must not cause an endless loop.
+    expect(waterfallRows([call(3, 3, '0a1f', '5e91', 1)])).toHaveLength(1)
   })
 
-  it('parts a call into wire, queue and handler', () => {
+  it('splits a call into wire, queue and handler', () => {
     expect(piecesOf(GET[0] as TracedRpc).map(({ tone, from, to }) => [tone, from, Number(to.toFixed(2))])).toEqual([
       ['line-3', 0, 0.5],
       ['warn-fill', 0.5, 0.7],
@@ -152,7 +152,7 @@ describe('the waterfall', () => {
 })
 
 describe('space and time', () => {
-  it('lets messages go down from node to node, and answers back; what got no answer has none', () => {
+  it('draws requests and answers downward in time, and no answer for a failed call', () => {
     const plan = spaceTimeOf(GET, 600, 400)
     expect(plan.nodes.map((id) => id.slice(0, 4))).toEqual(['0a1f', '5e91', '8f22', 'a6b4', 'c3d5'])
     expect(plan.messages).toHaveLength(7)
@@ -194,7 +194,7 @@ describe.each([
     })
 
   it('a waterfall', async () => {
-    const shapes = waterfallFigure(waterRows(GET), 720, 8)
+    const shapes = waterfallFigure(waterfallRows(GET), 720, 8)
     await expect(svg(shapes, 120)).toMatchFileSnapshot(`pictures/waterfall-${theme}.svg`)
   })
 
@@ -211,7 +211,7 @@ describe.each([
   })
 })
 
-it('the next tree of calls is the one that ended next', () => {
+it('the next trace is the one that ended next', () => {
   const call = (seq: number, trace: number) => ({ type: 'rpc', seq, trace, atMs: seq }) as Recorded
   const routine = { ...call(4, 10), kind: 'maintenance' } as Recorded
   const events = [call(1, 7), call(2, 8), call(3, 7), routine, call(5, 9), { type: 'rpc', seq: 6, atMs: 6 } as Recorded]

@@ -1,4 +1,4 @@
-/** The calls of a trace one under another, each at its place in time: on the wire, waiting, worked on. Pure. */
+/** A waterfall of a trace's calls: one row each, split into time on the wire, in the queue and in the handler. Pure. */
 import { shortId } from '../../shared/ids'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { filled, type Shape, stroked, text, type Token } from '../ring/figure/shape'
@@ -10,24 +10,24 @@ const TIME_PX = 72
 const INDENT_PX = 12
 const MOST_INDENT = 6
 
-export interface WaterRow {
+export interface WaterfallRow {
   call: TracedRpc
-  /** Calls between it and the first one of the trace. */
+  /** Nesting depth below the root of the trace. */
   depth: number
 }
 
-/** The calls in the order of their tree: each followed by what was asked during it, by start. */
-export function waterRows(calls: readonly TracedRpc[]): WaterRow[] {
+/** The calls in depth-first order, with siblings sorted by start time. */
+export function waterfallRows(calls: readonly TracedRpc[]): WaterfallRow[] {
   const known = new Set(calls.map(({ rpc }) => rpc))
   const children = new Map<number, TracedRpc[]>()
   for (const call of [...calls].sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc)) {
-    // A parent that is not among them, or the call itself, is a beginning.
+    // A call is a root if its parent is missing or is the call itself.
     const parent = known.has(call.parent) && call.parent !== call.rpc ? call.parent : 0
     const siblings = children.get(parent)
     if (siblings === undefined) children.set(parent, [call])
     else siblings.push(call)
   }
-  const rows: WaterRow[] = []
+  const rows: WaterfallRow[] = []
   const seen = new Set<number>()
   const walk = (parent: number, depth: number): void => {
     for (const call of children.get(parent) ?? []) {
@@ -41,14 +41,14 @@ export function waterRows(calls: readonly TracedRpc[]): WaterRow[] {
   return rows
 }
 
-/** The time that calls take, from the first start to the last end, ms. */
+/** The interval from the first call's start to the last call's end, ms. */
 export function spanOf(calls: readonly TracedRpc[]): { fromMs: number; toMs: number } {
   const fromMs = Math.min(...calls.map(({ startedMs }) => startedMs))
   const toMs = Math.max(...calls.map(({ startedMs, tookMs }) => startedMs + tookMs))
   return calls.length === 0 ? { fromMs: 0, toMs: 1 } : { fromMs, toMs: Math.max(toMs, fromMs + 0.01) }
 }
 
-/** The pieces of a call, ms from its start: what is known of wire, queue and handler. */
+/** The wire, queue and handler segments of a call, as far as known, in ms from its start. */
 export function piecesOf({
   tookMs,
   thereMs,
@@ -67,11 +67,11 @@ export function piecesOf({
   ].filter(({ from, to }) => to > from) as { tone: Token; from: number; to: number }[]
 }
 
-/** The waterfall on a sheet of `width`; its height is a row for each call. */
-export function waterfallFigure(rows: readonly WaterRow[], width: number, selected: number | null): Shape[] {
+/** Draws the waterfall at `width`, with one row per call. */
+export function waterfallFigure(rows: readonly WaterfallRow[], width: number, selected: number | null): Shape[] {
   const { fromMs, toMs } = spanOf(rows.map(({ call }) => call))
-  const room = Math.max(40, width - LABEL_PX - TIME_PX)
-  const xOf = (ms: number): number => LABEL_PX + ((ms - fromMs) / (toMs - fromMs)) * room
+  const space = Math.max(40, width - LABEL_PX - TIME_PX)
+  const xOf = (ms: number): number => LABEL_PX + ((ms - fromMs) / (toMs - fromMs)) * space
   return rows.flatMap(({ call, depth }, i) => {
     const y = i * ROW_PX
     const indent = 12 + Math.min(depth, MOST_INDENT) * INDENT_PX
