@@ -4,10 +4,7 @@ import type { RingNode } from './figure/ring-node'
 import { evenSpacing, mixSpacing, type Spacing, trueAnchors } from './geometry/spacing'
 import { easeMove, MOVE_MS } from './motion/ease'
 
-/**
- * The picture's spacing. It animates over 240 ms when the preference or the nodes change. A new node starts where its
- * id was last displayed.
- */
+/** The spacing, animated over 240 ms when the preference or nodes change. A new node starts where its id was drawn. */
 export function useSpacing(nodes: readonly RingNode[], choice: SpacingChoice, still: boolean): Spacing {
   const positions = nodes.map((node) => node.turn).join(' ')
   const target = useMemo(() => {

@@ -5,10 +5,7 @@ import type { Recorded } from '../../shared/events'
 const PAGE = 2_000
 const MOST_PAGES = 10
 
-/**
- * Passes the recorded events between `afterSeq` and `beforeSeq` to `onPage`, page by page. It stops at the oldest
- * event, at the page limit, or when `wanted` returns false.
- */
+/** Pages the events in `range` to `onPage`, until the oldest event, the page limit, or `wanted` returns false. */
 export async function readBack(
   connection: LabConnection,
   range: { afterSeq: number; beforeSeq: number },

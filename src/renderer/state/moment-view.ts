@@ -2,10 +2,7 @@
 import type { Responses } from '../../shared/api/contract'
 import { applyUpdate, backfilled, EMPTY_LAB, type LabView } from './lab-view'
 
-/**
- * The lab as it was. `live` supplies the session-wide series (rates and load) up to that moment. `nowMs` is the
- * caller's monotonic clock.
- */
+/** The lab as it was. `live` supplies the rates and load up to then. `nowMs` is the caller's monotonic clock. */
 export function momentView(moment: Responses['record.moment'], live: LabView, nowMs: number): LabView {
   const { view } = applyUpdate(EMPTY_LAB, { kind: 'state', state: moment.state }, nowMs)
   const { atMs, seq } = moment.state

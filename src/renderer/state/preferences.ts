@@ -58,7 +58,7 @@ export const DEFAULT_PREFERENCES: Preferences = {
 const STORAGE_KEY = 'torus-lab.preferences'
 
 /** Reads the saved preferences field by field, so that an outdated or damaged field does not affect the others. */
-export function readPreferences(storage: Pick<Storage, 'getItem'> | null = defaultStorage()): Preferences {
+export function readPreferences(storage: Pick<Storage, 'getItem'> | null = pageStorage()): Preferences {
   try {
     const saved: unknown = JSON.parse(storage?.getItem(STORAGE_KEY) ?? '{}')
     return isObject(saved) ? sameShape(DEFAULT_PREFERENCES, saved) : DEFAULT_PREFERENCES
@@ -70,7 +70,7 @@ export function readPreferences(storage: Pick<Storage, 'getItem'> | null = defau
 /** Saves the preferences. Full or forbidden storage is ignored. */
 export function keepPreferences(
   preferences: Preferences,
-  storage: Pick<Storage, 'setItem'> | null = defaultStorage()
+  storage: Pick<Storage, 'setItem'> | null = pageStorage()
 ): void {
   try {
     storage?.setItem(STORAGE_KEY, JSON.stringify(preferences))
@@ -79,7 +79,7 @@ export function keepPreferences(
   }
 }
 
-function defaultStorage(): Storage | null {
+function pageStorage(): Storage | null {
   try {
     return globalThis.localStorage ?? null
   } catch {

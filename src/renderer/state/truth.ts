@@ -1,6 +1,4 @@
-/**
- * Computes the ideal ring's pointers from a full list of nodes. It is used for files, where there is no lab to query.
- */
+/** Computes the ideal ring's pointers from a full node list, for files, where there is no lab to query. */
 import type { NodeDetail } from '../../shared/api/responses'
 import { arcShare, fingerStart, idSpace, type Id } from '../../shared/ids'
 import { LIVE_STATES, type FingerSpan, type NodeView } from '../../shared/model'

@@ -12,11 +12,7 @@ interface ForeignKindText {
 export const FOREIGN_KINDS: Readonly<Record<ForeignNodeView['kind'], ForeignKindText>> = {
   torus: {
     is: 'Torus node',
-    cannot: [
-      'Views and quorums: it holds no copies for other nodes',
-      'Leases: it still answers when cut off',
-      'Tombstones'
-    ],
+    cannot: ['Views and quorums: it keeps no copies for others', 'Leases: it still answers when cut off', 'Tombstones'],
     broken: [
       'No acknowledged write is lost',
       'No stale reads',
@@ -26,11 +22,7 @@ export const FOREIGN_KINDS: Readonly<Record<ForeignNodeView['kind'], ForeignKind
   },
   own: {
     is: 'Custom node',
-    cannot: [
-      'Views and quorums: it holds no copies for other nodes',
-      'Links: each call is a separate request',
-      'Fingers'
-    ],
+    cannot: ['Views and quorums: it keeps no copies for others', 'Links: one request per call', 'Fingers'],
     broken: ['No acknowledged write is lost in a crash', 'No stale reads after a hang']
   }
 }

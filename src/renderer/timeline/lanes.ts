@@ -165,10 +165,7 @@ function placedSpan(
 
 const word = (span: HealthSpan): string => (span.level === 'starting' ? 'starting' : 'healing')
 
-/**
- * Loss marks on the Invariants lane, with nearby losses summed. A label goes left of its mark unless a block or a
- * block's label is there.
- */
+/** Loss marks on the Invariants lane; nearby losses are summed. Labels go left, clear of blocks and their labels. */
 export function lossMarks(losses: readonly LossMark[], spans: readonly PlacedSpan[], scale: Scale): PlacedMark[] {
   const groups: { first: LossMark; lastMs: number; keys: number }[] = []
   for (const loss of inside(losses, scale)) {
