@@ -1,11 +1,11 @@
-/** A ring of other processes, found from one of its nodes. */
+/** The command that attaches the lab to a ring of other processes. */
 import { z } from 'zod'
 
 export const attachCommands = {
   /**
-   * Shows the ring that the node at `host:port` is on, beside the lab's own nodes if they are on it. `token` is what its
-   * nodes ask of observers; those that refuse it are seen from outside. `tls` is a folder of the lab's machine with a
-   * certificate, for a ring that speaks TLS.
+   * Discovers the ring of the node at `host:port` and shows it, along with any lab nodes on it. `token` is the observer
+   * token; nodes that reject it are observed from outside. For a ring that uses TLS, `tls` is a certificate folder on
+   * the lab's host.
    */
   'ring.attach': z.object({
     address: z.string().min(1).max(280),
@@ -13,8 +13,3 @@ export const attachCommands = {
     tls: z.string().max(4096).default('')
   })
 } as const
-
-export interface AttachResponses {
-  /** `outside`: those of which only their neighbours are known. */
-  'ring.attach': { nodes: string[]; outside: string[] }
-}

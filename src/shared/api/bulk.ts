@@ -1,7 +1,8 @@
-/** Acts on several nodes at once. */
+/** Commands that act on several nodes at once. */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { MAX_NODES } from '../limits'
+import { count, id, ids, type Outputs } from './schemas/fields'
 
 const ACTS = ['crash', 'hang', 'leave', 'cut', 'restart', 'resume'] as const
 export type BulkAct = (typeof ACTS)[number]
@@ -10,21 +11,23 @@ const act = z.enum(ACTS)
 const nodes = z.array(nodeName).min(1).max(MAX_NODES)
 
 export const bulkCommands = {
-  /** Does the same to all of them, or to none if one cannot; `confirm` where keys would go with them, or the last node. */
+  /** Acts on all the nodes, or on none if one is ineligible. Needs `confirm` to lose keys or stop the last node. */
   'node.bulk': z.object({ act, nodes, confirm: z.boolean().default(false) }),
-  /** What that would cost, before anything is done. */
+  /** Previews what the act would put at risk. */
   'node.stake': z.object({ act, nodes })
 } as const
 
-export interface BulkResponses {
-  /** `failed`: nodes that could not finish (a leave that nobody took over), and why. `faults`: what takes the act back, once cleared. */
-  'node.bulk': {
-    done: string[]
-    failed: { node: string; reason: string }[]
-    keysLost: number
-    keysHandedOver: number
-    faults: string[]
-  }
-  /** `keys`: those that would be lost, or out of reach; `last`: no live node would be left. `sentence` says it. */
-  'node.stake': { keys: number; last: boolean; sentence: string }
+export const bulkResponses = {
+  'node.bulk': z.strictObject({
+    done: ids,
+    /** Nodes that could not finish, such as a leave that no node took over. */
+    failed: z.array(z.strictObject({ node: id, reason: z.string() })),
+    keysLost: count,
+    keysHandedOver: count,
+    /** Clearing these faults undoes the act. */
+    faults: z.array(z.string())
+  }),
+  /** `keys` would be lost or unreachable; `last`: no live node would remain; `sentence` summarizes both. */
+  'node.stake': z.strictObject({ keys: count, last: z.boolean(), sentence: z.string() })
 }
+export type BulkResponses = Outputs<typeof bulkResponses>

@@ -1,8 +1,8 @@
-/** Names of the desktop door's channels, as both of its ends know them. */
+/** Names of the Electron IPC channels, shared by the main process and the preload. */
 export const CALL_CHANNEL = 'lab:call'
-/** Asks for the next part of a long reply, by its number; null is the end. */
+/** Requests the next part of the long reply with a given number; null marks the end. */
 export const PART_CHANNEL = 'lab:part'
 export const CONNECT_CHANNEL = 'lab:connect'
 export const PORT_CHANNEL = 'lab:port'
-/** Asks for the next file or link that the system wants opened; answered when there is one. */
+/** Requests the next file or link that the OS wants opened, and resolves when there is one. */
 export const FILE_CHANNEL = 'lab:file'

@@ -4,16 +4,9 @@
  * they enter the main process. Run-time use of this file belongs to the main process; the window imports its types.
  */
 import { z } from 'zod'
-import type { NodeDetail, UnfinishedLeave } from './responses'
-import type { Recorded } from '../events'
-import { attachCommands, type AttachResponses } from './attach'
-import { bulkCommands, type BulkResponses } from './bulk'
-import { faultCommands, type FaultResponses } from './fault'
-import { loadCommands, type LoadResponses } from './load'
-import { heldCommands, type HeldResponses } from './held-messages'
-import { forkRequestSchema, type ForkResult } from './fork'
-import { keyCommands, type KeyResponses } from './key'
-import { lessonCommands, type LessonResponses } from '../formats/lesson'
+import { lessonCommands, lessonSchema } from '../formats/lesson'
+import { scenarioCommands, scenarioResponses } from '../formats/scenario'
+import { type Snapshot, snapshotSchema } from '../formats/snapshot'
 import {
   MAX_BULK_KEYS,
   MAX_CLOCK_RATE,
@@ -26,24 +19,34 @@ import {
   MIN_CLOCK_RATE,
   MIN_WEIGHT
 } from '../limits'
-import type { LabState, LookupView, NodeView } from '../model'
-import type { Comparison } from '../recording/compare'
-import {
-  EXPORT_FORMATS,
-  type History,
-  type SavedRuns,
-  type Moment,
-  type OpenedRecording,
-  type RecordingInfo,
-  type Tape,
-  type TraceView
-} from '../recording/types'
-import { scenarioCommands, type ScenarioResponses } from '../formats/scenario'
-import type { Snapshot } from '../formats/snapshot'
-import { type OrderAnswer, orderSchema } from '../services'
-import { settingsFields, type SettingsView } from './settings'
+import { EXPORT_FORMATS } from '../recording/types'
+import { lookupView } from '../request-path'
+import { orderAnswer, orderSchema } from '../services'
 import { quoted, shortened } from '../util/text'
-import type { Update, Batch } from './stream'
+import { attachCommands } from './attach'
+import { bulkCommands, bulkResponses } from './bulk'
+import { faultCommands } from './fault'
+import { forkRequestSchema, forkResult } from './fork'
+import { heldCommands } from './held-messages'
+import { keyCommands, keyResponses } from './key'
+import { loadCommands } from './load'
+import { nodeDetail, unfinishedLeave } from './responses'
+import { faultResponses } from './schemas/faults'
+import { count, ids, ms, type Outputs } from './schemas/fields'
+import { clockView, labState, workloadView } from './schemas/lab'
+import { nodeView } from './schemas/node'
+import {
+  comparison,
+  history,
+  moment,
+  openedRecording,
+  recordingInfo,
+  savedRuns,
+  tape,
+  traceView
+} from './schemas/recording'
+import { settingsFields, settingsView } from './settings'
+import { batch, events, type Update } from './stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 /** A node is named by its full id, or by any unambiguous prefix of it, or by its port. */
@@ -231,67 +234,84 @@ export type Request<C extends CommandName> = z.input<(typeof schemas)[C]>
 /** What a handler gets: validated, defaults filled in. */
 export type Accepted<C extends CommandName> = z.output<(typeof schemas)[C]>
 
-export interface Responses
-  extends
-    AttachResponses,
-    FaultResponses,
-    HeldResponses,
-    KeyResponses,
-    ScenarioResponses,
-    BulkResponses,
-    LoadResponses,
-    LessonResponses {
-  'lab.state': LabState
-  'lab.alive': { atMs: number }
-  'lab.start': { nodes: string[] }
+const empty = z.strictObject({})
+const oneNode = z.strictObject({ node: nodeView })
+const manyNodes = z.strictObject({ nodes: ids })
+const oneWorkload = z.strictObject({ workload: workloadView })
+// The schema describes only the common fields of the snapshot's events.
+const snapshot = snapshotSchema as unknown as z.ZodType<Snapshot>
+
+/** The response schema of each command. */
+export const responses = {
+  'lab.state': labState,
+  'lab.alive': z.strictObject({ atMs: ms }),
+  'lab.start': manyNodes,
   /**
-   * Nodes that are up again, and how many are on the list that were down; none of both where nothing was kept. `troubles`: a
-   * sentence for each node whose folder could not be read, with the keys that lie there.
+   * The restarted nodes, and the number of listed nodes that were down; both are empty if nothing was saved. `troubles`
+   * has one sentence for each node whose folder could not be read, with the keys in it.
    */
-  'lab.reopen': { nodes: string[]; down: number; troubles?: string[] }
-  'lab.reset': Record<string, never>
-  'node.add': { node: NodeView }
-  'node.addMany': { nodes: string[] }
-  'node.crash': { node: NodeView; keysLost: number }
-  /** With `unfinished` the node did not go: it runs and serves as before. */
-  'node.leave': { node: NodeView; keysHandedOver: number; unfinished?: UnfinishedLeave }
-  'node.restart': { node: NodeView }
-  'node.hang': { node: NodeView }
-  'node.resume': { node: NodeView }
-  'node.declareGone': { node: NodeView }
-  'node.forget': Record<string, never>
-  'node.forgetAll': { forgotten: number }
-  'node.detail': NodeDetail
-  'node.order': { node: NodeView; answer: OrderAnswer }
-  'task.cancel': Record<string, never>
-  'clock.set': { rate: number; paused: boolean }
-  'clock.step': { nodes: number }
-  'settings.get': SettingsView
-  'settings.set': SettingsView
-  'settings.reset': SettingsView
-  'snapshot.export': Snapshot
-  /**
-   * `record`: what came with it, to be asked for by its name `of`; `flaws`: why nothing of a record could be opened; `warning`: the
-   * document has changed since it was written.
-   */
-  'snapshot.read': { snapshot: Snapshot; state: LabState; record?: OpenedRecording; flaws?: string[]; warning?: string }
-  'snapshot.restore': { nodes: string[] }
-  'record.info': RecordingInfo
-  'record.tape': Tape
-  'record.kept': SavedRuns
-  'record.open': { snapshot: Snapshot; state: LabState; record: OpenedRecording }
-  'record.moment': Moment & { events: Recorded[] }
-  /** `more`: there are others until `toMs`. */
-  'record.batches': { batches: Batch[]; more: boolean }
-  'fork.run': ForkResult
-  'fork.restore': { nodes: string[] }
-  'record.trace': TraceView
-  'record.lookup': LookupView
-  'record.history': History
-  'record.export': { name: string; mime: string; text: string }
-  'record.compare': Comparison
-  'events.page': { events: Recorded[]; oldestSeq: number }
-}
+  'lab.reopen': z.strictObject({ nodes: ids, down: count, troubles: z.array(z.string()).optional() }),
+  'lab.reset': empty,
+  'node.add': oneNode,
+  'node.addMany': manyNodes,
+  'node.crash': z.strictObject({ node: nodeView, keysLost: count }),
+  /** With `unfinished`, the node did not leave and still serves its range. */
+  'node.leave': z.strictObject({ node: nodeView, keysHandedOver: count, unfinished: unfinishedLeave.optional() }),
+  'node.restart': oneNode,
+  'node.hang': oneNode,
+  'node.resume': oneNode,
+  'node.declareGone': oneNode,
+  'node.forget': empty,
+  'node.forgetAll': z.strictObject({ forgotten: count }),
+  'node.detail': nodeDetail,
+  'node.order': z.strictObject({ node: nodeView, answer: orderAnswer }),
+  ...keyResponses,
+  'task.cancel': empty,
+  'clock.set': clockView,
+  'clock.step': z.strictObject({ nodes: count }),
+  ...faultResponses,
+  ...scenarioResponses,
+  ...bulkResponses,
+  /** `outside`: the nodes of which only the neighbours are known. */
+  'ring.attach': z.strictObject({ nodes: ids, outside: ids }),
+  'load.start': oneWorkload,
+  'load.stop': oneWorkload,
+  'settings.get': settingsView,
+  'settings.set': settingsView,
+  'settings.reset': settingsView,
+  'snapshot.export': snapshot,
+  'snapshot.read': z.strictObject({
+    snapshot,
+    state: labState,
+    /** The recording that came with the snapshot. */
+    record: openedRecording.optional(),
+    /** Why no part of that recording could be opened. */
+    flaws: z.array(z.string()).optional(),
+    /** Set if the document was modified after it was written. */
+    warning: z.string().optional()
+  }),
+  'snapshot.restore': manyNodes,
+  'record.info': recordingInfo,
+  'record.tape': tape,
+  'record.kept': savedRuns,
+  'record.open': z.strictObject({ snapshot, state: labState, record: openedRecording }),
+  'record.moment': moment.extend({ events }),
+  /** `more`: further batches follow before `toMs`. */
+  'record.batches': z.strictObject({ batches: z.array(batch), more: z.boolean() }),
+  'fork.run': forkResult,
+  'fork.restore': manyNodes,
+  'record.trace': traceView,
+  'record.lookup': lookupView,
+  'record.history': history,
+  'record.export': z.strictObject({ name: z.string(), mime: z.string(), text: z.string() }),
+  'record.compare': comparison,
+  'lesson.list': z.strictObject({ lessons: z.array(lessonSchema) }),
+  'lesson.read': z.strictObject({ lesson: lessonSchema }),
+  'events.page': z.strictObject({ events, oldestSeq: count })
+} satisfies Record<CommandName, z.ZodType>
+
+/** The response type of each command. */
+export type Responses = Outputs<typeof responses>
 
 /**
  * Why a command was refused. `invalid`: the request; `not-found`, `conflict`: the lab's state; `confirm`: ask first;

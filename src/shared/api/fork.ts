@@ -1,6 +1,6 @@
 /**
- * A fork: the ring of a moment run on in the simulator, once as it was and once with something changed. Both come back as
- * a state and the batches after it, so that whoever shows the record shows a fork by the same means.
+ * A fork continues the ring of a recorded moment in the simulator twice: unchanged, and with a change. Each run is
+ * returned as a state and its batches, so the code that plays a recording can also play a fork.
  */
 import { z } from 'zod'
 import { type Fault, type FaultKind, faultSchema } from './fault'
@@ -14,9 +14,10 @@ import {
   MIN_FORK_MS,
   MIN_PERIOD_MS
 } from '../limits'
-import type { LabState } from '../model'
-import type { ServiceName } from '../services'
-import type { Batch } from './stream'
+import { SERVICES } from '../services'
+import { ms } from './schemas/fields'
+import { labState } from './schemas/lab'
+import { batch } from './stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 
@@ -28,15 +29,15 @@ const act = z.object({
 })
 
 export const forkRequestSchema = z.object({
-  /** The moment, ms of lab time. */
+  /** The moment to fork from, in lab time. */
   atMs: z.number().min(0),
-  /** How long it runs on, ms. */
+  /** How long to simulate. */
   forMs: z.number().min(MIN_FORK_MS).max(MAX_FORK_MS),
   seed: z
     .int()
     .min(0)
     .max(2 ** 31),
-  /** What is other than it was. */
+  /** Settings that differ from the recorded run. */
   settings: z
     .object({
       successors: z.int().min(1).max(MAX_SUCCESSORS),
@@ -45,37 +46,36 @@ export const forkRequestSchema = z.object({
     })
     .partial()
     .default({}),
-  /** What is done besides what was done then. */
+  /** Acts in addition to the recorded ones. */
   acts: z.array(act).max(MAX_FORK_ACTS).default([]),
-  /** Faults that are on besides those of the moment, from its start to its end. */
+  /** Faults in addition to those of the moment; they last for the whole fork. */
   faults: z.array(faultSchema).max(MAX_FAULTS_AT_ONCE).default([]),
-  /** Whether what happened to nodes after the moment happens in the simulator as well. */
+  /** Whether to replay what happened to nodes after the moment. */
   again: z.boolean().default(true),
-  /** The record that has the moment; the living one when it is left out. */
+  /** The recording that contains the moment; by default, the live one. */
   of: z.string().max(64).optional()
 })
 
-/** What a fork has acts for, and messages that wait for somebody: in the simulator there is nobody. */
+/** Forks have acts for crashes and hangs, and no user who could release a held message. */
 const NOT_IN_FORKS: ReadonlySet<FaultKind> = new Set(['crash', 'hang', 'hold'])
 
-/** Whether a fault can be on in a fork. */
+/** Whether a fork supports this fault. */
 export const isForkable = ({ kind }: Fault): boolean => !NOT_IN_FORKS.has(kind)
 
 /** Something that happens to a node of a fork. */
 export type ForkAct = z.output<typeof act>
 
-/** One run of the simulator: the ring at its start, and what came after. Times are lab time. */
-export interface ForkRun {
-  state: LabState
-  batches: Batch[]
-}
+/** One simulator run: its initial state and the batches that follow. Times are lab time. */
+const forkRun = z.strictObject({ state: labState, batches: z.array(batch) })
+export type ForkRun = z.output<typeof forkRun>
 
-export interface ForkResult {
-  /** The simulator with nothing changed: what the change is to be compared with. */
-  same: ForkRun
-  changed: ForkRun
-  /** What happened to nodes in the recorded run after the moment, and so in both. */
-  again: ForkAct[]
-  /** Protocols that nodes ran beside the ring then, and not in the fork; left out when there were none. */
-  leftOut?: ServiceName[]
-}
+export const forkResult = z.strictObject({
+  /** The unchanged run, as a baseline for the changed one. */
+  same: forkRun,
+  changed: forkRun,
+  /** The acts replayed from the recording, in both runs. */
+  again: z.array(act.extend({ afterMs: ms }).strict()),
+  /** Services that ran in the recording but not in the fork; absent if there were none. */
+  leftOut: z.array(z.enum(SERVICES)).optional()
+})
+export type ForkResult = z.output<typeof forkResult>

@@ -1,16 +1,18 @@
-/** What the window can ask about keys: requests to the ring as any client makes them, lists, whole files, and losses. */
+/** Commands on keys: client requests to the ring, listings, imports, and lost keys. */
 import { z } from 'zod'
-import type { KeyHistoryView, KeyRow, LossRow, ValueView } from './responses'
 import { nodeName as node } from '../formats/condition'
 import { CONSISTENCIES } from '../consistency'
 import { MAX_BULK_KEYS, MAX_IMPORT_CHARS, MAX_TTL_MS } from '../limits'
-import type { LookupView, TaskView } from '../model'
+import { lookupView } from '../request-path'
+import { keyHistoryView, keyRow, lossRow, valueView } from './responses'
+import { count } from './schemas/fields'
+import { taskView } from './schemas/lab'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 const key = z.string()
-/** An opened record by the name that `snapshot.read` gave it; left out, the living one. */
+/** The name that `snapshot.read` gave an opened recording; by default, the live one. */
 const of = z.string().max(64).optional()
-/** The one that the lab keeps in its settings, unless a request says another. */
+/** Overrides the consistency level in the lab's settings. */
 const consistency = z.enum(CONSISTENCIES).optional()
 const bytes = z.object({ encoding: z.enum(['utf8', 'base64']), data: z.string() })
 const ttlSeconds = z
@@ -30,13 +32,13 @@ export const keyCommands = {
     limit: z.int().min(1).max(1000).default(200),
     sort: z.enum(['key', 'id', 'owner', 'size']).default('key'),
     descending: z.boolean().default(false),
-    /** Only keys with an id in the arc (after, upTo]; an arc that ends where it starts is the whole circle. */
+    /** Only keys whose id is in (after, upTo]. If both ends are equal, that is the whole ring. */
     within: z.object({ after: id, upTo: id }).optional(),
-    /** The keys as they were at this lab time, ms; those of now, or of the end of the record, without it. */
+    /** Lists the keys as of this lab time; by default, as of now or the end of the recording. */
     atMs: z.number().min(0).optional(),
     of
   }),
-  /** What became of a key until a lab time, or until now: its copies, its value, and the last changes of its copies. */
+  /** A key's replicas, value and latest changes as of a lab time, or now. */
   'key.history': z.object({
     key,
     atMs: z.number().min(0).optional(),
@@ -49,36 +51,36 @@ export const keyCommands = {
     prefix: z.string().max(256).default('user:'),
     from: node.optional()
   }),
-  /** Inserts the entries of a JSON or CSV text, as a task; a malformed line is named and nothing is stored. */
+  /** Inserts the entries of a JSON or CSV text, as a task. A malformed line is reported, and nothing is stored. */
   'key.import': z.object({
     format: z.enum(['json', 'csv']),
     text: z.string().max(MAX_IMPORT_CHARS),
     from: node.optional()
   }),
-  /** What an import would do, before anything is done. */
+  /** Previews an import. */
   'key.stake': z.object({ format: z.enum(['json', 'csv']), text: z.string().max(MAX_IMPORT_CHARS) }),
 
-  /** The keys whose newest write is lost, newest loss first, and what happened to each. */
+  /** The keys whose newest write is lost, with the cause, newest loss first. */
   'losses.list': z.object({
     offset: z.int().min(0).default(0),
     limit: z.int().min(1).max(1000).default(200)
   }),
-  /** Somebody has seen what was lost until now: the sentence goes back to the ring's present state. */
+  /** Marks the losses so far as seen, so that the health summary returns to the ring's current state. */
   'losses.acknowledge': z.object({})
 } as const
 
-export interface KeyResponses {
-  'key.put': LookupView
-  'key.get': LookupView & { value: ValueView | null }
-  'key.delete': LookupView
-  'key.lookup': LookupView
-  'key.list': { total: number; rows: KeyRow[] }
-  'key.history': KeyHistoryView
-  'key.generate': { task: TaskView }
-  /** `notes`: what was left out of the text, or taken for granted. */
-  'key.import': { task: TaskView; notes: string[] }
-  /** `replaced`: how many of the keys are there already. */
-  'key.stake': { keys: number; replaced: number; notes: string[] }
-  'losses.list': { total: number; rows: LossRow[] }
-  'losses.acknowledge': { lostKeys: number }
+export const keyResponses = {
+  'key.put': lookupView,
+  'key.get': lookupView.extend({ value: valueView.nullable() }),
+  'key.delete': lookupView,
+  'key.lookup': lookupView,
+  'key.list': z.strictObject({ total: count, rows: z.array(keyRow) }),
+  'key.history': keyHistoryView,
+  'key.generate': z.strictObject({ task: taskView }),
+  /** `notes`: what the import skipped or assumed. */
+  'key.import': z.strictObject({ task: taskView, notes: z.array(z.string()) }),
+  /** `replaced`: how many of the keys already exist. */
+  'key.stake': z.strictObject({ keys: count, replaced: count, notes: z.array(z.string()) }),
+  'losses.list': z.strictObject({ total: count, rows: z.array(lossRow) }),
+  'losses.acknowledge': z.strictObject({ lostKeys: count })
 }

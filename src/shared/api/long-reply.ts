@@ -1,12 +1,12 @@
-/** Replies of the desktop door that may be a hundred megabytes: one message of that size would hold up the lab. */
+/** Chunked replies over Electron IPC. A reply can reach 100 MB, and one message of that size would block the lab. */
 import type { Reply } from './contract'
 
-/** Stands for a reply whose JSON is fetched part by part. */
+/** A placeholder for a reply whose JSON is fetched in parts. */
 export interface LongReply {
   parts: number
 }
 
-/** The reply itself; `next` gets another part of its JSON, and null after the last one. */
+/** Reassembles a reply. `next` fetches the next part of its JSON, or null after the last. */
 export async function wholeReply(
   reply: Reply | LongReply,
   next: (parts: number) => Promise<string | null>

@@ -1,6 +1,6 @@
 /**
- * What the lab keeps between runs: the ring that it starts with, and the pace of its maintenance. The main process owns
- * it; the window shows and changes it by commands of the contract. Run-time use of this file belongs to the main process.
+ * The settings that the lab saves between runs. The main process owns them; the window reads and changes them through
+ * the API and imports only types from this file.
  */
 import { z } from 'zod'
 import { CONSISTENCIES } from '../consistency'
@@ -20,28 +20,28 @@ import {
 } from '../limits'
 
 export const settingsFields = {
-  /** Nodes that a lab starts with; 0 for an empty one. */
+  /** The number of nodes at startup; 0 for an empty lab. */
   nodes: z.int().min(0).max(MAX_NODES),
-  /** Generated keys that the first nodes get. */
+  /** The number of keys generated at startup. */
   sampleKeys: z.int().min(0).max(MAX_BULK_KEYS),
-  /** Whether nodes and keys are kept on disk and come back with the next start; holds from the next start on. */
+  /** Whether nodes and keys are saved on disk and restored at startup. Takes effect at the next start. */
   keepData: z.boolean(),
-  /** Whether the record of each run is kept on disk too. */
+  /** Whether each run's recording is saved on disk. */
   keepRecord: z.boolean(),
-  /** Slow maintenance period, ms: how long a quiet node waits at most before it looks after its pointers again. */
+  /** The slow maintenance period: the longest that an idle node waits before it checks its pointers again. */
   stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
-  /** How long a node waits for an answer at least, ms: after twice of it without one, a silent peer is taken to be dead. */
+  /** The minimum RPC timeout. A peer that is silent for twice as long is presumed dead. */
   rpcTimeoutMs: z.int().min(MIN_RPC_TIMEOUT_MS).max(MAX_RPC_TIMEOUT_MS),
-  /** n, the copies of each record. The nodes follow one by one while requests go on. */
+  /** n, the replication factor. Nodes adopt a change one by one while they serve requests. */
   replicas: z.int().min(1).max(MAX_REPLICAS),
-  /** Threads that the nodes are spread over, those to come; 0 for as many as help. */
+  /** The number of threads that new nodes are spread over; 0 chooses automatically. */
   threads: z.int().min(0).max(MAX_THREADS),
-  /** How many copies a write, and a read, has to do with that does not say so itself. */
+  /** The default consistency levels of writes and reads. */
   writes: z.enum(CONSISTENCIES),
   reads: z.enum(CONSISTENCIES)
 } as const
 
-const settingsSchema = z.object(settingsFields)
+const settingsSchema = z.strictObject(settingsFields)
 
 export type SavedSettings = z.output<typeof settingsSchema>
 
@@ -58,12 +58,12 @@ export const DEFAULT_SAVED_SETTINGS: SavedSettings = {
   reads: 'quorum'
 }
 
-/** The settings as the window sees them. */
-export interface SettingsView {
-  kept: SavedSettings
-  defaults: SavedSettings
-  /** Where they are kept, or null when they are forgotten with the lab. */
-  file: string | null
-  /** What was wrong with the file when the lab started, or null. */
-  problem: string | null
-}
+export const settingsView = z.strictObject({
+  kept: settingsSchema,
+  defaults: settingsSchema,
+  /** The settings file, or null if the settings are not saved. */
+  file: z.string().nullable(),
+  /** What was wrong with the file at startup, or null. */
+  problem: z.string().nullable()
+})
+export type SettingsView = z.output<typeof settingsView>

@@ -238,8 +238,3 @@ export const lessonCommands = {
   /** Reads the text of a lesson file, touching nothing; every flaw is named with its line and column. */
   'lesson.read': z.object({ text: z.string().max(1024 * 1024) })
 } as const
-
-export interface LessonResponses {
-  'lesson.list': { lessons: Lesson[] }
-  'lesson.read': { lesson: Lesson }
-}

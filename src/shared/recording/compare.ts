@@ -1,44 +1,25 @@
-/** Two records side by side: what differs between their rings, and from when on. */
+/** Compares two recordings: what differs between their rings, and since when. */
 import type { LabState, NodeView } from '../model'
+import type { Comparison, Difference } from './types'
 
-/** A moment of a record by the time since its start. */
+export type { Comparison, Difference }
+
+/** Access to the states of a recording. */
 export interface ComparedRecord {
-  /** Lab time of the first and the last moment, ms. */
+  /** Lab times of the first and last moments. */
   fromMs: number
   toMs: number
-  /** The ring at a lab time; asked for in their order. */
+  /** The ring at a lab time. Called with ascending times. */
   at(atMs: number): LabState
   /** Lab times at which something changed, in order. */
   changesMs: readonly number[]
 }
 
-export interface Difference {
-  /** Whom it is about: a node by its id, or null for the ring as a whole. */
-  node: string | null
-  field: string
-  /** How it was in each record when it first differed; null where there is no such node. */
-  a: string | null
-  b: string | null
-  /** Time since the start of both records from which on it differs, ms; `until` when it was the same again, or null. */
-  sinceMs: number
-  untilMs: number | null
-}
-
-export interface Comparison {
-  /** Time since the start from which on the rings differ; null when they never do. */
-  firstMs: number | null
-  differences: Difference[]
-  /** How far both records reach, from the start of each, ms. */
-  comparedMs: number
-  /** Whether more differed than are listed. */
-  more: boolean
-}
-
-/** Moments that are looked at, and differences that are listed, at most. */
+/** Limits on the moments compared and the differences listed. */
 const MAX_MOMENTS = 2000
 const MAX_DIFFERENCES = 500
 
-/** Compares two records from the start of each on, at every time at which one of them changed. */
+/** Aligns two recordings at their starts and compares them at every time at which one of them changed. */
 export function compareRecords(a: ComparedRecord, b: ComparedRecord): Comparison {
   const comparedMs = Math.min(a.toMs - a.fromMs, b.toMs - b.fromMs)
   const open = new Map<string, Difference>()
@@ -70,17 +51,17 @@ function momentsOf(a: ComparedRecord, b: ComparedRecord, comparedMs: number): nu
   const all = [...new Set([0, ...since(a), ...since(b), comparedMs])]
     .filter((ms) => ms >= 0 && ms <= comparedMs)
     .sort((x, y) => x - y)
-  // Evenly thinned: the end is always looked at.
+  // Sample evenly, and always include the end.
   const step = Math.ceil(all.length / MAX_MOMENTS)
   return all.filter((_, i) => i % step === 0 || i === all.length - 1)
 }
 
-/** What is compared of the ring as a whole. */
+/** The fields compared for the ring as a whole. */
 const RING_FIELDS = ['settings', 'latency', 'faults', 'clock', 'keys']
 
 type Found = Omit<Difference, 'sinceMs' | 'untilMs'>
 
-/** What differs between two states, by a name for each thing. */
+/** The differences between two states, keyed by node and field. */
 function differencesOf(a: LabState, b: LabState): Map<string, Found> {
   const found = new Map<string, Found>()
   const note = (node: string | null, field: string, one: unknown, other: unknown): void => {
@@ -114,7 +95,7 @@ function noteNode(
 function shown(value: unknown): string | null {
   if (value === undefined) return null
   if (typeof value !== 'object' || value === null) return String(value)
-  // What did not change between two moments is the same object, and has been written before.
+  // An unchanged value is the same object in both moments, so its text is cached.
   const known = TEXTS.get(value)
   if (known !== undefined) return known
   const text = JSON.stringify(value)

@@ -1,58 +1,35 @@
 /**
- * RPCs in columns: one number a field and a call, where an object each would cost ten times the memory. The host fills
- * them, the record keeps them, and whoever wants a call as an event or as a row asks for it.
+ * Columnar storage for RPCs; an object per call would take ten times the memory. The host fills the columns, the
+ * recording retains them, and readers convert single rows to events or `TracedRpc`s.
  */
 import type { LabEvent, Recorded } from '../events'
 import type { Id } from '../ids'
-import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from './trace'
+import { NO_RPC, TRACE_KINDS, traceKindOf } from './trace'
+import type { TracedRpc } from './types'
+
+export type { TracedRpc }
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
-/** What the caller knows of a call beside its event. Times in ms, NaN where nobody told; Lamport stamps are 0 then. */
+/** What the caller knows about a call beyond its event. Unreported times are NaN, and unreported Lamport stamps 0. */
 export interface RpcTiming {
-  /** Calls between the start of the trace and this one. */
+  /** The number of calls between the start of the trace and this one. */
   hop: number
-  /** Lamport stamps of the caller: of the request and of the answer. */
+  /** The caller's Lamport timestamps for the request and the reply. */
   lamportSent: number
   lamportReceived: number
-  /** From the start until the callee had the request. */
+  /** Time from the start until the callee received the request. */
   thereMs: number
-  /** How long the request waited there until it was worked on, and for how long that went on. */
+  /** Time in the callee's queue, and in its handler. */
   queueMs: number
   handlerMs: number
 }
 
-/** A call with all that is known of it. What is left of `tookMs` was on the wire. */
-export interface TracedRpc extends Omit<RpcTiming, 'thereMs' | 'queueMs' | 'handlerMs'> {
-  /**
-   * Its number, the trace it belongs to, and the call during which it was made. For the first calls of a trace (`hop` 0) the
-   * parent is the call, or the trace, that set the trace off: 0 for a timer or a person.
-   */
-  rpc: number
-  parent: number
-  trace: number
-  kind: TraceKind
-  from: Id
-  to: Id
-  method: string
-  /** Lab time, ms. */
-  startedMs: number
-  tookMs: number
-  ok: boolean
-  error?: string
-  /** As in `RpcTiming`; null where nobody told. */
-  thereMs: number | null
-  queueMs: number | null
-  handlerMs: number | null
-  /** Number of the event that told of the call, or 0 where none did. */
-  seq: number
-}
-
-/** Calls in the order in which they ended. Times are lab time, ms. */
+/** Calls in the order in which they ended. Times are lab time. */
 export interface RpcColumns {
-  /** Number of the first row; the others follow without gaps. Rows are counted from 1 by each host. */
+  /** The number of the first row; the others follow without gaps. Each host numbers its rows from 1. */
   first: number
-  /** What the small numbers in `from`, `to`, `method` and `outcome` stand for; outcome 0 is an answer. */
+  /** Dictionaries for the `from`, `to`, `method` and `outcome` columns. Outcome 0 is success. */
   nodes: Id[]
   methods: string[]
   outcomes: string[]
@@ -63,7 +40,7 @@ export interface RpcColumns {
   to: Uint16Array
   method: Uint8Array
   outcome: Uint8Array
-  /** Number of the event that told of the call, or 0 where none did. */
+  /** The event that reported the call, or 0 if none did. */
   seq: Uint32Array
   /** Numbers of the call, of its parent and of its trace, as in `TracedRpc`. */
   rpc: Float64Array
@@ -79,7 +56,7 @@ export interface RpcColumns {
   handlerMs: Float32Array
 }
 
-/** The numeric columns with how to make them, in the order in which a file keeps them. */
+/** The numeric columns and their constructors, in file order. */
 export const RPC_COLUMNS = {
   atMs: Float64Array,
   startedMs: Float64Array,
@@ -103,13 +80,13 @@ export const RPC_COLUMNS = {
 
 export type RpcColumnName = keyof typeof RPC_COLUMNS
 export const RPC_COLUMN_NAMES = Object.keys(RPC_COLUMNS) as RpcColumnName[]
-/** Columns whose numbers mean the same in every block. */
+/** Columns that need no dictionary, and so mean the same in every block. */
 const PLAIN_COLUMNS = RPC_COLUMN_NAMES.filter((name) => !['from', 'to', 'method', 'outcome'].includes(name))
-/** Bytes of one call in columns. */
+/** Bytes per row. */
 export const CALL_BYTES = Object.values(RPC_COLUMNS).reduce((sum, column) => sum + column.BYTES_PER_ELEMENT, 0)
 const MOST_HOPS = 255
 
-/** The call at `row` as the event that told of it; `seq` 0 where none did. */
+/** The call at `row` as an event; `seq` is 0 if no event reported it. */
 export function rpcEventAt(columns: RpcColumns, row: number): Recorded<RpcEvent> {
   const outcome = columns.outcomes[columns.outcome[row] as number] ?? ''
   return {
@@ -130,7 +107,7 @@ export function rpcEventAt(columns: RpcColumns, row: number): Recorded<RpcEvent>
   }
 }
 
-/** The call at `row` with all that is known of it. Field by field: taking an event apart costs ten times as much. */
+/** The call at `row` in full. Built field by field, because destructuring an event costs ten times as much. */
 export function tracedRpcAt(columns: RpcColumns, row: number): TracedRpc {
   const outcome = columns.outcomes[columns.outcome[row] as number] ?? ''
   const call: TracedRpc = {
@@ -167,7 +144,7 @@ const UNTIMED: RpcTiming = {
   handlerMs: Number.NaN
 }
 
-/** Takes calls in one at a time and gives them away as columns. */
+/** Collects calls one at a time and returns them as columns. */
 export class RpcLog {
   #next = 1
   #count = 0
@@ -177,7 +154,7 @@ export class RpcLog {
   #methods = new Names()
   #outcomes = new Names([''])
 
-  /** Notes a call that ended at `atMs`. */
+  /** Adds a call that ended at `atMs`. */
   add(event: RpcEvent, atMs: number, timing: RpcTiming = UNTIMED): void {
     if (this.#count === this.#capacity) this.#grow()
     const columns = this.#columns
@@ -202,7 +179,7 @@ export class RpcLog {
     this.#count++
   }
 
-  /** What has gathered since the last time; undefined when nothing has. */
+  /** Removes and returns the calls added since the last `take`; undefined if there are none. */
   take(): RpcColumns | undefined {
     if (this.#count === 0) return undefined
     const columns = this.#columns
@@ -230,7 +207,7 @@ export class RpcLog {
   }
 }
 
-/** Texts as small numbers, in the order in which they were first seen. */
+/** A dictionary that numbers strings in order of first appearance. */
 class Names {
   readonly all: string[]
   readonly #numbers: Map<string, number>
@@ -243,7 +220,7 @@ class Names {
   }
 
   numberOf(name: string): number {
-    // Many calls in a row are of one kind.
+    // Consecutive calls often repeat a name.
     if (name === this.#last) return this.#lastNumber
     let number = this.#numbers.get(name)
     if (number === undefined) {
@@ -267,7 +244,7 @@ function emptyColumns(length: number): Columns {
   return mapColumns((name) => new RPC_COLUMNS[name](length))
 }
 
-/** Several columns one behind the other, as one. Their numbers must follow on each other. */
+/** Concatenates blocks of columns. Their row numbers must be consecutive. */
 export function joinColumns(parts: readonly RpcColumns[]): RpcColumns {
   const nodes = new Names()
   const methods = new Names()
@@ -290,7 +267,7 @@ export function joinColumns(parts: readonly RpcColumns[]): RpcColumns {
   return { first: parts[0]?.first ?? 1, nodes: nodes.all, methods: methods.all, outcomes: outcomes.all, ...columns }
 }
 
-/** The same calls in the order in which they ended. */
+/** Sorts the calls by end time. */
 export function sortedColumns(columns: RpcColumns): RpcColumns {
   const { atMs } = columns
   const isSorted = atMs.every((ms, row) => row === 0 || (atMs[row - 1] as number) <= ms)

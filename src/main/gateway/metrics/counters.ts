@@ -3,7 +3,7 @@ import type { Metric } from 'prom-client'
 import type { LabEvent, RecordCause } from '../../../shared/events'
 import type { LookupView, NodeState } from '../../../shared/model'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
-import { Counts, family, Histograms } from './tally'
+import { counter, Counts, histogram, Histograms } from './tally'
 
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5]
 const LONG_SECONDS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60]
@@ -148,30 +148,20 @@ export class Counters {
   }
 
   families(): Metric[] {
-    const histogram = (name: string, help: string, from: Histograms): Metric =>
-      family(name, help, 'histogram', () => from.samples(name))
-    const counter = (name: string, help: string, from: Counts): Metric =>
-      family(name, help, 'counter', () => from.samples())
+    const total = (name: string, help: string, labelNames: string[], counts: Counts): Metric =>
+      counter(name, help, labelNames, () => counts.samples())
     return [
       histogram('torus_rpc_duration_seconds', 'Calls between nodes by method and gRPC code.', this.#rpcs),
-      histogram(
-        'torus_request_duration_seconds',
-        'Requests for keys by what was asked and what came of it.',
-        this.#requests
-      ),
-      histogram('torus_lookup_hops', 'Forward hops of requests that were answered.', this.#hops),
-      counter('torus_lookup_timeouts_total', 'Nodes that did not answer on the way of a request.', this.#timeouts),
+      histogram('torus_request_duration_seconds', 'Key requests by operation and result.', this.#requests),
+      histogram('torus_lookup_hops', 'Forward hops of successful requests.', this.#hops),
+      total('torus_lookup_timeouts_total', 'Hops of requests that got no answer.', ['op'], this.#timeouts),
       histogram('torus_transfer_duration_seconds', 'Hand-offs of ranges by cause and outcome.', this.#transfers),
-      counter('torus_transfer_keys_total', 'Keys moved by hand-offs that ended.', this.#moved),
-      counter(
-        'torus_node_changes_total',
-        'Nodes that joined, left, crashed, hung or failed to come up.',
-        this.#comings
-      ),
-      counter('torus_records_written_total', 'Records stored at a node, as far as they were told.', this.#written),
-      counter('torus_records_dropped_total', 'Records that a node let go of, as far as they were told.', this.#dropped),
-      counter('torus_calls_refused_total', 'Calls and connections turned away for what they showed.', this.#refused),
-      counter('torus_events_dropped_total', 'Events of traffic that a busy stream did not tell.', this.#untold)
+      total('torus_transfer_keys_total', 'Keys moved by finished hand-offs.', ['cause'], this.#moved),
+      total('torus_node_changes_total', 'Nodes that joined, left, crashed, hung or failed.', ['change'], this.#comings),
+      total('torus_records_written_total', 'Reported record writes on nodes.', ['cause', 'kind'], this.#written),
+      total('torus_records_dropped_total', 'Reported record removals on nodes.', ['cause'], this.#dropped),
+      total('torus_calls_refused_total', 'Calls and connections refused for their credentials.', [], this.#refused),
+      total('torus_events_dropped_total', 'Traffic events dropped from a busy stream.', [], this.#untold)
     ]
   }
 }

@@ -1,40 +1,41 @@
 /** What is read off the present state when Prometheus asks. */
 import type { Metric } from 'prom-client'
 import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model'
-import { family, type MetricSample } from './tally'
+import { counter, gauge, type MetricSample } from './tally'
 
 const STATES: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed']
 const LEVELS = ['holds', 'healing', 'broken'] as const
+const NODE = ['node', 'address']
 
 /** Gauges of nodes: of all of a lab, or of the one. */
 export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
   const perNode = (value: (node: NodeView) => number) => (): MetricSample[] =>
     nodes().map((node) => ({ labels: { node: node.id, address: node.address }, value: value(node) }))
   return [
-    family('torus_nodes', 'Nodes by state.', 'gauge', () => {
+    gauge('torus_nodes', 'Nodes by state.', ['state'], () => {
       const counts = new Map<NodeState, number>(STATES.map((state) => [state, 0]))
       for (const { state } of nodes()) counts.set(state, (counts.get(state) ?? 0) + 1)
       return [...counts].map(([state, value]) => ({ labels: { state }, value }))
     }),
-    family(
+    gauge(
       'torus_node_up',
       'Whether the node answers.',
-      'gauge',
+      NODE,
       perNode(({ state }) => isUp(state))
     ),
-    family(
+    gauge(
       'torus_node_keys',
       'Live keys that the node holds.',
-      'gauge',
+      NODE,
       perNode(({ keys }) => keys)
     ),
-    family(
+    gauge(
       'torus_node_rpcs_per_second',
-      'Calls that the node made and served in its last second.',
-      'gauge',
+      'Calls that the node made and served in the last second.',
+      NODE,
       perNode(({ rpcPerSecond }) => rpcPerSecond)
     ),
-    family('torus_copies', 'Copies of live keys at nodes that answer.', 'gauge', () => {
+    gauge('torus_copies', 'Copies of live keys on nodes that answer.', [], () => {
       const live = nodes().filter(({ state }) => isUp(state) === 1)
       return [{ labels: {}, value: live.reduce((sum, { keys }) => sum + keys, 0) }]
     })
@@ -43,32 +44,36 @@ export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
 
 const isUp = (state: NodeState): number => (LIVE_STATES.includes(state) ? 1 : 0)
 
-type Gauge = [name: string, help: string, samples: (state: LabState) => MetricSample[]]
+type Gauge = [name: string, help: string, labelNames: string[], samples: (state: LabState) => MetricSample[]]
 
 const one = (value: number): MetricSample[] => [{ labels: {}, value }]
 
 /** What only somebody who sees the whole ring can tell. */
 const OF_LABS: Gauge[] = [
-  ['torus_keys', 'Distinct live keys in the ring.', ({ keys }) => one(keys)],
-  ['torus_ring_ideal', 'Whether the ring is as it should be.', ({ health }) => one(health.level === 'ideal' ? 1 : 0)],
+  ['torus_keys', 'Distinct live keys in the ring.', [], ({ keys }) => one(keys)],
+  ['torus_ring_ideal', 'Whether the ring is ideal.', [], ({ health }) => one(health.level === 'ideal' ? 1 : 0)],
   [
     'torus_ring_healing_seconds',
-    'How long the ring has not been as it should be; 0 while it is.',
+    'Time since the ring was last ideal; 0 while it is.',
+    [],
     ({ health, atMs }) => one(health.sinceMs === null ? 0 : Math.max(0, atMs - health.sinceMs) / 1000)
   ],
   [
     'torus_ring_behind_nodes',
-    'Nodes whose predecessor or successor list is not what the truth says.',
+    'Nodes whose predecessor or successor list differs from the ideal ring.',
+    [],
     ({ health }) => one(health.behind.filter(isRingBehind).length)
   ],
   [
     'torus_ring_wrong_fingers',
-    'Fingers that are not what the truth says.',
+    'Fingers that differ from the ideal ring.',
+    [],
     ({ health }) => one(health.behind.reduce((sum, { fingersWrong }) => sum + fingersWrong, 0))
   ],
   [
     'torus_ring_predicate',
-    "Zave's predicates: 1 at the level that each is at.",
+    "Zave's predicates: 1 for the current level of each.",
+    ['predicate', 'title', 'level'],
     ({ health }) =>
       health.predicates.flatMap(({ name, title, level }) =>
         LEVELS.map((one) => ({ labels: { predicate: name, title, level: one }, value: one === level ? 1 : 0 }))
@@ -76,7 +81,8 @@ const OF_LABS: Gauge[] = [
   ],
   [
     'torus_lost_keys',
-    'Keys whose newest write no node within reach holds, by what happened to the last one.',
+    'Keys whose newest write is on no reachable node, by cause.',
+    ['cause'],
     ({ health }) => {
       const by = Object.entries(health.lostBy ?? {})
       return by.length === 0
@@ -86,22 +92,26 @@ const OF_LABS: Gauge[] = [
   ],
   [
     'torus_transfers_moving',
-    'Hand-offs under way.',
+    'Hand-offs in progress.',
+    [],
     ({ transfers }) => one(transfers.filter(({ state }) => state === 'moving').length)
   ],
   [
     'torus_tasks_running',
-    'Tasks under way: imports, generated keys.',
+    'Tasks in progress: imports and key generation.',
+    [],
     ({ tasks }) => one(tasks.filter(({ state }) => state === 'running').length)
   ],
   [
     'torus_clock_rate',
     'Rate of the protocol clock; 0 while it is paused.',
+    [],
     ({ clock }) => one(clock.paused ? 0 : clock.rate)
   ],
   [
     'torus_nodes_loop_lag_seconds',
-    "Lateness of the event loop of the nodes' thread in its last second.",
+    "Event-loop lag of the nodes' thread in the last second.",
+    ['of'],
     ({ load: { lag } }) =>
       lag === null
         ? []
@@ -115,14 +125,14 @@ const OF_LABS: Gauge[] = [
 
 /** Gauges and counters of a whole lab. */
 export function labGauges(state: () => LabState): Metric[] {
-  const gauges = OF_LABS.map(([name, help, samples]) => family(name, help, 'gauge', () => samples(state())))
+  const gauges = OF_LABS.map(([name, help, labelNames, samples]) =>
+    gauge(name, help, labelNames, () => samples(state()))
+  )
   return [
     ...gauges,
-    family('torus_moved_bytes_total', 'Bytes that nodes wrote to one another.', 'counter', () =>
-      one(state().load.bytes)
-    ),
-    family('torus_requests_total', 'Requests from outside of the ring.', 'counter', () => one(state().load.requests)),
-    family('torus_info', 'The program and its ring.', 'gauge', () => {
+    counter('torus_moved_bytes_total', 'Bytes that nodes sent to each other.', [], () => one(state().load.bytes)),
+    counter('torus_requests_total', 'Requests from outside the ring.', [], () => one(state().load.requests)),
+    gauge('torus_info', 'Program version and ring parameters.', ['version', 'bits', 'successors'], () => {
       const { version, settings } = state()
       const labels = { version, bits: String(settings.bits), successors: String(settings.successors) }
       return [{ labels, value: 1 }]

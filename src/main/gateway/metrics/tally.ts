@@ -1,24 +1,60 @@
-/** Counting that costs next to nothing: plain numbers per set of labels, made into Prometheus's samples when it asks. */
-import type { Metric } from 'prom-client'
+/** Metric families that are computed at scrape time, and the cheap counters and histograms that feed them. */
+import { Counter, Gauge, type MetricType } from 'prom-client'
 
 export type Labels = Readonly<Record<string, string>>
 
-/** One line of Prometheus's text. */
+/** One line of the Prometheus text format. */
 export interface MetricSample {
   labels: Labels
   value: number
   metricName?: string
 }
 
-type Kind = 'counter' | 'gauge' | 'histogram'
+type Samples = () => Iterable<MetricSample>
 
-/** A metric of the client library whose samples are worked out when they are asked for. */
-export function family(name: string, help: string, type: Kind, samples: () => Iterable<MetricSample>): Metric {
-  const get = async (): Promise<object> => ({ name, help, type, values: [...samples()], aggregator: 'sum' })
-  return { name, help, type, get } as unknown as Metric
+/** A counter that reads its totals from `samples` at each scrape. */
+export function counter(name: string, help: string, labelNames: string[], samples: Samples): Counter {
+  return new Counter({
+    name,
+    help,
+    labelNames,
+    registers: [],
+    collect() {
+      this.reset()
+      for (const { labels, value } of samples()) this.inc(labels, value)
+    }
+  })
 }
 
-/** Counts per set of labels. */
+/** A gauge that reads its values from `samples` at each scrape. */
+export function gauge(name: string, help: string, labelNames: string[], samples: Samples): Gauge {
+  return new Gauge({
+    name,
+    help,
+    labelNames,
+    registers: [],
+    collect() {
+      this.reset()
+      for (const { labels, value } of samples()) this.set(labels, value)
+    }
+  })
+}
+
+/**
+ * A histogram that reads its buckets from `source` at each scrape. prom-client's `Histogram` cannot be filled from bucket
+ * counts, and its `observe` is too slow to call for every RPC, so this overrides the public `get` instead of `collect`.
+ */
+export function histogram(name: string, help: string, source: Histograms): Gauge {
+  // prom-client declares a numeric enum, but uses strings.
+  const type = 'histogram' as unknown as MetricType
+  return new (class extends Gauge {
+    override async get() {
+      return { ...(await super.get()), type, values: [...source.samples(name)] }
+    }
+  })({ name, help, registers: [] })
+}
+
+/** Counts per label set. */
 export class Counts {
   readonly #rows = new Map<string, { labels: Labels; value: number }>()
 
@@ -41,9 +77,9 @@ interface Row {
   count: number
 }
 
-/** Histograms per set of labels. */
+/** Histograms per label set. */
 export class Histograms {
-  /** Upper bounds in ascending order; above the last one is +Inf. */
+  /** Upper bounds in ascending order; +Inf is implied. */
   readonly #bounds: readonly number[]
   readonly #rows = new Map<string, Row>()
 
@@ -51,7 +87,7 @@ export class Histograms {
     this.#bounds = bounds
   }
 
-  /** The row of a set of labels, for those who observe often. */
+  /** The row of a label set. Hot paths keep it to avoid repeated lookups. */
   row(labels: Labels): Row {
     const key = Object.values(labels).join('\0')
     let row = this.#rows.get(key)

@@ -1,11 +1,27 @@
 /** The OpenAPI 3.1 document of the REST door, made from the schemas that it enforces and answers by. */
 import { z } from 'zod'
-import { COMMANDS, type CommandName, requestSchema } from '../../../shared/api/contract'
-import { answers, named } from './answers'
+import { COMMANDS, type CommandName, requestSchema, responses } from '../../../shared/api/contract'
+import { healthView } from '../../../shared/api/schemas/health'
+import { labState, taskView } from '../../../shared/api/schemas/lab'
+import { nodeView } from '../../../shared/api/schemas/node'
+import { conditionSchema } from '../../../shared/formats/condition'
+import { lookupView } from '../../../shared/request-path'
 import type { Route } from './route'
 import { errorBody, nodeBody } from './schemas'
 
 type Json = Record<string, unknown>
+
+/** Schemas that several responses share, by their names in the document. */
+const NAMED = {
+  Node: nodeBody,
+  NodeView: nodeView,
+  LookupView: lookupView,
+  HealthView: healthView,
+  LabState: labState,
+  TaskView: taskView,
+  Condition: conditionSchema,
+  Snapshot: responses['snapshot.export']
+}
 
 /** Statuses of refusals, with what each stands for. */
 const MEANINGS: Readonly<Record<number, string>> = {
@@ -90,7 +106,7 @@ function commandOperation(command: CommandName, components: Components): Json {
     summary: `The lab's command ${command}`,
     requestBody: { required, ...content(components.add(`${name}Request`, schema, 'input')) },
     responses: {
-      200: { description: 'Done', ...content(components.add(`${name}Answer`, answers[command])) },
+      200: { description: 'Done', ...content(components.add(`${name}Answer`, responses[command])) },
       ...refusals(OF_COMMANDS, components)
     }
   }
@@ -127,7 +143,7 @@ class Components {
   readonly #shared = z.registry<{ id: string }>()
 
   constructor() {
-    for (const [id, schema] of Object.entries({ Node: nodeBody, ...named })) this.#shared.add(schema, { id })
+    for (const [id, schema] of Object.entries(NAMED)) this.#shared.add(schema, { id })
     const { schemas } = z.toJSONSchema(this.#shared, { uri: refOf })
     for (const [id, schema] of Object.entries(schemas)) this.schemas[id] = bare(schema)
   }
@@ -143,9 +159,9 @@ class Components {
   #convert(name: string, schema: z.ZodType, io: 'input' | 'output'): unknown {
     const registry = z.registry<{ id: string }>()
     // What is asked is described by itself: it differs from what is answered where there are defaults.
-    if (io === 'output') for (const [id, one] of Object.entries({ Node: nodeBody, ...named })) registry.add(one, { id })
+    if (io === 'output') for (const [id, one] of Object.entries(NAMED)) registry.add(one, { id })
     // What contains itself needs a name, and is the same both ways.
-    if (io === 'input') registry.add(named.Condition, { id: 'Condition' })
+    if (io === 'input') registry.add(conditionSchema, { id: 'Condition' })
     registry.add(schema, { id: name })
     return bare(z.toJSONSchema(registry, { uri: refOf, io }).schemas[name])
   }

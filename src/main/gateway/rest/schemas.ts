@@ -2,12 +2,6 @@
 import { z } from 'zod'
 import { CONSISTENCIES } from '../../../shared/consistency'
 
-/** Fields of the lab's answers. */
-export const id = z.string().regex(/^[0-9a-f]{1,40}$/)
-export const ids = z.array(id)
-export const count = z.int().min(0)
-export const ms = z.number()
-
 /** An id or a value: standard base64 with padding; ids without leading zero bytes. */
 const base64 = z.string().regex(/^[A-Za-z0-9+/]*={0,2}$/)
 const int32 = z

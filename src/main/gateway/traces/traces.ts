@@ -1,6 +1,6 @@
 /** Traces of what a source tells, on their way to a collector. */
 import type { Metric } from 'prom-client'
-import { family } from '../metrics/tally'
+import { counter } from '../metrics/tally'
 import type { RestSource } from '../rest/source'
 import { SpanExporter } from './exporter'
 import { spansOf } from './spans'
@@ -22,10 +22,10 @@ export function sendTraces(source: RestSource, url: string, version: string): Tr
   const end = source.listen((events) => exporter.add(events.flatMap((event) => spansOf(event, source.startedAt))))
   return {
     families: [
-      family('torus_spans_sent_total', 'Spans that the collector took.', 'counter', () => [
+      counter('torus_spans_sent_total', 'Spans that the collector accepted.', [], () => [
         { labels: {}, value: exporter.sent }
       ]),
-      family('torus_spans_dropped_total', 'Spans that the collector did not take.', 'counter', () => [
+      counter('torus_spans_dropped_total', 'Spans that were rejected or discarded.', [], () => [
         { labels: {}, value: exporter.dropped }
       ])
     ],
