@@ -1,7 +1,7 @@
 /**
- * What happened, as plain data: one stream that the log, the timeline, the ring picture, the statistics and the export
- * all read (ARCHITECTURE.md, decision 3). The protocol narrates; nothing here is derived by looking at a node from outside,
- * except what the observer says of itself (`health-changed`, `invariant-broken`, `invariant-restored`).
+ * The event stream that the log, the timeline, the ring picture, the statistics and the export all read
+ * (ARCHITECTURE.md, decision 3). The protocol emits its own events. Only the observer's events (`health-changed`,
+ * `invariant-broken`, `invariant-restored`) are derived by inspecting nodes from outside.
  */
 import type { FaultKind } from './api/fault'
 import type { Id } from './ids'
@@ -19,7 +19,7 @@ import type {
 } from './model'
 import type { EventFields } from './services/words'
 
-/** What a node tells while it works. */
+/** The events that a node emits. */
 export type NodeEvent =
   | {
       type: 'node-state'
@@ -28,14 +28,14 @@ export type NodeEvent =
       before: NodeState | null
       after: NodeState
       reason?: string
-      /** Live keys that it owned until then, as the lab counted them last; left out by older writers. */
+      /** Live keys that it owned until then, at the lab's last count; absent in older files. */
       keys?: number
     }
   | { type: 'predecessor-changed'; node: Id; before: Id; after: Id; cause: PointerCause }
   | { type: 'successors-changed'; node: Id; before: Id[]; after: Id[]; cause: PointerCause }
   | { type: 'fingers-changed'; node: Id; before: FingerSpan[]; after: FingerSpan[] }
   | { type: 'served-changed'; node: Id; before: Id | null; after: Id | null; cause: string }
-  /** The coordinator of a view says that it holds from now on: who keeps copies of (start, end]. */
+  /** A coordinator installed a new view: the replica set of (start, end]. */
   | {
       type: 'view-changed'
       node: Id
@@ -43,10 +43,10 @@ export type NodeEvent =
       end: Id
       epoch: number
       members: Id[]
-      /** So many members were dead before it that acknowledged writes may be missing. */
+      /** So many members of the previous view were dead that acknowledged writes may be missing. */
       lossy: boolean
     }
-  /** The node coordinates this view no more. */
+  /** The node no longer coordinates this view. */
   | { type: 'view-ended'; node: Id; start: Id; end: Id; epoch: number }
   | { type: 'stabilized'; node: Id; successor: Id; changed: boolean; tookMs: number }
   | { type: 'peer-dead'; node: Id; peer: Id; evidence: 'refused' | 'timeout' | 'told' }
@@ -59,28 +59,30 @@ export type NodeEvent =
       to: Id
       start: Id
       end: Id
-      /** Keys announced and keys arrived so far. */
+      /** Keys announced, and keys received so far. */
       total: number
       moved: number
       tookMs: number
       reason?: string
-      /** As in TransferView; the lab adds the second. */
+      /** As in TransferView; the lab adds `ringKeys`. */
       brings?: TransferView['brings']
       ringKeys?: number
     }
   | { type: 'record-written'; node: Id; keyId: Id; key: string; size: number; deleted: boolean; cause: RecordCause }
   | { type: 'record-dropped'; node: Id; keyId: Id; key: string; cause: 'handed-off' | 'expired' | 'collected' }
-  /** Told when a message is held back by injected latency, so that it can be seen on its way. */
+  /** Emitted when injected latency delays a message, so that it can be shown in flight. */
   | { type: 'rpc-started'; from: Id; to: Id; method: string; latencyMs: number; rpc?: number; trace?: number }
-  /** Calls were turned away for what they showed, the last of them `from` this address; `method` is empty for a connection. */
+  /**
+   * Calls were refused for their credentials; the last came `from` this address. `method` is empty for a connection.
+   */
   | { type: 'call-refused'; node: Id; from: string; method: string; reason: string; count: number }
-  /** A protocol beside the ring did something; `facts` say more. */
+  /** A service did something; `facts` has the details. */
   | { type: 'service'; node: Id; service: ServiceName; what: string; facts: EventFields }
-  /** A bug: maintenance met an error that no peer and no network explains. The node goes on. */
+  /** A bug: maintenance hit an error that no peer or network failure explains. The node keeps running. */
   | { type: 'node-error'; node: Id; text: string }
   /**
-   * A call ended. `rpc` is its number, `parent` that of the call during which it was made, 0 for none; `trace` says what it
-   * belongs to, and `kind` what that is. Times within it are in the record (`TracedRpc`).
+   * A call ended. `rpc` is its number, `parent` the call during which it was made (0 for none), and `trace` and `kind`
+   * identify its trace. The recording has finer timing (`TracedRpc`).
    */
   | {
       type: 'rpc'
@@ -98,16 +100,16 @@ export type NodeEvent =
     }
 
 export type PointerCause = 'bootstrap' | 'join' | 'stabilize' | 'notify' | 'dead' | 'leave' | 'restore'
-/** `copy`: a record that its owner gave for keeping. */
+/** `copy`: the owner replicated the record to this node. */
 export type RecordCause = 'put' | 'delete' | 'hand-off' | 'forward' | 'copy' | 'restore'
 
-/** What the lab adds around the nodes. */
+/** Node events, plus those that the lab emits. */
 export type LabEvent =
   | NodeEvent
-  /** A request of the user ended; the path is the one that it really took. */
+  /** A user request ended. */
   | { type: 'lookup'; lookup: LookupView }
   | { type: 'user'; action: string; text: string; nodes: Id[] }
-  /** `nodes`: whom the sentence is about; `cause`: the number of the event that told of it first, where one did. */
+  /** `nodes`: the nodes that the summary is about; `cause`: the event that first reported the change, if any. */
   | {
       type: 'health-changed'
       level: HealthView['level']
@@ -115,12 +117,12 @@ export type LabEvent =
       broken: string[]
       nodes?: Id[]
       cause?: number | null
-      /** The nodes of each side of a split, the largest first; left out while there is none. */
+      /** The nodes on each side of a partition, largest side first; absent if there is none. */
       sides?: Id[][]
     }
   /**
-   * The observer saw a predicate stop holding, or found one that was healing to be broken. `cause` is the number of the
-   * event that changed the ring so, where it is known; `since` the lab time from which it is at this level, ms.
+   * A predicate stopped holding, or went from `healing` to `broken`. `cause` is the event that led to this, if known;
+   * `since` is the lab time at which it reached this level.
    */
   | {
       type: 'invariant-broken'
@@ -130,19 +132,19 @@ export type LabEvent =
       since: number
       cause: number | null
     }
-  /** A predicate holds again; it had not since `since`, last because of `nodes`. */
+  /** A predicate holds again. It had been violated since `since`, most recently by `nodes`. */
   | { type: 'invariant-restored'; name: PredicateName; nodes: Id[]; since: number; cause: number | null }
   /**
-   * The newest writes of so many keys are out of reach since `node` went, or hung; `sample` names a few. Older writers left
-   * `cause` out.
+   * The newest writes of this many keys became unreachable when `node` went down or hung; `sample` names a few. Older
+   * files have no `cause`.
    */
   | { type: 'keys-lost'; node: Id; cause?: LossCause; keys: number; sample: string[] }
-  /** Lost writes came back into reach: `node`, with which they had gone for `cause`, or somebody else holds them. */
+  /** Writes that were lost with `node` for `cause` are reachable again, on that node or another. */
   | { type: 'keys-found'; node: Id; cause: LossCause; keys: number; sample: string[] }
-  /** So many keys were generated or imported at once, each in `copies` copies. */
+  /** This many keys were generated or imported at once, each with `copies` replicas. */
   | { type: 'keys-put'; keys: number; copies: number }
   | { type: 'clock-changed'; rate: number; paused: boolean }
-  /** A fault was set, began, ended by itself or was taken back; `text` says what it does, `title` what people call it. */
+  /** A fault was set, began, expired or was cleared. `text` describes its effect; `title` is its display name. */
   | {
       type: 'fault'
       phase: 'set' | 'began' | 'ended' | 'cleared'
@@ -153,29 +155,29 @@ export type LabEvent =
       text: string
       nodes: Id[]
     }
-  /** A break was hit: the protocol clock stands still. */
+  /** A breakpoint was hit, and the protocol clock is paused. */
   | { type: 'break'; name: string; text: string; nodes: Id[] }
   | { type: 'error'; text: string; nodes: Id[] }
 
-/** What nodes stamp on each event: what made it, where that is known, and their Lamport clock. */
+/** What nodes stamp on each event: its cause, if known, and their Lamport clock. */
 export interface EventStamps {
   by?: Cause
   lamport?: number
 }
 
-/** An event in the stream: numbered without gaps in the order it happened, stamped with lab time. */
+/** An event in the stream, numbered consecutively in order of occurrence and stamped with lab time. */
 export type Recorded<E = LabEvent> = E & EventStamps & { seq: number; atMs: number }
 
-/** What nodes ask each other on a person's behalf; every other call is maintenance. */
+/** The RPCs that serve user requests; all others are maintenance. */
 export const LOOKUP_METHODS: ReadonlySet<string> = new Set(['route', 'read', 'write', 'get', 'put', 'delete'])
 
-/** Whether an event tells of maintenance that found everything in place: nobody needs to hear of it at once. */
+/** Whether an event reports maintenance that changed nothing, and so need not be delivered at once. */
 export function isRoutine(event: LabEvent): boolean {
   if (event.type === 'stabilized') return !event.changed
   return event.type === 'rpc' && event.ok && !LOOKUP_METHODS.has(event.method)
 }
 
-/** Events of which a busy stream may drop some, counted; every other event always arrives. */
+/** Events that a busy stream may drop and count. All others are always delivered. */
 export const TRAFFIC_TYPES: ReadonlySet<LabEvent['type']> = new Set([
   'rpc',
   'rpc-started',

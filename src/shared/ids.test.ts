@@ -34,7 +34,7 @@ const three = fc.tuple(number160, number160, number160, fc.constantFrom(0, 1, 2,
   return kind === 3 ? ([a, b, a] as const) : ([a, b, c] as const)
 })
 
-/** docs/protocol.md §1 by counting steps on the circle: x is inside when it comes before b on the way from a. */
+/** docs/protocol.md §1, by counting steps: x is inside if it comes before b going clockwise from a. */
 function betweenByCounting(size: bigint, a: bigint, x: bigint, b: bigint): boolean {
   const steps = (to: bigint): bigint => (((to - a) % size) + size) % size
   const whole = steps(b) === 0n ? size : steps(b)
@@ -82,9 +82,9 @@ describe('between and inArc (docs/protocol.md §1)', () => {
   })
 
   test('of the arcs between neighbours each id lies in exactly one', () => {
-    const places = fc.uniqueArray(id160, { minLength: 1, maxLength: 12 })
+    const positions = fc.uniqueArray(id160, { minLength: 1, maxLength: 12 })
     fc.assert(
-      fc.property(places, id160, (nodes, x) => {
+      fc.property(positions, id160, (nodes, x) => {
         const sorted = [...nodes].sort()
         const owners = sorted.filter((node, i) => inArc(sorted.at(i - 1) as Id, x, node))
         expect(owners).toHaveLength(1)
@@ -161,12 +161,12 @@ describe('arithmetic of the circle', () => {
 
 describe('fractions of a turn', () => {
   test('turnOf is value over size to twelve digits, and never a whole turn, on any number of bits', () => {
-    const places = fc.integer({ min: 1, max: 160 }).chain((bits) => {
+    const positions = fc.integer({ min: 1, max: 160 }).chain((bits) => {
       const max = (1n << BigInt(bits)) - 1n
       return fc.tuple(fc.constant(bits), fc.oneof(fc.bigInt({ min: 0n, max }), fc.constant(max)))
     })
     fc.assert(
-      fc.property(places, ([bits, value]) => {
+      fc.property(positions, ([bits, value]) => {
         const space = idSpace(bits)
         const turn = turnOf(space, toId(space, value))
         const exact = Number((value << 60n) / space.size) / 2 ** 60
@@ -179,9 +179,9 @@ describe('fractions of a turn', () => {
   })
 
   test('the shares of all arcs of a ring add up to one circle', () => {
-    const places = fc.uniqueArray(id160, { minLength: 1, maxLength: 12, selector: (id) => id.slice(0, 12) })
+    const positions = fc.uniqueArray(id160, { minLength: 1, maxLength: 12, selector: (id) => id.slice(0, 12) })
     fc.assert(
-      fc.property(places, (nodes) => {
+      fc.property(positions, (nodes) => {
         const sorted = [...nodes].sort()
         const shares = sorted.map((node, i) => arcShare(SPACE_160, sorted.at(i - 1) as Id, node))
         expect(shares.every((share) => share > 0 && share <= 1)).toBe(true)

@@ -1,12 +1,12 @@
 /**
- * Identifiers on the circle 2^m, and the arithmetic of the circle (Stoica et al., §2; docs/protocol.md §1).
+ * Identifiers on the circle 2^m, and their arithmetic (Stoica et al., §2; docs/protocol.md §1).
  *
- * An id is a lower-case hex string of fixed width, so that comparing two ids is comparing two strings and an id is a
- * map key as it stands. BigInt appears only where a power of two or a distance is asked for.
+ * An id is a fixed-width lower-case hex string, so ids compare as strings and serve directly as map keys. BigInt is
+ * used only for powers of two and distances.
  */
 export type Id = string
 
-/** The circle that ids live on. `size` is 2^m for a ring of m bits; the exhaustive checker uses other sizes. */
+/** The identifier circle. `size` is 2^m for a ring of m bits; the exhaustive checker uses other sizes. */
 export interface IdSpace {
   /** m, the number of bits: fingers are numbered 0 to bits − 1. */
   readonly bits: number
@@ -22,7 +22,7 @@ export function idSpace(bits: number): IdSpace {
   return { bits, size: 1n << BigInt(bits), digits: Math.ceil(bits / 4) }
 }
 
-/** The circle of the lab and of Torus: 160 bits, 40 hex digits. */
+/** The circle that the lab and Torus use: 160 bits, 40 hex digits. */
 export const SPACE_160: IdSpace = idSpace(160)
 
 /** `x` strictly inside the arc that goes clockwise from `a` to `b`, both ends open; `between(a, x, a)` is x ≠ a. */
@@ -41,16 +41,16 @@ export function toId(space: IdSpace, value: bigint): Id {
   return wrapped.toString(16).padStart(space.digits, '0')
 }
 
-/** Reading an id costs more than the arithmetic, and a node meets the same ids over and over. */
+/** A cache: parsing an id costs more than the arithmetic, and a node sees the same ids repeatedly. */
 const numbers = new Map<Id, bigint>()
-const NUMBERS_KEPT = 4096
+const MAX_CACHED = 4096
 
-/** The number that an id stands for. */
+/** The numeric value of an id. */
 export function toNumber(id: Id): bigint {
   let value = numbers.get(id)
   if (value === undefined) {
     value = BigInt(`0x${id}`)
-    if (numbers.size >= NUMBERS_KEPT) numbers.clear()
+    if (numbers.size >= MAX_CACHED) numbers.clear()
     numbers.set(id, value)
   }
   return value
@@ -87,7 +87,7 @@ export function clockwiseFrom(origin: Id): (a: Id, b: Id) => number {
   }
 }
 
-/** Place of an id on the circle as a fraction of a turn, 0 ≤ f < 1. Enough digits for a picture, not for arithmetic. */
+/** An id's position as a fraction of a turn, 0 ≤ f < 1. Precise enough for drawing, not for arithmetic. */
 export function turnOf(space: IdSpace, id: Id): number {
   if (space.bits <= 48) return Number(toNumber(id)) / Number(space.size)
   const lead = space.digits * 4 - space.bits
@@ -101,12 +101,12 @@ export function arcShare(space: IdSpace, a: Id, b: Id): number {
   return share <= 0 ? share + 1 : share
 }
 
-/** Whether `text` is an id of this circle as we write them: fixed width, lower case, below the size. */
+/** Whether `text` is a canonical id of this circle: fixed width, lower case, below the size. */
 export function isId(space: IdSpace, text: string): boolean {
   return text.length === space.digits && /^[0-9a-f]+$/.test(text) && toNumber(text) < space.size
 }
 
-/** Reads an id that a person typed: any case, leading zeros optional. Throws RangeError naming the value. */
+/** Parses a typed id: any case, leading zeros optional. Throws a RangeError that names the value. */
 export function parseId(space: IdSpace, text: string): Id {
   const digits = text.trim().toLowerCase().replace(/^0x/, '')
   if (!/^[0-9a-f]+$/.test(digits)) throw new RangeError(`id is not hexadecimal: ${JSON.stringify(text)}`)
@@ -115,7 +115,7 @@ export function parseId(space: IdSpace, text: string): Id {
   return toId(space, value)
 }
 
-/** Index of the first item with an id above `id`, among items in the order of their ids. */
+/** The index of the first item whose id is above `id`. The items must be sorted by id. */
 export function firstAbove<T>(items: readonly T[], id: Id, idOf: (item: T) => Id): number {
   let low = 0
   let high = items.length

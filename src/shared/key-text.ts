@@ -1,15 +1,17 @@
-/** A key as people see and type it: what could not be seen, such as a space at an end, stands in quotes as JSON writes it. */
+/**
+ * How keys are displayed and typed. A key with invisible parts, such as a trailing space, is quoted as a JSON string.
+ */
 
-/** Signs that are not seen or look like a space, and each space behind another: pages draw those as one. */
+/** Characters that are invisible or look like a space, and repeated spaces, which HTML collapses. */
 const UNSEEN = /[\p{Cc}\p{Zl}\p{Zp}]|(?![\u200c\u200d])\p{Cf}|(?! )\p{Zs}|(?<= ) /gu
 
-/** What people are shown; `keyOf` reads it again. */
+/** The display form of a key; `keyOf` is its inverse. */
 export function keyText(key: string): string {
   const isPlain = key.trim() === key && key.search(UNSEEN) < 0 && keyOf(key) === key
   return isPlain ? key : JSON.stringify(key).replaceAll(UNSEEN, escaped)
 }
 
-/** The key that somebody typed: a text in quotes is read as JSON, every other one is the key. */
+/** Parses a typed key: quoted text as JSON, anything else literally. */
 export function keyOf(text: string): string {
   if (!/^".*"$/s.test(text)) return text
   try {

@@ -1,17 +1,16 @@
 /**
- * The state of the lab as a value, and the one step from it to the next: what a batch makes of a state. The main process,
- * the record, the window and whoever reads a record all apply this same function, so that a moment that is rebuilt from
- * a checkpoint and the batches after it is the moment as it was.
+ * Applies batches to the lab's state. The main process, the recorder, the window and readers of recordings all use this
+ * one function, so a state rebuilt from a checkpoint and the following batches equals the original.
  */
 import { foldHeld } from './api/held-messages'
 import type { LabState, NodeView, TaskView, TransferView } from './model'
 import type { Batch } from './api/stream'
 
-/** Ended transfers and ended tasks that stay in the state; those under way always do. */
+/** How many finished transfers and tasks stay in the state. Running ones always do. */
 export const MAX_ENDED_TRANSFERS = 50
 export const MAX_ENDED_TASKS = 20
 
-/** The state after `batch`. Pure; parts that the batch leaves alone stay the same objects. */
+/** The state after `batch`. Pure; unchanged parts keep their identity. */
 export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
   return {
     ...state,
@@ -44,14 +43,14 @@ export function inRingOrder(nodes: Iterable<NodeView>): NodeView[] {
 function foldNodes(nodes: NodeView[], batch: Pick<Batch, 'nodes' | 'removedNodes'>): NodeView[] {
   if (batch.nodes.length === 0 && batch.removedNodes.length === 0) return nodes
   const byId = new Map(nodes.map((node) => [node.id, node]))
-  // A node can be taken off the list and put on it again between two batches: then it is there.
+  // Remove first: a node that was removed and added again within one batch must stay.
   for (const id of batch.removedNodes) byId.delete(id)
   for (const node of batch.nodes) byId.set(node.id, node)
   const isSameSet = batch.removedNodes.length === 0 && byId.size === nodes.length
   return isSameSet ? [...byId.values()] : inRingOrder(byId.values())
 }
 
-/** Transfers in the order in which they began, the newest view of each; of those that ended only the last ones. */
+/** The newest view of each transfer, in start order. Only the latest finished ones are retained. */
 export function foldTransfers(old: TransferView[], changed: readonly TransferView[]): TransferView[] {
   return merged(
     old,
@@ -62,7 +61,7 @@ export function foldTransfers(old: TransferView[], changed: readonly TransferVie
   )
 }
 
-/** Tasks in the order in which they began, the newest view of each; of those that ended only the last ones. */
+/** The newest view of each task, in start order. Only the latest finished ones are retained. */
 export function foldTasks(old: TaskView[], changed: readonly TaskView[]): TaskView[] {
   return merged(
     old,
@@ -78,12 +77,12 @@ function merged<T>(
   changed: readonly T[],
   nameOf: (one: T) => string,
   isEnded: (one: T) => boolean,
-  kept: number
+  maxEnded: number
 ): T[] {
   if (changed.length === 0) return old
   const byName = new Map(old.map((one) => [nameOf(one), one]))
   for (const one of changed) byName.set(nameOf(one), one)
   const all = [...byName.values()]
-  let surplus = all.filter(isEnded).length - kept
+  let surplus = all.filter(isEnded).length - maxEnded
   return surplus <= 0 ? all : all.filter((one) => !isEnded(one) || surplus-- <= 0)
 }

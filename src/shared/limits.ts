@@ -1,150 +1,150 @@
-/** Bounds that every door and every node enforces: the one table of them (docs/limits.md). Units last in the names. */
+/** The limits that every API and every node enforces (docs/limits.md). Units come last in the names. */
 export const MAX_KEY_BYTES = 1024
 export const MAX_VALUE_BYTES = 1024 * 1024
-/** A version may be so far ahead of the clock of the node that takes it in, ms: a day. */
+/** How far a version may be ahead of the receiving node's clock: one day. */
 export const MAX_VERSION_AHEAD_MS = 24 * 3_600_000
-/** Writes that one version's millisecond can tell apart. */
+/** The largest counter of a version, which orders writes within one millisecond. */
 export const MAX_COUNTER = 2 ** 31 - 1
-/** Names of operations are random and short. */
+/** Operation ids are short random strings. */
 export const MAX_OPERATION_CHARS = 64
-/** Ids travel as at most 20 bytes. */
+/** The size of an id on the wire. */
 export const MAX_ID_BYTES = 20
 export const MAX_NODES = 1024
-/** Bounds of a machine's weight, by which its places are multiplied. */
+/** Bounds of a machine's weight, which multiplies its number of virtual nodes. */
 export const MIN_WEIGHT = 0.1
 export const MAX_WEIGHT = 100
-/** Threads that the nodes of a lab are spread over. */
+/** Threads that a lab's nodes are spread over. */
 export const MAX_THREADS = 16
-/** A ring up to this size is as quick in one thread, and starts sooner. */
+/** Up to this size, a ring is as fast in one thread and starts sooner. */
 export const NODES_ALONE = 256
-/** Nodes of a lab that have a process of their own. */
+/** Lab nodes that run in separate processes. */
 export const MAX_PROCESSES = 32
 export const MAX_BULK_KEYS = 100_000
-/** Batches of the record in one answer. */
+/** Recorded batches in one reply. */
 export const MAX_RECORD_BATCHES = 2000
-/** How long a fork of a moment may run on, ms of simulated time; the acts in it, and the time that both its runs may take. */
+/** Limits of a fork: its simulated duration, its acts, and the real time for both of its runs. */
 export const MIN_FORK_MS = 500
 export const MAX_FORK_MS = 60_000
 export const MAX_FORK_ACTS = 64
 export const MAX_FORK_TOOK_MS = 30_000
-/** Changes of copies that are remembered for the keys of the past, and bytes of the values that only that memory holds. */
+/** Replica changes retained for key history, and the bytes of values that only the history still holds. */
 export const MAX_KEY_CHANGES = 500_000
 export const MAX_KEY_CHANGE_BYTES = 64 * 1024 * 1024
-/** Calls and events, each, that one question about a trace or a history is answered with at most. */
+/** Calls, and likewise events, in one reply about a trace or a history. */
 export const MAX_TRACED_CALLS = 20_000
-/** The scheme of the links that the lab copies. */
+/** The URL scheme of the lab's links. */
 export const LINK_SCHEME = 'torus-lab:'
-/** A link that the system hands over is at most so long: a key of the most bytes, each of them escaped. */
+/** The length of a link from the OS: enough for the longest key, fully escaped. */
 export const MAX_LINK_CHARS = 4096
-/** Batches a second that leave the host. */
+/** The interval between batches that leave the host. */
 export const BATCH_INTERVAL_MS = 33
-/** Maintenance that found everything in place waits so long for company, ms. */
+/** How long routine maintenance events wait to be batched. */
 export const ROUTINE_INTERVAL_MS = 250
-/** The same once nothing else has happened for `CALM_AFTER_MS`: each batch wakes a window and costs it more than what it says. */
+/** The same after `CALM_AFTER_MS` without other events, because waking a window costs more than the batch is worth. */
 export const CALM_INTERVAL_MS = 1_000
 export const CALM_AFTER_MS = 10_000
-/** Pulses (traffic events) in one batch; what is over is counted as dropped. */
+/** Traffic events in one batch; the excess is counted as dropped. */
 export const MAX_TRAFFIC_PER_BATCH = 400
-/** The ring that a lab starts with when nobody says otherwise. */
+/** The default initial ring. */
 export const DEFAULT_NODES = 16
 export const DEFAULT_SAMPLE_KEYS = 200
-/** Bounds of the slow maintenance period, ms. */
+/** Bounds of the slow maintenance period. */
 export const MIN_PERIOD_MS = 100
 export const MAX_PERIOD_MS = 60_000
-/** How long a node waits for an answer of a peer, ms, and the bounds of that. */
+/** The RPC timeout and its bounds. */
 export const DEFAULT_RPC_TIMEOUT_MS = 300
 export const MIN_RPC_TIMEOUT_MS = 50
 export const MAX_RPC_TIMEOUT_MS = 10_000
-/** Bounds of the pace of protocol time, and of the latency that is added to a message, ms. */
+/** Bounds of the protocol clock's rate, and of injected latency. */
 export const MIN_CLOCK_RATE = 0.001
 export const MAX_CLOCK_RATE = 1
 export const MAX_LATENCY_MS = 60_000
 export const MAX_LATENCY_RULES = 4096
-/** Faults that are set together, and that are on or waiting; the longest that one waits or lasts, ms: a day. */
+/** Faults set in one command; faults active or scheduled; and the longest delay or duration of one (a day). */
 export const MAX_FAULTS_AT_ONCE = 256
 export const MAX_FAULTS = 4096
 export const MAX_FAULT_MS = 86_400_000
-/** Pairs of nodes whose round trips and losses are kept: all pairs of 256 nodes. */
+/** Node pairs whose round-trip time and loss are tracked: all pairs of 256 nodes. */
 export const MAX_MEASURED_PAIRS = 65_536
-/** Messages that are held at once; what comes beyond goes its way. */
+/** Messages held at once; further ones are delivered normally. */
 export const MAX_HELD = 1024
-/** Bounds of the circle and of the successor lists. */
+/** Bounds of the id space and of the successor list. */
 export const MAX_BITS = 160
 export const MAX_SUCCESSORS = 32
-/** Copies of each record: at most, and when nobody says otherwise. */
+/** The maximum and default replication factor. */
 export const MAX_REPLICAS = 8
 export const DEFAULT_REPLICAS = 3
-/** Nodes whose clocks agree, at most: each asks all others every second. */
+/** Nodes in one clock agreement; each polls all others every second. */
 export const MAX_AGREEING = 32
-/** Members of a group that keeps one log; names in its registry, and bytes of each value. */
+/** Members of a Raft group, names in its registry, and the size of each value. */
 export const MIN_GROUP = 3
 export const MAX_GROUP = 7
 export const MAX_SETTINGS = 256
 export const MAX_SETTING_BYTES = 1024
-/** What a tree of digests tells of one of its branches, at most, bytes. */
+/** The size of the summary of one Merkle tree branch. */
 export const MAX_BRANCH_BYTES = 64 * 1024
 /** The longest time to live: ten years. */
 export const MAX_TTL_MS = 10 * 365 * 86_400_000
-/** The last moment that a date holds, milliseconds since 1970. */
+/** The latest time that a Date can represent, in Unix ms. */
 export const MAX_DATE_MS = 8.64e15
-/** Largest texts of a snapshot and of an import, in characters: a file of so many bytes has no more of them. */
+/** The longest snapshot and import texts. A file of this many bytes cannot have more characters. */
 export const MAX_SNAPSHOT_CHARS = 256 * 1024 * 1024
 export const MAX_IMPORT_CHARS = 64 * 1024 * 1024
 /** Records that a snapshot holds, tombstones included. */
 export const MAX_SNAPSHOT_KEYS = 200_000
-/** Events that a snapshot holds; the lab's own have fewer. */
+/** Events in a snapshot; the lab itself writes fewer. */
 export const MAX_SNAPSHOT_EVENTS = 50_000
-/** A JSON text nests no deeper, and holds no more values than this. */
+/** The nesting depth and number of values of a JSON text. */
 export const MAX_JSON_DEPTH = 64
 export const MAX_JSON_VALUES = 8_000_000
-/** Largest files of settings, of the window's place, and of a trace. */
+/** The size of a settings or window-position file, and of a trace file. */
 export const MAX_SETTINGS_BYTES = 64 * 1024
 export const MAX_TRACE_BYTES = 64 * 1024 * 1024
-/** Records that came with files or from disk, and are at hand at once. */
+/** Recordings from files or from disk that can be open at once. */
 export const OPENED_RECORDS = 2
-/** Records of all runs on disk together, bytes: what is older makes room. */
+/** All saved recordings together; the oldest are deleted first. */
 export const MAX_SAVED_RECORDING_BYTES = 160 * 1024 * 1024
-/** How long the reading of a text may take, ms, and the memory of the thread that reads it. */
+/** The time limit for parsing a text, and the memory limit of the parsing thread. */
 export const MAX_READ_MS = 60_000
 export const MAX_READER_MEMORY_MB = 2000
-/** What a message quotes of a value, in characters. */
+/** How much of a value an error message quotes. */
 export const MAX_QUOTED_CHARS = 80
 
-/** A preface, a header or a message that has begun must be whole by then, ms. */
+/** The time to finish receiving a preface, header or message once it has begun. */
 export const HALF_MESSAGE_TIMEOUT_MS = 10_000
-/** A whole request of the browser's door, its body included, ms. */
+/** The time to receive a whole HTTP request, including its body. */
 export const REQUEST_TIMEOUT_MS = 60_000
-/** A peer that has read nothing of what was sent for so long is let go of, ms. */
+/** A peer that reads nothing for this long is disconnected. */
 export const READ_TIMEOUT_MS = 30_000
 
-/** Connections to the browser's door, windows included. */
+/** Connections to the gateway, including windows. */
 export const MAX_GATEWAY_CONNECTIONS = 512
-/** Windows that are open at the browser's door at once. */
+/** Browser windows connected to the gateway at once. */
 export const MAX_WINDOWS = 32
-/** The headers of one request: a browser keeps 180 cookies of 4 KiB for a host, whichever of its ports set them. */
+/** The headers of one request. A browser stores up to 180 cookies of 4 KiB per host, across all its ports. */
 export const MAX_HEADER_BYTES = 1024 * 1024
-/** Bytes that may wait in a window's socket before its updates and answers are held back. */
+/** Bytes buffered in a window's socket before its updates and replies are held back. */
 export const MAX_SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
-/** Commands of one window that may be under way at once. */
+/** Concurrent commands from one window. */
 export const MAX_CALLS_PER_WINDOW = 256
-/** Large replies (pages, values, whole rings) that are on their way to windows at once; one of each window. */
+/** Large replies (pages, values, whole rings) in flight at once, at most one per window. */
 export const MAX_DOCUMENTS_AT_ONCE = 4
 
-/** Connections to the port of one node: a process of many nodes needs one of them. */
+/** Connections to one node's port. A process with many nodes needs only one. */
 export const MAX_NODE_CONNECTIONS = 256
-/** Calls under way on one connection: a link of each node of a large ring, and room for clients. */
+/** Concurrent calls on one connection: a link for each node of a large ring, plus clients. */
 export const MAX_STREAMS_PER_CONNECTION = 1024
-/** Large answers (values) on their way over one connection, and over all connections of a process. */
+/** Large replies (values) in flight on one connection, and on all connections of a process. */
 export const MAX_VALUES_PER_CONNECTION = 16
 export const MAX_VALUES_AT_ONCE = 128
-/** Nodes and ids that one message lists. */
+/** Nodes or ids listed in one message. */
 export const MAX_LISTED = 1024
-/** Bytes of keys and values that the nodes of one process hold together before they take no more. */
+/** Bytes of keys and values that the nodes of one process store together before they refuse more. */
 export const MAX_STORED_BYTES = 1024 * 1024 * 1024
-/** Links that a node keeps, of strangers as well. */
+/** Links per node, including those of unknown peers. */
 export const MAX_LINKS = 1024
-/** Requests of one link that may be under way at once. */
+/** Concurrent requests on one link. */
 export const MAX_CALLS_PER_LINK = 8192
-/** Bytes that may wait for the peer of one link, and for the peers of all links of a process. */
+/** Bytes buffered for one link, and for all links of a process. */
 export const MAX_LINK_BUFFER_BYTES = 64 * 1024 * 1024
 export const MAX_LINK_BUFFERS_BYTES = 256 * 1024 * 1024

@@ -1,29 +1,29 @@
 /**
- * Machines with several places on the ring: each place is a whole node. Here is where places go: so many of one machine may
- * follow each other that a successor list always reaches beyond them.
+ * Placement of virtual nodes. Each virtual node is a full Chord node. Runs of adjacent virtual nodes from one machine
+ * are kept short, so that a successor list always reaches past them.
  */
 import { firstAbove, type Id, type IdSpace, toId } from './ids'
 
-/** A node and its machine; left out where it is the only one there. */
+/** A node and its machine; `machine` is absent if the machine has no other node. */
 export interface VirtualNode {
   readonly id: Id
   readonly machine?: string | undefined
 }
 
-/** Ids drawn for one place at most: with few machines there is no better one. */
+/** Attempts per placement. With few machines, a valid one may not exist. */
 const TRIES = 100
 
-/** How many places of one machine may follow each other: fewer than half as many as a successor list names. */
+/** The longest allowed run of one machine's virtual nodes: less than half the successor list. */
 export const mostInARow = (successors: number): number => Math.max(1, Math.ceil(successors / 2) - 1)
 
-/** How many places of the machine at `at` lie beside each other there, in a list in the order of the circle. */
-function rowAt(places: readonly VirtualNode[], at: number): number {
-  const { length } = places
-  const machine = places[at]?.machine
+/** The length of the same-machine run that contains index `at`, in a list in ring order. */
+function runAt(ring: readonly VirtualNode[], at: number): number {
+  const { length } = ring
+  const machine = ring[at]?.machine
   if (machine === undefined) return 1
   const reach = (step: number): number => {
     let count = 0
-    while (count < length - 1 && places[(at + step * (count + 1) + length * length) % length]?.machine === machine)
+    while (count < length - 1 && ring[(at + step * (count + 1) + length * length) % length]?.machine === machine)
       count++
     return count
   }
@@ -31,43 +31,43 @@ function rowAt(places: readonly VirtualNode[], at: number): number {
 }
 
 /**
- * Ids for new places, one for each name of a machine, in a ring that has `taken`; drawn again while a machine would have too
- * many in a row.
+ * Draws an id for each entry of `machines`, on a ring that already has `taken`. Redraws an id that would make a run too
+ * long.
  */
 export function drawVirtualNodes(
   machines: readonly string[],
   taken: readonly VirtualNode[],
   { space, successors, random }: { space: IdSpace; successors: number; random: () => number }
 ): VirtualNode[] {
-  const order = [...taken].sort((a, b) => (a.id < b.id ? -1 : 1))
+  const sorted = [...taken].sort((a, b) => (a.id < b.id ? -1 : 1))
   return machines.map((machine) => {
     for (let tried = 1; ; tried++) {
       const id = toId(space, anywhere(space, random))
-      if (order.some((one) => one.id === id)) continue
-      const place = firstAbove(order, id, (one) => one.id)
-      order.splice(place, 0, { id, machine })
-      if (tried >= TRIES || rowAt(order, place) <= mostInARow(successors)) return { id, machine }
-      order.splice(place, 1)
+      if (sorted.some((one) => one.id === id)) continue
+      const index = firstAbove(sorted, id, (one) => one.id)
+      sorted.splice(index, 0, { id, machine })
+      if (tried >= TRIES || runAt(sorted, index) <= mostInARow(successors)) return { id, machine }
+      sorted.splice(index, 1)
     }
   })
 }
 
-/** Gives places that are there already, in the order of the circle, to machines with so many each, by chance. */
+/** Randomly assigns existing ids, given in ring order, to machines with `perMachine` virtual nodes each. */
 export function assignVirtualNodes(
   ids: readonly Id[],
-  places: number,
+  perMachine: number,
   successors: number,
   random: () => number
 ): VirtualNode[] {
-  const machines = Array.from({ length: ids.length }, (_, i) => machineName(1 + Math.floor(i / places)))
+  const machines = Array.from({ length: ids.length }, (_, i) => machineName(1 + Math.floor(i / perMachine)))
   for (let tried = 1; ; tried++) {
     const left = [...machines]
     const dealt = ids.map((id): VirtualNode => ({ id, machine: left.splice(Math.floor(random() * left.length), 1)[0] }))
-    if (tried >= TRIES || dealt.every((_, at) => rowAt(dealt, at) <= mostInARow(successors))) return dealt
+    if (tried >= TRIES || dealt.every((_, at) => runAt(dealt, at) <= mostInARow(successors))) return dealt
   }
 }
 
-/** A number anywhere on the circle. */
+/** A uniformly random position on the ring. */
 function anywhere({ bits }: IdSpace, random: () => number): bigint {
   let value = 0n
   for (let i = 0; i < 5; i++) value = (value << 32n) | BigInt(Math.floor(random() * 2 ** 32))
@@ -76,17 +76,17 @@ function anywhere({ bits }: IdSpace, random: () => number): bigint {
 
 export const MACHINE_NAME = /^m([1-9]\d{0,4})$/
 
-/** What the machine of a number is called: `m1` is the first one. */
+/** The name of a machine; the first is `m1`. */
 export const machineName = (number: number): string => `m${number}`
 
-/** The number of a machine, or null for a text that is no name of one. */
+/** The number of a machine, or null if `name` is not a machine name. */
 export function machineNumber(name: string): number | null {
   const [, number] = MACHINE_NAME.exec(name) ?? []
   return number === undefined ? null : Number(number)
 }
 
-/** Names for the places of so many new machines beside those that are there: in turns, so that all of them lie everywhere. */
-export function newMachines(there: Iterable<string>, count: number, places: number): string[] {
-  const last = Math.max(0, ...[...there].map((name) => machineNumber(name) ?? 0))
-  return Array.from({ length: count * places }, (_, i) => machineName(last + 1 + (i % count)))
+/** The machine of each virtual node of `count` new machines, round-robin so that each is spread over the ring. */
+export function newMachines(existing: Iterable<string>, count: number, perMachine: number): string[] {
+  const last = Math.max(0, ...[...existing].map((name) => machineNumber(name) ?? 0))
+  return Array.from({ length: count * perMachine }, (_, i) => machineName(last + 1 + (i % count)))
 }

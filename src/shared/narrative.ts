@@ -1,73 +1,73 @@
 /**
- * What happened to the ring, folded out of its events into stories: a join, a crash and its repair, a leave, a split and its
- * healing, a request. A story gathers what belongs to one moment, however much happened in between; `caption.ts` says it in
- * words. Pure: the same events tell the same stories, live, after going back, and from a file.
+ * Folds events into narratives: a join, a crash and its repair, a leave, a partition and its healing, a request. A
+ * narrative collects related events even if others come in between; caption.ts turns it into text. The fold is pure, so
+ * the same events give the same narratives live, after a rewind, and from a file.
  */
 import type { LabEvent, Recorded } from './events'
 import { SERVICE_WORDS } from './services'
 import { type Id, inArc } from './ids'
 import type { LookupView } from './model'
 
-/** The event that a story begins with, or the one that made news of it again, and its time: where its link leads. */
+/** The event that began the narrative, or last brought it to the front. The caption links to it. */
 interface Begun {
   readonly seq: number
   readonly atMs: number
 }
 
-/** One node on its way in. */
+/** A joining node. */
 export interface Newcomer {
   readonly node: Id
   readonly state: 'joining' | 'in' | 'failed'
   readonly reason?: string
-  /** The keys that it becomes the owner of, as far as they have arrived. */
+  /** The keys that it will own, and how many have arrived. */
   readonly owned: {
     readonly from: Id
     readonly moved: number
     readonly total: number
     readonly ringKeys?: number
   } | null
-  /** Copies that it was given to keep for other owners. */
+  /** Replicas that it received for other owners. */
   readonly copies: number
 }
 
 export type Narrative =
   | (Begun & { readonly kind: 'join'; readonly newcomers: readonly Newcomer[] })
-  /** A node that crashed, froze or leaves, and what the others made of it. */
+  /** A node that crashed, hung or is leaving, and how the others reacted. */
   | (Begun & {
       readonly kind: 'crashed' | 'hung' | 'leaving'
       readonly node: Id
-      /** When it went. */
+      /** When it went down or began to leave. */
       readonly sinceMs: number
       /** Keys that it owned. */
       readonly keys: number | null
-      /** When the first of the others found out. */
+      /** When another node first noticed. */
       readonly noticedAtMs: number | null
-      /** Who answers for its keys now. */
+      /** The node that now serves its keys. */
       readonly heir: Id | null
-      /** Keys whose newest write went with it, those that came back not among them. */
+      /** Keys whose newest write was lost with it and has not come back. */
       readonly lost: number
-      /** It has left, is back, or stays where it was about to leave. */
+      /** `back`: it resumed, or gave up leaving. */
       readonly end: 'left' | 'back' | null
     })
   | (Begun & {
       readonly kind: 'split'
       readonly sides: readonly (readonly Id[])[]
-      /** When it was cut. */
+      /** When the partition began. */
       readonly sinceMs: number
       readonly healedAtMs: number | null
       /** When all nodes were one ring again. */
       readonly wholeAtMs: number | null
     })
-  /** Many keys were put at once. */
+  /** A bulk insert. */
   | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly copies: number })
   | (Begun & {
       readonly kind: 'request'
       readonly lookup: LookupView
-      /** When the copies of what it wrote were there, that of the owner not among them. */
+      /** When each replica other than the owner stored the write. */
       readonly writtenAtMs: readonly number[]
     })
 
-  /** Protocols beside the ring did something, the last of them this. */
+  /** Service events; `event` is the latest. */
   | (Begun & {
       readonly kind: 'service'
       readonly nodes: readonly Id[]
@@ -77,23 +77,23 @@ export type Narrative =
 type NarrativeOf<K extends Narrative['kind']> = Extract<Narrative, { kind: K }>
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
 
-/** What is known after some events. */
+/** The state of the fold. */
 export interface Narratives {
   /** Oldest first. */
   readonly all: readonly Narrative[]
-  /** Copies written in the last moments: most are there before anybody tells of the request. */
+  /** Recent replica writes. Most arrive before the event that reports their request. */
   readonly writes: readonly EventOf<'record-written'>[]
 }
 
 export const NO_NARRATIVES: Narratives = { all: [], writes: [] }
 
-/** Stories and writes that are remembered. */
+/** Limits on the narratives and writes that are retained. */
 const MOST = 200
 const MOST_WRITES = 64
-/** What several nodes do within so long is one story, ms. */
+/** The same service event on several nodes within this time is one narrative. */
 const TOGETHER_MS = 500
 
-/** The stories after these events, which follow those before. What they leave alone stays the same object. */
+/** Folds further events into the narratives. Unchanged parts keep their identity. */
 export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
   return events.reduce(after, before)
 }
@@ -104,8 +104,8 @@ function after(before: Narratives, event: Recorded): Narratives {
   return all === before.all ? before : { ...before, all: all.slice(-MOST) }
 }
 
-/** Another ring begins: what happened to the one before is no news of it. */
-const RENEWALS: ReadonlySet<string> = new Set(['lab.reset', 'snapshot.restore'])
+/** These actions start a new ring, so the narratives of the old one are discarded. */
+const RESETS: ReadonlySet<string> = new Set(['lab.reset', 'snapshot.restore'])
 
 function changed({ all, writes }: Narratives, event: Recorded): readonly Narrative[] {
   switch (event.type) {
@@ -130,32 +130,32 @@ function changed({ all, writes }: Narratives, event: Recorded): readonly Narrati
       return [...all, { kind: 'keys', seq, atMs, keys, copies }]
     }
     case 'service': {
-      const { seq, atMs, ...told } = event
+      const { seq, atMs, ...details } = event
       if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
       const last = all.at(-1)
-      // All do the same at once, as when many follow one clock.
-      const isSame = last?.kind === 'service' && last.event.what === told.what && atMs - last.atMs < TOGETHER_MS
+      // Merge simultaneous events, as when many nodes follow one clock.
+      const isSame = last?.kind === 'service' && last.event.what === details.what && atMs - last.atMs < TOGETHER_MS
       const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
-      return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: told }]
+      return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
     }
     case 'user':
-      return RENEWALS.has(event.action) ? [] : all
+      return RESETS.has(event.action) ? [] : all
     default:
       return all
   }
 }
 
-/** Whether somebody else answers for the place of `node` from now on. */
+/** Whether the event shows another node taking over the position of `node`. */
 function isHeir(node: Id, { node: heir, after: from }: EventOf<'served-changed'>): boolean {
   return from !== null && heir !== node && inArc(from, node, heir)
 }
 
-/** The stories with the newest one that is of these kinds and `fits` changed. */
+/** Applies `change` to the newest narrative that has one of these kinds and satisfies `fits`. */
 function replaced<K extends Narrative['kind']>(
   all: readonly Narrative[],
   kinds: readonly K[],
-  fits: (story: NarrativeOf<K>) => boolean,
-  change: (story: NarrativeOf<K>) => Narrative
+  fits: (narrative: NarrativeOf<K>) => boolean,
+  change: (narrative: NarrativeOf<K>) => Narrative
 ): readonly Narrative[] {
   let at = all.length - 1
   while (at >= 0 && !(kinds.includes(all[at]?.kind as K) && fits(all[at] as NarrativeOf<K>))) at--
@@ -165,8 +165,12 @@ function replaced<K extends Narrative['kind']>(
 const GONE = ['crashed', 'hung', 'leaving'] as const
 type Gone = NarrativeOf<(typeof GONE)[number]>
 
-/** The newest story of a node that went, with these facts. */
-function gone(all: readonly Narrative[], fits: (story: Gone) => boolean, facts: Partial<Gone>): readonly Narrative[] {
+/** Updates the newest matching narrative of a crashed, hung or leaving node. */
+function gone(
+  all: readonly Narrative[],
+  fits: (narrative: Gone) => boolean,
+  facts: Partial<Gone>
+): readonly Narrative[] {
   return replaced(
     all,
     GONE,
@@ -175,13 +179,13 @@ function gone(all: readonly Narrative[], fits: (story: Gone) => boolean, facts: 
   )
 }
 
-/** The stories with this one as the newest: what it tells now is news, whatever happened since it began. */
-const retold = (
+/** Updates a narrative and makes it the newest, so that its caption is shown again. */
+const promoted = (
   all: readonly Narrative[],
-  story: Narrative | undefined,
+  narrative: Narrative | undefined,
   facts: Partial<Narrative>
 ): readonly Narrative[] =>
-  story === undefined ? all : [...all.filter((one) => one !== story), { ...story, ...facts } as Narrative]
+  narrative === undefined ? all : [...all.filter((one) => one !== narrative), { ...narrative, ...facts } as Narrative]
 
 function withLoss(all: readonly Narrative[], node: Id, keys: number): readonly Narrative[] {
   return replaced(
@@ -196,7 +200,7 @@ function withState(all: readonly Narrative[], event: EventOf<'node-state'>): rea
   const { node, before, after: state, reason, seq, atMs, keys = null } = event
   const isMine = (one: Gone): boolean => one.node === node
   if (before === 'hung' && (state === 'running' || state === 'joining'))
-    return retold(all, all.filter((one) => one.kind === 'hung' && isMine(one)).at(-1), { seq, atMs, end: 'back' })
+    return promoted(all, all.filter((one) => one.kind === 'hung' && isMine(one)).at(-1), { seq, atMs, end: 'back' })
   if (before === 'hung') return withDown()
   if (before === 'leaving' && state === 'running') return gone(all, isMine, { end: 'back' })
   switch (state) {
@@ -223,20 +227,20 @@ function withState(all: readonly Narrative[], event: EventOf<'node-state'>): rea
   }
 }
 
-/** The node joins, in the story of those that are joining already if there are any. */
+/** Adds the node to the join in progress, or begins a new one. */
 function withNewcomer(all: readonly Narrative[], { seq, atMs, node }: EventOf<'node-state'>): readonly Narrative[] {
   const last = all.findIndex(isOpen)
   const open = all[last]
   const one: Newcomer = { node, state: 'joining', owned: null, copies: 0 }
   if (open?.kind !== 'join') return [...all, { kind: 'join', seq, atMs, newcomers: [one] }]
   if (open.newcomers.some((other) => other.node === node)) return all
-  return replaced(all, ['join'], isOpen, (story) => ({ ...story, newcomers: [...story.newcomers, one] }))
+  return replaced(all, ['join'], isOpen, (narrative) => ({ ...narrative, newcomers: [...narrative.newcomers, one] }))
 }
 
-const isOpen = (story: Narrative): boolean =>
-  story.kind === 'join' && story.newcomers.some(({ state }) => state === 'joining')
+const isOpen = (narrative: Narrative): boolean =>
+  narrative.kind === 'join' && narrative.newcomers.some(({ state }) => state === 'joining')
 
-/** The newest story in which this node joins, with these facts of it. */
+/** Updates the node's entry in the newest join that includes it. */
 function newcomer(
   all: readonly Narrative[],
   node: Id,
@@ -248,17 +252,17 @@ function newcomer(
     all,
     ['join'],
     ({ newcomers }) => newcomers.some((one) => one.node === node),
-    (story) => ({ ...story, newcomers: story.newcomers.map(changed) })
+    (narrative) => ({ ...narrative, newcomers: narrative.newcomers.map(changed) })
   )
 }
 
 function withTransfer(all: readonly Narrative[], event: EventOf<'transfer'>): readonly Narrative[] {
-  // Older writers, who did not say what it brings, told of joins alone by this cause.
+  // Older files have no `brings`; there, only the cause `join` transfers ownership.
   const { phase, cause, from, to, moved, total, ringKeys, brings = cause === 'join' ? 'ownership' : 'copies' } = event
   if (brings === 'copies') {
-    // What it gets once something else has happened is no part of its coming.
-    const isNews = all.filter(({ kind }) => kind !== 'request').at(-1)?.kind === 'join'
-    return phase === 'committed' && isNews ? newcomer(all, to, ({ copies }) => ({ copies: copies + moved })) : all
+    // Replicas that arrive after some other event are not part of the join.
+    const isCurrent = all.filter(({ kind }) => kind !== 'request').at(-1)?.kind === 'join'
+    return phase === 'committed' && isCurrent ? newcomer(all, to, ({ copies }) => ({ copies: copies + moved })) : all
   }
   if (cause !== 'join' || phase === 'failed') return all
   const ring = ringKeys === undefined ? {} : { ringKeys }
@@ -267,14 +271,16 @@ function withTransfer(all: readonly Narrative[], event: EventOf<'transfer'>): re
 
 function withHealth(all: readonly Narrative[], event: EventOf<'health-changed'>): readonly Narrative[] {
   const { sides, level, seq, atMs } = event
-  const isCut = (story: NarrativeOf<'split'>): boolean => story.healedAtMs === null
+  const isCut = (narrative: NarrativeOf<'split'>): boolean => narrative.healedAtMs === null
   if (sides !== undefined) {
     const open = all.find((one): one is NarrativeOf<'split'> => one.kind === 'split' && isCut(one))
     if (open === undefined)
       return [...all, { kind: 'split', seq, atMs, sides, sinceMs: atMs, healedAtMs: null, wholeAtMs: null }]
-    return sameSides(open.sides, sides) ? all : replaced(all, ['split'], isCut, (story) => ({ ...story, sides }))
+    return sameSides(open.sides, sides)
+      ? all
+      : replaced(all, ['split'], isCut, (narrative) => ({ ...narrative, sides }))
   }
-  const healed = retold(
+  const healed = promoted(
     all,
     all.find((one) => one.kind === 'split' && isCut(one)),
     { seq, atMs, healedAtMs: atMs }
@@ -283,8 +289,8 @@ function withHealth(all: readonly Narrative[], event: EventOf<'health-changed'>)
   return replaced(
     healed,
     ['split'],
-    (story) => story.wholeAtMs === null,
-    (story) => ({ ...story, wholeAtMs: atMs })
+    (narrative) => narrative.wholeAtMs === null,
+    (narrative) => ({ ...narrative, wholeAtMs: atMs })
   )
 }
 
@@ -301,14 +307,14 @@ function withRequest(
   return [...all, { kind: 'request', seq, atMs, lookup, writtenAtMs }]
 }
 
-/** A copy was written, of a request that was told already or will be told soon. */
+/** Notes a replica write, whose request has either been reported already or will be soon. */
 function withWrite({ all, writes }: Narratives, event: EventOf<'record-written'>): Narratives {
   const isLate = ({ lookup }: NarrativeOf<'request'>): boolean =>
     lookup.key === event.key && (lookup.copies?.of ?? 0) > 1 && lookup.op !== 'get'
   return {
-    all: replaced(all, ['request'], isLate, (story) => ({
-      ...story,
-      writtenAtMs: [...story.writtenAtMs, event.atMs]
+    all: replaced(all, ['request'], isLate, (narrative) => ({
+      ...narrative,
+      writtenAtMs: [...narrative.writtenAtMs, event.atMs]
     })),
     writes: [...writes, event].slice(-MOST_WRITES)
   }

@@ -1,7 +1,7 @@
-/** Nodes as people name them: a full id, an unambiguous beginning of one, a port, or an address. */
+/** Resolves a node name: a full id, an unambiguous prefix of one, a port, or an address. */
 import type { NodeView } from './model'
 
-/** The node that a text names, or why it names none. */
+/** The named node, or why there is none. */
 export type NamedNode =
   | { ok: true; node: NodeView }
   | { ok: false; error: { code: 'not-found' | 'invalid'; message: string } }

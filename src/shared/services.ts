@@ -1,6 +1,6 @@
 /**
- * Protocols that nodes run beside the ring, once somebody asks for one: what can be ordered of each, what is shown of it, and
- * its words. A new service is a line in each of these tables (ARCHITECTURE.md, "How to add a service").
+ * The registry of services: protocols that nodes run on demand alongside the ring. A new service adds a line to each
+ * table here and in services/views.ts (ARCHITECTURE.md, "How to add a service").
  */
 import { z } from 'zod'
 import { nodeName } from './formats/condition'
@@ -22,16 +22,16 @@ export const SERVICES = Object.keys(ORDERS) as ServiceName[]
 export type OrderOf<S extends ServiceName> = z.output<(typeof ORDERS)[S]>
 export type Order = { [S in ServiceName]: { [K in S]: OrderOf<S> } }[ServiceName]
 
-/** An order as people, files and programs write it: `{ "time": { "do": "stop" } }`. What is wrong with one is said of its service. */
+/** A service command as users write it: `{ "time": { "do": "stop" } }`. Validation errors name the service. */
 export const orderSchema = z
   .strictObject(ORDERS)
   .partial()
-  .refine((order) => Object.keys(order).length === 1, 'an order is for one service') as unknown as z.ZodType<
+  .refine((order) => Object.keys(order).length === 1, 'a command names exactly one service') as unknown as z.ZodType<
   Order,
   Order
 >
 
-/** The same as a node gets it: the nodes that it names are known by their addresses. */
+/** A command as a node receives it, with node names resolved to addresses. */
 export type PlacedOrder<O> = O extends { nodes: readonly string[] }
   ? Omit<O, 'nodes'> & { readonly nodes: readonly NodeRef[] }
   : O
@@ -40,30 +40,30 @@ export interface ServiceOrder<S extends ServiceName = ServiceName> {
   readonly order: PlacedOrder<OrderOf<S>>
 }
 
-/** What a service answers to an order; its view says the rest. */
+/** A service's reply to a command; its view has the rest. */
 export const orderAnswer = z.record(z.string(), z.unknown())
 export type OrderAnswer = z.output<typeof orderAnswer>
 
-/** What one or several nodes are asked for in a file. */
+/** A scenario step that sends a service command to one or more nodes. */
 export const orderStep = z
   .strictObject({
     nodes: z.union([nodeName, z.array(nodeName).min(1)]),
     order: orderSchema,
-    /** Names and the values that the `get` of a group has to answer with; null for none. */
+    /** The values that a Raft `get` must return, by name; null for absent. */
     finds: z.record(z.string(), z.string().nullable()).optional()
   })
   .refine(({ order, finds }) => finds === undefined || ('raft' in order && order.raft?.do === 'get'), {
     path: ['finds'],
-    message: 'goes with the get of a group'
+    message: 'valid only with a Raft get'
   })
 
-/** The service that an order is for, and what it says. */
+/** Splits a command into its service and its body. */
 export function partsOf(order: Order): { service: ServiceName; order: OrderOf<ServiceName> } {
   const [[service, what]] = Object.entries(order) as [[ServiceName, OrderOf<ServiceName>]]
   return { service, order: what }
 }
 
-/** An order with the nodes that it names in other words. */
+/** Maps the node names in a command through `find`. */
 export function placed<N>(
   order: OrderOf<ServiceName>,
   find: (name: string) => N
@@ -71,5 +71,5 @@ export function placed<N>(
   return 'nodes' in order ? { ...order, nodes: order.nodes.map(find) } : order
 }
 
-/** Names of all predicates of services. */
+/** The names of the predicates of all services. */
 export const SERVICE_PREDICATES = Object.values(SERVICE_WORDS).flatMap(({ predicates }) => Object.keys(predicates))

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './limits'
 import { keyError, valueError } from './values'
 
-test('a key is refused exactly when its bytes are too many, or are none', () => {
+test('a key is refused exactly when it is too long or empty', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 10 }), fc.nat(400), (piece, times) => {
       const key = piece.repeat(times)
@@ -21,9 +21,9 @@ test('a value is bounded by its bytes, however it is written', () => {
     [MAX_VALUE_BYTES + 1, false],
     [MAX_VALUE_BYTES + 2, false]
   ] as const) {
-    const flaw = fits ? null : `value too large: ${bytes} bytes (limit ${MAX_VALUE_BYTES})`
-    expect(valueError({ encoding: 'utf8', data: 'v'.repeat(bytes) })).toBe(flaw)
-    expect(valueError({ encoding: 'base64', data: Buffer.alloc(bytes).toString('base64') })).toBe(flaw)
+    const error = fits ? null : `value too large: ${bytes} bytes (limit ${MAX_VALUE_BYTES})`
+    expect(valueError({ encoding: 'utf8', data: 'v'.repeat(bytes) })).toBe(error)
+    expect(valueError({ encoding: 'base64', data: Buffer.alloc(bytes).toString('base64') })).toBe(error)
   }
   expect(valueError({ encoding: 'utf8', data: 'я'.repeat(MAX_VALUE_BYTES / 2) })).toBeNull()
   expect(valueError({ encoding: 'utf8', data: '\ud83d' })).toBe('value is not valid Unicode: "\\ud83d"')

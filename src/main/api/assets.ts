@@ -14,8 +14,8 @@ const TYPES: Record<string, string> = {
 }
 
 /**
- * The content security policy of both doors. Nothing inline and nothing evaluated; pictures also from blobs, which is
- * how the window makes its PNG. `connect` names what else than its own origin the page may talk to.
+ * The content security policy of the desktop and browser windows: nothing inline and nothing evaluated. Images may be
+ * blobs, which the PNG export needs. `connect` lists other origins that the page may connect to.
  */
 export function contentSecurityPolicy(connect: readonly string[] = []): string {
   return [
@@ -31,7 +31,7 @@ export function contentSecurityPolicy(connect: readonly string[] = []): string {
   ].join('; ')
 }
 
-/** Headers that every answer of a door carries. */
+/** Headers for every response that serves the window. */
 export function securityHeaders(connect: readonly string[] = []): Record<string, string> {
   return {
     'content-security-policy': contentSecurityPolicy(connect),
@@ -47,7 +47,7 @@ export interface Asset {
   type: string
 }
 
-/** Reads a file of the built renderer by the path of its URL, or null when there is none inside `folder`. */
+/** Reads a file of the built renderer by its URL path; null if there is no such file inside `folder`. */
 export async function readAsset(folder: string, urlPath: string): Promise<Asset | null> {
   let decoded: string
   try {

@@ -8,7 +8,7 @@ import { FakeLab } from './test/fake-lab'
 import { parseFrame } from './messages'
 import { ringOptions, wholeNumber } from '../startup/options'
 
-describe('answer', () => {
+describe('dispatch', () => {
   it('hands a valid request to the lab with its defaults filled in', async () => {
     const lab = new FakeLab()
     await dispatch(lab, 'node.crash', { node: '4f2a' })
@@ -30,7 +30,7 @@ describe('answer', () => {
     expect(lab.requests).toEqual([])
   })
 
-  it('makes a failure of what the lab throws', async () => {
+  it('turns an exception of the lab into a failure', async () => {
     expect(await dispatch(new FakeLab(), 'lab.reset', { confirm: true })).toEqual({
       ok: false,
       error: { code: 'internal', message: 'lab.reset failed: lab is made of paper' }
@@ -52,11 +52,11 @@ describe('frames', () => {
 
   it.each([
     ['{', 'frame is not JSON: {'],
-    ['null', 'frame of unknown kind: none'],
-    ['[]', 'frame of unknown kind: none'],
-    ['{"t":"hello"}', 'frame of unknown kind: "hello"'],
-    ['{"t":"ack","n":"1"}', 'frame of unknown kind: "ack"'],
-    ['{"t":"call","id":"1"}', 'call without a whole number as id: "1"']
+    ['null', 'unknown frame type: none'],
+    ['[]', 'unknown frame type: none'],
+    ['{"t":"hello"}', 'unknown frame type: "hello"'],
+    ['{"t":"ack","n":"1"}', 'unknown frame type: "ack"'],
+    ['{"t":"call","id":"1"}', 'call id is not an integer: "1"']
   ])('says what is wrong with %s', (text, reason) => {
     expect(parseFrame(text)).toEqual({ t: 'malformed', reason })
   })

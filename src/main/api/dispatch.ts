@@ -5,7 +5,7 @@ import { quoted } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import type { LabApi } from './lab-api'
 
-/** Answers one command as it comes in from a window: validated here, whichever door it came through; never throws. */
+/** Validates and runs one command from any front end. Never throws. */
 export async function dispatch(lab: LabApi, command: unknown, request: unknown): Promise<Reply> {
   if (!isCommand(command))
     return refused(

@@ -1,6 +1,6 @@
 import type { FromWindow, SocketFromWindow } from '../../shared/api/connection'
 
-/** Reads what a window says beside its commands, or null when it is nothing that a window says. */
+/** Parses an `ack` or `resync` message from a window; null for anything else. */
 export function parseFromWindow(message: unknown): FromWindow | null {
   if (typeof message !== 'object' || message === null || !('t' in message)) return null
   if (message.t === 'resync') return { t: 'resync' }
@@ -9,7 +9,7 @@ export function parseFromWindow(message: unknown): FromWindow | null {
   return null
 }
 
-/** Reads a frame of the WebSocket, or says what is wrong with it. The command itself is validated later. */
+/** Parses a WebSocket frame, or says why it is malformed. The command itself is validated later. */
 export function parseFrame(text: string): SocketFromWindow | { t: 'malformed'; reason: string } {
   let message: unknown
   try {
@@ -17,11 +17,11 @@ export function parseFrame(text: string): SocketFromWindow | { t: 'malformed'; r
   } catch {
     return { t: 'malformed', reason: `frame is not JSON: ${text.slice(0, 40)}` }
   }
-  const aside = parseFromWindow(message)
-  if (aside !== null) return aside
+  const control = parseFromWindow(message)
+  if (control !== null) return control
   const { t, id, command, request } = (message ?? {}) as Record<string, unknown>
-  if (t !== 'call') return { t: 'malformed', reason: `frame of unknown kind: ${JSON.stringify(t) ?? 'none'}` }
+  if (t !== 'call') return { t: 'malformed', reason: `unknown frame type: ${JSON.stringify(t) ?? 'none'}` }
   if (typeof id !== 'number' || !Number.isSafeInteger(id))
-    return { t: 'malformed', reason: `call without a whole number as id: ${JSON.stringify(id) ?? 'none'}` }
+    return { t: 'malformed', reason: `call id is not an integer: ${JSON.stringify(id) ?? 'none'}` }
   return { t, id, command: typeof command === 'string' ? command : '', request }
 }

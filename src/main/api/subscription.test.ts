@@ -12,7 +12,7 @@ function setUp() {
   return { lab, sent, sink, feed }
 }
 
-describe('feed', () => {
+describe('Subscription', () => {
   it('begins with a state and goes on with batches, numbered', () => {
     const { lab, sent } = setUp()
     lab.emit()

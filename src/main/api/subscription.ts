@@ -2,26 +2,26 @@ import { MAX_UPDATES_AHEAD, type NumberedUpdate } from '../../shared/api/connect
 import type { Update } from '../../shared/api/stream'
 import type { LabApi } from './lab-api'
 
-/** Where a feed sends to. */
-export interface FeedSink {
+/** The destination of a subscription. */
+export interface UpdateSink {
   send(message: NumberedUpdate): void
-  /** Whether what was sent is piling up on this side. */
+  /** Whether sent messages are piling up on this side. */
   isCongested(): boolean
 }
 
 /**
- * One window's updates, with bounded memory: while the window is behind (it owes too many acknowledgements, or the
- * sink is congested) the feed lets go of the lab, and when the window has caught up it begins again with a `state`.
+ * One window's updates, with bounded memory. While the window is behind (too many unacknowledged updates, or a
+ * congested sink), this unsubscribes from the lab. Once the window catches up, it restarts with a `state`.
  */
 export class Subscription {
   readonly #lab: LabApi
-  readonly #sink: FeedSink
+  readonly #sink: UpdateSink
   #unsubscribe: (() => void) | null = null
   #sent = 0
   #acknowledged = 0
   #isStopped = false
 
-  constructor(lab: LabApi, sink: FeedSink) {
+  constructor(lab: LabApi, sink: UpdateSink) {
     this.#lab = lab
     this.#sink = sink
   }
@@ -31,20 +31,20 @@ export class Subscription {
     return this.#unsubscribe === null && !this.#isStopped
   }
 
-  /** Begins, or begins again: the next update is a `state`. A window that is behind gets it when it has caught up. */
+  /** Starts or restarts with a `state`. A window that is behind gets it once it has caught up. */
   restart(): void {
-    this.#letGo()
+    this.#pause()
     if (!this.#isStopped && !this.#mustWait()) this.#listen()
   }
 
-  /** The window has taken in the update of this number. */
+  /** The window has processed update `n`. */
   acknowledge(n: number): void {
     if (!Number.isSafeInteger(n) || n <= this.#acknowledged || n > this.#sent) return
     this.#acknowledged = n
     this.drained()
   }
 
-  /** The sink may have room again. */
+  /** The sink may no longer be congested. */
   drained(): void {
     if (this.isBehind && this.#sent - this.#acknowledged <= MAX_UPDATES_AHEAD / 2 && !this.#sink.isCongested())
       this.#listen()
@@ -52,11 +52,11 @@ export class Subscription {
 
   stop(): void {
     this.#isStopped = true
-    this.#letGo()
+    this.#pause()
   }
 
   #listen(): void {
-    // The lab may call back before subscribe returns, and once more after letting go.
+    // The lab may call back before `subscribe` returns, and once more after unsubscribing.
     let isCurrent = true
     let end: (() => void) | null = null
     this.#unsubscribe = () => {
@@ -71,7 +71,7 @@ export class Subscription {
 
   #deliver(update: Update): void {
     if (this.#mustWait()) {
-      this.#letGo()
+      this.#pause()
       return
     }
     this.#sent++
@@ -82,7 +82,7 @@ export class Subscription {
     return this.#sent - this.#acknowledged >= MAX_UPDATES_AHEAD || this.#sink.isCongested()
   }
 
-  #letGo(): void {
+  #pause(): void {
     this.#unsubscribe?.()
     this.#unsubscribe = null
   }

@@ -23,7 +23,7 @@ const LARGE: ReadonlySet<string> = new Set<CommandName>([
   'node.detail'
 ])
 
-/** Those that take a while to work out keep no turn meanwhile. */
+/** Large replies that are slow to compute, so they do not hold a semaphore permit. */
 const LONG: ReadonlySet<string> = new Set<CommandName>([
   'record.export',
   'record.open',
@@ -31,7 +31,7 @@ const LONG: ReadonlySet<string> = new Set<CommandName>([
   'record.batches'
 ])
 
-/** A longer reply travels in several frames of about this size, in characters. */
+/** Longer replies are split into frames of about this size. */
 const FRAME_CHARS = 1024 * 1024
 
 /** WebSocket close codes that we send. */
@@ -39,14 +39,14 @@ const UNSUPPORTED_DATA = 1003
 const POLICY_VIOLATION = 1008
 const INTERNAL_ERROR = 1011
 
-/** What a window's connection shares with the others of its gateway. */
+/** State that all windows of a gateway share. */
 export interface ClientContext {
   lab: LabApi
-  /** Turns for large replies, over all windows. */
-  turns: Semaphore
-  /** Told what should not have happened; the window is let go of. */
+  /** Limits concurrent large replies across all windows. */
+  largeReplies: Semaphore
+  /** Called on an internal error, after which the window is disconnected. */
   onFault(fault: string): void
-  /** How long a window may leave unread what was sent; READ_TIMEOUT_MS. */
+  /** How long a window may go without reading; READ_TIMEOUT_MS by default. */
   readTimeoutMs?: number
 }
 
@@ -55,25 +55,25 @@ export function serveClient(socket: WebSocket, context: ClientContext): void {
   new Client(socket, context).start()
 }
 
-/** One window: its updates, its commands, and never more for it in memory than the limits say. */
+/** Serves one window's updates and commands with bounded memory. */
 class Client {
   readonly #socket: WebSocket
   readonly #context: ClientContext
-  readonly #feed: Subscription
-  /** This window's turn for a large reply. */
-  readonly #ownTurn = new Semaphore(1)
-  readonly #waitingForRoom: (() => void)[] = []
+  readonly #subscription: Subscription
+  /** Allows this window one large reply at a time. */
+  readonly #largeReply = new Semaphore(1)
+  readonly #drainWaiters: (() => void)[] = []
   #calls = 0
-  /** A message in several frames is on its way: no other may come between them. */
-  #isInside = false
-  /** A window that has read nothing for so long is let go of. */
-  readonly #unread: Backpressure
+  /** A fragmented message is being sent, and no other may be interleaved with it. */
+  #isFragmenting = false
+  /** Disconnects a window that stops reading. */
+  readonly #backpressure: Backpressure
 
   constructor(socket: WebSocket, context: ClientContext) {
     this.#socket = socket
     this.#context = context
-    this.#unread = new Backpressure(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
-    this.#feed = new Subscription(context.lab, {
+    this.#backpressure = new Backpressure(context.readTimeoutMs ?? READ_TIMEOUT_MS, () => socket.terminate())
+    this.#subscription = new Subscription(context.lab, {
       send: (message) => void this.#send(message),
       isCongested: () => this.#isFull
     })
@@ -81,77 +81,77 @@ class Client {
 
   start(): void {
     const socket = this.#socket
-    const feed = this.#feed
+    const subscription = this.#subscription
     socket.on('message', (data, isBinary) => {
-      this.#take(data, isBinary).catch((cause: unknown) => {
-        this.#context.onFault(`window let go: ${messageOf(cause)}`)
+      this.#onFrame(data, isBinary).catch((cause: unknown) => {
+        this.#context.onFault(`window disconnected: ${messageOf(cause)}`)
         socket.close(INTERNAL_ERROR, 'internal error')
       })
     })
     socket.on('close', () => {
-      this.#unread.end()
-      feed.stop()
-      this.#makeRoom()
+      this.#backpressure.end()
+      subscription.stop()
+      this.#notifyDrained()
     })
-    // The close event follows; without a listener the error would end the process.
-    socket.on('error', () => feed.stop())
-    feed.restart()
+    // Without a listener the error would end the process. The close event follows.
+    socket.on('error', () => subscription.stop())
+    subscription.restart()
   }
 
   get #isFull(): boolean {
-    return this.#isInside || this.#socket.bufferedAmount > MAX_SOCKET_BUFFER_BYTES
+    return this.#isFragmenting || this.#socket.bufferedAmount > MAX_SOCKET_BUFFER_BYTES
   }
 
   get #isOpen(): boolean {
     return this.#socket.readyState === this.#socket.OPEN
   }
 
-  async #take(data: RawData, isBinary: boolean): Promise<void> {
+  async #onFrame(data: RawData, isBinary: boolean): Promise<void> {
     const socket = this.#socket
-    const feed = this.#feed
+    const subscription = this.#subscription
     if (isBinary) return socket.close(UNSUPPORTED_DATA, 'frame is not text')
     const frame = parseFrame(String(data))
     if (frame.t === 'malformed') socket.close(POLICY_VIOLATION, closeReason(frame.reason))
-    else if (frame.t === 'ack') feed.acknowledge(frame.n)
-    else if (frame.t === 'resync') feed.restart()
+    else if (frame.t === 'ack') subscription.acknowledge(frame.n)
+    else if (frame.t === 'resync') subscription.restart()
     else if (this.#calls >= MAX_CALLS_PER_WINDOW)
       socket.close(POLICY_VIOLATION, `too many commands at once: ${this.#calls + 1}`)
     else {
       this.#calls++
       try {
-        await (LARGE.has(frame.command) ? this.#answerLarge(frame) : this.#answer(frame))
+        await (LARGE.has(frame.command) ? this.#replyLarge(frame) : this.#reply(frame))
       } finally {
         this.#calls--
       }
     }
   }
 
-  /** A window that does not read gets no further answers: the next one waits for room. */
-  async #answer({ id, command, request }: CallFrame): Promise<void> {
+  /** If the window is not reading, the reply waits until the socket drains. */
+  async #reply({ id, command, request }: CallFrame): Promise<void> {
     const reply = await dispatch(this.#context.lab, command, request)
-    while (this.#isFull && this.#isOpen) await this.#room()
+    while (this.#isFull && this.#isOpen) await this.#drained()
     void (LONG.has(command) ? this.#sendLong({ t: 'reply', id, reply }) : this.#send({ t: 'reply', id, reply }))
   }
 
-  /** The turn ends when the window has the reply: large ones do not pile up, here or in all. */
-  async #answerLarge({ id, command, request }: CallFrame): Promise<void> {
-    const endOwn = await this.#ownTurn.take()
-    const end = this.#isOpen ? await this.#context.turns.take() : () => {}
+  /** Holds the permits until the reply is sent, so that large replies pile up neither per window nor overall. */
+  async #replyLarge({ id, command, request }: CallFrame): Promise<void> {
+    const releaseWindow = await this.#largeReply.take()
+    const releaseShared = this.#isOpen ? await this.#context.largeReplies.take() : () => {}
     try {
       if (this.#isOpen)
         await this.#sendLong({ t: 'reply', id, reply: await dispatch(this.#context.lab, command, request) })
     } finally {
-      end()
-      endOwn()
+      releaseShared()
+      releaseWindow()
     }
   }
 
-  /** Resolves when what was sent has left this process, or never will. */
+  /** Resolves when the frame has left this process, or never will. */
   #send(frame: SocketToWindow): Promise<void> {
     return this.#write(JSON.stringify(frame), true)
   }
 
-  /** The same for what may be a hundred megabytes: the lab has its turns while it is written, and no more of it waits than is read. */
+  /** Sends a frame of up to 100 MB, yielding to the event loop and writing no faster than the window reads. */
   async #sendLong(frame: SocketToWindow): Promise<void> {
     const pace = new Pacer()
     let text = ''
@@ -161,36 +161,36 @@ class Client {
       await pace.rest()
       if (!this.#isOpen) return
       if (text.length < FRAME_CHARS) continue
-      while (!hasBegun && this.#isFull && this.#isOpen) await this.#room()
-      hasBegun = this.#isInside = true
+      while (!hasBegun && this.#isFull && this.#isOpen) await this.#drained()
+      hasBegun = this.#isFragmenting = true
       await this.#write(text, false)
       text = ''
     }
-    while (!hasBegun && this.#isInside && this.#isOpen) await this.#room()
+    while (!hasBegun && this.#isFragmenting && this.#isOpen) await this.#drained()
     const last = this.#write(text, true)
-    if (hasBegun) this.#isInside = false
+    if (hasBegun) this.#isFragmenting = false
     await last
   }
 
   #write(text: string, fin: boolean): Promise<void> {
     if (!this.#isOpen) return Promise.resolve()
     return new Promise((resolve) => {
-      this.#unread.sent()
+      this.#backpressure.sent()
       this.#socket.send(text, { fin }, () => {
-        this.#unread.taken()
-        this.#feed.drained()
-        this.#makeRoom()
+        this.#backpressure.taken()
+        this.#subscription.drained()
+        this.#notifyDrained()
         resolve()
       })
     })
   }
 
-  #room(): Promise<void> {
-    return new Promise((resolve) => this.#waitingForRoom.push(resolve))
+  #drained(): Promise<void> {
+    return new Promise((resolve) => this.#drainWaiters.push(resolve))
   }
 
-  #makeRoom(): void {
-    if (!this.#isFull || !this.#isOpen) for (const resolve of this.#waitingForRoom.splice(0)) resolve()
+  #notifyDrained(): void {
+    if (!this.#isFull || !this.#isOpen) for (const resolve of this.#drainWaiters.splice(0)) resolve()
   }
 }
 

@@ -2,34 +2,34 @@ import type { IncomingMessage } from 'node:http'
 import { SECRET_HEADER, secretOf } from '../../shared/api/connection'
 import type { Sessions } from './sessions'
 
-/** Why a request is turned away. */
+/** Why a request is refused. */
 export interface HttpRefusal {
   status: 400 | 401 | 403 | 404 | 405 | 408 | 431 | 503
   message: string
 }
 
-/** What of a request's target is used. */
+/** The parts of a request target that the gateway uses. */
 export interface RequestTarget {
   path: string
   query: URLSearchParams
 }
 
-/** Characters of a stranger's text that an answer repeats. */
+/** How much of a client's text a response may echo. */
 const MAX_ECHO_CHARS = 200
 
-/** The names under which this gateway may be called; anything else may be another name pointed at this machine. */
+/** The allowed Host values. Any other name could be a DNS rebinding to this machine. */
 export function ownHosts(port: number): string[] {
   return [`127.0.0.1:${port}`, `localhost:${port}`]
 }
 
-/** The cookie's name carries the port: cookies of one host are shared by all of its ports. */
+/** The cookie's name includes the port, because all ports of a host share their cookies. */
 export function cookieName(port: number): string {
   return `torus_lab_${port}`
 }
 
 /**
- * Every session that a request's cookies name: another port of this machine can plant a cookie of our name, and browsers
- * send that one beside the true one, in an order that the planter chooses.
+ * Every session in a request's cookies. A server on another local port can plant a cookie with our name, and browsers
+ * send it along with the real one, in an order that the attacker chooses.
  */
 export function sessionsOf(request: IncomingMessage, port: number): string[] {
   const prefix = `${cookieName(port)}=`
@@ -38,8 +38,8 @@ export function sessionsOf(request: IncomingMessage, port: number): string[] {
 }
 
 /**
- * The target of a request, or null for anything but a path with a query. Taken apart by hand: what `URL` makes of
- * `//[` is an exception, of `//a/b` another host, and of a key such as `..` nothing.
+ * The request target, or null unless it is a path with an optional query. Parsed by hand, because `URL` throws on
+ * `//[`, reads `//a/b` as another host, and removes a key such as `..`.
  */
 export function targetOf(request: IncomingMessage): RequestTarget | null {
   const target = request.url ?? ''
@@ -49,15 +49,15 @@ export function targetOf(request: IncomingMessage): RequestTarget | null {
   return { path, query: new URLSearchParams(mark < 0 ? '' : target.slice(mark + 1)) }
 }
 
-/** The refusal of a target that is no path. */
+/** The refusal for a target that is not a path. */
 export function badTarget(request: IncomingMessage): HttpRefusal {
   return { status: 400, message: `request target is not a path: ${echo(request.url ?? '')}` }
 }
 
-/** Checks that a request is meant for this gateway and does not come from a foreign page. */
+/** Checks that a request is addressed to this gateway and is not cross-origin. */
 export function checkAddress(request: IncomingMessage, port: number): HttpRefusal | null {
   const hosts = headersNamed(request, 'host')
-  // Node keeps the first of several; something on the way may have gone by the last.
+  // Node uses the first of several Host headers, but a proxy may have used the last.
   if (hosts.length > 1) return { status: 400, message: `more than one host: ${echo(hosts.join(', '))}` }
   const host = hosts[0] ?? ''
   if (!ownHosts(port).includes(host)) return { status: 403, message: `host not allowed: ${echo(host) || 'none'}` }
@@ -67,21 +67,21 @@ export function checkAddress(request: IncomingMessage, port: number): HttpRefusa
   return null
 }
 
-/** Checks a WebSocket's opening request: a browser always names the page's origin, so one without is turned away too. */
+/** Checks a WebSocket handshake. Browsers always send Origin, so a request without it is refused too. */
 export function checkUpgrade(request: IncomingMessage, port: number, sessions: Sessions): HttpRefusal | null {
   const refusal = checkAddress(request, port)
   if (refusal !== null) return refusal
   if (request.headers.origin === undefined) return { status: 403, message: 'origin not allowed: none' }
   const target = targetOf(request)
   if (target === null) return badTarget(request)
-  if (target.path !== '/door') return { status: 404, message: `no such door: ${echo(target.path)}` }
+  if (target.path !== '/door') return { status: 404, message: `no such socket: ${echo(target.path)}` }
   const open = sessionsOf(request, port)
   if (!open.some((session) => sessions.isOpen(session))) return NO_SESSION
   const secret = secretOf(headersNamed(request, 'sec-websocket-protocol').join(','))
   return sessions.admit(open, secret) ? null : NO_SECRET
 }
 
-/** Whether a request of the page, which can set headers, brings session and secret. */
+/** Checks that an HTTP request from the page carries both the session and the secret. */
 export function checkSecret(request: IncomingMessage, port: number, sessions: Sessions): HttpRefusal | null {
   const secret = request.headers[SECRET_HEADER]
   return sessions.admit(sessionsOf(request, port), typeof secret === 'string' ? secret : null) ? null : NO_SECRET
@@ -94,15 +94,15 @@ export const NO_SESSION: HttpRefusal = {
 
 const NO_SECRET: HttpRefusal = {
   status: 401,
-  message: 'no secret of the page: open the link that the terminal shows'
+  message: 'no page secret: open the link that the terminal shows'
 }
 
-/** A stranger's text in an answer, cut short. */
+/** Truncates a client's text for use in a response. */
 export function echo(text: string): string {
   return text.length > MAX_ECHO_CHARS ? `${text.slice(0, MAX_ECHO_CHARS)}…` : text
 }
 
-/** Every value that was sent under a name, as it came. */
+/** All raw values of a header. */
 export function headersNamed(request: IncomingMessage, name: string): string[] {
   const values: string[] = []
   const raw = request.rawHeaders

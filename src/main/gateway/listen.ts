@@ -1,4 +1,4 @@
-/** HTTP servers of this room: bounded all alike, and deaf to what is no HTTP. */
+/** Creates and binds the gateway's HTTP servers, all with the same limits. */
 import { type RequestListener, STATUS_CODES, type Server, createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -10,10 +10,10 @@ import {
   REQUEST_TIMEOUT_MS
 } from '../../shared/limits'
 
-/** A server that lets go of who keeps a request half open or leaves an answer unread, and answers 400 to what is no HTTP. */
+/** A server that disconnects clients that stall while sending or reading, and rejects malformed HTTP. */
 export function boundedServer(listener?: RequestListener): Server {
   const limits = {
-    // All cookies of this host come along, whichever port set them: as many as a browser keeps, and ours among them.
+    // Browsers send all cookies of this host, whichever port set them, so allow as many as they store.
     maxHeaderSize: MAX_HEADER_BYTES,
     headersTimeout: HALF_MESSAGE_TIMEOUT_MS,
     requestTimeout: REQUEST_TIMEOUT_MS,
@@ -21,7 +21,7 @@ export function boundedServer(listener?: RequestListener): Server {
   }
   const server = createServer(limits, listener)
   server.maxConnections = MAX_GATEWAY_CONNECTIONS
-  // Nothing went either way for so long. WebSockets are taken out, and have timers of their own.
+  // The idle timeout. WebSockets are exempt and have their own timers.
   server.setTimeout(READ_TIMEOUT_MS)
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
     socket.on('error', () => socket.destroy())
@@ -32,7 +32,7 @@ export function boundedServer(listener?: RequestListener): Server {
   return server
 }
 
-/** Answers with JSON over a socket that no response stands for, and ends it. */
+/** Writes a JSON response directly to a socket that has no ServerResponse, and closes it. */
 export function refuseSocket(socket: Duplex, status: number, body: object, headers: Record<string, string> = {}): void {
   const text = `${JSON.stringify(body)}\n`
   const all = {
@@ -45,20 +45,20 @@ export function refuseSocket(socket: Duplex, status: number, body: object, heade
   socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Refused'}\r\n${lines.join('')}\r\n${text}`)
 }
 
-/** Where failures go that nobody else is told of. */
+/** The default handler for internal errors. */
 export function complain(fault: string): void {
   process.stderr.write(`torus-lab: ${fault}\n`)
 }
 
-/** Binds a server and resolves with its port. Rejects with a sentence that names the port or the address. */
+/** Binds a server and resolves with its port. Rejects with a message that names the port or address. */
 export function listen(server: Server, port: number, host = '127.0.0.1'): Promise<number> {
   return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => reject(new Error(sentence(error, port, host))))
+    server.once('error', (error: NodeJS.ErrnoException) => reject(new Error(listenError(error, port, host))))
     server.listen(port, host, () => resolve((server.address() as AddressInfo).port))
   })
 }
 
-function sentence({ code, message }: NodeJS.ErrnoException, port: number, host: string): string {
+function listenError({ code, message }: NodeJS.ErrnoException, port: number, host: string): string {
   if (code === 'EADDRINUSE') return `port in use: ${port}`
   if (code === 'EADDRNOTAVAIL') return `address not of this machine: ${host}`
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return `name not known: ${host}`

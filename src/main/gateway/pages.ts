@@ -21,7 +21,9 @@ export interface PagesOptions {
   sessions: Sessions
 }
 
-/** Answers one HTTP request: trades a link's token for the cookie, and serves the built renderer to who has it. */
+/**
+ * Answers one HTTP request: exchanges a link's token for a cookie, and serves the renderer to clients with a session.
+ */
 export async function servePage(
   request: IncomingMessage,
   response: ServerResponse,
@@ -40,11 +42,11 @@ export async function servePage(
   const token = target.query.get('token')
   if (token !== null) {
     const result = sessions.redeem(token)
-    // A reload of the link in the browser that already used it is no reason to lock anybody out.
+    // A browser that already has a session may reload the link that it used.
     if (!result.ok && !isOpen) return refuse(badToken(result.reason))
     if (result.ok)
       response.setHeader('set-cookie', `${cookieName(port)}=${result.session}; HttpOnly; SameSite=Strict; Path=/`)
-    // What stands behind the # is for the page alone: no browser sends it to any port.
+    // Only the page sees the fragment; browsers never send it to a server.
     response.writeHead(303, { ...headers, location: result.ok ? `/${secretFragment(result.secret)}` : '/' }).end()
     return
   }
@@ -63,7 +65,7 @@ export async function servePage(
 
 function badToken(reason: 'unknown' | 'used'): HttpRefusal {
   const what = reason === 'used' ? 'token already used: each link works once' : 'wrong token'
-  return { status: 401, message: `${what}; open a new link of the terminal` }
+  return { status: 401, message: `${what}; get a new link from the terminal` }
 }
 
 function sendRefusal(

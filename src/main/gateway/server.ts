@@ -18,29 +18,29 @@ export interface GatewayOptions {
   lab: LabApi
   /** The built renderer, an absolute path. */
   rendererDir: string
-  /** 0 picks a free one. */
+  /** 0 picks a free port. */
   port: number
-  /** The address to listen on; 127.0.0.1 when left out. The window is served to this machine alone. */
+  /** The address to listen on; 127.0.0.1 by default. The window is served only to this machine. */
   host?: string
-  /** The REST door, at the same port. It is closed with this one. */
+  /** A REST API to serve on the same port. It is closed with the gateway. */
   rest?: Rest
-  /** Told of each failure of ours while a request was answered; by default it goes to stderr. */
+  /** Called for each internal error while serving a request; by default it prints to stderr. */
   onFault?: (fault: string) => void
-  /** How long a window may leave unread what was sent; READ_TIMEOUT_MS. */
+  /** How long a window may go without reading; READ_TIMEOUT_MS by default. */
   readTimeoutMs?: number
 }
 
 export interface Gateway {
   readonly port: number
-  /** A link that lets one browser in, once. */
+  /** A single-use link that admits one browser. */
   newLink(): string
-  /** Tells every window that the lab goes away, and stops. */
+  /** Notifies every window that the lab is shutting down, and stops. */
   close(): Promise<void>
 }
 
 /**
- * Opens the browser's door. Rejects with a sentence when the port cannot be had. Nothing that arrives there ends the
- * process: what a listener throws is told to `onFault`, and its connection ends.
+ * Starts the server for the browser. Rejects if the port is unavailable. No request can end the process: an exception
+ * in a listener goes to `onFault` and closes that connection.
  */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { lab, rendererDir, port: wanted, host, rest, onFault = complain, readTimeoutMs } = options
@@ -50,7 +50,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_FRAME_BYTES, perMessageDeflate: false })
   const context: ClientContext = {
     lab,
-    turns: new Semaphore(MAX_DOCUMENTS_AT_ONCE),
+    largeReplies: new Semaphore(MAX_DOCUMENTS_AT_ONCE),
     onFault,
     ...(readTimeoutMs ? { readTimeoutMs } : {})
   }
@@ -67,7 +67,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     socket.on('error', () => socket.destroy())
     try {
       if (rest?.api.owns(request) === true) return rest.api.upgrade(request, socket, head)
-      const refusal = checkUpgrade(request, port, sessions) ?? checkRoom(sockets)
+      const refusal = checkUpgrade(request, port, sessions) ?? checkCapacity(sockets)
       if (refusal !== null) return refuseSocket(socket, refusal.status, { error: refusal })
       sockets.handleUpgrade(request, socket, head, (client) => serveClient(client, context))
     } catch (cause) {
@@ -86,7 +86,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   }
 }
 
-function checkRoom(sockets: WebSocketServer): HttpRefusal | null {
+function checkCapacity(sockets: WebSocketServer): HttpRefusal | null {
   if (sockets.clients.size < MAX_WINDOWS) return null
   return { status: 503, message: `too many windows: ${sockets.clients.size + 1}` }
 }

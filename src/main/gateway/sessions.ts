@@ -2,16 +2,16 @@ import { randomBytes, timingSafeEqual } from 'node:crypto'
 
 const TOKEN_BYTES = 32
 const MAX_SESSIONS = 64
-/** Used tokens that are told from wrong ones; older ones are called wrong. */
+/** How many used tokens are remembered. Older ones are reported as wrong instead of used. */
 const MAX_USED_TOKENS = 1024
 
-/** What became of a token that somebody showed. */
+/** The result of redeeming a token. */
 export type TokenResult = { ok: true; session: string; secret: string } | { ok: false; reason: 'unknown' | 'used' }
 
 /**
- * Who may come in. A link carries a token that opens one session; the session lives in a cookie until the gateway
- * ends. Browsers send cookies to every port of a host, so the door wants a second secret, which only the page of our own
- * origin can read. Tokens and sessions are 256 random bits, so looking one up in a map tells nothing by its timing.
+ * Authentication of browsers. A link carries a token that opens one session, which lives in a cookie until the gateway
+ * stops. Browsers send cookies to every port of a host, so the gateway also requires a secret that only a page of its
+ * own origin can read. Tokens and sessions are 256 random bits, so the timing of a map lookup leaks nothing.
  */
 export class Sessions {
   readonly #fresh = new Set<string>()
@@ -26,7 +26,7 @@ export class Sessions {
     return token
   }
 
-  /** Trades a token for a session and its secret, once. */
+  /** Exchanges a token for a session and its secret, once. */
   redeem(token: string): TokenResult {
     if (this.#used.has(token)) return { ok: false, reason: 'used' }
     if (!this.#fresh.delete(token)) return { ok: false, reason: 'unknown' }

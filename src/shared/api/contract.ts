@@ -1,7 +1,7 @@
 /**
- * The one table of everything the window can ask for and subscribe to (ARCHITECTURE.md, decision 4). Electron IPC and the
- * WebSocket serve exactly this; neither door knows more than the other. Requests are validated by their schema where
- * they enter the main process. Run-time use of this file belongs to the main process; the window imports its types.
+ * The API contract: every command with its request and response schema, and the subscription (ARCHITECTURE.md, decision
+ * 4). Electron IPC and the WebSocket both serve exactly this. Requests are validated as they enter the main process.
+ * The window imports only types from this file.
  */
 import { z } from 'zod'
 import { lessonCommands, lessonSchema } from '../formats/lesson'
@@ -49,14 +49,14 @@ import { settingsFields, settingsView } from './settings'
 import { batch, events, type Update } from './stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
-/** A node is named by its full id, or by any unambiguous prefix of it, or by its port. */
+/** A node's full id, an unambiguous prefix of it, or its port. */
 const node = z.string().min(1).max(64)
 const port = z.int().min(0).max(65_535)
-/** An opened record by the name that `snapshot.read` gave it; left out, the living one. */
+/** The name that `snapshot.read` gave an opened recording; by default, the live one. */
 const of = z.string().max(64).optional()
-/** A number of a trace or of a call. */
+/** The number of a trace or a call. */
 const number = z.int().min(1)
-/** With several places, `count` is that of machines (docs/machines.md); one of weight 2 has twice as many. */
+/** With virtual nodes (`places`), `count` counts machines (docs/machines.md). Weight 2 doubles the virtual nodes. */
 const machines = {
   places: z.int().min(1).max(MAX_NODES).default(1),
   weight: z.number().min(MIN_WEIGHT).max(MAX_WEIGHT).default(1)
@@ -64,25 +64,25 @@ const machines = {
 
 const schemas = {
   'lab.state': z.object({}),
-  /** Answers at once: the door asks it when it has heard nothing for a while (`ConnectionStatus`). */
+  /** Replies at once. A connection sends it as a heartbeat when the lab has been quiet (`ConnectionStatus`). */
   'lab.alive': z.object({}),
-  /** Starts `count` nodes at once on an empty or living ring, and inserts `sampleKeys` generated keys when it is up. */
+  /** Starts `count` nodes on an empty or running ring, and inserts `sampleKeys` generated keys once it is up. */
   'lab.start': z.object({
     count: z.int().min(1).max(MAX_NODES),
     ...machines,
-    /** Whole ids of the first nodes, one of each machine in turns; the others stand where their hash or chance puts them. */
+    /** Full ids for the first nodes, assigned to the machines round-robin. The others get hashed or random ids. */
     ids: z.array(id).max(MAX_NODES).default([]),
     sampleKeys: z.int().min(0).max(MAX_BULK_KEYS).default(0)
   }),
   /**
-   * Starts the nodes again that were up when the lab ended, with what they keep on disk, or brings the ring back that was set
-   * aside. For a lab without nodes of its own.
+   * Restarts, with their saved data, the nodes that were up when the lab exited, or restores the parked ring. Meant for
+   * a lab that is not running the user's ring.
    */
   'lab.reopen': z.object({}),
   /**
-   * Stops every node and forgets everything, what the nodes keep on disk included; refused unless `confirm`. `replicas`: of the
-   * next ring, in place of the settings. `aside`: the ring is set aside instead, as it is, until `lab.reopen`; the rings that
-   * take its place are kept in memory alone.
+   * Stops every node and deletes all state, including data on disk; requires `confirm`. `replicas` overrides the
+   * setting for the next ring. With `aside`, the ring is instead parked unchanged until `lab.reopen`, and the rings
+   * that replace it are in memory only.
    */
   'lab.reset': z.object({
     confirm: z.literal(true),
@@ -90,30 +90,30 @@ const schemas = {
     aside: z.boolean().default(false)
   }),
 
-  /** `process`: in a process of its own, which a crash kills and a hang stops for real. */
+  /** `process`: run the node in a separate process, which a crash really kills and a hang really stops. */
   'node.add': z.object({ id: id.optional(), port: port.optional(), process: z.boolean().default(false) }),
   'node.addMany': z.object({ count: z.int().min(1).max(MAX_NODES), ...machines }),
-  /** `confirm` is needed when it is the last live node. */
+  /** Requires `confirm` for the last live node. */
   'node.crash': z.object({ node, confirm: z.boolean().default(false) }),
   /**
-   * `confirm` is needed when it is the last live node, whose keys then go with it. `abandonKeys`: go even if keys that
-   * nobody else holds go as well; without it the node stays when it cannot hand them over (`unfinished`).
+   * Requires `confirm` for the last live node, whose keys are then lost. A node that cannot hand off its keys stays
+   * (`unfinished`), unless `abandonKeys` allows losing those that no other node stores.
    */
   'node.leave': z.object({ node, confirm: z.boolean().default(false), abandonKeys: z.boolean().default(false) }),
   'node.restart': z.object({ node }),
   'node.hang': z.object({ node }),
   'node.resume': z.object({ node }),
   /**
-   * Says that a node which does not answer never will: others begin its range anew, without what it alone holds. `confirm`
-   * is needed. Should it answer again, it brings home what it holds.
+   * Declares an unresponsive node permanently gone; requires `confirm`. Other nodes take over its range without the
+   * data that only it holds. If it returns, it hands that data off to the owners.
    */
   'node.declareGone': z.object({ node, confirm: z.boolean().default(false) }),
-  /** Takes a crashed, left or failed node off the list. What it keeps on disk stays there, unless `confirm`: then it is deleted. */
+  /** Removes a crashed, left or failed node from the list. With `confirm`, also deletes its data on disk. */
   'node.forget': z.object({ node, confirm: z.boolean().default(false) }),
-  /** Takes every crashed, left and failed node off the list. What they keep on disk stays there. */
+  /** Removes every crashed, left and failed node from the list, but not their data on disk. */
   'node.forgetAll': z.object({}),
   'node.detail': z.object({ node }),
-  /** Asks a node for something that a protocol beside the ring does, which begins with that: its clock, its votes. */
+  /** Sends a command to one of a node's services, such as time or Raft, which starts the service if needed. */
   'node.order': z.object({ node, order: orderSchema }),
 
   ...keyCommands,
@@ -133,20 +133,20 @@ const schemas = {
   ...attachCommands,
   ...loadCommands,
 
-  /** What the lab keeps between runs. */
+  /** The saved settings. */
   'settings.get': z.object({}),
-  /** Changes and keeps what is named. The maintenance period holds for the living nodes at once. */
+  /** Changes and saves the given settings. The maintenance period applies to running nodes at once. */
   'settings.set': z.object(settingsFields).partial(),
-  /** Back to what a new lab begins with. */
+  /** Restores the defaults. */
   'settings.reset': z.object({}),
 
   /** The ring as a snapshot document (docs/snapshot.md). */
   'snapshot.export': z.object({}),
-  /** Validates a snapshot text and returns it with the state that it shows, touching nothing. */
+  /** Validates a snapshot text and returns it with the state that it shows. Changes nothing. */
   'snapshot.read': z.object({ text: z.string().max(MAX_SNAPSHOT_CHARS) }),
   /**
-   * Replaces the living ring by the one in the snapshot: same ids, same keys, new servers. What the ring of before keeps on disk
-   * is deleted once the new one is stored. `aside`: as with `lab.reset`.
+   * Replaces the live ring with the snapshot's: same ids, same keys, new servers. The old ring's data on disk is
+   * deleted once the new ring is stored. `aside` works as in `lab.reset`.
    */
   'snapshot.restore': z.object({
     text: z.string().max(MAX_SNAPSHOT_CHARS),
@@ -154,23 +154,23 @@ const schemas = {
     aside: z.boolean().default(false)
   }),
 
-  /** How far back the record reaches, in what detail, and what it costs. */
+  /** How far back the recording reaches, in what detail, and its size. */
   'record.info': z.object({ of }),
-  /** What it did second by second, for the last hour; and its last events that are no traffic. */
+  /** Per-second activity for the last hour, and the latest events other than traffic. */
   'record.tape': z.object({ events: z.int().min(0).max(5000).default(0), of }),
-  /** Records of earlier runs that are on disk. */
+  /** Lists the recordings of earlier runs on disk. */
   'record.kept': z.object({}),
-  /** Opens one of them, as far as it is whole, with its last moment as a snapshot. */
+  /** Opens the intact part of a saved recording, and returns its last moment as a snapshot. */
   'record.open': z.object({ run: z.string().max(64) }),
-  /** The lab as it was at a lab time, or when the batch of an event had come: one of the two names the moment. */
+  /** The state at a lab time (`atMs`), or after the batch that contains an event (`seq`). */
   'record.moment': z.object({
     atMs: z.number().min(0).optional(),
     seq: z.int().min(0).optional(),
-    /** How many of the events before it come with it. */
+    /** How many preceding events to include. */
     events: z.int().min(0).max(5000).default(500),
     of
   }),
-  /** The batches of (afterMs, toMs] as windows got them, for playing forward from a moment. */
+  /** The batches of (afterMs, toMs] as windows received them, for playing forward from a moment. */
   'record.batches': z.object({
     afterMs: z.number().min(0),
     toMs: z.number().min(0),
@@ -178,23 +178,23 @@ const schemas = {
     of
   }),
 
-  /** Runs the ring of a moment on in the simulator, as it was and with something changed. */
+  /** Continues the ring of a past moment in the simulator, both unchanged and with a change. */
   'fork.run': forkRequestSchema,
-  /** Replaces the living ring by that of a moment: same ids, same keys, new servers. */
+  /** Replaces the live ring with that of a past moment: same ids, same keys, new servers. */
   'fork.restore': z.object({ atMs: z.number().min(0), confirm: z.literal(true), of }),
-  /** The calls and events of a trace, by its number or by one of its calls; or what the event of a number set off. */
+  /** The calls and events of a trace, given its number or one of its calls; or those that the event `seq` triggered. */
   'record.trace': z.object({
     trace: number.optional(),
     rpc: number.optional(),
     seq: z.int().min(1).optional(),
-    /** Also the traces that it set off. */
+    /** Include the traces that it triggered. */
     effects: z.boolean().default(false),
-    /** Lab time near which to look first. */
+    /** The lab time near which to search first. */
     nearMs: z.number().min(0).optional(),
     limit: z.int().min(1).max(MAX_TRACED_CALLS).default(2000),
     of
   }),
-  /** A lookup by its number, however long ago it was. */
+  /** Finds a lookup by its number, however old it is. */
   'record.lookup': z.object({ lookup: z.string().regex(/^\d{1,16}$/, 'not a number'), of }),
   /** What happened to a node, or around a call. */
   'record.history': z.object({
@@ -206,8 +206,8 @@ const schemas = {
     of
   }),
   /**
-   * A span of the record as a text: a snapshot with its record, a log for ShiViz, traces for Jaeger, a table of calls, a page.
-   * A snapshot's document is of the end of the span.
+   * Exports a span of the recording as text: a snapshot with its recording, a ShiViz log, Jaeger traces, a table of
+   * calls, or an HTML page. A snapshot shows the end of the span.
    */
   'record.export': z.object({
     format: z.enum(EXPORT_FORMATS),
@@ -215,7 +215,7 @@ const schemas = {
     toMs: z.number().min(0).optional(),
     of
   }),
-  /** What differs between two records, and from when on; without `a` it is the living one. */
+  /** What differs between two recordings, and since when. `a` defaults to the live one. */
   'record.compare': z.object({ a: z.string().max(64).optional(), b: z.string().max(64) }),
   ...lessonCommands,
 
@@ -229,9 +229,9 @@ const schemas = {
 
 export type CommandName = keyof typeof schemas
 
-/** What a sender writes: fields with a default may be left out. */
+/** A request as the caller writes it: fields with defaults are optional. */
 export type Request<C extends CommandName> = z.input<(typeof schemas)[C]>
-/** What a handler gets: validated, defaults filled in. */
+/** A request as the handler receives it: validated, with defaults filled in. */
 export type Accepted<C extends CommandName> = z.output<(typeof schemas)[C]>
 
 const empty = z.strictObject({})
@@ -314,8 +314,8 @@ export const responses = {
 export type Responses = Outputs<typeof responses>
 
 /**
- * Why a command was refused. `invalid`: the request; `not-found`, `conflict`: the lab's state; `confirm`: ask first;
- * `in-doubt`: nobody can say whether it took effect.
+ * Why a command failed. `invalid`: a bad request; `not-found`, `conflict`: it does not fit the lab's state; `confirm`:
+ * it needs confirmation; `in-doubt`: it may or may not have taken effect.
  */
 export type FailureCode =
   | 'invalid'
@@ -330,7 +330,7 @@ export type FailureCode =
 
 export interface Failure {
   code: FailureCode
-  /** A sentence for a person that names the value. */
+  /** A message for the user that names the offending value. */
   message: string
 }
 
@@ -351,25 +351,25 @@ export function parseRequest<C extends CommandName>(
   const parsed = schemas[command].strict().safeParse(request)
   if (parsed.success) return { ok: true, request: parsed.data as Accepted<C> }
   if (lacksOnlyConsent(parsed.error, request))
-    return { ok: false, error: { code: 'confirm', message: `${command} wants "confirm": true` } }
+    return { ok: false, error: { code: 'confirm', message: `${command} requires "confirm": true` } }
   return { ok: false, error: { code: 'invalid', message: describeIssue(command, parsed.error, request) } }
 }
 
-/** Whether a request would do if it said `confirm`: as for commands that want it now and then, that is a question, not a flaw. */
+/** Whether only `confirm` is missing. That is reported as `confirm`, as for commands that need it only sometimes. */
 function lacksOnlyConsent({ issues }: z.ZodError, request: unknown): boolean {
   if (!issues.every(({ path }) => path.length === 1 && path[0] === 'confirm')) return false
   const { confirm } = request as { confirm?: unknown }
   return confirm === undefined || confirm === false
 }
 
-/** What is wrong with a value that a schema refused: `what`, the field, the reason and the value there. */
+/** Describes a validation error: `what`, the field, the reason and the offending value. */
 export function describeIssue(what: string, error: z.ZodError, value: unknown): string {
   const issue = error.issues[0]
   const where = issue === undefined || issue.path.length === 0 ? what : `${what} ${issue.path.join('.')}`
   return `${where}: ${shortened(issue?.message ?? 'malformed')}${valueAt(value, issue?.path)}`
 }
 
-/** The schema of a command's request, strict as it is enforced. */
+/** The strict request schema of a command, as it is enforced. */
 export function requestSchema(command: CommandName): z.ZodObject {
   return schemas[command].strict()
 }
@@ -386,29 +386,29 @@ function valueAt(request: unknown, path: readonly PropertyKey[] = []): string {
 }
 
 /**
- * The lab as the window holds it. The preload exposes exactly this as `window.torusLab`; the browser build makes the
- * same object over a WebSocket.
+ * The window's connection to the lab. The preload exposes it as `window.torusLab`; the browser build implements it over
+ * a WebSocket.
  */
 export interface LabConnection {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
-  /** Listens to the lab until the returned function is called. `onStatus` tells when the door closes and opens again. */
+  /** Subscribes until the returned function is called. `onStatus` reports when the connection closes and reopens. */
   subscribe(onUpdate: (update: Update) => void, onStatus: (status: ConnectionStatus) => void): () => void
-  /** Asks for a fresh `state`: after a gap. */
+  /** Requests a fresh `state` after a gap. */
   resync(): void
   readonly kind: 'electron' | 'browser'
-  /** Calls `listener` with each file and link that the system asks the lab to open. Only a desktop is asked. Call it once. */
+  /** Calls `listener` with each file or link that the OS asks the lab to open. Desktop only; call it once. */
   onFile?(listener: (opened: OpenedFile | OpenedLink) => void): void
 }
 
-/** A file of this machine as its text, or why it could not be read. */
+/** The text of a local file, or why it could not be read. */
 export type OpenedFile = { name: string; text: string } | { name: string; error: string }
 
-/** A link of the lab's own scheme that somebody followed, as it came: nobody has judged it yet but for its length. */
+/** A `torus-lab:` link that the user followed. Only its length has been validated. */
 export type OpenedLink = { link: string }
 
 /**
- * `silent`: the way to the lab is there, and its process has not answered since that wall time, ms since 1970; `open` follows
- * when it does.
+ * `silent`: the connection is up, but the lab's process has not answered since `since` (Unix ms). The status returns to
+ * `open` when it does.
  */
 export type ConnectionStatus =
   | { state: 'open' }

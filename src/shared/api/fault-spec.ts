@@ -12,7 +12,7 @@ const ms = z.number().min(0).max(MAX_LATENCY_MS)
 const ends = { from: end, to: end }
 
 /** The name of an RPC method, or `pull` for a range transfer stream. */
-const method = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is a word: notify')
+const method = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is one word, such as notify')
 
 export const faultSchema = z.discriminatedUnion('kind', [
   /** Drops a percentage of messages. If a reply is dropped, the request took effect but the caller cannot know. */

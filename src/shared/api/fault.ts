@@ -106,9 +106,9 @@ export function steadyDelay(from: FaultEnd, to: FaultEnd, ms: number): Fault {
 export function faultsError(faults: readonly Fault[], when?: Condition): string | null {
   const seen = new Map<string, string>()
   for (const fault of faults) {
-    const place = targetOf(fault)
-    if (seen.has(place)) return `contradicting faults: ${place}`
-    seen.set(place, place)
+    const target = targetOf(fault)
+    if (seen.has(target)) return `conflicting faults: ${target}`
+    seen.set(target, target)
     if (isLinkFault(fault) && isLoop(fault)) return `fault from a node to itself: ${namesOf(fault.from)[0]}`
   }
   return when === undefined ? null : conditionError(when)
@@ -145,19 +145,19 @@ export const FLAPPING = { onMs: 1000, offMs: 1000 } as const
 
 /** Describes a fault: "drop 20 % 4f2a → any". */
 export function faultWords(fault: Fault, short: (node: string) => string = (node) => node): string {
-  const say = (names: FaultEnd): string => {
+  const label = (names: FaultEnd): string => {
     const all = namesOf(names)
     if (all.length === 0) return 'any'
     return all.length === 1 ? short(all[0] as string) : `${all.length} nodes`
   }
-  if (!isLinkFault(fault)) return `${nodeWords(fault)} ${say(fault.nodes)}`
-  return `${linkWords(fault)} ${say(fault.from)} → ${say(fault.to)}`
+  if (!isLinkFault(fault)) return `${nodeWords(fault)} ${label(fault.nodes)}`
+  return `${linkWords(fault)} ${label(fault.from)} → ${label(fault.to)}`
 }
 
 function nodeWords(fault: NodeFault): string {
   switch (fault.kind) {
     case 'slow':
-      return `slow processor ${fault.ms} ms`
+      return `slow CPU ${fault.ms} ms`
     case 'clock': {
       const drift = fault.driftPpm === 0 ? '' : ` drifting ${fault.driftPpm} ppm`
       return `clock ${fault.offsetMs >= 0 ? '+' : ''}${fault.offsetMs} ms${drift}`

@@ -68,5 +68,5 @@ export function unjudgedWords({ state, answered, verdict }: WorkloadView): strin
   if (state === 'running' || state === 'judging') return null
   // Ignore the verdict: recordings from earlier versions report success when nothing was answered.
   if (answered === 0) return 'nothing was answered'
-  return verdict === null ? 'no answered read could be judged' : null
+  return verdict === null ? 'no read could be checked' : null
 }

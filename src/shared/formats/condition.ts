@@ -1,45 +1,45 @@
-/** Conditions on a ring, as faults, breaks and scenarios wait for them: a schema, and what each means. */
+/** Conditions on a ring, which faults, breakpoints and scenarios wait for: their schema and descriptions. */
 import { z } from 'zod'
 import { MAX_NODES } from '../limits'
 
-/** A node as people name it: its id, an unambiguous beginning of it, its port or address. */
+/** A node as users name it: its id, an unambiguous prefix of it, its port or its address. */
 export const nodeName = z.string().min(1).max(64)
-const METHOD = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is a word: notify')
+const METHOD = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is one word, such as notify')
 
-/** Whether something is what a field can equal. */
-const isPlain = (value: unknown): boolean => value === null || typeof value !== 'object'
+/** Only primitives can be compared with a field. */
+const isPrimitive = (value: unknown): boolean => value === null || typeof value !== 'object'
 
 const simple = [
-  /** What the health sentence says: `ideal`, `healing`, … */
+  /** The health level. */
   z.strictObject({ ring: z.enum(['none', 'starting', 'ideal', 'healing', 'lost']) }),
-  /** At least so many live nodes, none of them still on its way in. */
+  /** At least this many nodes are live, and none is still joining. */
   z.strictObject({ live: z.int().min(0).max(MAX_NODES) }),
-  /** At least so many keys. */
+  /** At least this many keys exist. */
   z.strictObject({ keys: z.int().min(0) }),
-  /** At least so many keys are lost. */
+  /** At least this many keys are lost. */
   z.strictObject({ lostKeys: z.int().min(1) }),
   z.strictObject({
     node: nodeName,
     state: z.enum(['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed'])
   }),
-  /** What the protocols show that a node runs beside the ring: each field that is named is so. */
+  /** The given fields of the node's service views have these values. */
   z.strictObject({
     node: nodeName,
     shows: z.record(
       z.string(),
-      z.record(z.string(), z.unknown().refine(isPlain, 'a text, a number, true, false or null'))
+      z.record(z.string(), z.unknown().refine(isPrimitive, 'expected a string, number, boolean or null'))
     )
   }),
-  /** One of the predicates, or any of them, is at this level. */
+  /** The named predicate, or any predicate, is at this level. */
   z.strictObject({
     predicate: z.enum(['any', 'I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7', 'L0', 'M1']),
     level: z.enum(['holds', 'healing', 'broken'])
   }),
-  /** Keys are on their way from node to node, or none are. */
+  /** Whether any key transfer is in progress. */
   z.strictObject({ transfers: z.enum(['moving', 'none']) }),
-  /** Every key has all of its copies, or some have fewer. */
+  /** `whole`: every key has all its replicas; `short`: some have fewer. */
   z.strictObject({ copies: z.enum(['whole', 'short']) }),
-  /** A node is about to send a message of this method: to ask, or with `answers` to answer. */
+  /** A node is about to send a request of this method, or with `answers` a reply. */
   z.strictObject({
     message: METHOD,
     from: nodeName.optional(),
@@ -70,32 +70,35 @@ export const conditionSchema: z.ZodType<Condition, Condition> = z.union([
   })
 ])
 
-/** A message that somebody is about to send. */
+/** A condition on a message that is about to be sent. */
 export type MessageCondition = Extract<Simple, { message: string }>
 
-/** Whether a condition waits for a message, which only the nodes' host can see in time. */
+/** Whether a condition waits for a message. Only the nodes' host can detect that in time. */
 export function isMessage(condition: Condition): condition is MessageCondition {
   return 'message' in condition
 }
 
-/** What is wrong with a condition, or null: messages are seen one at a time, and cannot be combined with the ring's state. */
+/**
+ * Returns the error in a condition, or null. Messages are seen one at a time, so they cannot be nested in other
+ * conditions.
+ */
 export function conditionError(condition: Condition, isInner = false): string | null {
-  if (isInner && isMessage(condition)) return `message inside of another condition: ${condition.message}`
+  if (isInner && isMessage(condition)) return `message inside another condition: ${condition.message}`
   for (const inner of innerOf(condition)) {
-    const flaw = conditionError(inner, true)
-    if (flaw !== null) return flaw
+    const error = conditionError(inner, true)
+    if (error !== null) return error
   }
   return null
 }
 
-/** The conditions that one is made of. */
+/** The direct subconditions. */
 export function innerOf(condition: Condition): readonly Condition[] {
   if ('not' in condition) return [condition.not]
   if ('all' in condition) return condition.all
   return 'any' in condition ? condition.any : []
 }
 
-/** A condition with every name of a node put into other words by `rename`. */
+/** Maps every node name in a condition through `rename`. */
 export function renamed(condition: Condition, rename: (node: string) => string): Condition {
   if ('not' in condition) return { not: renamed(condition.not, rename) }
   if ('all' in condition) return { all: condition.all.map((one) => renamed(one, rename)) }
@@ -110,12 +113,12 @@ export function renamed(condition: Condition, rename: (node: string) => string):
   }
 }
 
-/** A condition in words: "the ring is ideal", "4f2a is crashed". */
+/** Describes a condition: "the ring is ideal", "4f2a is crashed". */
 export function wordsOf(condition: Condition, short: (node: string) => string = (node) => node): string {
   if ('ring' in condition) return `the ring is ${condition.ring}`
-  if ('live' in condition) return `${condition.live} nodes live`
-  if ('keys' in condition) return `${condition.keys} keys are there`
-  if ('lostKeys' in condition) return `${condition.lostKeys} keys are lost`
+  if ('live' in condition) return `${condition.live} ${condition.live === 1 ? 'node is' : 'nodes are'} live`
+  if ('keys' in condition) return `${condition.keys} ${condition.keys === 1 ? 'key exists' : 'keys exist'}`
+  if ('lostKeys' in condition) return `${condition.lostKeys} ${condition.lostKeys === 1 ? 'key is' : 'keys are'} lost`
   if ('shows' in condition) return `${short(condition.node)} shows ${JSON.stringify(condition.shows)}`
   if ('node' in condition) return `${short(condition.node)} is ${condition.state}`
   if ('predicate' in condition)

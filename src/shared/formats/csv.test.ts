@@ -31,7 +31,7 @@ test.each(['', 'plain', '12', "'tis", 'a,b', '4f2ab', 'Berlin 2020'])('%j stays 
   expect(fromCell(text)).toBe(text)
 })
 
-test('numbers stay numbers, but for those that a spreadsheet would round', () => {
+test('numbers stay numbers, except those that a spreadsheet would round', () => {
   expect(csvLine([-5, 0.5, 12, null, true])).toBe('-5,0.500,12,,true\r\n')
   expect(csvLine([999_999_999_999_999, 2_910_926_969_765_891])).toBe("999999999999999,'2910926969765891\r\n")
 })

@@ -18,7 +18,7 @@ test('a long text and a long list come in many parts, with whole characters', ()
   const parts = [...jsonParts(value)]
   expect(parts.join('')).toBe(JSON.stringify(value))
   expect(parts.length).toBeGreaterThan(10)
-  // What was written in parts is one text to whoever reads it.
+  // A text that was written in parts reads as one string.
   const written = { text: new LongText([value.text, '', '"end"']) }
   expect(textOf(written)).toBe(JSON.stringify({ text: `${value.text}"end"` }))
   expect(textOf(written)).toBe(JSON.stringify(written))

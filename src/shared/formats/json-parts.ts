@@ -1,11 +1,11 @@
-/** JSON in parts: a text of a hundred megabytes holds up whoever writes it at once. */
+/** Incremental JSON serialization. Stringifying 100 MB at once would block the event loop. */
 
-/** A part ends when it has so many characters. */
+/** A part ends once it reaches this length. */
 const PART_CHARS = 64 * 1024
-/** Objects within objects are taken apart so deep; what stands in a list is small. */
+/** Nested objects are split down to this depth. Array items are assumed to be small. */
 const MAX_DEPTH = 5
 
-/** A long text in the parts in which it was written, each of whole characters, which nobody has joined. In JSON it is one text. */
+/** A long string held as unjoined parts, each of whole characters. It serializes as one JSON string. */
 export class LongText {
   readonly parts: readonly string[]
 
@@ -18,7 +18,7 @@ export class LongText {
   }
 }
 
-/** A value that somebody has written already, in parts of its JSON, for others to send as they are. */
+/** A value that is already serialized, in parts that can be sent as they are. */
 export class WrittenJson {
   readonly parts: readonly string[]
 
@@ -31,7 +31,7 @@ export class WrittenJson {
   }
 }
 
-/** The text that `JSON.stringify(value)` gives, for plain data, in parts that take about a ms each. */
+/** Yields `JSON.stringify(value)` for plain data, in parts that take about 1 ms each. */
 export function* jsonParts(value: unknown, depth = 0): Generator<string> {
   if (typeof value === 'string' && value.length > PART_CHARS) yield* slices([value])
   else if (value instanceof LongText) yield* slices(value.parts)
@@ -44,7 +44,7 @@ export function* jsonParts(value: unknown, depth = 0): Generator<string> {
     for (const [name, one] of Object.entries(value)) {
       if (one === undefined) continue
       before += `${JSON.stringify(name)}:`
-      // Small ones travel with what follows.
+      // Numbers and booleans are sent with the next part.
       if (typeof one === 'object' || typeof one === 'string') {
         yield before
         yield* jsonParts(one, depth + 1)
@@ -67,7 +67,7 @@ function* items(list: readonly unknown[]): Generator<string> {
   yield `${part}]`
 }
 
-/** A long text: no slice ends between the halves of a character, which alone would be escaped. */
+/** Never splits a surrogate pair, because a lone half would be escaped. */
 function* slices(texts: readonly string[]): Generator<string> {
   yield '"'
   for (const text of texts)

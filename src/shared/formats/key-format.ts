@@ -1,4 +1,4 @@
-/** Whether a file of keys is JSON or a table: by its name, and where that says nothing by how it begins. */
+/** Detects whether a key file is JSON or CSV, by its extension or else by its first character. */
 export function keyFormat(fileName: string, text: string): 'json' | 'csv' {
   if (/\.jsonc?$/i.test(fileName)) return 'json'
   if (/\.(csv|tsv|tab)$/i.test(fileName)) return 'csv'

@@ -1,6 +1,6 @@
 /**
- * Runs what a lesson does, and measures what came of it: over any door to a lab, so that the window and the tests run the
- * same lessons on real nodes. No answer is written down: each is what the ring did.
+ * Runs a lesson's acts and measures their effects. It works over any connection to a lab, so the window and the tests
+ * run the same lessons on real nodes. Answers are measured on the ring, not scripted.
  */
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
@@ -11,7 +11,7 @@ import { roundsOf, type SearchView } from '../services/kademlia'
 import { isRingBehind, LIVE_STATES, type LookupView, type NodeView } from '../model'
 import { leaderOf } from '../services/raft-members'
 
-/** The way to a lab, and to time. */
+/** Access to a lab and to time. */
 export interface LessonIo {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   sleep(ms: number): Promise<void>
@@ -21,16 +21,16 @@ export interface LessonIo {
 export interface Measured {
   /** The last lookup or request of the acts. */
   lookup: LookupView | null
-  /** Numbers and nodes by the names that questions and texts use. */
+  /** Measures by the names that questions and texts use. */
   numbers: Readonly<Record<string, number>>
   nodes: Readonly<Record<string, Id>>
-  /** Keys that have another owner than before. */
+  /** Keys that changed owner. */
   movedKeys: readonly string[]
-  /** What the window should show selected: a node or a key. */
+  /** The node or key that the window should select. */
   show: { node: Id } | { key: string; id: Id } | null
 }
 
-/** What somebody answered. */
+/** The user's answer. */
 export type Guess =
   | { kind: 'place'; id: Id }
   | { kind: 'node'; id: Id }
@@ -38,15 +38,15 @@ export type Guess =
   | { kind: 'keys'; keys: readonly string[] }
   | { kind: 'choice'; option: number }
 
-/** How a guess compares with what happened; `truth` says it in words. */
+/** The result of a guess; `truth` is the correct answer as text. */
 export interface Verdict {
   isRight: boolean
   truth: string
-  /** The place or node that was right, for the picture. */
+  /** The correct position or node, for the picture. */
   at: Id | null
 }
 
-/** Why a lesson could not go on. */
+/** The lesson cannot continue. */
 export class LessonError extends Error {
   override name = 'LessonError'
 }
@@ -55,27 +55,27 @@ const WAIT_MS = 30_000
 const POLL_MS = 60
 const PUTS_AT_ONCE = 8
 
-async function told<C extends CommandName>(io: LessonIo, command: C, request: Request<C>): Promise<Responses[C]> {
+async function call<C extends CommandName>(io: LessonIo, command: C, request: Request<C>): Promise<Responses[C]> {
   const reply = await io.call(command, request)
   if (!reply.ok) throw new LessonError(reply.error.message)
   return reply.value
 }
 
-/** Sets the lab's ring aside, and starts the lesson's in its place. Throws LessonError when the lab refuses. */
+/** Parks the lab's ring and starts the lesson's. Throws LessonError if a command fails. */
 export async function startLessonRing(io: LessonIo, { ring }: Lesson): Promise<void> {
-  // What the lab keeps copies of is another matter.
-  await told(io, 'lab.reset', { confirm: true, replicas: ring.copies, aside: true })
-  await told(io, 'fault.clear', {})
-  await told(io, 'clock.set', { rate: 1, paused: false })
+  // The lesson's replication factor overrides the lab's setting.
+  await call(io, 'lab.reset', { confirm: true, replicas: ring.copies, aside: true })
+  await call(io, 'fault.clear', {})
+  await call(io, 'clock.set', { rate: 1, paused: false })
   const ids = ring.nodes.map(wholeId)
-  await told(io, 'lab.start', { count: ids.length / ring.places, places: ring.places, ids })
+  await call(io, 'lab.start', { count: ids.length / ring.places, places: ring.places, ids })
   await waitFor(io, 'ideal')
   const keys = keysOf(ring.keys)
   for (let at = 0; at < keys.length; at += PUTS_AT_ONCE)
     await Promise.all(
       keys
         .slice(at, at + PUTS_AT_ONCE)
-        .map((key) => told(io, 'key.put', { key, value: { encoding: 'utf8', data: `value of ${key}` } }))
+        .map((key) => call(io, 'key.put', { key, value: { encoding: 'utf8', data: `value of ${key}` } }))
     )
   await waitFor(io, 'settled')
 }
@@ -85,7 +85,7 @@ const keysOf = (keys: number | readonly string[]): readonly string[] =>
 
 async function waitFor(io: LessonIo, goal: 'ideal' | 'settled' | 'leader'): Promise<void> {
   for (let waitedMs = 0; waitedMs < WAIT_MS; waitedMs += POLL_MS) {
-    const { health, nodes, copies } = await told(io, 'lab.state', {})
+    const { health, nodes, copies } = await call(io, 'lab.state', {})
     if (goal === 'leader' && leaderOf(nodes) !== null) return
     const isThere = health.level !== 'healing' && health.level !== 'starting' && !health.behind.some(isRingBehind)
     const isApart = !health.predicates.some(({ name, level }) => name === 'M1' && level !== 'holds')
@@ -93,7 +93,7 @@ async function waitFor(io: LessonIo, goal: 'ideal' | 'settled' | 'leader'): Prom
     if (goal !== 'leader' && isThere && health.joining === 0 && (goal === 'ideal' || isSettled)) return
     await io.sleep(POLL_MS)
   }
-  throw new LessonError(`${goal === 'leader' ? 'nobody leads' : `ring is not ${goal}`} after ${WAIT_MS / 1000} s`)
+  throw new LessonError(`${goal === 'leader' ? 'no leader' : `ring is not ${goal}`} after ${WAIT_MS / 1000} s`)
 }
 
 interface Census {
@@ -104,22 +104,22 @@ interface Census {
 }
 
 async function census(io: LessonIo): Promise<Census> {
-  const { nodes, health } = await told(io, 'lab.state', {})
-  const { rows } = await told(io, 'key.list', { limit: 1000 })
+  const { nodes, health } = await call(io, 'lab.state', {})
+  const { rows } = await call(io, 'key.list', { limit: 1000 })
   return { nodes, rows, lost: health.lostKeys, behind: health.behind.filter(isRingBehind).length }
 }
 
-/** What has been done in a lesson so far, for names such as `$owner`. */
+/** The lesson's progress so far, used to resolve names such as `$owner`. */
 export interface Course {
   picked: Id | null
   lookup: LookupView | null
   newest: Id | null
 }
 
-/** The course of a lesson that begins. */
+/** The state at the start of a lesson. */
 export const newCourse = (): Course => ({ picked: null, lookup: null, newest: null })
 
-/** Does the acts one after the other and measures what changed. `course` learns of it. Throws LessonError. */
+/** Runs the acts in order, updates `course`, and measures what changed. Throws LessonError. */
 export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: Course): Promise<Measured> {
   const before = await census(io)
   let lookup: LookupView | null = null
@@ -149,31 +149,31 @@ async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done
   const nodeOf = async (name: LessonNode): Promise<Id> => resolve(io, name, course)
   switch (one.do) {
     case 'add': {
-      const { node } = await told(io, 'node.add', { id: wholeId(one.id) })
+      const { node } = await call(io, 'node.add', { id: wholeId(one.id) })
       course.newest = node.id
       return { show: { node: node.id } }
     }
     case 'crash':
-      await told(io, 'node.crash', { node: await nodeOf(one.node) })
+      await call(io, 'node.crash', { node: await nodeOf(one.node) })
       return {}
     case 'crash-machine':
-      await told(io, 'node.bulk', { act: 'crash', nodes: [one.machine], confirm: true })
+      await call(io, 'node.bulk', { act: 'crash', nodes: [one.machine], confirm: true })
       return {}
     case 'leave': {
-      const { unfinished } = await told(io, 'node.leave', { node: await nodeOf(one.node) })
+      const { unfinished } = await call(io, 'node.leave', { node: await nodeOf(one.node) })
       if (unfinished !== undefined) throw new LessonError(`node did not leave: ${unfinished.reason}`)
       return {}
     }
     case 'restart':
     case 'hang':
     case 'resume':
-      await told(io, `node.${one.do}`, { node: await nodeOf(one.node) })
+      await call(io, `node.${one.do}`, { node: await nodeOf(one.node) })
       return {}
     case 'put':
     case 'get':
     case 'lookup':
     case 'lookup-far':
-      return { lookup: await look(io, one, course) }
+      return { lookup: await runKeyAct(io, one, course) }
     case 'try-put': {
       const origins = await Promise.all(one.from.map(nodeOf))
       const value = { encoding: 'utf8', data: one.value } as const
@@ -182,23 +182,23 @@ async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done
     }
     case 'pause':
     case 'resume-clock':
-      await told(io, 'clock.set', { paused: one.do === 'pause' })
+      await call(io, 'clock.set', { paused: one.do === 'pause' })
       return {}
     case 'step':
-      await told(io, 'clock.step', {})
+      await call(io, 'clock.step', {})
       return {}
     case 'fault':
-      await told(io, 'fault.preset', { preset: one.preset, nodes: await Promise.all(one.nodes.map(nodeOf)) })
+      await call(io, 'fault.preset', { preset: one.preset, nodes: await Promise.all(one.nodes.map(nodeOf)) })
       return {}
     case 'turn-clock': {
       const clock = { kind: 'clock', nodes: await nodeOf(one.node), offsetMs: one.ms } as const
-      await told(io, 'fault.set', { faults: [clock] })
+      await call(io, 'fault.set', { faults: [clock] })
       return {}
     }
     case 'order':
-      return giveOrder(io, one, nodeOf)
+      return sendCommand(io, one, nodeOf)
     case 'mend':
-      await told(io, 'fault.clear', {})
+      await call(io, 'fault.clear', {})
       return {}
     case 'wait':
       await waitFor(io, one.for)
@@ -206,46 +206,46 @@ async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done
     case 'select':
       return { show: { node: await nodeOf(one.node) } }
     case 'select-key': {
-      const { target } = await told(io, 'key.lookup', { key: one.key })
+      const { target } = await call(io, 'key.lookup', { key: one.key })
       return { show: { key: one.key, id: target } }
     }
   }
 }
 
-type Look = Extract<LessonAct, { do: 'put' | 'get' | 'lookup' | 'lookup-far' }>
+type KeyAct = Extract<LessonAct, { do: 'put' | 'get' | 'lookup' | 'lookup-far' }>
 
-async function look(io: LessonIo, one: Look, course: Course): Promise<LookupView> {
+async function runKeyAct(io: LessonIo, one: KeyAct, course: Course): Promise<LookupView> {
   if (one.do === 'lookup-far') return farthest(io, one.key)
   const where = { key: one.key, ...(one.from === undefined ? {} : { from: await resolve(io, one.from, course) }) }
   if (one.do === 'put') {
     const ttl = one.ttlSeconds === undefined ? {} : { ttlSeconds: one.ttlSeconds }
-    return told(io, 'key.put', { ...where, ...ttl, value: { encoding: 'utf8', data: one.value } })
+    return call(io, 'key.put', { ...where, ...ttl, value: { encoding: 'utf8', data: one.value } })
   }
-  if (one.do === 'lookup') return told(io, 'key.lookup', where)
-  const { value: _, ...lookup } = await told(io, 'key.get', where)
+  if (one.do === 'lookup') return call(io, 'key.lookup', where)
+  const { value: _, ...lookup } = await call(io, 'key.get', where)
   return lookup
 }
 
-/** Asks a node for something beside the ring; the nodes that the order names are resolved as others are. */
-async function giveOrder(
+/** Sends a service command, resolving the node names in it like any others. */
+async function sendCommand(
   io: LessonIo,
-  { node, order: asked }: Extract<LessonAct, { do: 'order' }>,
+  { node, order: command }: Extract<LessonAct, { do: 'order' }>,
   nodeOf: (name: LessonNode) => Promise<Id>
 ): Promise<Done> {
-  const { service, order } = partsOf(asked)
+  const { service, order } = partsOf(command)
   const names = 'nodes' in order ? order.nodes : []
   const ids = new Map(await Promise.all(names.map(async (name) => [name, await nodeOf(name)] as const)))
-  const meant = { [service]: placed(order, (name) => ids.get(name) ?? name) } as Order
-  const { answer } = await told(io, 'node.order', { node: await nodeOf(node), order: meant })
+  const resolved = { [service]: placed(order, (name) => ids.get(name) ?? name) } as Order
+  const { answer } = await call(io, 'node.order', { node: await nodeOf(node), order: resolved })
   return service === 'kademlia' ? { search: answer as SearchView } : {}
 }
 
-/** The lookup of a key that takes the most hops, of all the nodes that it can begin at. */
+/** Looks the key up from every live node, and returns the lookup with the most hops. */
 async function farthest(io: LessonIo, key: string): Promise<LookupView> {
-  const { nodes } = await told(io, 'lab.state', {})
+  const { nodes } = await call(io, 'lab.state', {})
   let longest: LookupView | null = null
   for (const { id } of nodes.filter(isLive)) {
-    const lookup = await told(io, 'key.lookup', { key, from: id })
+    const lookup = await call(io, 'key.lookup', { key, from: id })
     if (longest === null || lookup.hops > longest.hops) longest = lookup
   }
   if (longest === null) throw new LessonError('no live node to ask')
@@ -256,23 +256,23 @@ const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.state)
 
 async function resolve(io: LessonIo, name: LessonNode, course: Course): Promise<Id> {
   if (!name.startsWith('$')) {
-    const { nodes } = await told(io, 'lab.state', {})
+    const { nodes } = await call(io, 'lab.state', {})
     const found = nodes.find(({ id }) => id === wholeId(name)) ?? nodes.find(({ id }) => id.startsWith(name))
     if (found === undefined) throw new LessonError(`unknown node: ${name}`)
     return found.id
   }
-  const id = await partOf(io, name, course)
-  if (id === null) throw new LessonError(`nobody is ${name} yet`)
+  const id = await nodeInRole(io, name, course)
+  if (id === null) throw new LessonError(`node not known yet: ${name}`)
   return id
 }
 
-async function partOf(io: LessonIo, name: string, { picked, lookup, newest }: Course): Promise<Id | null> {
+async function nodeInRole(io: LessonIo, name: string, { picked, lookup, newest }: Course): Promise<Id | null> {
   if (name === '$picked') return picked
   if (name === '$newest') return newest
   if (name === '$origin') return lookup?.origin ?? null
   const owner = lookup?.owner ?? null
   if (name === '$owner' || owner === null) return owner
-  const live = (await told(io, 'lab.state', {})).nodes.filter(isLive).map(({ id }) => id)
+  const live = (await call(io, 'lab.state', {})).nodes.filter(isLive).map(({ id }) => id)
   return live[(live.indexOf(owner) + 1) % live.length] ?? null
 }
 
@@ -292,13 +292,13 @@ function measure(
   }
 ): Measured {
   const owners = new Map(before.rows.map((row) => [row.key, row.owner]))
-  const kept = after.rows.filter(({ key }) => owners.has(key))
-  const movedKeys = kept.filter(({ key, owner }) => owners.get(key) !== owner).map(({ key }) => key)
+  const surviving = after.rows.filter(({ key }) => owners.has(key))
+  const movedKeys = surviving.filter(({ key, owner }) => owners.get(key) !== owner).map(({ key }) => key)
   const [was, is] = [before.nodes.filter(isLive), after.nodes.filter(isLive)]
   const gone = was.find(({ id }) => !is.some((node) => node.id === id))
   const numbers: Record<string, number> = {
     moved: movedKeys.length,
-    reshuffled: kept.filter(({ id }) => remainder(id, was.length) !== remainder(id, is.length)).length,
+    reshuffled: surviving.filter(({ id }) => remainder(id, was.length) !== remainder(id, is.length)).length,
     lost: Math.max(0, after.lost - before.lost),
     behind: after.behind,
     live: is.length,
@@ -320,11 +320,11 @@ function measure(
   return { lookup, numbers, nodes, movedKeys, show }
 }
 
-/** Which of `count` servers has an id where servers are numbered: id mod count. */
+/** The server that modulo hashing assigns an id to: id mod count. */
 export const remainder = (id: Id, count: number): number =>
   count === 0 ? 0 : Number(BigInt(`0x${id}`) % BigInt(count))
 
-/** Judges a guess by what the ring did. Throws LessonError where that does not say. */
+/** Checks a guess against what the ring did. Throws LessonError if the answer was not measured. */
 export async function judge(io: LessonIo, question: Question, guess: Guess, measured: Measured): Promise<Verdict> {
   if (question.kind === 'choice' && guess.kind === 'choice')
     return { isRight: guess.option === question.answer, truth: question.options[question.answer] ?? '', at: null }
@@ -345,20 +345,20 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
     return { isRight, truth: truth.length === 0 ? 'none of them' : truth.join(', '), at: null }
   }
   if (question.kind === 'place' && guess.kind === 'place') {
-    const { target } = await told(io, 'key.lookup', { key: question.key })
+    const { target } = await call(io, 'key.lookup', { key: question.key })
     return { isRight: apart(guess.id, target) <= question.within, truth: shortId(target), at: target }
   }
-  throw new LessonError(`answer of another kind: ${guess.kind} for ${question.kind}`)
+  throw new LessonError(`wrong kind of answer: ${guess.kind} for ${question.kind}`)
 }
 
-/** How far two places are apart, the shorter way, as a share of the circle. */
+/** The shorter distance between two positions, as a fraction of the ring. */
 function apart(a: Id, b: Id): number {
   const turn = (id: Id): number => Number.parseInt(id.slice(0, 12).padEnd(12, '0'), 16) / 2 ** 48
-  const way = Math.abs(turn(a) - turn(b))
-  return Math.min(way, 1 - way)
+  const gap = Math.abs(turn(a) - turn(b))
+  return Math.min(gap, 1 - gap)
 }
 
-/** A text with the measures in braces filled in: `{hops}`, `{owner}`, `{target}`; an unknown one stays as it stands. */
+/** Fills in measures such as `{hops}`, `{owner}` and `{target}`. Unknown ones are left unchanged. */
 export function filledIn(text: string, { numbers, nodes, lookup, show }: Measured): string {
   const target = lookup?.target ?? (show !== null && 'key' in show ? show.id : null)
   return text.replace(/\{([a-z]+)\}/g, (whole, name: string) => {

@@ -13,12 +13,14 @@ const LESSON = {
   frames: [{ title: 'Frame', text: 'Text' }]
 }
 
-/** The flaws of a lesson with other fields, each with its place. */
-const flaws = (change: object): string[] => {
+/** The errors, with their paths, of a lesson with some fields changed. */
+const errors = (change: object): string[] => {
   const parsed = lessonSchema.safeParse({ ...LESSON, ...change })
   return parsed.success ? [] : parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)
 }
-const asking = (ask: object, act: object[] = []) => ({ frames: [{ title: 'Frame', text: 'Text', ask, act }] })
+const withQuestion = (prompt: object, act: object[] = []) => ({
+  frames: [{ title: 'Frame', text: 'Text', ask: prompt, act }]
+})
 
 describe('a lesson file', () => {
   it('may leave out what has a default', () => {
@@ -30,29 +32,29 @@ describe('a lesson file', () => {
 
   it('is refused when it could not be answered', () => {
     const number = { kind: 'number', ask: 'How many?', of: 'hops' }
-    expect(flaws(asking(number))).toEqual(['frames.0.ask.of: no lookup among the acts that would measure hops'])
-    expect(flaws(asking(number, [{ do: 'lookup', key: 'k' }]))).toEqual([])
-    expect(flaws(asking({ kind: 'node', ask: 'Who?', of: 'newest' }))).toEqual([
-      'frames.0.ask.of: no node is added that could be newest'
+    expect(errors(withQuestion(number))).toEqual(['frames.0.ask.of: no lookup act to measure hops'])
+    expect(errors(withQuestion(number, [{ do: 'lookup', key: 'k' }]))).toEqual([])
+    expect(errors(withQuestion({ kind: 'node', ask: 'Who?', of: 'newest' }))).toEqual([
+      'frames.0.ask.of: no add act to measure newest'
     ])
-    expect(flaws(asking({ ...number, of: 'accepted' }))).toEqual([
-      'frames.0.ask.of: no write is tried that could be accepted'
+    expect(errors(withQuestion({ ...number, of: 'accepted' }))).toEqual([
+      'frames.0.ask.of: no try-put act to measure accepted'
     ])
-    expect(flaws(asking({ kind: 'keys', ask: 'Which?', among: ['a', 'b'] }))).toEqual([
-      'frames.0.ask.kind: no act after which keys could have moved'
+    expect(errors(withQuestion({ kind: 'keys', ask: 'Which?', among: ['a', 'b'] }))).toEqual([
+      'frames.0.ask.kind: no act that could move keys'
     ])
     const choice = { kind: 'choice', ask: 'Which?', options: ['a', 'b'], answer: 2, why: 'w' }
-    expect(flaws(asking(choice))).toEqual(['frames.0.ask.answer: only 2 options'])
-    expect(flaws({ check: [{ ask: 'Which?', options: ['a', 'b'], answer: 3, why: 'w' }] })).toEqual([
+    expect(errors(withQuestion(choice))).toEqual(['frames.0.ask.answer: only 2 options'])
+    expect(errors({ check: [{ ask: 'Which?', options: ['a', 'b'], answer: 3, why: 'w' }] })).toEqual([
       'check.0.answer: only 2 options'
     ])
   })
 
   it('is refused with the same node twice, an unknown act or field, or a newer version', () => {
-    expect(flaws({ ring: { nodes: ['2b', '2b00'] } })).toEqual(['ring.nodes.1: the same node as entry 0'])
-    expect(flaws({ version: 2 })[0]).toContain('version')
-    expect(flaws(asking({ kind: 'riddle', ask: '?' }))[0]).toContain('frames.0.ask.kind')
-    expect(flaws({ framez: [] })[0]).toContain('framez')
+    expect(errors({ ring: { nodes: ['2b', '2b00'] } })).toEqual(['ring.nodes.1: the same node as entry 0'])
+    expect(errors({ version: 2 })[0]).toContain('version')
+    expect(errors(withQuestion({ kind: 'riddle', ask: '?' }))[0]).toContain('frames.0.ask.kind')
+    expect(errors({ framez: [] })[0]).toContain('framez')
   })
 })
 
@@ -69,8 +71,9 @@ describe('an answer', () => {
     call: () => Promise.resolve({ ok: true, value: { target: wholeId('01') } as never }),
     sleep: () => Promise.resolve()
   }
-  const verdict = async (ask: object, guess: Guess) => {
-    const question = lessonSchema.parse({ ...LESSON, ...asking(ask, [{ do: 'lookup', key: 'k' }]) }).frames[0]?.ask
+  const verdict = async (prompt: object, guess: Guess) => {
+    const question = lessonSchema.parse({ ...LESSON, ...withQuestion(prompt, [{ do: 'lookup', key: 'k' }]) }).frames[0]
+      ?.ask
     if (question === undefined) throw new Error('no question')
     return judge(io, question, guess, MEASURED)
   }
@@ -86,7 +89,7 @@ describe('an answer', () => {
     expect(await verdict(keys, { kind: 'keys', keys: ['a', 'b'] })).toMatchObject({ isRight: false })
   })
 
-  it('of a place is near over the top of the circle too', async () => {
+  it('that is a position may be close across zero', async () => {
     const place = { kind: 'place', ask: '?', key: 'k', within: 0.05 }
     expect(await verdict(place, { kind: 'place', id: wholeId('fd') })).toMatchObject({
       isRight: true,
@@ -95,9 +98,9 @@ describe('an answer', () => {
     expect(await verdict(place, { kind: 'place', id: wholeId('40') })).toMatchObject({ isRight: false })
   })
 
-  it('of another kind than the question is refused', async () => {
+  it('of the wrong kind is refused', async () => {
     await expect(verdict({ kind: 'node', ask: '?', of: 'owner' }, { kind: 'number', value: 1 })).rejects.toThrow(
-      'answer of another kind: number for node'
+      'wrong kind of answer: number for node'
     )
   })
 })

@@ -1,7 +1,7 @@
 /**
- * Lessons: guided tours over the living ring. A lesson is data that anybody can write (docs/teaching.md): a ring to begin
- * with, frames with one idea and one act each, a question to be answered before the act shows it, and a check at the end.
- * The window runs it through the commands of the contract; nothing that it tells of the ring is written down beforehand.
+ * The format of lesson files, which are guided tours of a live ring (docs/teaching.md). A lesson has an initial ring,
+ * frames that each present one idea, ask a question and then demonstrate the answer, and a final quiz. The window runs
+ * it through API commands, so what it says about the ring is measured, not scripted.
  */
 import { z } from 'zod'
 import { PRESETS } from '../api/fault'
@@ -12,7 +12,7 @@ import { orderSchema } from '../services'
 export const LESSON_FORMAT = 'torus-lab-lesson'
 export const LESSON_VERSION = 1
 
-/** The most that one lesson holds; longer is no lesson. */
+/** Size limits of a lesson. */
 const MAX_FRAMES = 30
 const MAX_RING = 64
 const MAX_KEYS = 1000
@@ -24,15 +24,15 @@ const text = z.union([
 ])
 const name = z.string().min(1).max(300)
 const idStart = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id begins with 1 to 40 lower-case hex digits')
-/** A node: how its id begins, or by its part in what was done last. */
+/** A node, by id prefix or by its role in the last act. */
 const node = z.union([idStart, z.enum(['$owner', '$next', '$origin', '$picked', '$newest'])])
 const key = z.string().min(1).max(MAX_KEY_BYTES)
 
-/** What a lesson can do to the ring: commands of the contract in few words. */
+/** What a lesson can do to the ring: shorthands for API commands. */
 const act = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('add'), id: idStart }),
   z.strictObject({ do: z.literal('crash'), node }),
-  /** All places of a machine at once. */
+  /** Crashes all virtual nodes of a machine at once. */
   z.strictObject({ do: z.literal('crash-machine'), machine: z.string().regex(MACHINE_NAME, 'a machine is m1, m2, …') }),
   z.strictObject({ do: z.literal('leave'), node }),
   z.strictObject({ do: z.literal('restart'), node }),
@@ -43,11 +43,11 @@ const act = z.discriminatedUnion('do', [
     key,
     value: z.string().max(MAX_TEXT_CHARS),
     from: node.optional(),
-    /** It is gone after so long. */
+    /** The key's time to live. */
     ttlSeconds: z.number().positive().optional()
   }),
   z.strictObject({ do: z.literal('get'), key, from: node.optional() }),
-  /** A write from each of these nodes, which may be refused; `accepted` says how many were not. */
+  /** Writes from each of these nodes and tolerates failures; the measure `accepted` counts the successes. */
   z.strictObject({
     do: z.literal('try-put'),
     key,
@@ -55,26 +55,26 @@ const act = z.discriminatedUnion('do', [
     from: z.array(node).min(1).max(8)
   }),
   z.strictObject({ do: z.literal('lookup'), key, from: node.optional() }),
-  /** A lookup from the node whose path to the key is the longest. */
+  /** A lookup from the node with the longest path to the key. */
   z.strictObject({ do: z.literal('lookup-far'), key }),
   z.strictObject({ do: z.literal('pause') }),
   z.strictObject({ do: z.literal('resume-clock') }),
   z.strictObject({ do: z.literal('step') }),
-  /** Sets a fault on by its name; with `split-brain`, `nodes` are one side and all others the other. */
+  /** Sets a fault preset. With `split-brain`, `nodes` are one side and all others the other. */
   z.strictObject({ do: z.literal('fault'), preset: z.enum(PRESETS), nodes: z.array(node).min(1).max(MAX_RING) }),
-  /** The clock of a node is ahead by so much, ms. */
+  /** Skews a node's clock ahead by `ms`. */
   z.strictObject({ do: z.literal('turn-clock'), node, ms: z.number().min(-MAX_FAULT_MS).max(MAX_FAULT_MS) }),
-  /** Asks a node for something that a protocol beside the ring does. */
+  /** Sends a command to one of a node's services. */
   z.strictObject({ do: z.literal('order'), node, order: orderSchema }),
-  /** Takes all faults back. */
+  /** Clears all faults. */
   z.strictObject({ do: z.literal('mend') }),
-  /** Waits until the ring is ideal again, nobody's list is behind, or somebody leads the group. */
+  /** Waits until the ring is ideal, until every node's state has converged, or until the Raft group has a leader. */
   z.strictObject({ do: z.literal('wait'), for: z.enum(['ideal', 'settled', 'leader']) }),
   z.strictObject({ do: z.literal('select'), node }),
   z.strictObject({ do: z.literal('select-key'), key })
 ])
 
-/** What an act is measured by: each is a number, a node or a place that the ring itself gave. */
+/** The numbers and nodes that can be measured on the ring after an act. */
 const MEASURES = [
   'hops',
   'asked',
@@ -92,17 +92,17 @@ const NODE_MEASURES = ['owner', 'origin', 'newest', 'gone', 'nearest', 'leader']
 
 const choices = {
   options: z.array(z.string().min(1).max(300)).min(2).max(6),
-  /** Place of the right one, from 0. */
+  /** The index of the correct option, from 0. */
   answer: z.int().min(0).max(5),
   why: text
 }
 
 const question = z.discriminatedUnion('kind', [
-  /** Click the place of the circle where the key's id lies; `within` is a share of the circle either way. */
+  /** Click the key's position on the ring. `within` is the tolerance either way, as a fraction of the ring. */
   z.strictObject({ kind: z.literal('place'), ask: name, key, within: z.number().gt(0).max(0.5).default(0.05) }),
-  /** Click the node that turns out to be this. */
+  /** Click the node that the measure `of` will turn out to be. */
   z.strictObject({ kind: z.literal('node'), ask: name, of: z.enum(NODE_MEASURES) }),
-  /** A number, which the act then measures; off by `within` is right. */
+  /** Predict a number that the act measures, with tolerance `within`. */
   z.strictObject({
     kind: z.literal('number'),
     ask: name,
@@ -110,25 +110,25 @@ const question = z.discriminatedUnion('kind', [
     unit: z.string().max(40).default(''),
     within: z.number().min(0).default(0)
   }),
-  /** Which of these keys the act gives another owner. */
+  /** Pick the keys that will change owner. */
   z.strictObject({ kind: z.literal('keys'), ask: name, among: z.array(key).min(2).max(12) }),
   z.strictObject({ kind: z.literal('choice'), ask: name, ...choices })
 ])
 
-/** Drawings beside the text, made of what the ring is at the moment. */
+/** Figures next to the text, drawn from the current ring. */
 export const FIGURES = ['modulo', 'halving', 'lists', 'copies', 'invariants', 'sides'] as const
 
 const frame = z.strictObject({
   title: name,
   text,
-  /** Done when the frame is opened, before anything is asked. */
+  /** Run when the frame opens, before the question. */
   before: z.array(act).max(12).default([]),
   ask: question.optional(),
-  /** Done when the person says so, after the question is answered. */
+  /** Run when the user presses the button, after answering the question. */
   act: z.array(act).max(12).default([]),
-  /** What the button says that does it. */
+  /** The button's label. */
   verb: z.string().min(1).max(40).default('Show'),
-  /** Said when it is done; `{hops}` and the other measures in braces are filled in. */
+  /** Shown after the act. Measures in braces, such as `{hops}`, are filled in. */
   after: text.optional(),
   figure: z.enum(FIGURES).optional()
 })
@@ -146,57 +146,58 @@ export const lessonSchema = z
     about: z.string().min(1).max(300),
     minutes: z.int().min(1).max(60),
     ring: z.strictObject({
-      /** How the ids of the first nodes begin. */
+      /** Id prefixes of the initial nodes. */
       nodes: z.array(idStart).min(1).max(MAX_RING),
-      /** Nodes of each machine: the first of m1, the first of m2 and so on, then the second ones. */
+      /** Virtual nodes per machine. `nodes` are assigned round-robin: m1, m2, …, then m1 again. */
       places: z.int().min(1).max(MAX_RING).default(1),
-      /** Copies of each key. */
+      /** The replication factor. */
       copies: z.int().min(1).max(MAX_REPLICAS).default(1),
-      /** Names of keys, or how many `user:0001`, `user:0002` … there are. */
+      /** The keys, or how many to generate as `user:0001`, `user:0002` … */
       keys: z.union([z.int().min(0).max(MAX_KEYS), z.array(key).max(MAX_KEYS)]).default(0)
     }),
     frames: z.array(frame).min(1).max(MAX_FRAMES),
     check: z.array(check).max(10).default([])
   })
   .superRefine((lesson, context) => {
-    const flaw = (path: PropertyKey[], message: string): void => context.addIssue({ code: 'custom', path, message })
+    const addIssue = (path: PropertyKey[], message: string): void => context.addIssue({ code: 'custom', path, message })
     const { nodes, places } = lesson.ring
-    if (nodes.length % places !== 0) flaw(['ring', 'places'], `${nodes.length} nodes are not ${places} on each machine`)
+    if (nodes.length % places !== 0)
+      addIssue(['ring', 'places'], `${nodes.length} nodes do not divide into machines of ${places}`)
     for (const [i, start] of nodes.entries()) {
       const first = nodes.findIndex((other) => whole(other) === whole(start))
-      if (first < i) flaw(['ring', 'nodes', i], `the same node as entry ${first}`)
+      if (first < i) addIssue(['ring', 'nodes', i], `the same node as entry ${first}`)
     }
     for (const [i, { ask, act: acts }] of lesson.frames.entries()) {
       if (ask !== undefined)
-        askFlaws(ask, acts).forEach(([field, message]) => flaw(['frames', i, 'ask', field], message))
+        questionErrors(ask, acts).forEach(([field, message]) => addIssue(['frames', i, 'ask', field], message))
     }
     for (const [i, { options, answer }] of lesson.check.entries())
-      if (answer >= options.length) flaw(['check', i, 'answer'], `only ${options.length} options`)
+      if (answer >= options.length) addIssue(['check', i, 'answer'], `only ${options.length} options`)
   })
 
-/** What a question needs of the acts after it, so that there is an answer. */
-function askFlaws(ask: Question, acts: readonly LessonAct[]): [field: string, message: string][] {
+/** Checks that the acts after a question will produce its answer. */
+function questionErrors(posed: Question, acts: readonly LessonAct[]): [field: string, message: string][] {
   const does = (...kinds: LessonAct['do'][]): boolean => acts.some((one) => kinds.includes(one.do))
-  const looks = does('get', 'put', 'lookup', 'lookup-far')
-  switch (ask.kind) {
+  const hasLookup = does('get', 'put', 'lookup', 'lookup-far')
+  switch (posed.kind) {
     case 'choice':
-      return ask.answer >= ask.options.length ? [['answer', `only ${ask.options.length} options`]] : []
+      return posed.answer >= posed.options.length ? [['answer', `only ${posed.options.length} options`]] : []
     case 'place':
       return []
     case 'keys':
-      return acts.length === 0 ? [['kind', 'no act after which keys could have moved']] : []
+      return acts.length === 0 ? [['kind', 'no act that could move keys']] : []
     case 'number':
     case 'node': {
-      const needs = NEEDS[ask.of]
-      if (needs === 'lookup' && !looks) return [['of', `no lookup among the acts that would measure ${ask.of}`]]
-      if (needs === 'tries' && !does('try-put')) return [['of', 'no write is tried that could be accepted']]
-      if (needs === 'add' && !does('add')) return [['of', `no node is added that could be ${ask.of}`]]
+      const needs = NEEDS[posed.of]
+      if (needs === 'lookup' && !hasLookup) return [['of', `no lookup act to measure ${posed.of}`]]
+      if (needs === 'tries' && !does('try-put')) return [['of', 'no try-put act to measure accepted']]
+      if (needs === 'add' && !does('add')) return [['of', `no add act to measure ${posed.of}`]]
       const searches = acts.some((one) => one.do === 'order' && 'kademlia' in one.order)
-      if (needs === 'search' && !searches) return [['of', `no search by XOR that would measure ${ask.of}`]]
+      if (needs === 'search' && !searches) return [['of', `no Kademlia search to measure ${posed.of}`]]
       if (needs === 'leader' && !acts.some((one) => one.do === 'wait' && one.for === 'leader'))
         return [['of', 'no act waits for a leader']]
       if (needs === 'gone' && !does('crash', 'crash-machine', 'leave'))
-        return [['of', `no node goes that could be ${ask.of}`]]
+        return [['of', `no crash or leave act to measure ${posed.of}`]]
       return []
     }
   }
@@ -216,7 +217,7 @@ const NEEDS: Partial<Record<Measure, 'lookup' | 'add' | 'gone' | 'tries' | 'sear
   nearest: 'search'
 }
 
-/** The whole id that a start stands for. */
+/** Pads an id prefix to a full id. */
 export const wholeId = (start: string): string => whole(start)
 
 function whole(start: string): string {
@@ -231,10 +232,9 @@ export type Question = z.output<typeof question>
 export type Measure = (typeof MEASURES)[number] | (typeof NODE_MEASURES)[number]
 export type Figure = (typeof FIGURES)[number]
 
-/** The commands on lessons, for the contract. */
 export const lessonCommands = {
-  /** The lessons that the lab brings. */
+  /** Lists the bundled lessons. */
   'lesson.list': z.object({}),
-  /** Reads the text of a lesson file, touching nothing; every flaw is named with its line and column. */
+  /** Parses a lesson file without changing anything. Each error is reported with its line and column. */
   'lesson.read': z.object({ text: z.string().max(1024 * 1024) })
 } as const

@@ -90,7 +90,7 @@ const heldSchema = z.strictObject({
 export type HeldOrder = z.output<typeof heldSchema>
 
 /** Virtual nodes per machine. If this is given, the node count next to it counts machines. */
-const places = z.int().min(1).max(MAX_NODES)
+const virtualNodes = z.int().min(1).max(MAX_NODES)
 
 const stepSchema = z.strictObject({
   /** When to run: ms after the ring was ready, ms after the previous step, or on a condition. By default, at once. */
@@ -104,7 +104,7 @@ const stepSchema = z.strictObject({
 
   /** Adds a number of nodes, or one at each of these ids. They are named a0, a1, … */
   add: z.union([z.int().min(1).max(MAX_NODES), z.array(z.string().regex(/^[0-9a-f]{1,40}$/)).min(1)]).optional(),
-  places: places.optional(),
+  places: virtualNodes.optional(),
   crash: names.optional(),
   hang: names.optional(),
   resume: names.optional(),
@@ -182,7 +182,7 @@ export const scenarioSchema = z.strictObject({
       .max(MAX_NODES)
   ]),
   /** Machines are named m1, m2, … and crash, leave, hang, resume and restart as a whole. */
-  places: places.optional(),
+  places: virtualNodes.optional(),
   /** The initial keys: a number, or the entries themselves. */
   keys: z.union([z.int().min(1).max(MAX_BULK_KEYS), keys]).optional(),
   steps: z.array(stepSchema).min(1).max(MAX_STEPS),

@@ -1,6 +1,6 @@
 /**
- * The snapshot document: a ring at one moment, as evidence and as something to open again (docs/snapshot.md). Schema
- * version 1. A reader refuses newer versions by name and migrates older ones.
+ * The snapshot format: a ring at one moment, to inspect or to restore (docs/snapshot.md). A reader rejects newer
+ * versions, naming the version, and migrates older ones.
  */
 import { z } from 'zod'
 import type { LabEvent, Recorded } from '../events'
@@ -24,7 +24,7 @@ import { MACHINE_NAME } from '../machines'
 import { keyError, valueError } from '../values'
 
 export const SNAPSHOT_FORMAT = 'torus-lab-snapshot'
-/** The newest version. A document alone is of version 1; one with a record behind it, which older readers cannot take, of 2. */
+/** The newest version. A bare document is version 1; one followed by a recording, which older readers reject, is 2. */
 export const SNAPSHOT_VERSION = 2
 export const SNAPSHOT_ALONE_VERSION = 1
 
@@ -46,7 +46,7 @@ const nodeSchema = z.object({
   successors: z.array(hexId).max(MAX_SUCCESSORS),
   fingers: z.array(span).max(MAX_BITS),
   servedFrom: hexId.nullable(),
-  /** Its machine, where that has other places; older writers had none. */
+  /** Present for virtual nodes; absent in older files. */
   machine: z.string().regex(MACHINE_NAME, 'not a machine').optional()
 })
 
@@ -63,18 +63,18 @@ const recordSchema = z
     holders: z.array(hexId).max(MAX_NODES)
   })
   .check(({ value: { key, encoding, value }, issues }) => {
-    const flaws = { key: keyError(key), value: valueError({ encoding, data: value }) }
-    for (const [name, message] of Object.entries(flaws))
+    const errors = { key: keyError(key), value: valueError({ encoding, data: value }) }
+    for (const [name, message] of Object.entries(errors))
       if (message !== null) issues.push({ code: 'custom', path: [name], message, input: null })
   })
 
-/** Events are kept as they were recorded; a reader needs only their frame. */
+/** Events are stored as recorded. A reader needs only their common fields. */
 const eventSchema = z.looseObject({ seq: z.int(), atMs: z.number(), type: z.string() })
 
 export const snapshotSchema = z.object({
   format: z.literal(SNAPSHOT_FORMAT),
   version: z.literal([SNAPSHOT_ALONE_VERSION, SNAPSHOT_VERSION]),
-  /** ISO 8601, when it was exported. */
+  /** ISO 8601. */
   exportedAt: z.string().refine((text) => !Number.isNaN(Date.parse(text)), 'not a time'),
   /** The program that wrote it. */
   writer: z.string(),
@@ -94,11 +94,11 @@ export const snapshotSchema = z.object({
   nodes: z.array(nodeSchema).max(MAX_NODES),
   keys: z.array(recordSchema).max(MAX_SNAPSHOT_KEYS),
   events: z.array(eventSchema).max(MAX_SNAPSHOT_EVENTS),
-  /** SHA-256 of the document without it, as JSON without spaces; older writers left it out. */
+  /** SHA-256 of the document without this field, as compact JSON; absent in older files. */
   sum: z.string().optional()
 })
 
-/** What a snapshot keeps of faults: the steady delays of single nodes and of all. */
+/** The faults that a snapshot saves: constant delays for single nodes or for all. */
 export function latencyOf(faults: readonly FaultView[]): LatencyRule[] {
   return faults.flatMap(({ state, what, flap }): LatencyRule[] => {
     if (state !== 'on' || flap !== null || what.kind !== 'delay' || what.jitterMs !== 0) return []
@@ -107,12 +107,12 @@ export function latencyOf(faults: readonly FaultView[]): LatencyRule[] {
   })
 }
 
-/** The faults that latency of a snapshot stands for. */
+/** Converts a snapshot's latency rules back to faults. */
 export function delaysOf(latency: readonly LatencyRule[]): Fault[] {
   return latency.map(({ from, to, ms }) => steadyDelay(from, to, ms))
 }
 
-/** The one node of an end, null for any; undefined for several. */
+/** The single node that an end names; null for any node, undefined for several. */
 function single(names: FaultEnd): string | null | undefined {
   if (typeof names === 'string' || names === null) return names
   return names.length === 1 ? names[0] : undefined

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type ComparedRecord, compareRecords } from './compare'
 import type { LabState, NodeView } from '../model'
 
-/** A record of states by the time since its start. */
+/** A recording made of states, by time since its start. */
 function record(fromMs: number, states: [atMs: number, state: Partial<LabState>][]): ComparedRecord {
   const last = states.at(-1)?.[0] ?? 0
   const at = (atMs: number): LabState => {
@@ -15,7 +15,7 @@ function record(fromMs: number, states: [atMs: number, state: Partial<LabState>]
 const node = (id: string, state: string, keys = 0): NodeView =>
   ({ id, state, keys, predecessor: id, successors: [], fingers: [], servedFrom: null }) as unknown as NodeView
 
-test('two records of the same do not differ, wherever on the clock they began', () => {
+test('identical recordings do not differ, whenever they began', () => {
   const states: [number, Partial<LabState>][] = [
     [0, { keys: 1 }],
     [50, { keys: 2 }]
@@ -28,7 +28,7 @@ test('two records of the same do not differ, wherever on the clock they began', 
   })
 })
 
-test('what differs is named with both sides, from when on and until when', () => {
+test('a difference has both values, a start and an end', () => {
   const a = record(0, [
     [0, { nodes: [node('1', 'running'), node('2', 'running')] }],
     [100, { nodes: [node('1', 'running')] }]

@@ -1,20 +1,20 @@
 /**
- * The keys of a stretch of the record: who held which copy at its start, and every change of a copy after it. So the keys of any
- * moment of it can be told, with their holders, their values and how they came to be there.
+ * The key history of a span of a recording: which node held which replica at its start, and every later change. This is
+ * enough to reconstruct the keys, their holders and their values at any moment of the span.
  */
 import { z } from 'zod'
 import { MAX_DATE_MS } from '../limits'
 
 const hexId = z.string().regex(/^[0-9a-f]{1,40}$/, 'not an id')
-const place = z.int().min(0)
+const index = z.int().min(0)
 
 export const keySpanSchema = z.object({
   /** Lab time, ms. */
   fromMs: z.number().min(0),
   toMs: z.number().min(0),
-  /** Why nothing before it is known, where it begins anew for another reason than a new file. */
+  /** Why earlier history is unknown, if the span starts afresh for a reason other than a new file. */
   reason: z.string().optional(),
-  /** What the small numbers below stand for. */
+  /** The tables that the indexes below refer to. */
   nodes: z.array(hexId),
   records: z.array(
     z.object({
@@ -28,10 +28,10 @@ export const keySpanSchema = z.object({
       deleted: z.boolean()
     })
   ),
-  /** The copies at the start: node and record. Null where the stretch follows on the one before it. */
-  held: z.array(z.tuple([place, place])).nullable(),
-  /** Whether the node `has` the record from then on, or let it go; oldest first. */
-  changes: z.array(z.object({ atMs: z.number().min(0), node: place, record: place, has: z.boolean() }))
+  /** The initial replicas, as [node, record]. Null if the span continues the previous one. */
+  held: z.array(z.tuple([index, index])).nullable(),
+  /** Whether the node `has` the record from then on, or dropped it; oldest first. */
+  changes: z.array(z.object({ atMs: z.number().min(0), node: index, record: index, has: z.boolean() }))
 })
 
 export type KeySpan = z.output<typeof keySpanSchema>

@@ -26,7 +26,7 @@ test('a call comes back with all that is known of it', () => {
   expect(tracedRpcAt(columns, 0)).toEqual({ ...call, ...timing, seq: 0 })
 })
 
-test('what nobody told is null, and calls of several columns stay apart when these are joined', () => {
+test('unreported times are null, and joining columns keeps their calls distinct', () => {
   const log = new RpcLog()
   log.add({ ...CALL, from: 'x' }, 9)
   const first = log.take()

@@ -1,19 +1,19 @@
 /**
- * Files with a record in them, as text. Each line of a record has a checksum of its own, so bytes that are no UTF-8 spoil
- * their line and not the file.
+ * Decodes files that contain a recording. Each line of a recording has its own checksum, so invalid UTF-8 corrupts only
+ * that line.
  */
 import { decodeText, utf16Of } from '../util/text'
 
-/** How a line of keys begins, and one of a block. */
+/** The prefixes of a key line and a block line. */
 export const KEYS_START = '{"keys":'
 export const BLOCK_START = '{"block":'
 
 const LF = 10
 
-/** Lines that have checksums, whatever became of their bytes. */
+/** Decodes leniently; the line checksums detect damage. */
 export const decodeLines = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
-/** A snapshot: its document strictly, the record behind it as lines. Throws TextError that names the line. */
+/** Decodes the document strictly and the recording after it leniently. Throws a TextError that names the line. */
 export function decodeSnapshot(bytes: Uint8Array): string {
   if (utf16Of(bytes) !== null) return decodeText(bytes)
   const end = bytes.indexOf(LF) + 1

@@ -1,9 +1,9 @@
 /**
- * Why a node did something. A *trace* is everything that one thing set off: a request of a person, a round of maintenance,
- * a hand-off. Its calls form a tree: each names the call during which it was made.
+ * Causality of calls. A *trace* is everything that one trigger caused: a user request, a maintenance round, a hand-off.
+ * Its calls form a tree, in which each names the call during which it was made.
  */
 
-/** What begins a trace, in the order of their numbers on the wire; `other` is what nobody named. */
+/** The triggers of a trace, in the order of their wire numbers; `other` means unspecified. */
 export const TRACE_KINDS = [
   'other',
   'request',
@@ -21,14 +21,14 @@ export const TRACE_KINDS = [
 
 export type TraceKind = (typeof TRACE_KINDS)[number]
 
-/** The kind of a number of the wire; a later version may have others. */
+/** The kind for a wire number. Later versions may send unknown numbers. */
 export function traceKindOf(number: number): TraceKind {
   return TRACE_KINDS[number] ?? 'other'
 }
 
 /**
- * What made an event. `rpc` is the call whose request or answer it was, 0 for the timer or the person that began the
- * trace. Numbers of traces and of calls are one sequence; other processes have others.
+ * The cause of an event. `rpc` is the call whose request or reply caused it, or 0 for the timer or user that began the
+ * trace. Traces and calls are numbered from one sequence per process.
  */
 export interface Cause {
   trace: number
@@ -36,20 +36,20 @@ export interface Cause {
   rpc: number
 }
 
-/** A number that nothing has: of a call without a parent, of a call that was not recorded. */
+/** The number for "no call": a missing parent, or a call that was not recorded. */
 export const NO_RPC = 0
 
-/** A trace as OpenTelemetry and Jaeger name it: 32 hex digits. */
+/** The trace id for OpenTelemetry and Jaeger: 32 hex digits. */
 export function traceIdOf(trace: number): string {
   return trace.toString(16).padStart(32, '0')
 }
 
-/** The span of a call at its caller, or of a trace at its beginning: 16 hex digits. */
+/** The id of a call's client span, or of a trace's root span: 16 hex digits. */
 export function spanIdOf(number: number): string {
   return number.toString(16).padStart(16, '0')
 }
 
-/** The span of a call at its callee. Numbers have 53 bits: the highest digit of a span is free. */
+/** The id of a call's server span. Numbers have 53 bits, so the top digit is free. */
 export function servedSpanIdOf(rpc: number): string {
   return `8${spanIdOf(rpc).slice(1)}`
 }

@@ -1,4 +1,4 @@
-/** Kademlia beside the ring: what can be ordered, what is shown, and its words. */
+/** The Kademlia service: its commands, its view, and descriptions of its events. */
 import { z } from 'zod'
 import type { Id } from '../ids'
 import { MAX_KEY_BYTES } from '../limits'
@@ -9,7 +9,7 @@ const id = z.string()
 const ms = z.number()
 
 export const kademliaOrder = z.discriminatedUnion('do', [
-  /** Finds the nodes nearest to a key, or to an id. */
+  /** Finds the nodes closest to a key or an id. */
   z
     .strictObject({
       do: z.literal('find'),
@@ -19,50 +19,47 @@ export const kademliaOrder = z.discriminatedUnion('do', [
         .regex(/^[0-9a-f]{1,40}$/, 'an id has up to 40 hex digits')
         .optional()
     })
-    .refine(
-      ({ key, id: target }) => (key === undefined) !== (target === undefined),
-      'either a key or an id is looked for'
-    )
+    .refine(({ key, id: target }) => (key === undefined) !== (target === undefined), 'expected either a key or an id')
 ])
 
-/** Somebody who was asked in a search. */
+/** A node that a search queried. */
 const question = z.strictObject({
   node: id,
-  /** Who named the node; whoever searches, for its own contacts. */
+  /** The node that returned this one, or the searching node for its own contacts. */
   namedBy: id,
-  /** One more than that of the answers that came before. */
+  /** One more than the round of the replies that preceded the query. */
   round: z.int(),
-  /** As in AskedView. */
+  /** As in `ContactedView`. */
   answer: z.enum(['answered', 'refused', 'late', 'gone', 'open']),
   tookMs: ms.nullable(),
-  /** Whom it named. */
+  /** The nodes that it returned. */
   named: z.array(id)
 })
 
-/** What a search did, and what it found. */
+/** The queries and results of a search. */
 const search = z.strictObject({
   id,
-  /** The nodes that are nearest to the id, the nearest first, with their distances by XOR. */
+  /** The closest nodes to the id, closest first, with their XOR distances. */
   nearest: z.array(z.strictObject({ node: id, distance: id })),
-  /** In the order in which they were asked. */
+  /** In the order in which they were sent. */
   questions: z.array(question),
   tookMs: ms
 })
 export type SearchView = z.output<typeof search>
 
 export const kademliaView = z.strictObject({
-  /** The last round of questions brought nothing new. */
+  /** The last round of queries found nothing new. */
   settled: z.boolean(),
   /** Nodes in all buckets. */
   contacts: z.int(),
-  /** Contacts by the first bits that they share with the node; whoever was heard of longest ago comes first. */
+  /** Contacts by the length of the prefix that they share with the node, least recently seen first. */
   buckets: z.array(z.strictObject({ bits: z.int(), nodes: z.array(id) })),
   /** The last search of this node. */
   search: search.nullable()
 })
 export type KademliaView = z.output<typeof kademliaView>
 
-/** Rounds of questions that a search took. */
+/** The number of query rounds that a search took. */
 export function roundsOf({ questions }: SearchView): number {
   return Math.max(0, ...questions.map(({ round }) => round))
 }
@@ -79,8 +76,8 @@ export const kademliaWords: ServiceWords = {
     const target = short(String(facts['id'] ?? '') as Id)
     if (what === 'search') return `looks for ${target} by XOR`
     if (what === 'found')
-      return `found ${list('nearest')} nearest to ${target}, and asked ${plural(Number(facts['asked']), 'node')}`
-    const came = list('in') === '' ? [] : [`took in ${list('in')}`]
+      return `found ${list('nearest')} nearest to ${target} after asking ${plural(Number(facts['asked']), 'node')}`
+    const came = list('in') === '' ? [] : [`added ${list('in')}`]
     const went = list('out') === '' ? [] : [`dropped ${list('out')}`]
     return [...came, ...went].join(', ')
   }

@@ -3,16 +3,16 @@ import { LIVE_STATES, type NodeView } from '../model'
 import type { RaftView } from './raft'
 import type { Id } from '../ids'
 
-/** A node as far as it shows its group. */
+/** The fields of a node that show its Raft state. */
 type Shown = Pick<NodeView, 'id' | 'state' | 'services'>
 
-/** The nodes that are up and in a group. */
+/** The live nodes that are in a Raft group. */
 export const membersUp = <T extends Pick<Shown, 'state' | 'services'>>(nodes: readonly T[]): T[] =>
   nodes.filter(({ state, services }) => LIVE_STATES.includes(state) && services?.raft !== undefined)
 
 /**
- * Who knows the most of the ring's group: whoever leads its highest term, or stands for election in it. Of several groups it is one
- * that has a leader: members may be left of one that is over. Null for none.
+ * The best-informed Raft member: the leader or a candidate of the highest term; null if there are no members. Groups
+ * with a leader are preferred, because a defunct group may have left members behind.
  */
 export function firstMember(nodes: readonly Shown[]): { readonly id: Id; readonly raft: RaftView } | null {
   const all = nodes.flatMap(({ id, services }) => (services?.raft === undefined ? [] : [{ id, raft: services.raft }]))
@@ -26,7 +26,7 @@ export function firstMember(nodes: readonly Shown[]): { readonly id: Id; readonl
   )
 }
 
-/** Who leads the highest term among the nodes that are up; null while nobody does. */
+/** The leader of the highest term among the live nodes; null if that term has none. */
 export function leaderOf(nodes: readonly Shown[]): Id | null {
   const first = firstMember(membersUp(nodes))
   return first?.raft.role === 'leader' ? first.id : null

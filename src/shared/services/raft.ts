@@ -1,11 +1,12 @@
-/** A group of nodes that keeps one log by Raft: what may be ordered of a member, what it answers, and how it looks (docs/raft.md). */
+/** The Raft service: its commands, replies and view, and descriptions of its events (docs/raft.md). */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../limits'
 import type { ServiceWords } from './words'
+import { plural } from '../util/words'
 
-/** The longest time that a service stays without being named anew, ms: a day. */
+/** The longest lease of a `service/` entry: one day. */
 export const MAX_TTL_MS = 24 * 3_600_000
 
 const NAME = /^(config|service)\/[\w.:/-]{0,119}$/
@@ -17,7 +18,7 @@ const nodes = z
   .max(MAX_GROUP - 1)
 
 export const raftOrder = z.discriminatedUnion('do', [
-  /** With the node that is asked, which begins the group. */
+  /** Forms a group of these nodes and the one that receives the command. */
   z.strictObject({ do: z.literal('form'), nodes }),
   z.strictObject({ do: z.literal('add'), nodes }),
   z.strictObject({ do: z.literal('remove'), nodes }),
@@ -25,25 +26,25 @@ export const raftOrder = z.discriminatedUnion('do', [
     do: z.literal('set'),
     name: settingName,
     value: z.string().refine((text) => new TextEncoder().encode(text).length <= MAX_SETTING_BYTES, 'too long'),
-    /** Gone after this time unless it is set anew; for services alone. */
+    /** The entry expires after this time unless it is set again. For `service/` names only. */
     ttlMs: z.int().min(1000).max(MAX_TTL_MS).optional()
   }),
   z.strictObject({ do: z.literal('delete'), name: settingName }),
-  /** A name that ends in a slash is answered with all below it. */
+  /** A name that ends in a slash returns everything below it. */
   z.strictObject({ do: z.literal('get'), name }),
-  /** The node forgets entries that are committed, but for what they came to. */
+  /** Discards committed log entries and keeps only the state that they produced. */
   z.strictObject({ do: z.literal('compact') }),
-  /** The node stands for election, whoever leads. */
+  /** Makes the node start an election, even if there is a leader. */
   z.strictObject({ do: z.literal('time-out') })
 ])
 export type RaftOrder = z.output<typeof raftOrder>
 
-/** What a member answers to an order. */
+/** A member's reply to a command. */
 export type RaftAnswer = {
-  /** The entry that did it, or with which the answer was read. */
+  /** The log entry that applied the command, or at which the read was served. */
   readonly index: number
   readonly found: readonly { readonly name: string; readonly value: string }[]
-  /** What is to be known of it, in a sentence; empty for nothing. */
+  /** A sentence for the user; may be empty. */
   readonly note: string
 }
 
@@ -53,33 +54,33 @@ const whole = z.int()
 const raftEntryView = z.strictObject({
   index: whole,
   term: whole,
-  /** What it does, in a few words. */
+  /** A short description. */
   text: z.string()
 })
 export type RaftEntryView = z.output<typeof raftEntryView>
 
 /** A member as observers see it. */
 export const raftView = z.strictObject({
-  /** Names the group: another one of the same nodes has another name. */
+  /** Identifies the group. A later group of the same nodes has another name. */
   group: z.string(),
   role: z.enum(['leader', 'candidate', 'follower', 'learner']),
   term: whole,
   leader: id.nullable(),
-  /** Whom it voted for in this term. */
+  /** The node that it voted for in this term. */
   vote: id.nullable(),
-  /** Who voted for it, while it stands or leads. */
+  /** The nodes that voted for it, while it is a candidate or the leader. */
   votes: z.array(id),
   members: z.array(z.strictObject({ id, isLearner: z.boolean() })),
   commit: whole,
   /** The last entry of its log, committed or not. */
   last: whole,
-  /** The end of its log. */
+  /** The tail of its log. */
   entries: z.array(raftEntryView)
 })
 export type RaftView = z.output<typeof raftView>
 
 export const raftWords: ServiceWords = {
-  title: 'Group',
+  title: 'Raft group',
   predicates: {
     R1: 'ElectionSafety',
     R2: 'LeaderAppendOnly',
@@ -97,9 +98,9 @@ export const raftWords: ServiceWords = {
   }
 }
 
-/** What a group of so many survives, and what an even number costs. */
+/** Describes how many failures a group of this size survives, and the cost of an even size. */
 export function promiseOf(members: number): string {
   const majority = majorityOf(members)
-  const survives = `${majority} of ${members} decide: it works on when ${members - majority} ${members - majority === 1 ? 'is' : 'are'} gone`
-  return members % 2 === 0 ? `${survives}, as ${members - 1} do, which need one answer less.` : `${survives}.`
+  const survives = `A majority is ${majority} of ${members}, so the group survives ${plural(members - majority, 'failure')}`
+  return members % 2 === 0 ? `${survives}, as would ${members - 1} with a smaller majority.` : `${survives}.`
 }

@@ -1,4 +1,4 @@
-/** Clocks of nodes that follow one of them, or agree: what can be ordered, what is shown, and what is true. */
+/** The time service, which synchronizes node clocks: its commands, its view, and the true clock errors. */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import type { FaultView } from '../api/fault'
@@ -11,25 +11,25 @@ const id = z.string()
 const ms = z.number()
 
 export const timeOrder = z.discriminatedUnion('do', [
-  /** Keeps to the clock of another node. */
-  z.strictObject({ do: z.literal('follow'), nodes: z.array(nodeName).length(1, 'one node is followed') }),
-  /** Keeps to the mean of the clocks of these nodes, as they run by themselves; the node itself is one of them. */
+  /** Follows another node's clock. */
+  z.strictObject({ do: z.literal('follow'), nodes: z.array(nodeName).length(1, 'follow takes exactly one node') }),
+  /** Follows the mean of the uncorrected clocks of these nodes and the node itself. */
   z.strictObject({ do: z.literal('agree'), nodes: z.array(nodeName).min(1).max(MAX_AGREEING) }),
-  /** Compares now, and not only when it is time to. */
+  /** Compares clocks now instead of waiting for the next period. */
   z.strictObject({ do: z.literal('compare') }),
-  /** Compares no more. What was corrected until then stays. */
+  /** Stops comparing. Corrections made so far remain. */
   z.strictObject({ do: z.literal('stop') })
 ])
 
 export const timeView = z.strictObject({
   does: z.enum(['follow', 'agree', 'nothing']),
-  /** With whom it compares its clock. */
+  /** The nodes that it compares its clock with. */
   nodes: z.array(id),
-  /** Its clock is off from theirs by so much at most, as far as it can know; null before it has compared. */
+  /** Its own bound on the offset from their clocks; null before the first comparison. */
   withinMs: ms.nullable(),
-  /** How long ago it compared, ms. */
+  /** Time since the last comparison. */
   agoMs: ms,
-  /** How far the clock was corrected. */
+  /** The total correction. */
   steeredMs: ms
 })
 export type TimeView = z.output<typeof timeView>
@@ -40,14 +40,14 @@ export const timeWords: ServiceWords = {
   describe: (what, { nodes, byMs }, short) => {
     const named = Array.isArray(nodes) ? nodes.map(short).join(', ') : ''
     if (what === 'follow') return `follows the clock of ${named}`
-    if (what === 'agree') return `keeps to the mean of its clock and those of ${named}`
-    if (what === 'stop') return 'compares its clock no more'
+    if (what === 'agree') return `averages its clock with ${named}`
+    if (what === 'stop') return 'stops syncing its clock'
     const size = Math.abs(Number(byMs))
-    return `put its clock ${Number(byMs) < 0 ? 'back' : 'ahead'} by ${size < 1000 ? `${size.toFixed(0)} ms` : seconds(size)}`
+    return `set its clock ${Number(byMs) < 0 ? 'back' : 'ahead'} by ${size < 1000 ? `${size.toFixed(0)} ms` : seconds(size)}`
   }
 }
 
-/** How far the clock of a node would be ahead without corrections, ms: what faults do to it. */
+/** How far clock faults put a node's uncorrected clock ahead, in ms. */
 export function faultyMs(node: Id, faults: readonly FaultView[], atMs: number): number {
   let aheadMs = 0
   for (const { what, state, sinceMs } of faults) {
@@ -59,8 +59,8 @@ export function faultyMs(node: Id, faults: readonly FaultView[], atMs: number): 
 }
 
 /**
- * By how much the clock of a node is ahead of what it keeps to, ms: of the clock that it follows, of the mean of those that
- * agree, else of the machine's. `faultyOf` says how far one would be ahead without corrections.
+ * How far a node's clock is ahead of its reference, in ms: the clock that it follows, the mean of the agreeing clocks,
+ * or else the host's clock. `faultyOf` returns a node's uncorrected offset.
  */
 export function aheadMs(node: Id, views: ReadonlyMap<Id, TimeView>, faultyOf: (node: Id) => number): number {
   const shownMs = (one: Id): number => faultyOf(one) + (views.get(one)?.steeredMs ?? 0)

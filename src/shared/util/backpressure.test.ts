@@ -3,7 +3,7 @@ import { Backpressure } from './backpressure'
 
 afterEach(() => vi.useRealTimers())
 
-test('only readers that leave something unread are let go, in whatever order the others read', () => {
+test('only readers that leave something unread time out, in whatever order the others read', () => {
   vi.useFakeTimers()
   const gone: number[] = []
   const readers = Array.from({ length: 6 }, (_, i) => new Backpressure(100, () => gone.push(i)))

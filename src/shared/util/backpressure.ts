@@ -1,35 +1,35 @@
-/** Readers that do not read: what waits for them is memory, so they are let go of after a while. */
+/** Disconnects readers that stop reading, because what is queued for them takes memory. */
 
-/** A timer that is so late was held up, ms. */
-const STOOD_STILL_MS = 1000
+/** A timer that fires this late means that the process was paused. */
+const PAUSED_MS = 1000
 
 /**
- * Readers for whom something waits. One timer serves them all: most have read it within the same turn. A Set would keep those
- * that left it alive, until the garbage collector's next full run.
+ * Readers with pending messages. They share one timer, because most catch up within the same tick. This is not a Set,
+ * which would keep removed readers alive until the next full garbage collection.
  */
 const waiting: Backpressure[] = []
 let timer: ReturnType<typeof setTimeout> | undefined
 let wakeAtMs = Infinity
 
-/** What is on its way to one reader. Whoever writes tells it of each message: `sent` when it is written, `taken` when it has left this process. */
+/** Tracks one reader. The writer calls `sent` when it writes a message, and `taken` when that has left the process. */
 export class Backpressure {
-  /** By when the reader must have taken the next message. */
+  /** The deadline for reading the next message. */
   untilMs = Infinity
   readonly #readMs: number
-  readonly #letGo: () => void
+  readonly #onTimeout: () => void
   #count = 0
-  /** Its index in `waiting`, while `count` is above 0. */
-  #place = 0
+  /** The index in `waiting`, while `count` is above 0. */
+  #index = 0
 
-  /** `letGo` is called once, when nothing was taken for `readMs`. */
-  constructor(readMs: number, letGo: () => void) {
+  /** `onTimeout` is called once, when nothing has been taken for `readMs`. */
+  constructor(readMs: number, onTimeout: () => void) {
     this.#readMs = readMs
-    this.#letGo = letGo
+    this.#onTimeout = onTimeout
   }
 
   sent(): void {
     if (this.#count++ > 0) return
-    this.#place = waiting.push(this) - 1
+    this.#index = waiting.push(this) - 1
     this.#wait()
   }
 
@@ -39,21 +39,21 @@ export class Backpressure {
     this.#wait()
   }
 
-  /** Nothing is waited for any more. */
+  /** Stops tracking the pending messages. */
   end(): void {
     if (this.#count === 0) return
     this.#count = 0
     this.untilMs = Infinity
     const last = waiting.pop() as Backpressure
     if (last === this) return
-    waiting[this.#place] = last
-    last.#place = this.#place
+    waiting[this.#index] = last
+    last.#index = this.#index
   }
 
-  /** Time is up. */
+  /** Called when the deadline has passed. */
   expire(): void {
     this.end()
-    this.#letGo()
+    this.#onTimeout()
   }
 
   #wait(): void {
@@ -65,20 +65,20 @@ export class Backpressure {
 function wakeAt(ms: number): void {
   clearTimeout(timer)
   wakeAtMs = ms
-  timer = setTimeout(look, Math.max(0, ms - performance.now()))
-  // A process that has nothing else to do may end; a browser's timer is a number.
+  timer = setTimeout(check, Math.max(0, ms - performance.now()))
+  // Do not keep the process alive. In a browser the timer is a number.
   if (typeof timer === 'object') (timer as { unref(): void }).unref()
 }
 
-function look(): void {
+function check(): void {
   const now = performance.now()
   const lateMs = now - wakeAtMs
   wakeAtMs = Infinity
-  // While this process stood still nobody could take anything.
-  if (lateMs > STOOD_STILL_MS) for (const unread of waiting) unread.untilMs += lateMs
+  // Readers could not take anything while this process was paused.
+  if (lateMs > PAUSED_MS) for (const reader of waiting) reader.untilMs += lateMs
   let next = Infinity
-  for (const unread of [...waiting])
-    if (unread.untilMs <= now) unread.expire()
-    else next = Math.min(next, unread.untilMs)
+  for (const reader of [...waiting])
+    if (reader.untilMs <= now) reader.expire()
+    else next = Math.min(next, reader.untilMs)
   if (next < wakeAtMs) wakeAt(next)
 }

@@ -5,10 +5,10 @@ test('the newest entries are kept, at least as many as were asked for and never 
   const newest = new BoundedMap<number, string>(10)
   for (let i = 0; i < 1000; i++) {
     newest.set(i, `${i}`)
-    const kept = [...newest.values()]
-    expect(kept.length).toBeGreaterThanOrEqual(Math.min(i + 1, 10))
-    expect(kept.length).toBeLessThanOrEqual(20)
-    expect(kept.at(-1)).toBe(`${i}`)
+    const retained = [...newest.values()]
+    expect(retained.length).toBeGreaterThanOrEqual(Math.min(i + 1, 10))
+    expect(retained.length).toBeLessThanOrEqual(20)
+    expect(retained.at(-1)).toBe(`${i}`)
   }
   expect(newest.get(990)).toBe('990')
   expect(newest.get(900)).toBeUndefined()

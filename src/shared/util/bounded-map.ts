@@ -1,7 +1,6 @@
 /**
- * The newest entries of a stream, by key: at least `most` of them, and never twice as many. There are two halves, and when
- * the newer one is full, the older one is forgotten. (To take the oldest key out of one Map each time costs more with each
- * key that was taken out before.)
+ * A map that retains the newest entries: at least `most`, and at most twice as many. It has two generations and drops
+ * the older when the newer is full. (Deleting the oldest key of a single Map gets slower with every earlier deletion.)
  */
 export class BoundedMap<K, V> {
   readonly #most: number
@@ -24,14 +23,14 @@ export class BoundedMap<K, V> {
     this.#newer.set(key, value)
   }
 
-  /** Each entry once, in the order in which the keys came. */
+  /** Each value once, in insertion order. */
   *values(): Iterable<V> {
     for (const [key, value] of this.#older) if (!this.#newer.has(key)) yield value
     yield* this.#newer.values()
   }
 }
 
-/** Takes the oldest entries out of a map that has more than `most`; meant for small ones. */
+/** Deletes the oldest entries until at most `most` remain. Meant for small maps. */
 export function keepNewest(map: Map<unknown, unknown>, most: number): void {
   for (const key of map.keys()) {
     if (map.size <= most) return

@@ -1,14 +1,14 @@
-/** A few turns at once; who comes when all are taken waits. First come, first served. */
+/** A counting semaphore with a FIFO queue. */
 export class Semaphore {
   #free: number
   readonly #waiting: (() => void)[] = []
 
-  /** `atOnce` turns may be taken at the same time. */
+  /** `atOnce` is the number of permits. */
   constructor(atOnce: number) {
     this.#free = atOnce
   }
 
-  /** Resolves when it is one's turn, with how to end it; ending it twice does nothing. */
+  /** Acquires a permit and resolves with the function that releases it. Releasing twice has no effect. */
   async take(): Promise<() => void> {
     if (this.#free > 0) this.#free--
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))

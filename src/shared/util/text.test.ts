@@ -31,7 +31,7 @@ describe('decoding', () => {
     expect(decodeText(Buffer.from(little).swap16())).toBe('key;größe\r\n🙂')
   })
 
-  test('half a character is named with its line', () => {
+  test('a lone surrogate is reported with its line', () => {
     expect(() => wholeText('a\r\nb\rc\n\udc00')).toThrow(new TextError('line 4: not valid Unicode: "\\udc00"'))
     expect(wholeText('\ufeff🙂')).toBe('🙂')
   })
@@ -55,15 +55,15 @@ describe('quoting', () => {
   })
 
   test('looks at no more of a value than it shows', () => {
-    let looked = 0
+    let reads = 0
     const item = {
       get big(): string {
-        looked++
+        reads++
         return 'x'.repeat(30)
       }
     }
     expect(quoted(Array(10_000).fill(item))).toBe(`[{"big":"${'x'.repeat(30)}"},{"big":"${'x'.repeat(29)}…`)
-    expect(looked).toBeLessThan(5)
+    expect(reads).toBeLessThan(5)
     expect(quoted(undefined)).toBe('undefined')
   })
 })

@@ -1,14 +1,14 @@
-/** Texts that come in: decoded strictly, and quoted in messages without more of them than a person reads. */
+/** Strict decoding of input text, and short quotations of it for error messages. */
 import { MAX_QUOTED_CHARS } from '../limits'
 
-/** A text that is not what it should be; the message names the line. */
+/** Malformed text; the message names the line. */
 export class TextError extends Error {
   override name = 'TextError'
 }
 
 const LONE_SURROGATE = /\p{Surrogate}/u
 
-/** Whether a text is made of whole characters, so that it can be written as UTF-8 and read again. */
+/** Whether a string has no lone surrogates, and so survives a round trip through UTF-8. */
 export function isWellFormed(text: string): boolean {
   return !LONE_SURROGATE.test(text)
 }
@@ -21,8 +21,8 @@ export function textHash(text: string): number {
 }
 
 /**
- * UTF-8 as text, or UTF-16 as spreadsheets and Windows save it, without a byte order mark. Throws TextError that names the
- * first line with other bytes.
+ * Decodes UTF-8, or UTF-16 as spreadsheets and Windows save it, and strips the byte order mark. Throws a TextError that
+ * names the first invalid line.
  */
 export function decodeText(bytes: Uint8Array): string {
   const wide = utf16Of(bytes)
@@ -34,14 +34,14 @@ export function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/** UTF-16 says so by its mark, which no UTF-8 begins with. */
+/** Detects UTF-16 by its byte order mark, which cannot begin valid UTF-8. */
 export function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
   if (bytes.length % 2 !== 0) return null
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : null
 }
 
-/** A text without a byte order mark. Throws TextError that names the line of half a character. */
+/** Strips the byte order mark. Throws a TextError that names the line of a lone surrogate. */
 export function wholeText(text: string): string {
   const at = text.search(LONE_SURROGATE)
   if (at >= 0) throw new TextError(`line ${lineAt(text, at)}: not valid Unicode: ${quoted(text.slice(at, at + 20))}`)
@@ -78,31 +78,28 @@ function undecodable(bytes: Uint8Array): string {
   return `line ${line}: not UTF-8`
 }
 
-/**
- * The beginning of a value as JSON, for a message. Whatever the size of the value, only so much of it is looked at as is
- * shown.
- */
+/** The start of a value as JSON, for a message. It reads only as much of the value as it shows. */
 export function quoted(value: unknown, mostChars = MAX_QUOTED_CHARS): string {
   const text = outline(value, mostChars)
   if (text.length <= mostChars) return text
   return text.startsWith('"') ? `${text.slice(0, mostChars - 2)}…"` : `${text.slice(0, mostChars - 1)}…`
 }
 
-function outline(value: unknown, room: number): string {
-  if (typeof value === 'string') return JSON.stringify(value.slice(0, room))
+function outline(value: unknown, budget: number): string {
+  if (typeof value === 'string') return JSON.stringify(value.slice(0, budget))
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? String(value)
   const isList = Array.isArray(value)
   let text = isList ? '[' : '{'
   for (const name in value) {
-    if (text.length > room) return text
+    if (text.length > budget) return text
     if (text.length > 1) text += ','
-    if (!isList) text += `${JSON.stringify(name.slice(0, room))}:`
-    text += outline((value as Record<string, unknown>)[name], Math.max(0, room - text.length))
+    if (!isList) text += `${JSON.stringify(name.slice(0, budget))}:`
+    text += outline((value as Record<string, unknown>)[name], Math.max(0, budget - text.length))
   }
   return text + (isList ? ']' : '}')
 }
 
-/** A message of somebody else's, cut where it becomes a listing. */
+/** Truncates a library's message, which may contain a long list. */
 export function shortened(message: string): string {
   return message.length <= 3 * MAX_QUOTED_CHARS ? message : `${message.slice(0, 3 * MAX_QUOTED_CHARS)}…`
 }

@@ -1,4 +1,4 @@
-/** Numbers and times as sentences say them. */
+/** Formats numbers and durations for use in sentences. */
 
 // Building a format for each number would dominate the cost of a busy screen.
 const THOUSANDS = new Intl.NumberFormat('en-US')

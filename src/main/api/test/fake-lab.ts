@@ -4,7 +4,7 @@ import type { LabState } from '../../../shared/model'
 import type { Update, Batch } from '../../../shared/api/stream'
 import type { LabApi } from '../lab-api'
 
-/** A lab without a ring, for tests of the doors: it counts, remembers what it was asked, and tells what it is told to. */
+/** A lab without a ring, for testing front ends. It records requests and emits batches on demand. */
 export class FakeLab implements LabApi {
   readonly requests: { command: CommandName; request: unknown }[] = []
   readonly listeners = new Set<(update: Update) => void>()
@@ -26,7 +26,7 @@ export class FakeLab implements LabApi {
     }
   }
 
-  /** Tells every listener one batch of `events` events; `padding` makes it as heavy as a test needs. */
+  /** Sends every listener one batch of `events` events; `padding` makes it as large as a test needs. */
   emit(events = 1, padding = ''): void {
     const batch: Batch = {
       kind: 'batch',

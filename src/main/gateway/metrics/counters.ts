@@ -1,4 +1,4 @@
-/** What is counted from the stream of events, and from the calls between nodes. */
+/** Counters and histograms fed by the event stream and by the calls between nodes. */
 import type { Metric } from 'prom-client'
 import type { LabEvent, RecordCause } from '../../../shared/events'
 import type { LookupView, NodeState } from '../../../shared/model'
@@ -9,7 +9,7 @@ const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5
 const LONG_SECONDS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60]
 const HOPS = [0, 1, 2, 3, 4, 5, 6, 8, 10, 15, 20]
 
-/** Names of the outcomes that nodes tell, gRPC's where it has one; any other is told in capitals as it is. */
+/** Labels for RPC outcomes, using gRPC's names where they exist. Other outcomes are upper-cased. */
 const CODES: Readonly<Record<string, string>> = {
   '': 'OK',
   unavailable: 'UNAVAILABLE',
@@ -22,11 +22,11 @@ const CODES: Readonly<Record<string, string>> = {
   internal: 'INTERNAL'
 }
 
-const COMING: ReadonlySet<NodeState> = new Set(['starting', 'joining'])
+const STARTING: ReadonlySet<NodeState> = new Set(['starting', 'joining'])
 
 /**
- * Labels that there can be. Prometheus takes the first value of a series for what there was before, and counts from there:
- * three failures that come with their series are no increase. So each series is there at 0 before anything happens.
+ * All possible labels. Prometheus treats a series' first sample as its baseline, so a series that starts at three
+ * failures shows no increase. Every series is therefore created at 0.
  */
 const RESULTS = {
   put: ['stored', 'failed'],
@@ -52,17 +52,17 @@ type DropCause = Extract<LabEvent, { type: 'record-dropped' }>['cause']
 
 export class Counters {
   readonly #rpcs = new Histograms(SECONDS)
-  /** Those that were called. */
+  /** The methods seen so far. */
   readonly #methods = new Set<string>()
   readonly #requests = new Histograms(SECONDS)
   readonly #hops = new Histograms(HOPS)
   readonly #timeouts = new Counts()
   readonly #transfers = new Histograms(LONG_SECONDS)
   readonly #moved = new Counts()
-  readonly #comings = new Counts()
+  readonly #nodeChanges = new Counts()
   readonly #written = new Counts()
   readonly #dropped = new Counts()
-  readonly #untold = new Counts()
+  readonly #droppedEvents = new Counts()
   readonly #refused = new Counts()
 
   constructor() {
@@ -75,41 +75,41 @@ export class Counters {
       for (const outcome of ['done', 'failed']) this.#transfers.row({ cause, outcome })
       this.#moved.add({ cause }, 0)
     }
-    for (const change of CHANGES) this.#comings.add({ change }, 0)
+    for (const change of CHANGES) this.#nodeChanges.add({ change }, 0)
     for (const cause of WRITE_CAUSES) for (const kind of ['value', 'tombstone']) this.#written.add({ cause, kind }, 0)
     for (const cause of DROP_CAUSES) this.#dropped.add({ cause }, 0)
-    this.#untold.add({}, 0)
+    this.#droppedEvents.add({}, 0)
     this.#refused.add({}, 0)
   }
 
-  /** Every call of a batch. */
+  /** Counts every call of a batch. */
   calls({ methods, outcomes, method, outcome, tookMs }: RpcColumns): void {
     const rpcs = this.#rpcs
     const rows: (ReturnType<Histograms['row']> | undefined)[] = []
     for (let i = 0; i < tookMs.length; i++) {
       const m = method[i] as number
       const o = outcome[i] as number
-      // The few pairs of one batch are looked up once each.
+      // Look up each (method, outcome) pair only once per batch.
       const row = (rows[m * outcomes.length + o] ??= this.#rpcRow(methods[m] ?? '', outcomes[o] ?? ''))
       rpcs.observe(row, (tookMs[i] as number) / 1000)
     }
   }
 
-  /** One call; `outcome` is empty for an answer. */
+  /** Counts one call; `outcome` is empty for success. */
   call(method: string, outcome: string, tookMs: number): void {
     this.#rpcs.observe(this.#rpcRow(method, outcome), tookMs / 1000)
   }
 
-  /** With the first call of a method come the series of all that may become of it. */
+  /** The first call of a method creates the series for all of its outcomes. */
   #rpcRow(method: string, outcome: string): ReturnType<Histograms['row']> {
     if (!this.#methods.has(method)) for (const code of Object.values(CODES)) this.#rpcs.row({ method, code })
     this.#methods.add(method)
     return this.#rpcs.row({ method, code: codeOf(outcome) })
   }
 
-  /** So many events were not told because there were too many. */
+  /** Counts events that a busy stream dropped. */
   countDropped(events: number): void {
-    if (events > 0) this.#untold.add({}, events)
+    if (events > 0) this.#droppedEvents.add({}, events)
   }
 
   onEvent(event: LabEvent): void {
@@ -131,10 +131,10 @@ export class Counters {
         this.#moved.add({ cause: event.cause }, event.moved)
         return
       case 'node-state':
-        if (event.after === 'running' && (event.before === null || COMING.has(event.before)))
-          this.#comings.add({ change: 'joined' })
+        if (event.after === 'running' && (event.before === null || STARTING.has(event.before)))
+          this.#nodeChanges.add({ change: 'joined' })
         if (event.after === 'crashed' || event.after === 'left' || event.after === 'hung' || event.after === 'failed')
-          this.#comings.add({ change: event.after })
+          this.#nodeChanges.add({ change: event.after })
         return
       case 'call-refused':
         this.#refused.add({}, event.count)
@@ -157,11 +157,16 @@ export class Counters {
       total('torus_lookup_timeouts_total', 'Hops of requests that got no answer.', ['op'], this.#timeouts),
       histogram('torus_transfer_duration_seconds', 'Hand-offs of ranges by cause and outcome.', this.#transfers),
       total('torus_transfer_keys_total', 'Keys moved by finished hand-offs.', ['cause'], this.#moved),
-      total('torus_node_changes_total', 'Nodes that joined, left, crashed, hung or failed.', ['change'], this.#comings),
+      total(
+        'torus_node_changes_total',
+        'Nodes that joined, left, crashed, hung or failed.',
+        ['change'],
+        this.#nodeChanges
+      ),
       total('torus_records_written_total', 'Reported record writes on nodes.', ['cause', 'kind'], this.#written),
       total('torus_records_dropped_total', 'Reported record removals on nodes.', ['cause'], this.#dropped),
       total('torus_calls_refused_total', 'Calls and connections refused for their credentials.', [], this.#refused),
-      total('torus_events_dropped_total', 'Traffic events dropped from a busy stream.', [], this.#untold)
+      total('torus_events_dropped_total', 'Traffic events dropped from a busy stream.', [], this.#droppedEvents)
     ]
   }
 }

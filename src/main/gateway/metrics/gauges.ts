@@ -1,4 +1,4 @@
-/** What is read off the present state when Prometheus asks. */
+/** Metrics that are read from the current state at scrape time. */
 import type { Metric } from 'prom-client'
 import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model'
 import { counter, gauge, type MetricSample } from './tally'
@@ -7,7 +7,7 @@ const STATES: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving
 const LEVELS = ['holds', 'healing', 'broken'] as const
 const NODE = ['node', 'address']
 
-/** Gauges of nodes: of all of a lab, or of the one. */
+/** Gauges for the nodes of a lab, or for a single node. */
 export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
   const perNode = (value: (node: NodeView) => number) => (): MetricSample[] =>
     nodes().map((node) => ({ labels: { node: node.id, address: node.address }, value: value(node) }))
@@ -48,8 +48,8 @@ type Gauge = [name: string, help: string, labelNames: string[], samples: (state:
 
 const one = (value: number): MetricSample[] => [{ labels: {}, value }]
 
-/** What only somebody who sees the whole ring can tell. */
-const OF_LABS: Gauge[] = [
+/** Gauges that need a view of the whole ring. */
+const LAB_GAUGES: Gauge[] = [
   ['torus_keys', 'Distinct live keys in the ring.', [], ({ keys }) => one(keys)],
   ['torus_ring_ideal', 'Whether the ring is ideal.', [], ({ health }) => one(health.level === 'ideal' ? 1 : 0)],
   [
@@ -125,7 +125,7 @@ const OF_LABS: Gauge[] = [
 
 /** Gauges and counters of a whole lab. */
 export function labGauges(state: () => LabState): Metric[] {
-  const gauges = OF_LABS.map(([name, help, labelNames, samples]) =>
+  const gauges = LAB_GAUGES.map(([name, help, labelNames, samples]) =>
     gauge(name, help, labelNames, () => samples(state()))
   )
   return [

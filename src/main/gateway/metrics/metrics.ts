@@ -1,4 +1,4 @@
-/** Metrics for Prometheus: counters fed as things happen, gauges read when it asks. */
+/** Prometheus metrics: counters are updated as events arrive, and gauges are read at scrape time. */
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client'
 import type { LabApi } from '../../api/lab-api'
 import type { LabSource, RestSource } from '../rest/source'
@@ -14,7 +14,7 @@ export class Metrics {
     this.add([...this.counters.families(), ...gauges])
   }
 
-  /** More metrics, of others. */
+  /** Registers metrics of other modules. */
   add(families: readonly Metric[]): void {
     for (const metric of families) this.#registry.registerMetric(metric)
   }
@@ -23,16 +23,16 @@ export class Metrics {
     return this.#registry.contentType
   }
 
-  /** Everything in Prometheus's text format. */
+  /** All metrics in the Prometheus text format. */
   text(): Promise<string> {
-    // The library's own watch the event loop by a timer, which nobody pays for who is never asked.
+    // The default metrics monitor the event loop with a timer, so start them only at the first scrape.
     if (!this.#hasDefaults) collectDefaultMetrics({ register: this.#registry })
     this.#hasDefaults = true
     return this.#registry.metrics()
   }
 }
 
-/** Metrics of a lab, from its one stream. `stop` ends the counting. */
+/** The metrics of a lab, fed by its stream. `stop` ends the counting. */
 export function labMetrics(lab: LabApi, source: LabSource): { metrics: Metrics; stop: () => void } {
   const metrics = new Metrics([...nodeGauges(() => source.nodes()), ...labGauges(() => source.state())])
   const { counters } = metrics
@@ -40,7 +40,7 @@ export function labMetrics(lab: LabApi, source: LabSource): { metrics: Metrics; 
   return { metrics, stop: () => ends.forEach((end) => end?.()) }
 }
 
-/** Metrics of one node alone, from what it tells: nothing is dropped on the way, calls come as events. */
+/** The metrics of a single node. Its source drops no events and reports calls as events. */
 export function nodeMetrics(source: RestSource): { metrics: Metrics; stop: () => void } {
   const metrics = new Metrics(nodeGauges(() => source.nodes()))
   const { counters } = metrics
@@ -54,10 +54,10 @@ export function nodeMetrics(source: RestSource): { metrics: Metrics; stop: () =>
   return { metrics, stop: () => ends.forEach((end) => end()) }
 }
 
-/** Counts what a source tells, until the returned function is called. */
+/** Counts a source's events until the returned function is called. */
 function follow(source: RestSource, counters: Counters): () => void {
-  return source.listen((events, _changed, untold) => {
+  return source.listen((events, _changed, dropped) => {
     for (const event of events) counters.onEvent(event)
-    counters.countDropped(untold)
+    counters.countDropped(dropped)
   })
 }

@@ -1,4 +1,4 @@
-/** Who may ask: the token, the name by which the door was called, and the page that asks. */
+/** Access control for the REST API: the token, and the Host and Origin headers. */
 import { timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIPv6 } from 'node:net'
@@ -6,20 +6,20 @@ import { headersNamed } from '../guard'
 import { GRPC, RestError } from './errors'
 
 export interface AccessOptions {
-  /** What a caller must show, as `Authorization: Bearer …` or `x-auth-token: …`. */
+  /** Callers must send it as `Authorization: Bearer …` or `x-auth-token: …`. */
   token: string
-  /** Origins of pages that may call from elsewhere with the token: `http://localhost:3000`. */
+  /** Origins that may make cross-origin calls with the token: `http://localhost:3000`. */
   allowOrigins?: readonly string[]
-  /** Origins of pages that may use Torus's routes without a token, as Torus's own page does. */
+  /** Origins that may use Torus's routes without a token, as Torus's web page does. */
   trustOrigins?: readonly string[]
-  /** Names by which the door may be called beside its own address: `lab.example`. */
+  /** Host names allowed in addition to the server's address: `lab.example`. */
   allowHosts?: readonly string[]
 }
 
-/** What a route asks of its caller. `torus`: one that a trusted page may use without a token; `open`: one for anybody. */
+/** What a route requires. `torus`: a token, unless the origin is trusted; `open`: nothing. */
 export type Need = 'token' | 'torus' | 'open'
 
-/** Judges requests. Every refusal is a RestError. */
+/** Authorizes requests. Every refusal is a RestError. */
 export class Access {
   readonly #token: Buffer
   readonly #allowed: ReadonlySet<string>
@@ -33,18 +33,18 @@ export class Access {
     this.#hosts = allowHosts
   }
 
-  /** Checks a request's Host and Origin; throws unless both are known. */
+  /** Throws unless the request's Host and Origin are both allowed. */
   checkAddress(request: IncomingMessage): void {
     const hosts = headersNamed(request, 'host')
     if (hosts.length > 1) throw forbidden(`more than one host: ${hosts.join(', ').slice(0, 200)}`)
     const host = request.headers.host ?? ''
-    if (!this.#isOwnHost(request, host)) throw forbidden(`host not allowed: ${host || 'none'}`)
+    if (!this.#isAllowedHost(request, host)) throw forbidden(`host not allowed: ${host || 'none'}`)
     const { origin } = request.headers
     if (origin !== undefined && origin !== `http://${host}` && !this.#allowed.has(origin))
       throw forbidden(`origin not allowed: ${origin}`)
   }
 
-  /** Checks that the caller may do what needs `need`; `shown` is a token that came another way than by a header. */
+  /** Checks that the caller satisfies `need`. `shown` is a token that did not come in a header. */
   checkToken(request: IncomingMessage, need: Need, shown?: string | null): void {
     if (need === 'open') return
     const { origin } = request.headers
@@ -54,21 +54,21 @@ export class Access {
     if (!this.#isToken(token)) throw unauthenticated('wrong token')
   }
 
-  /** Headers that let a page of an allowed origin read the answer. */
+  /** Headers that let a page of an allowed origin read the response. */
   corsHeaders(request: IncomingMessage): Record<string, string> {
     const { origin } = request.headers
-    // Whether the answer may be read depends on who asks, and a cache must know.
+    // Caches must know that the response depends on the origin.
     if (origin === undefined || !this.#allowed.has(origin)) return { vary: 'origin' }
     return { vary: 'origin', 'access-control-allow-origin': origin }
   }
 
-  /** Takes as long for a wrong token as for the right one; its length is no secret. */
+  /** A constant-time comparison; the token's length is not secret. */
   #isToken(text: string): boolean {
     const shown = Buffer.from(text)
     return shown.length === this.#token.length && timingSafeEqual(shown, this.#token)
   }
 
-  #isOwnHost(request: IncomingMessage, host: string): boolean {
+  #isAllowedHost(request: IncomingMessage, host: string): boolean {
     const { localAddress = '', localPort = 0 } = request.socket
     const address = localAddress.replace(/^::ffff:(?=\d+\.)/, '')
     const names = [isIPv6(address) ? `[${address}]` : address, ...this.#hosts]
@@ -77,7 +77,7 @@ export class Access {
   }
 }
 
-/** What a browser may be told before it sends the request itself. */
+/** The response to a CORS preflight request. */
 export const PREFLIGHT_HEADERS: Readonly<Record<string, string>> = {
   'access-control-allow-methods': 'GET, HEAD, POST, DELETE, OPTIONS',
   'access-control-allow-headers': 'Authorization, Content-Type, X-Auth-Token',
@@ -88,8 +88,8 @@ function tokenOf(request: IncomingMessage): string | null {
   const { authorization } = request.headers
   const bearer = /^bearer +(\S+)$/i.exec(authorization ?? '')?.[1]
   if (bearer !== undefined) return bearer
-  const own = request.headers['x-auth-token']
-  return typeof own === 'string' && own !== '' ? own : null
+  const header = request.headers['x-auth-token']
+  return typeof header === 'string' && header !== '' ? header : null
 }
 
 const forbidden = (message: string): RestError => new RestError(403, GRPC.permissionDenied, message)

@@ -6,7 +6,7 @@ import { FakeLab } from '../../api/test/fake-lab'
 import { boundedServer, listen } from '../listen'
 import { labRest } from './lab-rest'
 
-/** Notes how long the connection of whoever asks may be idle while the lab works. */
+/** Records the idle timeout of the caller's connection while the lab works. */
 class WatchingLab extends FakeLab {
   socket: Socket | null = null
   idleMs: number | undefined
@@ -17,7 +17,7 @@ class WatchingLab extends FakeLab {
   }
 }
 
-test('whoever waits for long work is not taken for one who does not read', async () => {
+test('the idle timeout is suspended while the lab works', async () => {
   const settings = apiSettings({})
   const lab = new WatchingLab()
   const rest = labRest(lab, { ...settings, host: '127.0.0.1', version: 'test' })

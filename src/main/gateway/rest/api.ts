@@ -1,4 +1,4 @@
-/** The REST door: checks a request, finds its route, and answers. It listens nowhere by itself; servers hand requests in. */
+/** The REST request handler: it checks, routes and answers requests. It opens no port; servers pass requests to it. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { type WebSocket, WebSocketServer } from 'ws'
@@ -25,25 +25,25 @@ import { TorusSockets } from './torus-socket'
 
 /** Streams and sockets that may be open at once. */
 const MAX_STREAMS = 128
-/** What a reader of a stream may send in one message; nobody reads it. */
-const MAX_SAID_BYTES = 512
+/** The largest message that a stream's client may send. Such messages are ignored. */
+const MAX_INBOUND_BYTES = 512
 const GOING_AWAY = 1001
-/** Requests wait so long for a ring that is starting, ms. */
+/** How long requests wait for a ring that is starting. */
 const START_MS = 25_000
 const STREAM_PATH = '/api/lab/stream'
 const SOCKET_PATH = '/api/ws'
 
 export interface ApiOptions {
   source: RestSource
-  /** The whole lab, where there is one: its commands and its stream. */
+  /** The lab, if there is one, for its commands and its stream. */
   lab?: LabApi
   access: AccessOptions
-  /** Text in Prometheus's format, where metrics are kept. */
+  /** The Prometheus metrics, if any. */
   metrics?: { contentType: string; text(): Promise<string> }
   version: string
-  /** Where the HTTP door of a node is, 0 for none. */
+  /** A node's HTTP port, or 0 if it has none. */
   httpPortOf: (node: Id) => number
-  /** How long the reader of a stream or socket may leave unread what was sent; READ_TIMEOUT_MS. */
+  /** How long the client of a stream or socket may go without reading; READ_TIMEOUT_MS by default. */
   readTimeoutMs?: number | undefined
 }
 
@@ -54,7 +54,7 @@ export class Api {
   readonly #torusSockets: TorusSockets
   readonly #sockets = new WebSocketServer({
     noServer: true,
-    maxPayload: MAX_SAID_BYTES,
+    maxPayload: MAX_INBOUND_BYTES,
     perMessageDeflate: false
   })
   readonly #streams = new Set<() => void>()
@@ -69,19 +69,19 @@ export class Api {
     this.#routes = [
       ...torusRoutes(options.source, json),
       ...(options.lab === undefined ? [] : labRoutes(options.lab)),
-      ...this.#ownRoutes()
+      ...this.#metaRoutes()
     ]
   }
 
-  /** Whether a request's path belongs to this door. */
+  /** Whether a request's path belongs to the REST API. */
   owns(request: IncomingMessage): boolean {
     const path = pathOf(request)
     return path.startsWith('/api/') || path === '/api' || this.#routes.some((route) => route.path === path)
   }
 
-  /** Answers one request; `node` is the one whose own door was called. Never throws. */
+  /** Answers one request; `node` is set if its dedicated port was called. Never throws. */
   async serve(request: IncomingMessage, response: ServerResponse, node: Id | null = null): Promise<void> {
-    // A body that nobody reads may break off at any time.
+    // An unread body may be aborted at any time.
     request.on('error', () => undefined)
     const headers = { ...BASE_HEADERS, ...this.#access.corsHeaders(request) }
     try {
@@ -91,7 +91,7 @@ export class Api {
       if (this.#isStream(request)) return this.#openStream(request, response, headers)
       const { route, call } = await this.#accept(request, node)
       if (route.need === 'torus') await this.#untilStarted()
-      const body = await unhurried(response, async () => route.run(call))
+      const body = await withoutIdleTimeout(response, async () => route.run(call))
       const type = 'contentType' in route.answer ? route.answer.contentType : JSON_TYPE
       const all = { ...headers, 'content-type': type }
       if (typeof body === 'string') send(request, response, 200, all, body)
@@ -104,7 +104,7 @@ export class Api {
     }
   }
 
-  /** Opens a WebSocket, or turns it away. */
+  /** Accepts or refuses a WebSocket. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, node: Id | null = null): void {
     socket.on('error', () => socket.destroy())
     try {
@@ -122,17 +122,17 @@ export class Api {
     return this.#streams.size + this.#sockets.clients.size
   }
 
-  /** Ends every stream and socket. */
+  /** Closes every stream and socket. */
   close(): void {
     for (const end of this.#streams) end()
-    for (const client of this.#sockets.clients) client.close(GOING_AWAY, 'the door closes')
+    for (const client of this.#sockets.clients) client.close(GOING_AWAY, 'the server is closing')
   }
 
   async #accept(request: IncomingMessage, node: Id | null): Promise<{ route: Route; call: Call }> {
     const path = pathOf(request)
     const method = request.method ?? ''
     const match = matched(this.#routes, method, path)
-    // Who has no token learns of no path.
+    // Check the token first, so that unauthenticated callers cannot probe for paths.
     this.#access.checkToken(request, 'route' in match ? match.route.need : 'torus')
     if (!('route' in match))
       throw match.methods.length > 0
@@ -144,16 +144,16 @@ export class Api {
     return { route, call: { node, parameter, query, body } }
   }
 
-  /** Who asks as soon as the door is open means the ring that comes with it. */
+  /** A request that arrives right after startup is meant for the initial ring, so wait for it. */
   async #untilStarted(): Promise<void> {
-    const toCome = this.#options.source.toCome()
-    if (toCome === null) return
+    const starting = this.#options.source.toCome()
+    if (starting === null) return
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => reject(refuse.starting()), START_MS)
     })
-    // Why a ring did not start is said by the lab; here its nodes are missing.
-    await Promise.race([toCome.catch(() => undefined), late]).finally(() => clearTimeout(timer))
+    // The lab reports why a ring failed to start; the request just finds no nodes.
+    await Promise.race([starting.catch(() => undefined), late]).finally(() => clearTimeout(timer))
   }
 
   #isStream(request: IncomingMessage): boolean {
@@ -161,32 +161,32 @@ export class Api {
   }
 
   #openStream(request: IncomingMessage, response: ServerResponse, headers: Record<string, string>): void {
-    this.#access.checkToken(request, 'token', shownToken(request))
-    this.#checkRoom()
+    this.#access.checkToken(request, 'token', queryToken(request))
+    this.#checkCapacity()
     const end = streamEvents(response, headers, this.#options.lab as LabApi, this.#readMs)
     this.#streams.add(end)
     response.on('close', () => this.#streams.delete(end))
   }
 
-  /** Who serves the socket that a request asks for. */
+  /** Checks a WebSocket handshake and returns the handler for the socket. */
   #acceptSocket(request: IncomingMessage, node: Id | null): (socket: WebSocket) => void {
     this.#access.checkAddress(request)
     const path = pathOf(request)
     const { lab, source } = this.#options
-    this.#access.checkToken(request, path === SOCKET_PATH ? 'torus' : 'token', shownToken(request))
-    this.#checkRoom()
+    this.#access.checkToken(request, path === SOCKET_PATH ? 'torus' : 'token', queryToken(request))
+    this.#checkCapacity()
     if (path === STREAM_PATH && lab !== undefined) return (socket) => streamToSocket(socket, lab, this.#readMs)
     if (path !== SOCKET_PATH) throw refuse.notFound(`no such socket: ${quoted(path)}`)
     const named = searchOf(request).get('node') ?? undefined
-    const whose = node === null && named === undefined ? null : answering(source, node, named).id
-    return (socket) => this.#torusSockets.serve(socket, whose)
+    const nodeId = node === null && named === undefined ? null : answering(source, node, named).id
+    return (socket) => this.#torusSockets.serve(socket, nodeId)
   }
 
-  #checkRoom(): void {
+  #checkCapacity(): void {
     if (this.readers >= MAX_STREAMS) throw refuse.tooMany(`too many streams at once: ${this.readers + 1}`)
   }
 
-  #ownRoutes(): Route[] {
+  #metaRoutes(): Route[] {
     const { metrics, lab, version } = this.#options
     const document: Route = {
       method: 'GET',
@@ -202,7 +202,7 @@ export class Api {
       method: 'GET',
       path: '/metrics',
       need: 'token',
-      summary: 'What Prometheus scrapes, in its text format',
+      summary: 'Metrics in the Prometheus text format',
       query: noQuery,
       answer: { contentType: metrics.contentType },
       run: () => metrics.text()
@@ -217,8 +217,8 @@ const BASE_HEADERS = { 'cache-control': 'no-store', 'x-content-type-options': 'n
 const pathOf = (request: IncomingMessage): string => targetOf(request)?.path ?? ''
 const searchOf = (request: IncomingMessage): URLSearchParams => targetOf(request)?.query ?? new URLSearchParams()
 
-/** A browser cannot give a stream or a socket a header, so there the token may stand in the query. */
-function shownToken(request: IncomingMessage): string | null {
+/** Browsers cannot set headers on an EventSource or WebSocket, so the token may be in the query. */
+function queryToken(request: IncomingMessage): string | null {
   return searchOf(request).get('access_token')
 }
 
@@ -259,8 +259,8 @@ function errorOf(cause: unknown): RestError {
   return new RestError(500, GRPC.internal, `request failed: ${message}`)
 }
 
-/** Long work, in which nothing goes either way; whoever leaves its answer unread is let go of as ever. */
-async function unhurried<T>(response: ServerResponse, work: () => Promise<T>): Promise<T> {
+/** Suspends the idle timeout during long work. It applies again while the response is sent. */
+async function withoutIdleTimeout<T>(response: ServerResponse, work: () => Promise<T>): Promise<T> {
   response.setTimeout(0)
   try {
     return await work()

@@ -1,4 +1,4 @@
-/** Bodies in and out: JSON within a bound. */
+/** Reads size-limited JSON request bodies, and writes responses. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { jsonParts } from '../../../shared/formats/json-parts'
 import { messageOf } from '../../../shared/util/errors'
@@ -7,7 +7,7 @@ import { refuse } from './errors'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
 
-/** The JSON of a request's body; an empty body is an empty object. Throws RestError when it is no JSON, or over the limit. */
+/** Parses a JSON body; an empty body counts as `{}`. Throws RestError if it is not JSON or exceeds the limit. */
 export async function readJson(request: IncomingMessage, limitBytes: number): Promise<unknown> {
   const text = await decode(await readBytes(request, limitBytes))
   if (text.trim() === '') return {}
@@ -17,7 +17,7 @@ export async function readJson(request: IncomingMessage, limitBytes: number): Pr
   } catch (cause) {
     throw refuse.badRequest(`body is not JSON: ${messageOf(cause)}`)
   } finally {
-    // What a whole file is asked for takes its time too.
+    // Yield here, because handling a request with a whole file is slow too.
     await pace.rest()
   }
 }
@@ -38,7 +38,7 @@ function readBytes(request: IncomingMessage, limitBytes: number): Promise<Buffer
     })
     request.on('end', () => resolve(chunks))
     request.on('error', reject)
-    // Every request closes, and an error that nobody needs costs its stack.
+    // Every request emits `close`. Create the error only if needed, because its stack trace is expensive.
     request.on('close', () => request.complete || reject(refuse.badRequest('body ended early')))
   })
 }
@@ -56,7 +56,7 @@ async function decode(chunks: readonly Buffer[]): Promise<string> {
   }
 }
 
-/** Sends a whole answer. */
+/** Sends a complete response. */
 export function send(
   request: IncomingMessage,
   response: ServerResponse,
@@ -68,11 +68,11 @@ export function send(
   response.end(request.method === 'HEAD' ? undefined : body)
 }
 
-/** From this size on an answer is sent as it is written, in characters. */
+/** Longer responses are streamed. */
 const WHOLE_CHARS = 1024 * 1024
 
-/** Resolves when the reader has read on, or is gone. */
-function hasRoom(response: ServerResponse): Promise<void> {
+/** Resolves when the response has drained or closed. */
+function drained(response: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       response.off('drain', done).off('close', done)
@@ -82,7 +82,7 @@ function hasRoom(response: ServerResponse): Promise<void> {
   })
 }
 
-/** Sends an answer as JSON. One that is long leaves turns to others while it is written, and waits for its reader. */
+/** Sends a JSON response. A long one yields to the event loop and waits for the client to read. */
 export async function sendJson(
   request: IncomingMessage,
   response: ServerResponse,
@@ -97,7 +97,7 @@ export async function sendJson(
     if (text.length < WHOLE_CHARS || request.method === 'HEAD') continue
     if (response.destroyed) return
     if (!response.headersSent) response.writeHead(200, headers)
-    if (!response.write(text)) await hasRoom(response)
+    if (!response.write(text)) await drained(response)
     text = ''
   }
   if (response.headersSent) response.end(text)

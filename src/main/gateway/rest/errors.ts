@@ -1,7 +1,7 @@
-/** Errors of the REST door as Torus writes them: `{code, message, details}` with the number of the gRPC status. */
+/** REST errors in Torus's format: `{code, message, details}`, where `code` is the gRPC status. */
 import type { Failure, FailureCode } from '../../../shared/api/contract'
 
-/** gRPC status numbers that the door answers with. */
+/** The gRPC status codes that the API uses. */
 export const GRPC = {
   cancelled: 1,
   invalidArgument: 3,
@@ -17,7 +17,7 @@ export const GRPC = {
   unauthenticated: 16
 } as const
 
-/** What an error's body says beside its sentence: google.rpc.ErrorInfo, where the lab has a code of its own. */
+/** A google.rpc.ErrorInfo detail that carries the lab's failure code. */
 export interface ErrorInfo {
   '@type': 'type.googleapis.com/google.rpc.ErrorInfo'
   reason: string
@@ -30,7 +30,7 @@ export interface ErrorBody {
   details: ErrorInfo[]
 }
 
-/** A request that is turned away; nothing was changed. */
+/** A refused request. */
 export class RestError extends Error {
   override name = 'RestError'
   /** HTTP status. */
@@ -38,7 +38,7 @@ export class RestError extends Error {
   /** gRPC status number. */
   readonly code: number
   readonly reason: FailureCode | null
-  /** Headers that the answer needs. */
+  /** Extra response headers. */
   readonly headers: Record<string, string>
 
   constructor(
@@ -63,7 +63,7 @@ export class RestError extends Error {
 const badRequest = (message: string): RestError => new RestError(400, GRPC.invalidArgument, message)
 const notFound = (message: string): RestError => new RestError(404, GRPC.notFound, message)
 const tooLarge = (message: string): RestError =>
-  // What is left of the body is not read: the connection ends with the answer.
+  // The rest of the body is not read, so the connection must close.
   new RestError(429, GRPC.resourceExhausted, message, { headers: { connection: 'close' } })
 const tooMany = (message: string): RestError => new RestError(429, GRPC.resourceExhausted, message)
 const wrongMethod = (method: string, path: string): RestError =>
@@ -71,11 +71,11 @@ const wrongMethod = (method: string, path: string): RestError =>
 const down = (message: string, headers = {}): RestError => new RestError(503, GRPC.unavailable, message, { headers })
 const starting = (): RestError => down('ring is starting: try again in a second', { 'retry-after': '1' })
 
-/** Makers of the errors that a route throws itself. */
+/** Factories for the errors that routes throw. */
 export const refuse = { badRequest, notFound, tooLarge, tooMany, wrongMethod, down, starting }
 
-/** Status of each code of the contract where the lab's own commands are asked for. */
-const OF_COMMANDS: Record<FailureCode, readonly [status: number, code: number]> = {
+/** The HTTP and gRPC status for each failure code of the contract. */
+const STATUSES: Record<FailureCode, readonly [status: number, code: number]> = {
   invalid: [400, GRPC.invalidArgument],
   'not-found': [404, GRPC.notFound],
   conflict: [409, GRPC.failedPrecondition],
@@ -87,16 +87,16 @@ const OF_COMMANDS: Record<FailureCode, readonly [status: number, code: number]> 
   internal: [500, GRPC.internal]
 }
 
-/** A refused command of the lab, with the contract's code in the details. */
+/** The error for a failed lab command, with the contract's code in the details. */
 export function commandError({ code, message }: Failure): RestError {
-  const [status, grpc] = OF_COMMANDS[code]
+  const [status, grpc] = STATUSES[code]
   return new RestError(status, grpc, message, { reason: code })
 }
 
-/** A request for a key that failed, as Torus says it: a ring that cannot answer now is down. */
+/** The error for a failed key request. Like Torus, it reports a ring that cannot answer now as unavailable. */
 export function keyError({ code, message }: Failure): RestError {
   if (code === 'conflict' || code === 'timeout' || code === 'cancelled') return down(message)
-  const [status, grpc] = OF_COMMANDS[code]
+  const [status, grpc] = STATUSES[code]
   return new RestError(status, grpc, message)
 }
 

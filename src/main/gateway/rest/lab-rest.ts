@@ -1,4 +1,4 @@
-/** The REST door of a whole lab: Torus's routes for its nodes, the commands of the contract, and its stream. */
+/** The REST API of a lab: Torus's routes for its nodes, the commands of the contract, and the update stream. */
 import type { ApiSettings } from '../../startup/api-options'
 import type { LabApi } from '../../api/lab-api'
 import { labMetrics } from '../metrics/metrics'
@@ -12,7 +12,7 @@ export interface LabRestOptions extends ApiSettings, Pick<RestOptions, 'onPorts'
   version: string
 }
 
-/** Makes the REST door of `lab`. It is reached once somebody listens, or says at which port they do. */
+/** Creates the REST API of `lab`. Call `listen` to open a port, or `listening` to share an existing one. */
 export function labRest(lab: LabApi, { host, version, nodePorts, otlp, onPorts, ...access }: LabRestOptions): Rest {
   const source = new LabSource(lab)
   const { metrics, stop } = labMetrics(lab, source)

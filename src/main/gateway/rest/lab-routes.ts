@@ -1,4 +1,4 @@
-/** The lab's own commands over HTTP: each of the contract's table as `POST /api/lab/{command}`. */
+/** Serves every command of the contract as `POST /api/lab/{command}`. */
 import { z } from 'zod'
 import { isCommand } from '../../../shared/api/contract'
 import { MAX_FRAME_BYTES } from '../../../shared/api/connection'
@@ -13,7 +13,7 @@ import { noQuery } from './schemas'
 const WITH_FILES: ReadonlySet<string> = new Set(['key.import', 'key.stake', 'snapshot.read', 'snapshot.restore'])
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024
 
-/** The route of all commands. */
+/** The single route for all commands. */
 export function labRoutes(lab: LabApi): Route[] {
   return [
     {

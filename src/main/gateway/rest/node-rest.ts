@@ -1,4 +1,4 @@
-/** The REST door of one node alone: Torus's routes and metrics, as a node of Torus has them. */
+/** The REST API of a single node: the routes that a Torus node has, and metrics. */
 import type { ApiSettings } from '../../startup/api-options'
 import { nodeMetrics } from '../metrics/metrics'
 import { sendTraces } from '../traces/traces'
@@ -11,7 +11,7 @@ export interface NodeRestOptions extends Omit<ApiSettings, 'nodePorts'> {
   version: string
 }
 
-/** Makes the REST door of the one node that `source` speaks for. */
+/** Creates the REST API of the single node that `source` represents. */
 export function nodeRest(source: RestSource, { host, version, otlp, ...access }: NodeRestOptions): Rest {
   const { metrics, stop } = nodeMetrics(source)
   const traces = otlp === null ? null : sendTraces(source, otlp, version)

@@ -1,4 +1,4 @@
-/** The OpenAPI 3.1 document of the REST door, made from the schemas that it enforces and answers by. */
+/** The OpenAPI 3.1 document of the REST API, generated from its request and response schemas. */
 import { z } from 'zod'
 import { COMMANDS, type CommandName, requestSchema, responses } from '../../../shared/api/contract'
 import { healthView } from '../../../shared/api/schemas/health'
@@ -23,24 +23,24 @@ const NAMED = {
   Snapshot: responses['snapshot.export']
 }
 
-/** Statuses of refusals, with what each stands for. */
+/** The error statuses and their meanings. */
 const MEANINGS: Readonly<Record<number, string>> = {
-  400: 'Malformed JSON, an unknown field, a value that does not fit (code 3)',
+  400: 'Malformed JSON, an unknown field or an invalid value (code 3)',
   401: 'No token, or a wrong one (code 16)',
   403: 'A host or an origin that is not allowed (code 7)',
   404: 'An unknown node, path or command (code 5)',
-  409: 'It does not fit the state of the lab, or was broken off (codes 9 and 10)',
-  428: 'It needs "confirm": true (code 9)',
+  409: 'The command conflicts with the state of the lab, or was cancelled (codes 9 and 10)',
+  428: 'The command requires "confirm": true (code 9)',
   429: 'A body or a value that is too large, or too many streams (code 8)',
-  500: 'A fault of the lab (code 13)',
-  501: 'A method that the path does not have (code 12)',
+  500: 'An internal error (code 13)',
+  501: 'The path does not support the method (code 12)',
   503: 'The node is down, or the ring cannot answer now (code 14)',
   504: 'No answer in time (code 4)'
 }
 
-const OF_NODES = [400, 401, 403, 404, 503]
-const OF_KEYS = [...OF_NODES, 500]
-const OF_COMMANDS = [400, 401, 403, 404, 409, 428, 429, 500, 503, 504]
+const NODE_ERRORS = [400, 401, 403, 404, 503]
+const KEY_ERRORS = [...NODE_ERRORS, 500]
+const COMMAND_ERRORS = [400, 401, 403, 404, 409, 428, 429, 500, 503, 504]
 
 /** The document for a table of routes. */
 export function openApi(routes: readonly Route[], { version, hasLab }: { version: string; hasLab: boolean }): Json {
@@ -58,7 +58,7 @@ export function openApi(routes: readonly Route[], { version, hasLab }: { version
     info: {
       title: 'Torus Lab',
       version,
-      description: 'The routes of Torus, and the commands of the lab. docs/rest.md tells of both, and of the streams.'
+      description: 'The Torus routes and the lab commands. docs/rest.md describes both, and the streams.'
     },
     security: [{ bearer: [] }, { header: [] }],
     paths,
@@ -75,39 +75,39 @@ export function openApi(routes: readonly Route[], { version, hasLab }: { version
 function operation(route: Route, components: Components): Json {
   const { method, path, summary, need, query, body, answer } = route
   const name = nameOf(method, path)
-  const asked =
+  const request =
     body?.schema === undefined
       ? {}
       : { requestBody: { required: true, ...content(components.add(`${name}Request`, body.schema, 'input')) } }
-  const answered =
+  const success =
     'contentType' in answer
-      ? { description: 'The text', content: { [answer.contentType]: { schema: { type: 'string' } } } }
-      : { description: 'Done', ...content(components.add(`${name}Answer`, answer)) }
+      ? { description: 'Success', content: { [answer.contentType]: { schema: { type: 'string' } } } }
+      : { description: 'Success', ...content(components.add(`${name}Answer`, answer)) }
   const isKey = path.startsWith('/api/keys') || path.startsWith('/api/lookup')
-  const usual = need === 'token' ? [400, 401, 403] : need === 'open' ? [400, 403] : isKey ? OF_KEYS : OF_NODES
+  const usual = need === 'token' ? [400, 401, 403] : need === 'open' ? [400, 403] : isKey ? KEY_ERRORS : NODE_ERRORS
   const statuses = body === undefined ? usual : [...usual, 429]
   return {
     operationId: name,
     summary,
     ...(need === 'open' ? { security: [] } : {}),
     parameters: [...pathParameters(path), ...queryParameters(query)],
-    ...asked,
-    responses: { 200: answered, ...refusals(statuses, components) }
+    ...request,
+    responses: { 200: success, ...refusals(statuses, components) }
   }
 }
 
 function commandOperation(command: CommandName, components: Components): Json {
   const name = command.replace(/\.(.)/, (_, letter: string) => letter.toUpperCase())
   const schema = requestSchema(command)
-  // Without a body an empty request is read.
+  // A missing body counts as an empty request.
   const required = !schema.safeParse({}).success
   return {
     operationId: name,
-    summary: `The lab's command ${command}`,
+    summary: `Runs the lab command ${command}`,
     requestBody: { required, ...content(components.add(`${name}Request`, schema, 'input')) },
     responses: {
-      200: { description: 'Done', ...content(components.add(`${name}Answer`, responses[command])) },
-      ...refusals(OF_COMMANDS, components)
+      200: { description: 'Success', ...content(components.add(`${name}Answer`, responses[command])) },
+      ...refusals(COMMAND_ERRORS, components)
     }
   }
 }
@@ -122,7 +122,7 @@ const content = (schema: Json): Json => ({ content: { 'application/json': { sche
 function pathParameters(path: string): Json[] {
   const name = /\{(\w+)\}/.exec(path)?.[1]
   if (name === undefined) return []
-  const description = 'Percent-encoded; slashes may stand as they are'
+  const description = 'Percent-encoded; slashes need no encoding'
   return [{ name, in: 'path', required: true, description, schema: { type: 'string' } }]
 }
 
@@ -148,19 +148,19 @@ class Components {
     for (const [id, schema] of Object.entries(schemas)) this.schemas[id] = bare(schema)
   }
 
-  /** Puts a schema under `name` unless it is there, and gives the reference to it. */
+  /** Adds a schema under `name` unless it already exists, and returns a reference to it. */
   add(name: string, schema: z.ZodType, io: 'input' | 'output' = 'output'): Json {
-    const own = this.#shared.get(schema)
-    if (own !== undefined) return { $ref: refOf(own.id) }
+    const shared = this.#shared.get(schema)
+    if (shared !== undefined) return { $ref: refOf(shared.id) }
     this.schemas[name] ??= this.#convert(name, schema, io)
     return { $ref: refOf(name) }
   }
 
   #convert(name: string, schema: z.ZodType, io: 'input' | 'output'): unknown {
     const registry = z.registry<{ id: string }>()
-    // What is asked is described by itself: it differs from what is answered where there are defaults.
+    // Requests do not refer to the shared schemas, because defaults make input differ from output.
     if (io === 'output') for (const [id, one] of Object.entries(NAMED)) registry.add(one, { id })
-    // What contains itself needs a name, and is the same both ways.
+    // A recursive schema needs a name. This one is the same for input and output.
     if (io === 'input') registry.add(conditionSchema, { id: 'Condition' })
     registry.add(schema, { id: name })
     return bare(z.toJSONSchema(registry, { uri: refOf, io }).schemas[name])
@@ -169,7 +169,7 @@ class Components {
 
 const refOf = (name: string): string => `#/components/schemas/${name}`
 
-/** A part of the document has its dialect and its name from the document. */
+/** Removes `$schema` and `$id`, which an embedded schema gets from the document. */
 function bare(schema: unknown): unknown {
   const { $schema: _dialect, $id: _name, ...rest } = schema as Json
   return rest

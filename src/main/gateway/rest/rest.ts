@@ -1,4 +1,4 @@
-/** The REST door put together: over a lab or over one node, at a server of its own or as a guest of another. */
+/** The servers and ports of the REST API, for a lab or a single node. It can also share another server's port. */
 import type { Server } from 'node:http'
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES } from '../../../shared/model'
@@ -7,23 +7,25 @@ import { Api, type ApiOptions } from './api'
 import type { RestSource } from './source'
 
 export interface RestOptions extends Omit<ApiOptions, 'httpPortOf'> {
-  /** Each node gets an HTTP port of its own, as Torus's nodes have one. */
+  /** Give each node a dedicated HTTP port, as Torus does. */
   nodePorts: boolean
   /** The address to listen on. */
   host: string
-  /** Told where the nodes are reached: all of them, and those with a port of their own. */
+  /** Called with the shared port (`all`) and the nodes' dedicated ports (`own`). */
   onPorts?: ((ports: { all: number; own: [node: Id, port: number][] }) => void) | undefined
-  /** What else ends with the door. */
+  /** Cleanup to run on close. */
   onClose: readonly (() => void | Promise<void> | undefined)[]
 }
 
-/** A REST door. Whoever owns the HTTP server gives it what `api.owns`; `listen` opens one for it alone. */
+/**
+ * A REST API. The owner of a shared server passes it the requests that `api.owns`; `listen` opens a separate server.
+ */
 export class Rest {
   readonly api: Api
   readonly #options: RestOptions
   readonly #servers = new Map<Id | null, Server>()
   readonly #ports = new Map<Id, number>()
-  /** Port of the door of all, 0 while nobody listens. */
+  /** The shared port; 0 until it is listening. */
   #port = 0
   #unlisten: (() => void) | null = null
   #closed = false
@@ -33,14 +35,14 @@ export class Rest {
     this.api = new Api({ ...options, httpPortOf: (node) => this.#portOf(node) })
   }
 
-  /** Opens a server for this door alone, on `port` (0 picks one), and resolves with its port. */
+  /** Opens a server on `port` (0 picks a free one), and resolves with the bound port. */
   async listen(port: number): Promise<number> {
     const bound = await this.#open(null, port)
     this.listening(bound)
     return bound
   }
 
-  /** The door of all is reached at this port. From now on the nodes get theirs. */
+  /** Sets the shared port, and starts opening the nodes' dedicated ports. */
   listening(port: number): void {
     this.#port = port
     this.#onPorts()
@@ -49,7 +51,7 @@ export class Rest {
     this.#followNodes()
   }
 
-  /** Ends every server, socket and stream of this door. */
+  /** Closes every server, socket and stream. */
   async close(): Promise<void> {
     this.#closed = true
     this.#unlisten?.()
@@ -58,7 +60,7 @@ export class Rest {
     await Promise.all([...this.#servers.keys()].map((node) => this.#shut(node)))
   }
 
-  /** Nodes without a port of their own are reached at the door of all; those that it does not answer for have none. */
+  /** A node's dedicated port, else the shared port; 0 for nodes that this API does not serve. */
   #portOf(node: Id): number {
     return this.#ports.get(node) ?? (this.#options.source.nodes().some(({ id }) => id === node) ? this.#port : 0)
   }

@@ -1,41 +1,41 @@
-/** A route of the REST door as data: what it takes, what it answers, and what it does. */
+/** A REST route as data: its request, its response and its handler. */
 import type { z } from 'zod'
 import type { Id } from '../../../shared/ids'
 import type { Need } from './access'
 
 /** A request that passed every check. */
 export interface Call {
-  /** The node whose own door was called, or null at the door of all. */
+  /** The node whose dedicated port was called, or null for the shared port. */
   readonly node: Id | null
-  /** What stands in the place of `{…}` in the path, decoded; it may hold slashes. */
+  /** The decoded value of `{…}` in the path; it may contain slashes. */
   readonly parameter: string
   readonly query: Readonly<Record<string, string | undefined>>
-  /** As the schema of the body says; undefined where a route has none. */
+  /** The parsed body; undefined if the route takes none. */
   readonly body: unknown
 }
 
 export interface Route {
   readonly method: 'GET' | 'POST' | 'DELETE'
-  /** As OpenAPI writes it: at most one `{parameter}`, at the end. */
+  /** In OpenAPI syntax, with at most one `{parameter}`, at the end. */
   readonly path: string
   readonly need: Need
   readonly summary: string
   readonly query: z.ZodObject
   readonly body?: {
-    /** Enforced here; undefined where the one who answers does it. */
+    /** Undefined if the handler validates the body itself. */
     readonly schema?: z.ZodType
-    /** Bytes that the body may have, by the parameter of the path. */
+    /** The size limit of the body, given the path parameter. */
     readonly limitBytes: (parameter: string) => number
   }
-  /** The body of a success, for the OpenAPI document; text where it is a content type. */
+  /** The schema of a successful response for the OpenAPI document, or the content type of a text response. */
   readonly answer: z.ZodType | { readonly contentType: string }
   run(call: Call): unknown
 }
 
-/** What a path matches: the route of its method, or the methods that it has. */
+/** The matching route, or else the methods that the path supports. */
 export type Match = { route: Route; parameter: string } | { methods: string[] }
 
-/** Finds the route of a path, as it stands in the request line without its query. Throws URIError on a bad escape. */
+/** Finds the route for a raw request path without its query. Throws URIError on a bad escape. */
 export function matchRoute(routes: readonly Route[], method: string, path: string): Match {
   const methods: string[] = []
   for (const route of routes) {

@@ -1,4 +1,4 @@
-/** The bodies of Torus's routes: what is read by them is enforced, what is written is described for the OpenAPI document. */
+/** Schemas of Torus's routes. Requests are validated against them; responses only feed the OpenAPI document. */
 import { z } from 'zod'
 import { CONSISTENCIES } from '../../../shared/consistency'
 
@@ -15,7 +15,7 @@ export const nodeBody = z.strictObject({
   id: base64,
   host: z.string(),
   port: int32,
-  /** Where its HTTP door is, 0 when nobody here knows of one. */
+  /** The node's HTTP port; 0 if unknown. */
   httpPort: int32,
   keyCount: int32,
   replicaCount: int32
@@ -54,7 +54,7 @@ export const errorBody = z.strictObject({
 
 const seconds = z.union([z.int(), int64Text])
 
-/** What POST /api/keys takes; protobuf's JSON knows a field by both of its names. */
+/** The body of POST /api/keys. Protobuf's JSON mapping accepts both spellings of a field. */
 export const setBody = z.strictObject({
   key: z.string(),
   value: z.string().nullish(),

@@ -1,4 +1,4 @@
-/** What the REST door speaks for: the nodes of a lab, or one node alone. */
+/** The backend of the REST API: the nodes of a lab, or a single node. */
 import type { Accepted, Reply } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
@@ -6,44 +6,44 @@ import { foldBatch } from '../../../shared/lab-state'
 import type { LabState, NodeView } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
 import type { LabApi } from '../../api/lab-api'
-import { ringToCome } from '../../api/start-ring'
+import { startingRing } from '../../api/start-ring'
 
-/** The contract's commands on single keys: all that Torus's routes ask of a ring. */
+/** The commands on single keys, which are all that Torus's routes need. */
 export type KeyCommand = 'key.put' | 'key.get' | 'key.delete' | 'key.lookup'
 
-/** A ring, as far as Torus's routes need it. */
+/** What Torus's routes need from a ring. */
 export interface RestSource {
   /** Bits of its ids. */
   readonly bits: number
-  /** Wall time at the zero of its events' `atMs`, milliseconds since 1970. */
+  /** The zero of its events' `atMs`, in Unix ms. */
   readonly startedAt: number
-  /** The nodes that it answers for: all of a lab in ring order, or the one. */
+  /** The nodes that it serves: all of a lab's in ring order, or the single node. */
   nodes(): readonly NodeView[]
-  /** `host:port` of any node that it has heard of; undefined for others. */
+  /** `host:port` of any known node; undefined for others. */
   addressOf(id: Id): string | undefined
-  /** Settles when the first nodes are there, or are not to be had; null when none are on their way. */
+  /** Settles when the initial nodes have started or failed to; null if none are starting. */
   toCome(): Promise<unknown> | null
-  /** Runs one request; `from` names a node of `nodes()`, or is left out for any. */
+  /** Runs one request. `from` names one of `nodes()`; by default any is used. */
   call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>>
   /**
-   * Tells of what happens until the returned function is called. `changed` says that nodes or what they believe are
-   * others than before, `untold` how many events there were besides.
+   * Reports events until the returned function is called. `changed` says that the nodes or their state changed, and
+   * `dropped` counts the events that were not delivered.
    */
-  listen(listener: (events: readonly Recorded[], changed: boolean, untold: number) => void): () => void
+  listen(listener: (events: readonly Recorded[], changed: boolean, dropped: number) => void): () => void
 }
 
-/** Batches that may wait to be folded into the state. */
-const MAX_UNREAD = 256
+/** The limit on batches that have not been applied to the state yet. */
+const MAX_PENDING = 256
 
 type Listener = Parameters<RestSource['listen']>[0]
 
-/** A lab as a source, following its stream from the first time that somebody needs it. */
+/** A lab as a source. It subscribes to the lab on first use. */
 export class LabSource implements RestSource {
   readonly #lab: LabApi
   readonly #listeners = new Set<Listener>()
-  #held: LabState | null = null
-  /** What came after `held`. */
-  #unread: Batch[] = []
+  #state: LabState | null = null
+  /** Batches received after `#state`. */
+  #pending: Batch[] = []
   #byId: Map<Id, NodeView> | null = null
   #unsubscribe: (() => void) | null = null
 
@@ -69,7 +69,7 @@ export class LabSource implements RestSource {
   }
 
   toCome(): Promise<unknown> | null {
-    return ringToCome(this.#lab)
+    return startingRing(this.#lab)
   }
 
   call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
@@ -82,7 +82,7 @@ export class LabSource implements RestSource {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Lets go of the lab. */
+  /** Unsubscribes from the lab. */
   close(): void {
     this.#unsubscribe?.()
     this.#unsubscribe = null
@@ -93,27 +93,27 @@ export class LabSource implements RestSource {
   state(): LabState {
     this.#follow()
     this.#fold()
-    return this.#held as LabState
+    return this.#state as LabState
   }
 
   #follow(): void {
-    // The lab tells its state before `subscribe` returns.
+    // The lab delivers its state before `subscribe` returns.
     this.#unsubscribe ??= this.#lab.subscribe((update) => {
       const changed = update.kind === 'state' || update.nodes.length + update.removedNodes.length > 0
       if (changed) this.#byId = null
       if (update.kind === 'state') {
-        this.#held = update.state
-        this.#unread = []
-      } else if (this.#unread.push(update) >= MAX_UNREAD) this.#fold()
+        this.#state = update.state
+        this.#pending = []
+      } else if (this.#pending.push(update) >= MAX_PENDING) this.#fold()
       const { events, droppedPulses } = update.kind === 'batch' ? update : NOTHING
       for (const listener of this.#listeners) listener(events, changed, droppedPulses)
     })
   }
 
-  /** A batch comes with nearly every request, and few ask for the state. */
+  /** Batches are applied lazily: nearly every request produces one, but few read the state. */
   #fold(): void {
-    for (const batch of this.#unread) this.#held = foldBatch(this.#held as LabState, batch)
-    this.#unread = []
+    for (const batch of this.#pending) this.#state = foldBatch(this.#state as LabState, batch)
+    this.#pending = []
   }
 }
 

@@ -1,4 +1,4 @@
-/** Readers of the streams that stop reading. */
+/** Stream clients that stop reading. */
 import { get } from 'node:http'
 import { afterEach, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -13,9 +13,9 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-class NewsLab extends FakeLab {
-  /** Nodes join whose addresses are long: 1 MiB of news. */
-  news(): void {
+class BusyLab extends FakeLab {
+  /** Emits 1 MiB of joins by nodes with long addresses. */
+  emitJoins(): void {
     const address = 'a'.repeat(16_384)
     const joined = { type: 'node-state', node: 'f'.repeat(40), address, before: 'joining', after: 'running' }
     const events = Array.from({ length: 64 }, () => ({ ...joined, seq: ++this.seq, atMs: 0 }) as unknown as Recorded)
@@ -62,8 +62,8 @@ test.each([
   ['server-sent events', overHttp],
   ['the WebSocket of the lab', overSocket('/api/lab/stream')],
   ['the WebSocket of Torus', overSocket('/api/ws')]
-])('%s: who reads nothing is let go of', async (_name, open) => {
-  const lab = new NewsLab()
+])('%s: a client that reads nothing is disconnected', async (_name, open) => {
+  const lab = new BusyLab()
   const source = new LabSource(lab)
   const options = { access: { token: TOKEN }, version: '0', nodePorts: false, host: '127.0.0.1', onClose: [] }
   const rest = new Rest({ ...options, source, lab, readTimeoutMs: 100 })
@@ -71,6 +71,6 @@ test.each([
   const port = await rest.listen(0)
   await open(port)
   expect(rest.api.readers).toBe(1)
-  for (let mib = 0; mib < 32; mib++) lab.news()
+  for (let mib = 0; mib < 32; mib++) lab.emitJoins()
   await expect.poll(() => rest.api.readers).toBe(0)
 })

@@ -1,4 +1,4 @@
-/** The lab's stream for programs: as server-sent events, and as a WebSocket. Bounded as the door's is. */
+/** The lab's update stream as server-sent events or over a WebSocket, with the same back-pressure as a window's. */
 import type { ServerResponse } from 'node:http'
 import type { WebSocket } from 'ws'
 import type { NumberedUpdate } from '../../../shared/api/connection'
@@ -7,41 +7,41 @@ import { Backpressure } from '../../../shared/util/backpressure'
 import { Subscription } from '../../api/subscription'
 import type { LabApi } from '../../api/lab-api'
 
-/** Comments between events keep a silent stream open through whatever lies between, ms. */
+/** The interval of the comments that keep proxies from closing an idle stream. */
 const KEEP_ALIVE_MS = 15_000
 
-/** Where a stream goes, and how long its reader may leave it unread. */
+/** The destination of a stream, and how long it may go without reading. */
 interface Reader {
   readonly readMs: number
-  write(message: NumberedUpdate, gone: () => void): void
+  write(message: NumberedUpdate, onFlushed: () => void): void
   bufferedBytes(): number
-  letGo(): void
+  disconnect(): void
 }
 
 /**
- * Feeds a reader until the returned function is called. What has left this process counts as taken in, so a reader that
- * does not keep up misses updates and begins again with a whole state; one that reads nothing is let go of.
+ * Streams to a reader until the returned function is called. An update counts as acknowledged once it has left this
+ * process. A slow reader misses updates and restarts with a full state; one that stops reading is disconnected.
  */
-function feedTo(lab: LabApi, reader: Reader): () => void {
-  const unread = new Backpressure(reader.readMs, () => reader.letGo())
-  const feed: Subscription = new Subscription(lab, {
+function streamTo(lab: LabApi, reader: Reader): () => void {
+  const backpressure = new Backpressure(reader.readMs, () => reader.disconnect())
+  const subscription: Subscription = new Subscription(lab, {
     send: (message) => {
-      unread.sent()
+      backpressure.sent()
       reader.write(message, () => {
-        unread.taken()
-        feed.acknowledge(message.n)
+        backpressure.taken()
+        subscription.acknowledge(message.n)
       })
     },
     isCongested: () => reader.bufferedBytes() > MAX_SOCKET_BUFFER_BYTES
   })
-  feed.restart()
+  subscription.restart()
   return () => {
-    unread.end()
-    feed.stop()
+    backpressure.end()
+    subscription.stop()
   }
 }
 
-/** Answers with the lab's stream as server-sent events, until the reader goes or `end` is called. */
+/** Streams server-sent events until the client disconnects or the returned function is called. */
 export function streamEvents(
   response: ServerResponse,
   headers: Record<string, string>,
@@ -53,13 +53,13 @@ export function streamEvents(
     'content-type': 'text/event-stream; charset=utf-8',
     'cache-control': 'no-store'
   })
-  const stop = feedTo(lab, {
+  const stop = streamTo(lab, {
     readMs,
-    // JSON has no line breaks, so one data line holds it all.
-    write: ({ n, update }, gone) =>
-      void response.write(`id: ${n}\nevent: ${update.kind}\ndata: ${JSON.stringify(update)}\n\n`, gone),
+    // JSON has no line breaks, so one data line is enough.
+    write: ({ n, update }, onFlushed) =>
+      void response.write(`id: ${n}\nevent: ${update.kind}\ndata: ${JSON.stringify(update)}\n\n`, onFlushed),
     bufferedBytes: () => response.writableLength,
-    letGo: () => response.destroy()
+    disconnect: () => response.destroy()
   })
   const timer = setInterval(() => {
     if (response.writableLength === 0) response.write(': still here\n\n')
@@ -73,17 +73,17 @@ export function streamEvents(
   return end
 }
 
-/** Sends the lab's stream over an open WebSocket, one update a message, until it closes. What the reader says is not read. */
+/** Streams over an open WebSocket, one update per message, until it closes. Incoming messages are ignored. */
 export function streamToSocket(socket: WebSocket, lab: LabApi, readMs: number): void {
-  const stop = feedTo(lab, {
+  const stop = streamTo(lab, {
     readMs,
-    write: ({ update }, gone) => {
-      if (socket.readyState === socket.OPEN) socket.send(JSON.stringify(update), gone)
+    write: ({ update }, onFlushed) => {
+      if (socket.readyState === socket.OPEN) socket.send(JSON.stringify(update), onFlushed)
     },
     bufferedBytes: () => socket.bufferedAmount,
-    letGo: () => socket.terminate()
+    disconnect: () => socket.terminate()
   })
   socket.on('close', stop)
-  // The close event follows; without a listener the error would end the process.
+  // Without a listener the error would end the process. The close event follows.
   socket.on('error', stop)
 }

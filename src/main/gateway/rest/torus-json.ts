@@ -1,10 +1,10 @@
-/** Our nodes, ids and paths as Torus writes them in JSON. */
+/** Converts nodes, ids and paths to Torus's JSON. */
 import { type Id, fingerStart, idSpace } from '../../../shared/ids'
 import type { LookupView, NodeView } from '../../../shared/model'
 import type { NodeBody } from './schemas'
 import type { RestSource } from './source'
 
-/** Where the HTTP door of a node is; 0 when there is none. */
+/** A node's HTTP port, or 0 if it has none. */
 export type HttpPortOf = (node: Id) => number
 
 /** Base64 of an id as protobuf carries it: big-endian, without leading zero bytes. */
@@ -13,7 +13,7 @@ export function idBase64(id: Id): string {
   return Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex').toString('base64')
 }
 
-/** Writes the nodes of one source. */
+/** Converts the nodes of one source. */
 export class TorusJson {
   readonly #source: RestSource
   readonly #httpPortOf: HttpPortOf
@@ -23,7 +23,7 @@ export class TorusJson {
     this.#httpPortOf = httpPortOf
   }
 
-  /** A node as others name it; counts are only in its own info. Null when nobody knows where it listens. */
+  /** A reference to a node, with zero counts (only `info` has them). Null if its address is unknown. */
   node(id: Id): NodeBody | null {
     const address = this.#source.addressOf(id)
     if (address === undefined || address === '') return null
@@ -45,12 +45,12 @@ export class TorusJson {
     return { ...body, keyCount: view.keys, replicaCount: view.copies ?? 0 }
   }
 
-  /** Known nodes among these. */
+  /** Omits nodes whose address is unknown. */
   nodes(ids: readonly Id[]): NodeBody[] {
     return ids.map((id) => this.node(id)).filter((node) => node !== null)
   }
 
-  /** One entry for each exponent that the node knows a finger of. */
+  /** One entry for each exponent for which the node has a finger. */
   fingers({ id, fingers }: NodeView): { start: string; node: NodeBody; index: number }[] {
     const space = idSpace(this.#source.bits)
     return fingers.flatMap(({ from, to, node: target }) => {
@@ -61,7 +61,7 @@ export class TorusJson {
     })
   }
 
-  /** The nodes that handled a lookup, the first one first, without the owner, unless it was asked at first. */
+  /** The nodes that handled a lookup, in order. The owner is included only if it was the origin. */
   path({ origin, owner, path }: LookupView): NodeBody[] {
     const handlers = [origin]
     for (const { to, ok } of path) if (ok && to !== owner && !handlers.includes(to)) handlers.push(to)

@@ -1,4 +1,4 @@
-/** Torus's routes: one node's beliefs, and requests for keys that start at it. */
+/** Torus's routes: the state of one node, and key requests that start at it. */
 import type { Failure, Reply } from '../../../shared/api/contract'
 import type { Consistency } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
@@ -28,33 +28,33 @@ import {
 import type { RestSource } from './source'
 import { idBase64, type TorusJson } from './torus-json'
 
-/** Bodies are bounded as gRPC messages are by default. */
+/** The same as gRPC's default message limit. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 const MAX_TTL_SECONDS = 10 * 365 * 86_400
 
-/** The node that a call is for: the door's own, the one named by `?node=`, or the first that answers. */
-export function answering(source: RestSource, own: Id | null, named: string | undefined): NodeView {
+/** The node that a call is for: the owner of the port, the one named by `?node=`, or the first live node. */
+export function answering(source: RestSource, portOwner: Id | null, named: string | undefined): NodeView {
   const nodes = source.nodes()
-  if (own === null && named === undefined) {
+  if (portOwner === null && named === undefined) {
     const first = nodes.find((node) => LIVE_STATES.includes(node.state))
     if (first === undefined) throw refuse.down('no node is running')
     return first
   }
-  const found = nodeNamed(nodes, own ?? (named as string))
+  const found = nodeNamed(nodes, portOwner ?? (named as string))
   if (!found.ok) throw keyError(found.error)
   const { node } = found
   if (!LIVE_STATES.includes(node.state)) throw refuse.down(`node is ${node.state}: ${node.id}`)
   return node
 }
 
-/** Torus's table of routes over a source. */
+/** Torus's routes for a source. */
 export function torusRoutes(source: RestSource, json: TorusJson): Route[] {
   return [
     {
       method: 'GET',
       path: '/health',
       need: 'open',
-      summary: 'Whether the door answers',
+      summary: 'Health check',
       query: noQuery,
       answer: healthBody,
       run: () => ({ status: 'ok' })
@@ -65,41 +65,41 @@ export function torusRoutes(source: RestSource, json: TorusJson): Route[] {
 }
 
 function nodeRoutes(source: RestSource, json: TorusJson): Route[] {
-  const node = ({ node: own, query }: Call): NodeView => answering(source, own, query['node'])
-  const ask = { method: 'GET', need: 'torus', query: nodeQuery } as const
+  const node = ({ node: portOwner, query }: Call): NodeView => answering(source, portOwner, query['node'])
+  const common = { method: 'GET', need: 'torus', query: nodeQuery } as const
   return [
     {
-      ...ask,
+      ...common,
       path: '/api/node/info',
-      summary: 'The node itself, with its counts',
+      summary: 'The node, with its key and replica counts',
       answer: infoBody,
       run: (call) => ({ node: json.info(node(call)) })
     },
     {
-      ...ask,
+      ...common,
       path: '/api/node/successors',
       summary: 'Its successor list, nearest first',
       answer: successorsBody,
       run: (call) => ({ successors: json.nodes(node(call).successors) })
     },
     {
-      ...ask,
+      ...common,
       path: '/api/node/predecessor',
       summary: 'Its predecessor, or null',
       answer: predecessorBody,
       run: (call) => ({ predecessor: json.node(node(call).predecessor) })
     },
     {
-      ...ask,
+      ...common,
       path: '/api/node/fingers',
       summary: 'Its finger table, one entry for each exponent',
       answer: fingersBody,
       run: (call) => ({ entries: json.fingers(node(call)) })
     },
     {
-      ...ask,
+      ...common,
       path: '/api/node/ping',
-      summary: 'A sign of life, with the time in seconds',
+      summary: 'Pings the node; returns the time in seconds',
       query: pingQuery,
       answer: pingBody,
       run: (call) => {
@@ -111,21 +111,23 @@ function nodeRoutes(source: RestSource, json: TorusJson): Route[] {
 }
 
 function keyRoutes(source: RestSource, json: TorusJson): Route[] {
-  const one = { need: 'torus', query: keyQuery } as const
+  const common = { need: 'torus', query: keyQuery } as const
   return [
     {
-      ...one,
+      ...common,
       method: 'GET',
       path: '/api/keys/{key}',
-      summary: 'The value of a key; a missing key is found: false',
+      summary: 'The value of a key; found is false if it is missing',
       answer: getBody,
       run: async (call) => {
-        const { value } = valueOf(await source.call('key.get', { ...asked(source, call), key: call.parameter }))
+        const { value } = valueOf(
+          await source.call('key.get', { ...requestOptions(source, call), key: call.parameter })
+        )
         return { value: value === null ? '' : toBase64(value), found: value !== null }
       }
     },
     {
-      ...one,
+      ...common,
       method: 'POST',
       path: '/api/keys',
       summary: 'Stores a value under a key',
@@ -134,32 +136,34 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
       run: async (call) => {
         const { key, value, ttlSeconds } = readSet(call.body as SetBody)
         const ttl = ttlSeconds === 0 ? {} : { ttlSeconds }
-        valueOf(await source.call('key.put', { ...asked(source, call), key, value: base64Value(value), ...ttl }))
+        valueOf(
+          await source.call('key.put', { ...requestOptions(source, call), key, value: base64Value(value), ...ttl })
+        )
         return { success: true }
       }
     },
     {
-      ...one,
+      ...common,
       method: 'DELETE',
       path: '/api/keys/{key}',
-      summary: 'Deletes a key; a missing key is a success too',
+      summary: 'Deletes a key; succeeds even if it is missing',
       answer: successBody,
       run: async (call) => {
-        valueOf(await source.call('key.delete', { ...asked(source, call), key: call.parameter }))
+        valueOf(await source.call('key.delete', { ...requestOptions(source, call), key: call.parameter }))
         return { success: true }
       }
     },
     {
-      ...one,
+      ...common,
       method: 'GET',
       path: '/api/lookup/{key}',
-      summary: "A key's owner, and the nodes that the way to it led over",
+      summary: "A key's owner and the route to it",
       answer: lookupBody,
       run: async (call) => {
         const key = call.parameter
-        const lookup = valueOf(await source.call('key.lookup', { ...asked(source, call), key }))
+        const lookup = valueOf(await source.call('key.lookup', { ...requestOptions(source, call), key }))
         const owner = lookup.owner === null ? null : json.node(lookup.owner)
-        if (owner === null) throw refuse.down(`owner not known: ${quoted(key)}`)
+        if (owner === null) throw refuse.down(`owner unknown: ${quoted(key)}`)
         const path = json.path(lookup)
         const hops = Math.max(0, path.length - 1)
         return { key, keyHash: idBase64(lookup.target), responsibleNode: owner, path, hops }
@@ -168,8 +172,8 @@ function keyRoutes(source: RestSource, json: TorusJson): Route[] {
   ]
 }
 
-/** The node that a request starts at, as the commands take it; any node when none was named. */
-function asked(source: RestSource, { node, query }: Call): { from?: string; consistency?: Consistency } {
+/** The entry node and consistency level of a request, as command fields. Both are optional. */
+function requestOptions(source: RestSource, { node, query }: Call): { from?: string; consistency?: Consistency } {
   const consistency = query['consistency'] as Consistency | undefined
   return {
     ...(node === null && query['node'] === undefined ? {} : { from: answering(source, node, query['node']).id }),
@@ -199,7 +203,7 @@ function readSet(body: SetBody): { key: string; value: string; ttlSeconds: numbe
   return { key: body.key, value: standardBase64(body.value ?? ''), ttlSeconds }
 }
 
-/** Protobuf's JSON takes both alphabets, with padding or without. */
+/** Protobuf's JSON mapping accepts both base64 alphabets, with or without padding. */
 function standardBase64(text: string): string {
   const bare = text
     .replaceAll('-', '+')

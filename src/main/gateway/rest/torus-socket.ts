@@ -1,4 +1,4 @@
-/** Torus's WebSocket: who came, who went, whose round ended, and what the ring is now. */
+/** Torus's WebSocket, which reports joins, leaves, stabilization rounds and the current ring. */
 import { WebSocket } from 'ws'
 import type { LabEvent } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
@@ -8,38 +8,40 @@ import type { NodeBody } from './schemas'
 import type { RestSource } from './source'
 import type { TorusJson } from './torus-json'
 
-/** A message of the server; `timestamp` in seconds since 1970. */
+/** A message from the server; `timestamp` is in Unix seconds. */
 export interface RingMessage {
   type: 'node_join' | 'node_leave' | 'stabilization' | 'ring_update'
-  /** The first 16 hex digits of the id of the node that it is about. */
+  /** The first 16 hex digits of the node's id. */
   node_id: string
   timestamp: number
   message: string
-  /** All live nodes in ring order, of a `ring_update`. */
+  /** In a `ring_update`: all live nodes in ring order. */
   nodes?: NodeBody[]
 }
 
-/** Bytes that may wait for a reader before it is told no more than how the ring stands when it has caught up. */
+/** Beyond this backlog a reader's messages are dropped, and it gets one `ring_update` when it has caught up. */
 const MAX_BUFFERED_BYTES = 1024 * 1024
 const NODE_ID_DIGITS = 16
 
-/** Gives every open socket the messages of a source. */
+/** Broadcasts a source's messages to every open socket. */
 export class TorusSockets {
   readonly #source: RestSource
   readonly #json: TorusJson
   readonly #readMs: number
   readonly #readers = new Map<WebSocket, Reader>()
   #unlisten: (() => void) | null = null
-  #told = ''
+  #lastRing = ''
 
-  /** Whoever reads nothing for `readMs` is let go of. */
+  /** A client that reads nothing for `readMs` is disconnected. */
   constructor(source: RestSource, json: TorusJson, readMs: number) {
     this.#source = source
     this.#readMs = readMs
     this.#json = json
   }
 
-  /** Serves one socket until it closes; `node` is whose rounds it hears of, null for the first live node. */
+  /**
+   * Serves one socket until it closes. It gets the stabilization rounds of `node`, or of the first live node if null.
+   */
   serve(socket: WebSocket, node: Id | null): void {
     const unread = new Backpressure(this.#readMs, () => socket.terminate())
     const reader: Reader = { node, behind: false, unread }
@@ -52,32 +54,32 @@ export class TorusSockets {
       this.#unlisten = null
     }
     socket.on('close', end)
-    // The close event follows; without a listener the error would end the process.
+    // Without a listener the error would end the process. The close event follows.
     socket.on('error', end)
-    this.#unlisten ??= this.#source.listen((events, changed) => this.#hear(events, changed))
-    this.#told = this.#ring()
+    this.#unlisten ??= this.#source.listen((events, changed) => this.#onEvents(events, changed))
+    this.#lastRing = this.#ring()
     this.#send(socket, reader, this.#update())
   }
 
-  #hear(events: readonly LabEvent[], changed: boolean): void {
+  #onEvents(events: readonly LabEvent[], changed: boolean): void {
     for (const event of events) {
       const message = messageOf(event)
       if (message === null) continue
       for (const [socket, reader] of this.#readers)
-        if (message.type !== 'stabilization' || this.#isHeard(event, reader)) this.#send(socket, reader, message)
+        if (message.type !== 'stabilization' || this.#follows(event, reader)) this.#send(socket, reader, message)
     }
     if (!changed) return
     const ring = this.#ring()
-    if (ring === this.#told) return
-    this.#told = ring
+    if (ring === this.#lastRing) return
+    this.#lastRing = ring
     const update = this.#update()
     for (const [socket, reader] of this.#readers) this.#send(socket, reader, update)
   }
 
-  /** Rounds are many: each reader hears of one node's, as at a node of Torus. */
-  #isHeard(event: LabEvent, { node }: Reader): boolean {
-    const whose = node ?? this.#source.nodes().find(({ state }) => LIVE_STATES.includes(state))?.id
-    return 'node' in event && event.node === whose
+  /** Rounds are frequent, so each reader gets those of only one node, as with Torus. */
+  #follows(event: LabEvent, { node }: Reader): boolean {
+    const followed = node ?? this.#source.nodes().find(({ state }) => LIVE_STATES.includes(state))?.id
+    return 'node' in event && event.node === followed
   }
 
   #send(socket: WebSocket, reader: Reader, message: RingMessage): void {
@@ -95,7 +97,7 @@ export class TorusSockets {
     })
   }
 
-  /** What an update tells, as one text: it is sent when this changes. */
+  /** A fingerprint of the ring; an update is sent when it changes. */
   #ring(): string {
     return this.#live()
       .map(({ id, predecessor, successors }) => `${id} ${predecessor} ${successors.join()}`)
@@ -116,14 +118,14 @@ export class TorusSockets {
 
 interface Reader {
   readonly node: Id | null
-  /** Messages were left out; the next one is an update. */
+  /** Messages were dropped, so a `ring_update` is due. */
   behind: boolean
   readonly unread: Backpressure
 }
 
 const GONE: ReadonlySet<NodeState> = new Set(['left', 'crashed'])
 
-/** What Torus would say of an event, or null. */
+/** Torus's message for an event, or null. */
 function messageOf(event: LabEvent): RingMessage | null {
   if (event.type === 'stabilized') return message('stabilization', event.node, 'Ring stabilization completed')
   if (event.type !== 'node-state') return null
@@ -137,6 +139,6 @@ function message(type: RingMessage['type'], node: Id, text: string): RingMessage
   return { type, node_id: shortOf(node), timestamp: nowSeconds(), message: text }
 }
 
-/** As Torus shortens ids: of the number without leading zeros. */
+/** Torus shortens ids after removing leading zeros. */
 const shortOf = (id: Id): string => id.replace(/^0+/, '').slice(0, NODE_ID_DIGITS)
 const nowSeconds = (): number => Math.floor(Date.now() / 1000)

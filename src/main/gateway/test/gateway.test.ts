@@ -31,7 +31,7 @@ async function enter(gateway: Gateway): Promise<{ cookie: string; secret: string
   return { cookie, secret: secretIn((response.headers.get('location') ?? '').slice(1)) ?? '' }
 }
 
-/** Writes raw bytes and resolves with all that comes back until the other side ends. */
+/** Writes raw bytes and resolves with everything received until the server closes. */
 function raw(port: number, bytes: string | Buffer): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = ''
@@ -45,7 +45,7 @@ function raw(port: number, bytes: string | Buffer): Promise<string> {
 
 const lines = (...list: string[]): string => [...list, '', ''].join('\r\n')
 
-describe('a request that is no request', () => {
+describe('a malformed request', () => {
   it.each(['//[', 'http://[', '//:99999999/', '//%', '*', 'door', '/door/%ff', 'ws://127.0.0.1:99999999/door'])(
     'an upgrade of %s is refused, and the lab lives',
     async (target) => {
@@ -107,7 +107,7 @@ describe('cookies of other ports', () => {
     }
   })
 
-  it('are not enough for the door: whoever gets to see the cookie lacks the secret of the page', async () => {
+  it('do not open the WebSocket: a stolen cookie lacks the page secret', async () => {
     const gateway = await opened()
     const owner = await enter(gateway)
     const other = await enter(gateway)
@@ -171,7 +171,7 @@ describe('a window that asks and never reads', () => {
         if (frame.t === 'reply') ids.push(frame.id)
       })
       for (let id = 1; id <= 40; id++) socket.send(call(id, command))
-      // Small answers are worked out, and wait; large ones are not even asked for.
+      // Small replies are computed and then wait; large ones are not even requested from the lab.
       if (command !== 'clock.step') {
         await expect.poll(() => lab.requests.length).toBeGreaterThan(0)
         expect(lab.requests.length * 2 * 1024 * 1024).toBeLessThan(2 * MAX_SOCKET_BUFFER_BYTES)
@@ -202,9 +202,9 @@ describe('a window that asks and never reads', () => {
     clearInterval(telling)
   })
 
-  it('is let go of, and keeps nobody else waiting for good', async () => {
+  it('is disconnected, and does not block other windows forever', async () => {
     const gateway = await opened({ lab: new HeavyLab(), readTimeoutMs: 50 })
-    // One more than there are turns; each asks until its own socket is full.
+    // One more window than there are permits; each sends requests until its socket is full.
     for (let i = 0; i <= MAX_DOCUMENTS_AT_ONCE; i++) {
       const socket = await deaf(gateway)
       for (let id = 1; id <= 10; id++) socket.send(call(id, 'snapshot.export'))

@@ -1,4 +1,4 @@
-/** What a collector says of the spans that it gets. */
+/** How the exporter handles a collector's responses. */
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
@@ -23,7 +23,7 @@ async function exporterTo(answer: (response: ServerResponse, request: number) =>
 
 const spans = (count: number): Span[] => Array.from({ length: count }, () => ({}) as Span)
 
-test.each([2, '2'])('spans that a collector refuses of a request it took are counted as dropped: %j', async (count) => {
+test.each([2, '2'])('spans rejected in a partial success are counted as dropped: %j', async (count) => {
   const exporter = await exporterTo((response) =>
     response.end(JSON.stringify({ partialSuccess: { rejectedSpans: count, errorMessage: 'too old' } }))
   )
@@ -32,15 +32,15 @@ test.each([2, '2'])('spans that a collector refuses of a request it took are cou
   expect([exporter.sent, exporter.dropped]).toEqual([3, 2])
 })
 
-test('a collector that names a time is left alone for so long', async () => {
-  const askedAtMs: number[] = []
+test('Retry-After delays the next attempt', async () => {
+  const requestedAtMs: number[] = []
   const exporter = await exporterTo((response, request) => {
-    askedAtMs.push(performance.now())
+    requestedAtMs.push(performance.now())
     if (request === 1) response.writeHead(429, { 'retry-after': '3' })
     response.end('{}')
   })
   exporter.add(spans(1))
   await expect.poll(() => exporter.sent).toBe(1)
-  // Without that it would ask again after 2 s.
-  expect((askedAtMs[1] as number) - (askedAtMs[0] as number)).toBeGreaterThan(2900)
+  // Without the header it would retry after 2 s.
+  expect((requestedAtMs[1] as number) - (requestedAtMs[0] as number)).toBeGreaterThan(2900)
 })

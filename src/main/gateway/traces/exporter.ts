@@ -1,21 +1,21 @@
-/** Sends spans to an OpenTelemetry collector by OTLP over HTTP, as JSON. Nothing is sent unless somebody names a collector. */
+/** Sends spans to an OpenTelemetry collector as OTLP/HTTP JSON. Used only if the user names a collector. */
 import type { Span } from '../../recorder/exports/otlp-types'
 
-/** Spans that wait at most; the oldest go when there are more. */
+/** The queue limit; the oldest spans are dropped first. */
 const MAX_WAITING = 8192
 const MAX_PER_REQUEST = 512
 const PAUSE_MS = 1000
 const MAX_PAUSE_MS = 30_000
-const ANSWER_MS = 10_000
-/** A collector that wants to be left alone for longer is asked again nevertheless. */
-const MAX_ASKED_MS = 600_000
-/** Answers by which a collector asks for another try (OTLP 1.3, "Retryable Response Codes"). */
+const TIMEOUT_MS = 10_000
+/** A longer `Retry-After` is capped at this. */
+const MAX_RETRY_AFTER_MS = 600_000
+/** Statuses that ask for a retry (OTLP 1.3, "Retryable Response Codes"). */
 const RETRYABLE: ReadonlySet<number> = new Set([429, 502, 503, 504])
 
 export interface ExporterOptions {
   /** Base URL of the collector: `http://127.0.0.1:4318`. */
   url: string
-  /** What the spans are of. */
+  /** The resource attributes of the spans. */
   resource: Readonly<Record<string, string>>
   version: string
 }
@@ -26,9 +26,9 @@ export class SpanExporter {
   #timer: NodeJS.Timeout | null = null
   #sending: Promise<void> | null = null
   #pauseMs = PAUSE_MS
-  /** How long the collector asked to be left alone, ms. */
-  #askedMs = 0
-  /** Spans that the collector took, and those that were given up. */
+  /** The delay that the collector requested. */
+  #retryAfterMs = 0
+  /** Spans that the collector accepted, and spans that were rejected or discarded. */
   sent = 0
   dropped = 0
 
@@ -36,7 +36,7 @@ export class SpanExporter {
     this.#options = options
   }
 
-  /** Takes spans in; they leave within about a second. */
+  /** Queues spans; they are sent within about a second. */
   add(spans: readonly Span[]): void {
     this.#waiting.push(...spans)
     const surplus = this.#waiting.length - MAX_WAITING
@@ -47,7 +47,7 @@ export class SpanExporter {
     if (this.#waiting.length > 0) this.#later()
   }
 
-  /** Sends what waits, once, and ends. */
+  /** Makes one last attempt to send the queue, and stops. */
   async close(): Promise<void> {
     if (this.#timer !== null) clearTimeout(this.#timer)
     await this.#sending
@@ -68,14 +68,14 @@ export class SpanExporter {
           if (this.#waiting.length > 0) this.#later()
         })
       },
-      Math.max(this.#pauseMs, this.#askedMs)
+      Math.max(this.#pauseMs, this.#retryAfterMs)
     )
-    this.#askedMs = 0
-    // Traces keep no process alive.
+    this.#retryAfterMs = 0
+    // Do not keep the process alive for traces.
     this.#timer.unref()
   }
 
-  /** One request at a time, until nothing waits or the collector does not take it. */
+  /** Sends one request at a time, until the queue is empty or a request must be retried. */
   async #send(): Promise<void> {
     while (this.#waiting.length > 0) {
       const spans = this.#waiting.splice(0, MAX_PER_REQUEST)
@@ -101,13 +101,13 @@ export class SpanExporter {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ resourceSpans: [{ resource: { attributes }, scopeSpans }] }),
-        signal: AbortSignal.timeout(ANSWER_MS),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
         redirect: 'error'
       })
       const answer = await response.text()
       if (response.ok) return { refused: Math.min(spans.length, refusedIn(answer)) }
       if (!RETRYABLE.has(response.status)) return { refused: spans.length }
-      this.#askedMs = Math.min(retryAfterMs(response.headers.get('retry-after')), MAX_ASKED_MS)
+      this.#retryAfterMs = Math.min(retryAfterMs(response.headers.get('retry-after')), MAX_RETRY_AFTER_MS)
       return 'later'
     } catch {
       return 'later'
@@ -115,7 +115,7 @@ export class SpanExporter {
   }
 }
 
-/** How many spans a collector says that it did not take, of a request that it answered with success (`partialSuccess`). */
+/** The number of spans that a successful response reports as rejected (`partialSuccess`). */
 function refusedIn(answer: string): number {
   try {
     const { partialSuccess } = JSON.parse(answer) as { partialSuccess?: { rejectedSpans?: string | number } }

@@ -1,11 +1,11 @@
-/** Requests and hand-offs as spans of OpenTelemetry. */
+/** Converts requests and hand-offs to OpenTelemetry spans. */
 import { randomBytes } from 'node:crypto'
 import type { Recorded } from '../../../shared/events'
 import type { LookupView } from '../../../shared/model'
 import { NO_RPC, spanIdOf, traceIdOf } from '../../../shared/recording/trace'
 import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from '../../recorder/exports/otlp-types'
 
-/** The spans that an event tells of: a request with its hops, or a hand-off that ended. `startedAt` is the zero of `atMs`. */
+/** The spans of an event: a request with its hops, or a finished hand-off. `startedAt` is the zero of `atMs`. */
 export function spansOf(event: Recorded, startedAt: number): Span[] {
   if (event.type === 'lookup') return requestSpans(event.lookup, startedAt)
   if (event.type !== 'transfer' || (event.phase !== 'confirmed' && event.phase !== 'failed')) return []
@@ -33,7 +33,7 @@ function requestSpans(lookup: LookupView, startedAt: number): Span[] {
     attributes: attributes({ op, key, target, origin, owner, hops, timeouts, result }),
     status: spanStatus(ok, result)
   }
-  // Hops follow on one another; what is between them is the work of the node that asks.
+  // Lay the hops end to end; the gaps between them are work on the requesting node.
   let atMs = startedAt + lookup.atMs
   const children = lookup.path.map((hop): Span => {
     const span = {
@@ -52,13 +52,13 @@ function requestSpans(lookup: LookupView, startedAt: number): Span[] {
   return [root, ...children]
 }
 
-/** The ids that the record exports the trace by too; made up where nobody told of one. */
+/** The same ids as in an exported recording; random if the trace is unknown. */
 const idsOf = (trace: number | undefined): Pick<Span, 'traceId' | 'spanId'> =>
   trace === undefined || trace === NO_RPC
     ? { traceId: hex(16), spanId: hex(8) }
     : { traceId: traceIdOf(trace), spanId: spanIdOf(trace) }
 
-/** Attributes under `torus.`; what is null or undefined is left out. */
+/** Attributes prefixed with `torus.`; null and undefined values are omitted. */
 function attributes(values: Readonly<Record<string, string | number | null | undefined>>): Attribute[] {
   return Object.entries(values).flatMap(([name, value]) =>
     value == null ? [] : [{ key: `torus.${name}`, value: valueOf(value) }]

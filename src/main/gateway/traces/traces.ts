@@ -1,4 +1,4 @@
-/** Traces of what a source tells, on their way to a collector. */
+/** Exports a source's requests and hand-offs to a trace collector. */
 import type { Metric } from 'prom-client'
 import { counter } from '../metrics/tally'
 import type { RestSource } from '../rest/source'
@@ -6,9 +6,9 @@ import { SpanExporter } from './exporter'
 import { spansOf } from './spans'
 
 export interface Traces {
-  /** How many spans went out, for the metrics. */
+  /** Metrics on the exported spans. */
   families: Metric[]
-  /** Sends what waits and ends. */
+  /** Flushes the queue and stops. */
   close(): Promise<void>
 }
 
