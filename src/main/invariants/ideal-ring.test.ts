@@ -16,7 +16,7 @@ test('owners, successors, predecessors and fingers of the paper’s ring', () =>
   expect([10, 24, 30, 38, 54, 60, 0].map((key) => paper.ownerOf(id6(key)))).toEqual([14, 32, 32, 38, 56, 1, 1].map(id6))
   expect(paper.successorsOf(id6(51))).toEqual([56, 1, 8].map(id6))
   expect(paper.predecessorOf(id6(1))).toBe(id6(56))
-  // Of an id that no node has, or a node that hangs: what it would believe if it were there.
+  // For an unused id or a hung node: the pointers that it would have if it were live.
   expect(paper.successorsOf(id6(40))).toEqual([42, 48, 51].map(id6))
   expect(paper.successorsOf(id6(60))).toEqual([1, 8, 14].map(id6))
   expect(new IdealRing(six, 3, []).successorsOf(id6(9))).toEqual([])
@@ -26,7 +26,7 @@ test('owners, successors, predecessors and fingers of the paper’s ring', () =>
   expect(fingers).toEqual([14, 14, 14, 21, 32, 42].map(id6))
 })
 
-test('small rings: nobody, one, fewer than r', () => {
+test('small rings: empty, one node, fewer than r', () => {
   expect(new IdealRing(six, 3, []).ownerOf(id6(5))).toBeUndefined()
   const alone = new IdealRing(six, 3, [id6(9)])
   expect(alone.successorsOf(id6(9))).toEqual([id6(9)])
@@ -40,7 +40,7 @@ const ids = fc.uniqueArray(
   { minLength: 1, maxLength: 40 }
 )
 
-test('the truth agrees with the definition of ownership, and with fingers folded the other way', () => {
+test('the ideal ring agrees with the definition of ownership, and with fingers folded the other way', () => {
   fc.assert(
     fc.property(ids, fc.nat(), (live, pick) => {
       const truth = new IdealRing(SPACE_160, 8, live)

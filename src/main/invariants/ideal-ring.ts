@@ -1,13 +1,13 @@
 /**
- * What every node should believe, from the ids of the live nodes alone. The observer's own arithmetic: no node ever sees
- * it, and it shares no code with what nodes compute.
+ * The ideal ring for one set of live nodes, with cached finger tables. Only the observer uses it: no node sees it, and
+ * it shares no code with the protocol.
  */
 import { idealFingers, idealNeighbours } from '../../shared/ideal-ring'
 import { type Id, type IdSpace, ownerOf } from '../../shared/ids'
 import type { FingerSpan } from '../../shared/model'
 
 export class IdealRing {
-  /** Ids of the live nodes, in order. */
+  /** Ids of the live nodes, sorted. */
   readonly live: readonly Id[]
   readonly #space: IdSpace
   readonly #successorCount: number
@@ -30,20 +30,17 @@ export class IdealRing {
     return ownerOf(this.live, id)
   }
 
-  /** The live node before `id`, whether `id` lives or not; `id` itself when there is no other. */
+  /** The live node before `id`, which need not be live; `id` itself if there is no other. */
   predecessorOf(id: Id): Id {
     return idealNeighbours(this.live, id, 0).predecessor
   }
 
-  /**
-   * The next r live nodes behind an id, whether that lives or not; fewer when the ring is smaller. A live node alone is
-   * its own successor.
-   */
+  /** The next r live nodes after `id`, which need not be live; fewer in a small ring. A sole node succeeds itself. */
   successorsOf(id: Id): Id[] {
     return idealNeighbours(this.live, id, this.#successorCount).successors
   }
 
-  /** The whole finger table that belongs to an id, whether that lives or not: finger e is the owner of id + 2^e. */
+  /** The finger table of `id`, which need not be live: finger e is the owner of id + 2^e. */
   fingersOf(id: Id): FingerSpan[] {
     const spans = this.#fingerCache.get(id) ?? idealFingers(this.#space, this.live, id)
     this.#fingerCache.set(id, spans)

@@ -55,7 +55,7 @@ const wrong: Record<string, { history: Operation[]; bad: Operation }> = {
     history: [write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)],
     bad: read('a', 4, 5)
   },
-  'a value that nobody wrote': { history: [read('x', 0, 1)], bad: read('x', 0, 1) },
+  'a value that was never written': { history: [read('x', 0, 1)], bad: read('x', 0, 1) },
   'a value before it was written': { history: [read('a', 0, 1), write('a', 2, 3)], bad: read('a', 0, 1) },
   'an unknown value before it was written': {
     history: [read('a', 0, 1), write('a', 2, Infinity)],
@@ -103,13 +103,13 @@ test('a violation says what could have been read', () => {
   expect(judge([write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)]).violations[0]?.allowed).toEqual(['b'])
 })
 
-test('a search beyond its bound claims nothing', () => {
+test('a search that exceeds its limit is undecided', () => {
   const history = Array.from({ length: 12 }, (_, i) => write(`v${i}`, 0, 10))
   expect(judge(history, null, 50)).toEqual({ violations: [], undecided: true })
   expect(() => isLinearizable(Array.from({ length: 24 }, (_, i) => write(`v${i}`, 0, 10)))).toThrow('too concurrent')
 })
 
-/** Every order, tried one by one: slow, and too simple to be wrong. */
+/** Brute force over all orders: slow, but too simple to be wrong. */
 function hasOrder(history: readonly Operation[], held: Value = null): boolean {
   const must = history.filter((one) => one.endMs !== Infinity)
   if (must.length === 0) return true
@@ -136,7 +136,7 @@ const someHistory = fc
   )
   .map((drawn) =>
     drawn.map(({ kind, choice, startMs, tookMs }, i): Operation => {
-      // A read sees nothing or one of the writes; a read without an answer says nothing.
+      // A read returns null or a written value; an unanswered read has no effect.
       const value = choice === 0 ? null : kind === 'write' ? `v${i}` : `v${(i + choice) % drawn.length}`
       return { kind, value, startMs, endMs: startMs + (kind === 'read' ? Math.min(tookMs, 6) : tookMs) }
     })
@@ -151,7 +151,7 @@ test('agrees with trying every order', () => {
   )
 })
 
-/** What clients see of a register that takes each operation at a moment of its own, with some answers lost. */
+/** The history of a correct register that applies each operation at a distinct instant, with some responses lost. */
 const honest = fc
   .array(fc.record({ at: fc.nat(1000), before: fc.nat(40), after: fc.nat(40), act: fc.nat(9), lost: fc.boolean() }), {
     maxLength: 60
@@ -161,7 +161,7 @@ const honest = fc
     return [...steps]
       .sort((a, b) => a.at - b.at)
       .map(({ at, before, after, act, lost }, i): Operation => {
-        // Effects are apart, so that their order is that of the list.
+        // The effects are spaced apart, so they happen in list order.
         const atMs = at + i / 100
         const times = { startMs: atMs - before, endMs: atMs + after }
         if (act < 5) return { kind: 'read', value: held, ...times }
@@ -170,7 +170,7 @@ const honest = fc
       })
   })
 
-test('finds nothing wrong with a register that is right', () => {
+test('finds nothing wrong with a correct register', () => {
   fc.assert(
     fc.property(honest, (history) => {
       expect(judge(history)).toEqual({ violations: [], undecided: false })

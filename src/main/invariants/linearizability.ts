@@ -1,60 +1,60 @@
 /**
- * Whether what clients saw of one key is linearizable: whether there is one order of all operations in which each takes
- * effect at a moment between its request and its answer, and each read returns what the last write before it wrote.
+ * Checks whether the history of one key is linearizable: whether the operations can be ordered so that each takes
+ * effect between its request and its response, and each read returns the value of the preceding write.
  *
- * The search is that of Wing and Gong, as Lowe does it just in time ("Testing for linearizability", 2017): it walks
- * through the requests and answers as they came, keeps every state that the key may be in, and orders operations only
- * when an answer demands it. States that differ in nothing that matters later are one.
+ * This is the search of Wing and Gong in Lowe's just-in-time form ("Testing for linearizability", 2017). It processes
+ * requests and responses in time order, tracks every state that the key may be in, and orders operations only when a
+ * response requires it. Equivalent states are merged.
  */
 
-/** What a key holds; null is nothing. */
+/** The value of a key; null means absent. */
 export type Value = string | null
 
 export interface Operation {
-  /** `loss`: a node that may have held the only copy died: what it held is gone, and an older write may show instead. */
+  /** `loss`: a node that may have held the only replica died, so its value is gone and an older write may reappear. */
   readonly kind: 'read' | 'write' | 'loss'
-  /** What was read or written; a delete writes null. Two writes never write the same, except null. */
+  /** The value read or written; a delete writes null. Written values must be unique, except null. */
   readonly value: Value
   readonly startMs: number
-  /** When the answer came. Infinity for a write whose outcome nobody knows: it may take effect late, or never. */
+  /** When the response arrived. Infinity for a write with an unknown outcome: it may take effect late, or never. */
   readonly endMs: number
 }
 
 export interface Violation {
-  /** The operation that no order explains, as it was given. */
+  /** The operation that cannot be linearized, as the caller passed it. */
   readonly operation: Operation
   /** What a read could have returned at that moment; `any` after a loss. */
   readonly allowed: readonly Value[] | 'any'
 }
 
 export interface Judgement {
-  /** Empty for a history that is linearizable. Each was left out and the search went on without it. */
+  /** Empty if the history is linearizable. The search drops each violating operation and continues. */
   readonly violations: readonly Violation[]
-  /** The search grew beyond its bound: nothing is claimed of what came after. */
+  /** The search exceeded its limit, so the rest of the history is unchecked. */
   readonly undecided: boolean
 }
 
-/** States kept at once, at most. Histories with a dozen operations under way at a time need some hundreds. */
+/** Maximum number of states at once. A dozen concurrent operations need a few hundred. */
 const MAX_STATES = 50_000
-/** States looked at in all, at most: some seconds of work. */
-const MAX_LOOKS = 2_000_000
+/** Maximum number of states visited in total: a few seconds of work. */
+const MAX_VISITS = 2_000_000
 
-/** After a loss: nothing, or any write that had begun. */
+/** The value after a loss: absent, or that of any write that had started. */
 const ANY = Symbol('any')
 
 interface State {
   readonly held: Value | typeof ANY
-  /** Operations under way that have not taken effect in this state, in the order of their requests. */
+  /** Pending operations that have not taken effect in this state, in request order. */
   readonly left: readonly number[]
 }
 
-/** Judges the history of one key that held `initial` before. */
+/** Checks the history of one key whose initial value is `initial`. */
 export function judge(history: readonly Operation[], initial: Value = null, maxStates = MAX_STATES): Judgement {
   return new Search(bounded(history), initial, maxStates).run()
 }
 
 /**
- * Whether the history of one key has an order; throws when the search cannot tell.
+ * Whether the history of one key is linearizable; throws if the search exceeds its limit.
  * @internal
  */
 export function isLinearizable(history: readonly Operation[], initial: Value = null): boolean {
@@ -68,8 +68,8 @@ interface Bounded extends Operation {
 }
 
 /**
- * A write of unknown outcome that nobody read can be left out, since an order with it is one without it as well. One that
- * was read took effect before the first answer that shows it.
+ * Bounds the writes with an unknown outcome. One that was never read can be dropped, since any linearization with it is
+ * also valid without it. One that was read took effect before the first response that returned it.
  */
 function bounded(history: readonly Operation[]): Bounded[] {
   const firstSeen = new Map<Value, number>()
@@ -80,7 +80,7 @@ function bounded(history: readonly Operation[]): Bounded[] {
     if (kind === 'read' && endMs === Infinity) return []
     if (kind !== 'write' || value === null || endMs !== Infinity) return [{ ...given, given }]
     const seen = firstSeen.get(value)
-    // A read that ended before the write began shows a value out of nowhere: it stays a violation.
+    // A read that ended before the write started returned a value from nowhere, and remains a violation.
     return seen === undefined ? [] : [{ ...given, endMs: Math.max(seen, given.startMs), given }]
   })
 }
@@ -98,7 +98,7 @@ class Search {
   readonly #requested = new Set<number>()
   readonly #violations: Violation[] = []
   #states: State[]
-  #looks = 0
+  #visits = 0
 
   constructor(operations: readonly Bounded[], initial: Value, maxStates: number) {
     this.#operations = operations
@@ -119,7 +119,7 @@ class Search {
     return { violations: this.#violations, undecided: false }
   }
 
-  /** In order of time; a request at the moment of an answer counts as before it, since nobody can tell. */
+  /** In time order. On a tie the request comes before the response, since their real order is unknown. */
   #moments(): Moment[] {
     const moments = this.#operations.flatMap(({ startMs, endMs }, index): Moment[] => {
       const request: Moment = { atMs: startMs, index, type: 'request' }
@@ -133,7 +133,7 @@ class Search {
     this.#states = this.#states.map(({ held, left }) => this.#withReads(held, [...left, index]))
   }
 
-  /** Keeps the states in which the operation has taken effect. False when there are too many to go on. */
+  /** Keeps the states in which the operation has taken effect. Returns false if there are too many. */
   #answer(index: number): boolean {
     const seen = new Set<string>()
     const done: State[] = []
@@ -148,9 +148,9 @@ class Search {
     for (const state of this.#states) meet(state)
     for (let state = open.pop(); state !== undefined; state = open.pop()) {
       for (const next of this.#nexts(state)) meet(next)
-      if (seen.size > this.#maxStates || this.#looks + seen.size > MAX_LOOKS) return false
+      if (seen.size > this.#maxStates || this.#visits + seen.size > MAX_VISITS) return false
     }
-    this.#looks += seen.size
+    this.#visits += seen.size
     if (done.length > 0) this.#states = done
     else this.#leaveOut(index)
     return true
@@ -163,12 +163,12 @@ class Search {
     this.#states = this.#states.map(({ held, left }) => ({ held, left: left.filter((one) => one !== index) }))
   }
 
-  /** Every state that one operation under way leads to. */
+  /** Every state that results from applying one pending operation. */
   *#nexts({ held, left }: State): Generator<State> {
     let hadDelete = false
     for (const index of left) {
       const { kind, value, endMs } = this.#operations[index] as Bounded
-      // Deletes of unknown outcome are all alike: the first of them stands for every one.
+      // Deletes with an unknown outcome are interchangeable, so trying the first is enough.
       const isLooseDelete = kind === 'write' && value === null && endMs === Infinity
       if (isLooseDelete && (hadDelete || held === null)) continue
       hadDelete ||= isLooseDelete
@@ -179,14 +179,14 @@ class Search {
     }
   }
 
-  /** Whether a key that lost its newest write may show this one: it has been written before. */
+  /** Whether a key that lost its newest write may return this value, which must have been written earlier. */
   #canShow(value: Value, left: readonly number[]): boolean {
     if (value === null) return true
     const write = this.#writeOf.get(value)
     return write !== undefined && this.#requested.has(write) && !left.includes(write)
   }
 
-  /** A read of what the key holds takes effect at once: it changes nothing, and no later moment suits it better. */
+  /** Applies reads of the current value at once: they change nothing, so delaying them never helps. */
   #withReads(held: State['held'], left: readonly number[]): State {
     if (held === ANY) return { held, left }
     const isRead = (index: number): boolean => {

@@ -1,10 +1,12 @@
 /**
- * M1: copies of a key lie on different machines as long as there are enough, as far as the list of their coordinator reaches.
- * The simulator and the lab's monitor judge by this; it shares no code with what nodes plan.
+ * M1: the replicas of a key are on different machines, as long as their coordinator's successor list names enough. The
+ * simulator and the lab's monitor use this check; it shares no code with the nodes' placement logic.
  */
 import type { Id } from '../../shared/ids'
 
-/** Whether fewer machines hold an arc than its coordinator could choose: itself, and those that its list `names`. */
+/**
+ * Whether a range is on fewer machines than its coordinator could choose from: its own, and those in its list `names`.
+ */
 export function sharesMachine(
   members: readonly Id[],
   names: readonly Id[],

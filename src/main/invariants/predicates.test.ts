@@ -69,13 +69,13 @@ test('a node that a live list skips is no principal, and keeps the ring from Ide
   expect(broken(view)).toEqual([])
 })
 
-test('in a large ring the same nodes are skipped as by comparing each with each', () => {
+test('in a large ring the skipped nodes match a pairwise comparison', () => {
   const id = fc.nat(0xffff).map((value) => value.toString(16).padStart(4, '0'))
   const belief = fc.tuple(id, fc.array(id, { maxLength: 4 }))
   const isSame = fc.property(
     fc.uniqueArray(belief, { minLength: 40, maxLength: 80, selector: ([one]) => one }),
     (all) => {
-      // Entries that live are as common as others.
+      // Make live entries as common as dead ones.
       const view = new Map(
         all.map(([one, succ], i) => [one, { succ: i % 2 === 0 ? succ : [all[(i * 7) % 40]![0]], pred: one }])
       )

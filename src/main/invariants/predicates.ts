@@ -1,20 +1,20 @@
 /**
- * The invariants of the ring as pure functions over what the live nodes believe (docs/protocol.md §2; Zave, TSE 2017). The
- * exhaustive checker, the simulator and the lab's monitor all judge by these.
+ * The ring invariants, as pure functions of the live nodes' pointers (docs/protocol.md §2; Zave, TSE 2017). The model
+ * checker, the simulator and the lab's monitor all use them.
  *
- * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem holds
- * from r + 1 live nodes on: in the bootstrap regime I2 does not apply, and a list may be as short as the ring.
+ * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem needs
+ * r + 1 live nodes: in the bootstrap regime I2 does not apply, and a list may be as short as the ring.
  */
 import { idealNeighbours } from '../../shared/ideal-ring'
 import { between, type Id } from '../../shared/ids'
 
-/** What one live node believes. A RingState of the protocol core is one. */
+/** The pointers of one live node. The protocol's RingState satisfies this interface. */
 export interface Belief {
   readonly succ: readonly Id[]
   readonly pred: Id
 }
 
-/** The whole ring as an observer sees it: the beliefs of each live node, and of no other. */
+/** The whole ring as an observer sees it: the pointers of exactly the live nodes. */
 export type RingView = ReadonlyMap<Id, Belief>
 
 export type SafetyPredicate = 'I1' | 'I2' | 'D1' | 'D2' | 'D3' | 'D4' | 'D5' | 'D6' | 'D7'
@@ -35,13 +35,13 @@ export const PREDICATE_NAMES: Readonly<Record<Predicate, string>> = {
   L0: 'Ideal'
 }
 
-/** A predicate that does not hold, and the nodes that break it. */
+/** A violated predicate, and the nodes that violate it. */
 export interface Broken {
   readonly predicate: Predicate
   readonly nodes: Id[]
 }
 
-/** In which regime the ring is: full once r + 1 nodes live and every one of them has a full list. */
+/** The regime is full once r + 1 nodes are live and each has a full successor list. */
 export function regimeOf(ring: RingView, r: number): Regime {
   if (ring.size === 0) return 'empty'
   if (ring.size <= r) return 'bootstrap'
@@ -68,16 +68,16 @@ export function principals(ring: RingView): Set<Id> {
   return unskipped
 }
 
-/** From so many nodes on it pays to put them in order first. */
+/** Above this many nodes, sorting first is faster. */
 const LARGE = 32
 
-/** The same for a ring in which each list cannot be held against each node: who is skipped lies in one stretch of the order. */
+/** `principals` without comparing every list with every node: the skipped nodes form intervals of the sorted ids. */
 function principalsOfMany(ring: RingView): Set<Id> {
   const order = [...ring.keys()].sort()
-  const places = new Map(order.map((id, place) => [id, place]))
-  /** How many of the nodes are before an id; of a dead one too. */
-  const placeOf = (id: Id): number => places.get(id) ?? firstWhere(order, (other) => other > id)
-  // How many more stretches cover a place than the one before it.
+  const indexes = new Map(order.map((id, index) => [id, index]))
+  /** The number of live nodes before an id, which need not be live. */
+  const indexOf = (id: Id): number => indexes.get(id) ?? firstWhere(order, (other) => other > id)
+  // Difference array: how many more intervals cover an index than the previous one.
   const more = new Int32Array(order.length + 1)
   const cover = (from: number, to: number): void => {
     if (from >= to) return
@@ -87,7 +87,7 @@ function principalsOfMany(ring: RingView): Set<Id> {
   for (const [id, { succ }] of ring) {
     let previous = id
     for (const entry of succ) {
-      const [from, to] = [placeOf(previous) + (places.has(previous) ? 1 : 0), placeOf(entry)]
+      const [from, to] = [indexOf(previous) + (indexes.has(previous) ? 1 : 0), indexOf(entry)]
       if (previous < entry) cover(from, to)
       else {
         cover(from, order.length)
@@ -98,14 +98,14 @@ function principalsOfMany(ring: RingView): Set<Id> {
   }
   const skipped = new Set<Id>()
   let covering = 0
-  order.forEach((id, place) => {
-    covering += more[place] as number
+  order.forEach((id, index) => {
+    covering += more[index] as number
     if (covering > 0) skipped.add(id)
   })
   return new Set([...ring.keys()].filter((id) => !skipped.has(id)))
 }
 
-/** The first place of an ordered list where `isThere` holds, from which on it does; the length when there is none. */
+/** Binary search for the first index at which the monotonic `isThere` holds; the length if there is none. */
 function firstWhere(order: readonly Id[], isThere: (id: Id) => boolean): number {
   let [low, high] = [0, order.length]
   while (low < high) {
@@ -156,11 +156,11 @@ export function withDisorder(ring: RingView): Id[] {
 /** D5: ring members whose best successor skips another ring member. */
 export function skippingMembers(ring: RingView, ringNodes: ReadonlySet<Id>): Id[] {
   const order = [...ringNodes].sort()
-  const after = new Map(order.map((id, place) => [id, order[(place + 1) % order.length] as Id]))
+  const after = new Map(order.map((id, index) => [id, order[(index + 1) % order.length] as Id]))
   return [...ringNodes].filter((id) => {
     const next = bestSuccessor(ring, id)
     const member = after.get(id)
-    // If it skips any it skips the first one.
+    // A node that skips any member skips the next one.
     return next !== undefined && member !== undefined && member !== id && between(id, member, next)
   })
 }
@@ -187,7 +187,7 @@ export function notIdeal(ring: RingView, r: number): Id[] {
   })
 }
 
-/** The one Ideal ring of these nodes. */
+/** The unique Ideal ring of these nodes. */
 export function idealRing(live: Iterable<Id>, r: number): Map<Id, Belief> {
   const order = [...live].sort()
   return new Map(

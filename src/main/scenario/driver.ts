@@ -1,4 +1,4 @@
-/** Where a scenario plays: real nodes of a lab, or the simulator's. */
+/** The interface through which a scenario controls a ring: real nodes in a lab, or simulated ones. */
 import type { FaultOrder } from '../faults/schedule'
 import type { RingFacts } from '../faults/conditions'
 import type { Condition } from '../../shared/formats/condition'
@@ -12,7 +12,7 @@ import type { Order, OrderAnswer } from '../../shared/services'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
 import type { NodePicture } from '../recorder/exports/page'
 
-export interface StagedNode {
+export interface DriverNode {
   readonly id: Id
   readonly state: NodeState
   readonly machine?: string | undefined
@@ -21,56 +21,56 @@ export interface StagedNode {
 export type NodeAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart'
 
 export interface ScenarioDriver {
-  /** Monotonic time in which the scenario's times are reckoned, ms. */
+  /** The monotonic clock that the scenario's times refer to, ms. */
   nowMs(): number
-  /** Begins with a ring of these nodes; resolves when it stands. */
+  /** Starts a ring of these nodes; resolves when it is ideal. */
   start(scenario: Scenario, nodes: readonly VirtualNode[]): Promise<void>
-  nodes(): readonly StagedNode[]
-  /** What every node believes now. */
+  nodes(): readonly DriverNode[]
+  /** The current pointers of every node. */
   picture(): readonly NodePicture[]
   hash(key: string): Id
   facts(): RingFacts
-  /** Throws an Error when the facts do not say whether the condition holds. */
+  /** Throws if this driver's facts cannot decide the condition. */
   refuseUnknown(condition: Condition): void
-  /** Predicates that were found broken since the start. */
+  /** Predicates that have been violated since the start. */
   broken(): ReadonlySet<string>
-  /** Lets the world go on until `done`, at most so long; resolves to whether it was. */
+  /** Runs until `done` is true or `limitMs` has passed; resolves to whether it became true. */
   until(done: () => boolean, limitMs: number): Promise<boolean>
-  /** Each rejects with an Error that says why not. */
+  /** This and the following actions reject with an Error that gives the reason. */
   add(id: Id): Promise<void>
   act(act: NodeAct, id: Id): Promise<void>
-  /** Asks a node for something that a protocol beside the ring does. */
+  /** Sends a command to one of a node's services. */
   order(id: Id, order: Order): Promise<OrderAnswer>
-  /** New machines with so many places each; resolves to these. */
-  addMachines(count: number, places: number): Promise<readonly Id[]>
-  /** Does it to all places of a machine at once. */
+  /** Adds machines with `virtualNodes` nodes each; resolves to the ids of the new nodes. */
+  addMachines(count: number, virtualNodes: number): Promise<readonly Id[]>
+  /** Applies the action to all virtual nodes of a machine at once. */
   actOnMachine(act: NodeAct, machine: string): Promise<void>
-  /** Resolves when the node has made one more round of stabilize. */
+  /** Resolves when the node has completed another stabilization round. */
   stabilized(id: Id): Promise<void>
-  /** `ttlMs` 0 means for ever; `from` is who is asked, any node where it is null. */
+  /** `ttlMs` 0 means no expiry. `from` is the node that gets the request; null picks any. */
   put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void>
   remove(key: string): Promise<void>
   get(key: string): Promise<string | null>
   owner(key: string): Promise<Id>
-  /** Clients begin to ask. */
+  /** Starts a load. */
   load(order: Accepted<'load.start'>): Promise<void>
-  /** No request begins any more; resolves to what was seen once it is judged, and to null when there was no load. */
+  /** Stops the load; resolves to its checked results, or to null if there was no load. */
   endLoad(): Promise<WorkloadView | null>
   setFaults(order: FaultOrder): Promise<void>
-  /** Takes back those that say the same of the same ends as `which`; all of them, and what is in hand, when it is left out. */
+  /** Clears the faults with the same target as those in `which`. By default, clears all and releases held messages. */
   clearFaults(which?: readonly Fault[]): Promise<void>
   decide(order: HeldOrder): Promise<void>
   clock(act: 'pause' | 'run' | 'step' | number): Promise<void>
 }
 
-/** Settings that a file leaves out. */
+/** Defaults for settings that a file omits. */
 export const DEFAULT_BITS = 160
 export const DEFAULT_SUCCESSORS = 8
 
-/** How long a condition is waited for unless the file says otherwise, ms. */
+/** How long to wait for a condition by default, ms. */
 export const DEFAULT_WITHIN_MS = 10_000
 
-/** What a run has written, as it was acknowledged, and how long requests took. */
+/** The acknowledged writes of a run, and the latencies of its requests. */
 export interface Written {
   readonly values: Map<string, string | null>
   readonly tookMs: number[]

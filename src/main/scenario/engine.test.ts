@@ -1,4 +1,4 @@
-/** Runs that could go on for ever: they end by themselves, or when somebody stops them. */
+/** Runs that could go on forever must end by themselves or when they are cancelled. */
 import { expect, test } from 'vitest'
 import type { Scenario } from '../../shared/formats/scenario'
 import { Engine } from './engine'
@@ -9,12 +9,12 @@ import type { ScenarioDriver } from './driver'
 const scenario = (fields: object): Scenario =>
   readScenario(JSON.stringify({ name: 'x', nodes: 3, steps: [{ crash: 'n0' }], ...fields }))
 
-test('a ring without a free place takes no more nodes, and says so', async () => {
+test('adding a node to a full ring fails with a message', async () => {
   const full = scenario({ nodes: 8, settings: { bits: 3 } })
-  // As it would be if the reader had let it through.
+  // Bypass the reader, which would reject this step.
   const steps = [{ add: 1 }] as Scenario['steps']
   const { outcome, failures } = await new Engine({ ...full, steps }, new SimDriver()).run()
-  expect({ outcome, failures }).toEqual({ outcome: 'failed', failures: ['step 1: all 8 places are taken'] })
+  expect({ outcome, failures }).toEqual({ outcome: 'failed', failures: ['step 1: all 8 positions are taken'] })
 })
 
 test('a ring of one node is a ring', async () => {
@@ -22,13 +22,17 @@ test('a ring of one node is a ring', async () => {
   expect(await new Engine(alone, new SimDriver()).run()).toMatchObject({ outcome: 'passed', failures: [] })
 })
 
-/** A stage that never answers what `member` asks of it, and counts what comes afterwards. */
-function stuckAt(member: keyof ScenarioDriver): { stage: ScenarioDriver; reached: Promise<void>; later: () => number } {
+/** A driver that never completes the call to `member`, and counts the puts that follow it. */
+function stuckAt(member: keyof ScenarioDriver): {
+  driver: ScenarioDriver
+  reached: Promise<void>
+  later: () => number
+} {
   let later = 0
-  let tell: () => void = () => undefined
-  const reached = new Promise<void>((resolve) => (tell = resolve))
+  let signal: () => void = () => undefined
+  const reached = new Promise<void>((resolve) => (signal = resolve))
   let isStuck = false
-  const stage = new Proxy<ScenarioDriver>(new SimDriver(), {
+  const driver = new Proxy<ScenarioDriver>(new SimDriver(), {
     get: (target, name) => {
       const value: unknown = Reflect.get(target, name)
       if (typeof value !== 'function') return value
@@ -36,18 +40,18 @@ function stuckAt(member: keyof ScenarioDriver): { stage: ScenarioDriver; reached
         if (isStuck && name === 'put') later++
         if (name !== member || isStuck) return Reflect.apply(value, target, args)
         isStuck = true
-        tell()
+        signal()
         return new Promise(() => undefined)
       }
     }
   })
-  return { stage, reached, later: () => later }
+  return { driver, reached, later: () => later }
 }
 
 test.each(['start', 'put', 'act', 'get', 'until'] as const)('a run that hangs in %s can be stopped', async (member) => {
   const steps = [{ generate: 100, crash: 'n0' }, { put: { a: 'b' } }, { expect: { value: { a: 'b' } } }]
-  const { stage, reached, later } = stuckAt(member)
-  const engine = new Engine(scenario({ steps }), stage)
+  const { driver, reached, later } = stuckAt(member)
+  const engine = new Engine(scenario({ steps }), driver)
   const run = engine.run()
   await reached
   engine.cancel()
@@ -55,7 +59,7 @@ test.each(['start', 'put', 'act', 'get', 'until'] as const)('a run that hangs in
   expect(later()).toBe(0)
 })
 
-test('the get of a group is judged by what it finds', async () => {
+test('the result of a Raft get is checked against `finds`', async () => {
   const order = (raft: object, more: object = {}): object => ({ order: { nodes: 'n0', order: { raft }, ...more } })
   const get = (finds: object): object => order({ do: 'get', name: 'config/' }, { finds })
   const steps = [

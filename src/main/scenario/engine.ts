@@ -1,4 +1,4 @@
-/** Plays a scenario on a stage: one step after the other, with what is expected of each. */
+/** Plays a scenario through a driver, step by step, and checks the expectations of each step. */
 import { renamed, wordsOf } from '../../shared/formats/condition'
 import { FLAPPING, presetFaults, renamedFault } from '../../shared/api/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ids'
@@ -31,7 +31,7 @@ interface Progress {
 
 interface RunResult {
   readonly outcome: 'passed' | 'failed' | 'cancelled'
-  /** A sentence each, with the number of the step from 1. */
+  /** One message per failure, with the step number (from 1). */
   readonly failures: readonly string[]
   readonly tookMs: number
 }
@@ -40,10 +40,10 @@ export class Engine {
   readonly ring: NamedRing
   readonly written: Written = { values: new Map(), tookMs: [] }
   readonly #scenario: Scenario
-  /** What the steps act on: nothing more is done to it once the run was cancelled. */
-  readonly #stage: ScenarioDriver
-  readonly #whole: ScenarioDriver
-  readonly #tell: (progress: Progress) => void
+  /** The driver that the steps use; it throws once the run is cancelled. */
+  readonly #driver: ScenarioDriver
+  readonly #unguarded: ScenarioDriver
+  readonly #onProgress: (progress: Progress) => void
   readonly #started: Id[]
   readonly #added: Id[] = []
   readonly #random: SeededRandom
@@ -54,65 +54,65 @@ export class Engine {
   #isCancelled = false
   #endNow: () => void = () => undefined
 
-  /** `film` takes up what the ring looked like on the way. */
+  /** `film` captures the state of the ring during the run. */
   constructor(
     scenario: Scenario,
-    stage: ScenarioDriver,
-    tell: (progress: Progress) => void = () => undefined,
+    driver: ScenarioDriver,
+    onProgress: (progress: Progress) => void = () => undefined,
     film: Film | null = null
   ) {
     this.#scenario = scenario
-    this.#whole = stage
-    this.#stage = actingWhile(stage, () => !this.#isCancelled)
-    this.#tell = tell
+    this.#unguarded = driver
+    this.#driver = actingWhile(driver, () => !this.#isCancelled)
+    this.#onProgress = onProgress
     this.#film = film
     this.#random = randomOf(scenario)
     this.#started = startIds(scenario, this.#random)
-    const live = (): Id[] => stage.nodes().flatMap(({ id, state }) => (LIVE.has(state) ? [id] : []))
+    const live = (): Id[] => driver.nodes().flatMap(({ id, state }) => (LIVE.has(state) ? [id] : []))
     this.ring = {
       started: this.#started,
       added: this.#added,
       live,
-      all: () => stage.nodes().map(({ id }) => id),
-      virtualNodesOf: (machine) => stage.nodes().flatMap((node) => (node.machine === machine ? [node.id] : [])),
-      hash: (key) => stage.hash(key)
+      all: () => driver.nodes().map(({ id }) => id),
+      virtualNodesOf: (machine) => driver.nodes().flatMap((node) => (node.machine === machine ? [node.id] : [])),
+      hash: (key) => driver.hash(key)
     }
   }
 
-  /** Nothing more is done, and whatever is waited for is waited for no longer. */
+  /** Stops the run, including any wait in progress. */
   cancel(): void {
     this.#isCancelled = true
     this.#endNow()
   }
 
-  /** Plays to the end or to the first failure. Whatever the end, the faults are taken back. */
+  /** Plays to the end or to the first failure, and always clears the faults afterwards. */
   async run(): Promise<RunResult> {
-    const stage = this.#whole
-    this.#startMs = stage.nowMs()
+    const driver = this.#unguarded
+    this.#startMs = driver.nowMs()
     const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
     const failures = await Promise.race([this.#playAll(), cancelled])
-    await stage.clearFaults().catch((cause: unknown) => failures.push(`take faults back: ${messageOf(cause)}`))
-    await stage.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
-    const broken = (this.#scenario.throughout ?? []).filter((name) => stage.broken().has(name))
-    failures.push(...broken.map((name) => `throughout: ${name} was broken`))
+    await driver.clearFaults().catch((cause: unknown) => failures.push(`clear faults: ${messageOf(cause)}`))
+    await driver.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
+    const broken = (this.#scenario.throughout ?? []).filter((name) => driver.broken().has(name))
+    failures.push(...broken.map((name) => `throughout: ${name} was violated`))
     const outcome = this.#isCancelled ? 'cancelled' : failures.length > 0 ? 'failed' : 'passed'
-    return { outcome, failures, tookMs: stage.nowMs() - this.#startMs }
+    return { outcome, failures, tookMs: driver.nowMs() - this.#startMs }
   }
 
   async #playAll(): Promise<string[]> {
-    const stage = this.#stage
+    const driver = this.#driver
     try {
-      await stage.start(this.#scenario, placed(this.#scenario, this.#started, this.#random))
+      await driver.start(this.#scenario, placed(this.#scenario, this.#started, this.#random))
       await this.#begin()
-      this.#startMs = stage.nowMs()
+      this.#startMs = driver.nowMs()
       for (const [i, step] of this.#scenario.steps.entries()) {
         this.#caption = step.caption ?? this.#caption
         this.#step = i + 1
-        this.#tell({ step: i, caption: this.#caption })
-        this.#look()
-        const flaws = await this.#play(step).catch((cause: unknown) => [messageOf(cause)])
-        this.#look(flaws.length > 0)
-        if (flaws.length > 0) return flaws.map((flaw) => `step ${i + 1}: ${flaw}`)
+        this.#onProgress({ step: i, caption: this.#caption })
+        this.#captureFrame()
+        const errors = await this.#play(step).catch((cause: unknown) => [messageOf(cause)])
+        this.#captureFrame(errors.length > 0)
+        if (errors.length > 0) return errors.map((error) => `step ${i + 1}: ${error}`)
       }
       return []
     } catch (cause) {
@@ -120,24 +120,24 @@ export class Engine {
     }
   }
 
-  /** Waits until `done`, at most so long; false when it was not. */
+  /** Waits until `done` is true; resolves to false on timeout. */
   until(done: () => boolean, limitMs: number): Promise<boolean> {
-    return this.#stage.until(() => {
-      this.#look()
+    return this.#driver.until(() => {
+      this.#captureFrame()
       return done()
     }, limitMs)
   }
 
-  #look(isEnd = false): void {
+  #captureFrame(isEnd = false): void {
     const film = this.#film
-    const stage = this.#stage
+    const driver = this.#driver
     const step = this.#step
     const caption = this.#caption
     if (film === null) return
-    const { level, live, predicates } = stage.facts()
+    const { level, live, predicates } = driver.facts()
     const broken = predicates.flatMap((one) => (one.level === 'holds' ? [] : [`${one.name} ${one.level}`]))
     const condition = [`ring ${level}`, `${live} live`, ...broken].join(' · ')
-    film.capture({ atMs: stage.nowMs() - this.#startMs, step, caption, condition, nodes: stage.picture() }, isEnd)
+    film.capture({ atMs: driver.nowMs() - this.#startMs, step, caption, condition, nodes: driver.picture() }, isEnd)
   }
 
   async #begin(): Promise<void> {
@@ -153,55 +153,55 @@ export class Engine {
     await this.#nodes(step)
     await this.#keys(step)
     if (step.load !== undefined)
-      await this.#stage.load({ ...step.load, from: step.load.from?.map((name) => resolve(name, this.ring)) })
+      await this.#driver.load({ ...step.load, from: step.load.from?.map((name) => resolve(name, this.ring)) })
     await this.#faults(step)
-    if (step.held !== undefined) await this.#stage.decide(this.#heldOrder(step.held))
-    if (step.clock !== undefined) await this.#stage.clock(step.clock)
+    if (step.held !== undefined) await this.#driver.decide(this.#heldOrder(step.held))
+    if (step.clock !== undefined) await this.#driver.clock(step.clock)
     if (step.expect === undefined) return []
-    return unmetExpectations(step.expect, this, this.#stage)
+    return unmetExpectations(step.expect, this, this.#driver)
   }
 
-  /** Waits for the step's moment; what is wrong if it did not come. */
+  /** Waits until the step is due; resolves to an error message on timeout. */
   async #wait({ at, after, when, withinMs = DEFAULT_WITHIN_MS }: ScenarioStep): Promise<string | null> {
     const never = (): boolean => false
-    const pauseMs = at === undefined ? (after ?? 0) : this.#startMs + at - this.#stage.nowMs()
+    const pauseMs = at === undefined ? (after ?? 0) : this.#startMs + at - this.#driver.nowMs()
     if (pauseMs > 0) await this.until(never, pauseMs)
     if (when === undefined || 'message' in when) return null
     const condition = renamed(when, (name) => resolve(name, this.ring))
-    const came = await this.until(() => holds(condition, this.#stage.facts()), withinMs)
+    const came = await this.until(() => holds(condition, this.#driver.facts()), withinMs)
     return came ? null : `${wordsOf(when)}: not within ${withinMs} ms`
   }
 
   async #nodes(step: ScenarioStep): Promise<void> {
     const { ring } = this
-    const stage = this.#stage
+    const driver = this.#driver
     if (typeof step.add === 'number' && step.places !== undefined)
-      this.#added.push(...(await stage.addMachines(step.add, step.places)))
+      this.#added.push(...(await driver.addMachines(step.add, step.places)))
     else if (step.add !== undefined) {
       const ids = typeof step.add === 'number' ? this.#freshIds(step.add) : step.add.map((id) => this.#wholeId(id))
       this.#added.push(...ids)
-      await Promise.all(ids.map((id) => stage.add(id)))
+      await Promise.all(ids.map((id) => driver.add(id)))
     }
     for (const act of ACTS) {
       const names = listOf(step[act])
       const machines = names.filter((name) => machineNumber(name) !== null)
       const ids = new Set(names.filter((name) => !machines.includes(name)).map((name) => resolve(name, ring)))
       await Promise.all([
-        ...[...ids].map((id) => stage.act(act, id)),
-        ...machines.map((machine) => stage.actOnMachine(act, machine))
+        ...[...ids].map((id) => driver.act(act, id)),
+        ...machines.map((machine) => driver.actOnMachine(act, machine))
       ])
     }
     if (step.order !== undefined) await this.#order(step.order)
-    for (const name of listOf(step.stabilize)) await stage.stabilized(resolve(name, ring))
+    for (const name of listOf(step.stabilize)) await driver.stabilized(resolve(name, ring))
   }
 
-  /** All of them at once. */
+  /** Sends the command to all of its nodes at once. */
   async #order({ nodes, order, finds }: NonNullable<ScenarioStep['order']>): Promise<void> {
     const { ring } = this
-    const stage = this.#stage
+    const driver = this.#driver
     const { service, order: what } = partsOf(order)
-    const meant = { [service]: withNodes(what, (name) => resolve(name, ring)) } as Order
-    const answers = await Promise.all(listOf(nodes).map((name) => stage.order(resolve(name, ring), meant)))
+    const resolved = { [service]: withNodes(what, (name) => resolve(name, ring)) } as Order
+    const answers = await Promise.all(listOf(nodes).map((name) => driver.order(resolve(name, ring), resolved)))
     if (finds !== undefined) for (const answer of answers) checkFound(finds, answer as RaftAnswer)
   }
 
@@ -211,21 +211,21 @@ export class Engine {
     for (const [key, value] of Object.entries(step.put ?? {})) await this.#put(key, value, step.ttlSeconds, from)
     for (const key of step.delete ?? [])
       await this.#timed(async () => {
-        await this.#stage.remove(key)
+        await this.#driver.remove(key)
         this.written.values.set(key, null)
       })
   }
 
   async #faults({ faults, preset, when, caption, clear, forMs, flap }: ScenarioStep): Promise<void> {
     const { ring } = this
-    const stage = this.#stage
+    const driver = this.#driver
     const rename = (name: string): Id => resolve(name, ring)
-    if (clear === true) await stage.clearFaults()
-    else if (clear !== undefined) await stage.clearFaults(clear.map((fault) => renamedFault(fault, rename)))
+    if (clear === true) await driver.clearFaults()
+    else if (clear !== undefined) await driver.clearFaults(clear.map((fault) => renamedFault(fault, rename)))
     const timing = { forMs, flap, title: caption?.slice(0, 80) }
     if (faults !== undefined) {
       const waitsFor = when !== undefined && 'message' in when ? renamed(when, rename) : undefined
-      await stage.setFaults({ ...timing, faults: faults.map((fault) => renamedFault(fault, rename)), when: waitsFor })
+      await driver.setFaults({ ...timing, faults: faults.map((fault) => renamedFault(fault, rename)), when: waitsFor })
     }
     if (preset === undefined) return
     const all = (names: typeof preset.nodes): Id[] => listOf(names).flatMap((name) => resolveAll(name, ring))
@@ -238,7 +238,7 @@ export class Engine {
       faults: presetFaults(preset.preset, here, others ?? (preset.preset === 'split-brain' ? rest : null)),
       flap: flap ?? (preset.preset === 'flapping' ? FLAPPING : undefined)
     }
-    await stage.setFaults(order)
+    await driver.setFaults(order)
   }
 
   #heldOrder(held: NonNullable<ScenarioStep['held']>): HeldOrder {
@@ -256,17 +256,17 @@ export class Engine {
 
   #put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {
     return this.#timed(async () => {
-      await this.#stage.put(key, value, Math.ceil(ttlSeconds * 1000), from)
-      // Nobody owes what is to be gone.
+      await this.#driver.put(key, value, Math.ceil(ttlSeconds * 1000), from)
+      // A key that will expire is not expected to be read back.
       if (ttlSeconds === 0) this.written.values.set(key, value)
       else this.written.values.delete(key)
     })
   }
 
   async #timed(work: () => Promise<void>): Promise<void> {
-    const startedMs = this.#stage.nowMs()
+    const startedMs = this.#driver.nowMs()
     await work()
-    this.written.tookMs.push(this.#stage.nowMs() - startedMs)
+    this.written.tookMs.push(this.#driver.nowMs() - startedMs)
   }
 
   #wholeId(text: string): Id {
@@ -276,8 +276,8 @@ export class Engine {
   #freshIds(count: number): Id[] {
     const space = idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS)
     const taken = new Set(this.ring.all())
-    const flaw = capacityError(space.bits, taken.size, count)
-    if (flaw !== null) throw new Error(flaw)
+    const error = capacityError(space.bits, taken.size, count)
+    if (error !== null) throw new Error(error)
     const ids: Id[] = []
     while (ids.length < count) {
       const id = toId(space, anyNumber(this.#random) % (1n << BigInt(space.bits)))
@@ -291,30 +291,30 @@ export class Engine {
 
 const LIVE: ReadonlySet<string> = new Set(['joining', 'running', 'leaving'])
 
-/** The ids of the ring that a scenario begins with, clockwise: those of the file, or spread out with some chance. */
+/** The ids of the initial ring, clockwise: those in the file, or evenly spread with random jitter. */
 export function startIds(scenario: Scenario, random = randomOf(scenario)): Id[] {
   const { settings, places = 1 } = scenario
   const space = idSpace(settings.bits ?? DEFAULT_BITS)
   if (typeof scenario.nodes !== 'number') return scenario.nodes.map((id) => parseId(space, id)).sort()
   const nodes = scenario.nodes * places
-  const flaw = capacityError(space.bits, 0, nodes)
-  if (flaw !== null) throw new Error(flaw)
+  const error = capacityError(space.bits, 0, nodes)
+  if (error !== null) throw new Error(error)
   const size = 1n << BigInt(space.bits)
-  // Each somewhere in the first half of its share of the circle: no two are the same, and no two arcs are alike.
+  // Each id lies in the first half of its share of the circle, so the ids are distinct and the arcs differ.
   const share = size / BigInt(nodes)
   const shift = share > 1n ? share / 2n : 1n
   return Array.from({ length: nodes }, (_, i) => toId(space, BigInt(i) * share + (anyNumber(random) % shift))).sort()
 }
 
-/** The nodes that a scenario begins with, on their machines. */
+/** The initial nodes, assigned to machines. */
 function placed({ places = 1, settings }: Scenario, ids: readonly Id[], random: SeededRandom): readonly VirtualNode[] {
   if (places === 1) return ids.map((id) => ({ id }))
   return assignVirtualNodes(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => random.next())
 }
 
-/** A stage on which nothing more happens when `isOn` says so: what was under way there ends at its next act. */
-function actingWhile(stage: ScenarioDriver, isOn: () => boolean): ScenarioDriver {
-  return new Proxy(stage, {
+/** Wraps a driver so that its methods throw once `isOn` is false, which ends a step in progress at its next call. */
+function actingWhile(driver: ScenarioDriver, isOn: () => boolean): ScenarioDriver {
+  return new Proxy(driver, {
     get: (target, name) => {
       const member: unknown = Reflect.get(target, name)
       if (typeof member !== 'function') return member

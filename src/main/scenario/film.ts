@@ -1,37 +1,37 @@
-/** The film of a run: the ring whenever it changed, up to the moment at which an expectation broke. */
+/** The film of a run: a snapshot of the ring after each change, up to the failed expectation. */
 import type { NodePicture } from '../recorder/exports/page'
 
 /** The ring at one moment. */
 export interface Frame {
-  /** Since the scenario's first step, ms. */
+  /** Time since the scenario's first step, ms. */
   readonly atMs: number
-  /** The step that it is at, from 1; 0 before the first. */
+  /** The current step, from 1; 0 before the first. */
   readonly step: number
   readonly caption: string
-  /** The condition of the ring, in words. */
+  /** A text summary of the ring's health. */
   readonly condition: string
   readonly nodes: readonly NodePicture[]
 }
 
-/** Frames of one film: the last ones, for they lead to the failure. */
+/** Only the last frames are retained, because they lead up to the failure. */
 const MAX_FRAMES = 60
 
 export class Film {
-  readonly #kept: Frame[] = []
+  readonly #frames: Frame[] = []
   #last = ''
 
   get frames(): readonly Frame[] {
-    return this.#kept
+    return this.#frames
   }
 
-  /** Takes the ring up if it is another one than before, or the end. How many keys a node has changes all the time. */
+  /** Adds the frame if the ring has changed or the run is over. Key counts are ignored: they change constantly. */
   capture(frame: Frame, isEnd: boolean): void {
     const { step, condition, nodes } = frame
     const shown = nodes.map(({ id, state, predecessor, successors }) => [id, state, predecessor, successors])
     const now = JSON.stringify([step, condition, shown])
     if (now === this.#last && !isEnd) return
     this.#last = now
-    this.#kept.push(frame)
-    if (this.#kept.length > MAX_FRAMES) this.#kept.shift()
+    this.#frames.push(frame)
+    if (this.#frames.length > MAX_FRAMES) this.#frames.shift()
   }
 }

@@ -6,7 +6,7 @@ import { readScenario } from './read'
 const FILE = new URL('../../../resources/scenarios/splitting-schedule.jsonc', import.meta.url)
 const scenario = readScenario(readFileSync(FILE, 'utf8'))
 
-test('the published operations fall into two rings by a schedule that the protocol survives', () => {
+test('the published protocol splits into two rings under a schedule that the protocol survives', () => {
   const { failures, remarks } = playAgainstMutants(scenario)
   expect(failures).toEqual([])
   expect(remarks).toEqual([

@@ -1,4 +1,4 @@
-/** Plays a scenario's schedule against mutants of the ring protocol, and against the protocol itself, step by step. */
+/** Plays a scenario's schedule step by step against mutants of the ring protocol, and against the correct protocol. */
 import { type Id, idSpace, parseId } from '../../shared/ids'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { messageOf } from '../../shared/util/errors'
@@ -10,28 +10,28 @@ import { startIds } from './engine'
 import { listOf, resolve, type NamedRing } from './names'
 import { DEFAULT_BITS, DEFAULT_SUCCESSORS } from './driver'
 
-/** What a schedule for mutants may hold: the acts of the ring protocol, and what is not for mutants to do. */
+/** The step fields that a schedule for mutants may use: those that are ignored here, then the ring actions. */
 const KNOWN: ReadonlySet<string> = new Set([
   ...['at', 'after', 'when', 'withinMs', 'caption', 'expect'],
   ...['add', 'crash', 'restart', 'stabilize']
 ])
 
-/** Rounds of everybody after which a ring that is not mended stays as it is. */
+/** A ring that has not healed after this many rounds of all nodes counts as permanently broken. */
 const ROUNDS = 20
 
-/** What came of it: what is not as the file says, and what is. */
+/** Results that contradict the file (`failures`), and those that confirm it (`remarks`). */
 interface Verdicts {
   readonly failures: string[]
   readonly remarks: string[]
 }
 
-/** Why this step cannot be played against a mutant: the act that it has none for. */
+/** The action in this step that mutants do not support, or null. */
 export function unknownToMutants(step: ScenarioStep): string | null {
   if (typeof step.add === 'number') return 'add without ids'
   return Object.keys(step).find((field) => !KNOWN.has(field)) ?? null
 }
 
-/** Each mutant has to break its predicate, and the right protocol must not. */
+/** Checks that each mutant violates its predicate, and that the correct protocol does not. */
 export function playAgainstMutants(scenario: Scenario): Verdicts {
   const verdicts: Verdicts = { failures: [], remarks: [] }
   for (const [name, predicate] of Object.entries(scenario.mutants ?? {})) {
@@ -49,7 +49,7 @@ export function playAgainstMutants(scenario: Scenario): Verdicts {
   return verdicts
 }
 
-/** Where the predicate is first broken, and the rings that the schedule leads to; null when it always holds. */
+/** Describes the first violation of the predicate and the resulting rings; null if it always holds. */
 function play(scenario: Scenario, rules: Rules, predicate: SafetyPredicate): string | null {
   const { settings, steps } = scenario
   const r = settings.successors ?? DEFAULT_SUCCESSORS
@@ -79,5 +79,5 @@ function play(scenario: Scenario, rules: Rules, predicate: SafetyPredicate): str
   if (brokenAt === 0) return null
   for (let i = 0; i < ROUNDS; i++) for (const id of live()) ring.stabilize(id)
   const rings = cycles(ring.view).map((one) => one.join(' → '))
-  return `from step ${brokenAt} on, ${isBroken() ? 'for good' : 'until it is mended'}; rings: ${rings.join(', ')}`
+  return `from step ${brokenAt} on, ${isBroken() ? 'for good' : 'until it is repaired'}; rings: ${rings.join(', ')}`
 }

@@ -1,19 +1,20 @@
 /**
- * How scenarios name nodes: `n3` is the fourth of those that the ring began with, clockwise; `a0` the first that was added;
- * `owner:K` whoever owns the key K now; `n3+2` the second live node clockwise after n3. Anything else is an id or its beginning.
- * `m1` is a machine with all its places, where something is done to nodes.
+ * Node names in scenarios: `n3` is the fourth initial node, clockwise; `a0` is the first added node; `owner:K` is the
+ * current owner of key K; `n3+2` is the second live node after n3. Anything else is an id or an id prefix. Actions on
+ * nodes also accept a machine, such as `m1`, for all its virtual nodes.
  */
 import type { Id } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
+import { plural } from '../../shared/util/words'
 
-/** What a name is resolved by. */
+/** The ring state that names are resolved against. */
 export interface NamedRing {
   readonly started: readonly Id[]
   readonly added: readonly Id[]
-  /** Ids of live nodes, in the order of the circle. */
+  /** Ids of the live nodes, clockwise. */
   live(): readonly Id[]
   all(): readonly Id[]
-  /** The places of a machine; left out where none has several. */
+  /** The virtual nodes of a machine; omitted if no machine has several. */
   virtualNodesOf?(machine: string): readonly Id[]
   hash(key: string): Id
 }
@@ -21,11 +22,11 @@ export interface NamedRing {
 const NUMBERED = /^([na])(\d{1,4})$/
 const AFTER = /^(.*)\+(\d{1,3})$/
 
-/** What is wrong with a name before anything runs, or null. */
+/** Validates a node name before the run; returns the error, or null. */
 export function nameError(name: string, known: { started: number; added: number }): string | null {
   const after = AFTER.exec(name)
   if (after !== null) return nameError(after[1] as string, known)
-  if (name.startsWith('owner:')) return name === 'owner:' ? `owner of no key: ${name}` : null
+  if (name.startsWith('owner:')) return name === 'owner:' ? `key missing: ${name}` : null
   const numbered = NUMBERED.exec(name)
   if (numbered !== null) {
     const [count, what] = numbered[1] === 'n' ? [known.started, 'nodes'] : [known.added, 'added nodes']
@@ -34,23 +35,23 @@ export function nameError(name: string, known: { started: number; added: number 
   return /^[0-9a-f]{1,40}$/.test(name) ? null : `unknown node: ${name}`
 }
 
-/** The same for a name that may be that of one of so many machines. */
+/** Like `nameError`, but also accepts machine names. */
 export function namesError(name: string, known: { started: number; added: number; machines: number }): string | null {
   const number = machineNumber(name)
   if (number === null) return nameError(name, known)
   return number <= known.machines ? null : `unknown machine: ${name} (there are ${known.machines})`
 }
 
-/** What is wrong with so many more nodes on a circle of 2^`bits` places, or null. */
+/** The error if `more` nodes do not fit on a circle of 2^`bits` positions, or null. */
 export function capacityError(bits: number, taken: number, more: number): string | null {
-  const places = 2 ** bits
-  if (taken + more <= places) return null
-  return taken >= places
-    ? `all ${places} places are taken`
-    : `no places for ${more} more nodes: ${taken} of ${places} are taken`
+  const positions = 2 ** bits
+  if (taken + more <= positions) return null
+  return taken >= positions
+    ? `all ${positions} positions are taken`
+    : `no room for ${plural(more, 'more node')}: ${taken} of ${positions} are taken`
 }
 
-/** The node that a name stands for now. Throws an Error that names it. */
+/** The node that a name currently refers to. Throws if there is none. */
 export function resolve(name: string, ring: NamedRing): Id {
   const after = AFTER.exec(name)
   if (after !== null) {
@@ -76,15 +77,15 @@ export function resolve(name: string, ring: NamedRing): Id {
   return matches[0] as Id
 }
 
-/** All nodes that a name stands for now: those of a machine, or one. */
+/** The nodes that a name currently refers to: those of a machine, or a single node. */
 export function resolveAll(name: string, ring: NamedRing): readonly Id[] {
   if (machineNumber(name) === null) return [resolve(name, ring)]
-  const places = ring.virtualNodesOf?.(name) ?? []
-  if (places.length === 0) throw new Error(`unknown machine: ${name}`)
-  return places
+  const nodes = ring.virtualNodesOf?.(name) ?? []
+  if (nodes.length === 0) throw new Error(`unknown machine: ${name}`)
+  return nodes
 }
 
-/** Ids in the order of the circle, from `start` on. */
+/** Sorts ids clockwise from `start`. */
 function clockwise(ids: readonly Id[], start: Id): Id[] {
   const sorted = [...ids].sort()
   const first = sorted.findIndex((id) => id >= start)

@@ -6,8 +6,8 @@ import { nameError, resolve, type NamedRing } from './names'
 import { readScenario } from './read'
 import { htmlOf, junitOf, type RunReport, textOf } from './report'
 
-/** Every flaw of a text in words. */
-function flawsOf(text: string): string[] {
+/** The messages of all validation errors in a text. */
+function errorsOf(text: string): string[] {
   try {
     readScenario(text)
     return []
@@ -43,20 +43,17 @@ describe('a scenario that cannot be played', () => {
       scenario({ nodes: ['01', '2'], steps: [{ add: ['3'] }, { crash: 'a0' }, { add: ['1', '4', '03'] }] }),
       [/steps.2.add.0: duplicate id: 1/, /steps.2.add.2: duplicate id: 03/]
     ],
-    [
-      scenario({ settings: { bits: 3 }, nodes: 9, steps: [{}] }),
-      [/nodes: no places for 9 more nodes: 0 of 8 are taken/]
-    ],
-    [scenario({ settings: { bits: 3 }, nodes: 8, steps: [{ add: 1 }] }), [/steps.0.add: all 8 places are taken/]],
+    [scenario({ settings: { bits: 3 }, nodes: 9, steps: [{}] }), [/nodes: no room for 9 more nodes: 0 of 8 are taken/]],
+    [scenario({ settings: { bits: 3 }, nodes: 8, steps: [{ add: 1 }] }), [/steps.0.add: all 8 positions are taken/]],
     [scenario({ nodes: ['fff'], settings: { bits: 6 }, steps: [{}] }), [/nodes.0: not an id of 6 bits: fff/]],
-    [scenario({ steps: [{ at: 500 }, { at: 100 }] }), [/steps.1.at: before the step before it: 100/]],
+    [scenario({ steps: [{ at: 500 }, { at: 100 }] }), [/steps.1.at: earlier than the previous step: 100/]],
     [scenario({ steps: [{ at: 5, after: 5 }] }), [/steps.0: more than one of at, after and when/]],
-    [scenario({ steps: [{ forMs: 5 }] }), [/steps.0.forMs: no fault that could last: 5/]],
+    [scenario({ steps: [{ forMs: 5 }] }), [/steps.0.forMs: no fault to time: 5/]],
     [
       scenario({ steps: [{ expect: { writes: 'kept' } }] }),
       [/nothing was written before, so this can never be checked: writes/]
     ],
-    [scenario({ steps: [{ expect: { load: { linearizable: true } } }] }), [/load: no load began before/]],
+    [scenario({ steps: [{ expect: { load: { linearizable: true } } }] }), [/load: no load was started before/]],
     [scenario({ steps: [{ load: { from: ['n7'] } }] }), [/steps.0.load.from: unknown node: n7/]],
     [scenario({ steps: [{ expect: { withinMs: 5 } }] }), [/steps.0.expect: nothing is expected/]],
     [
@@ -67,13 +64,17 @@ describe('a scenario that cannot be played', () => {
     ],
     [
       scenario({ mutants: { 'original-1999': 'D4' }, steps: [{ add: 1 }, { put: { a: 'b' } }] }),
-      [/steps.0: .*: add without ids/, /steps.1: .*no such act: put/, /mutants.original-1999: unknown mutant/]
+      [
+        /steps.0: .*: add without ids/,
+        /steps.1: .*not supported by mutants: put/,
+        /mutants.original-1999: unknown mutant/
+      ]
     ],
     [scenario({ steps: [{ crsh: 'n0' }] }), [/steps.0.crsh: unknown field: "crsh"/]]
   ])('%s', (text, expected) => {
-    const flaws = flawsOf(text)
-    expect(flaws).toHaveLength(expected.length)
-    for (const [i, flaw] of flaws.entries()) expect(flaw).toMatch(expected[i] as string | RegExp)
+    const errors = errorsOf(text)
+    expect(errors).toHaveLength(expected.length)
+    for (const [i, error] of errors.entries()) expect(error).toMatch(expected[i] as string | RegExp)
   })
 })
 
@@ -89,10 +90,10 @@ test('names are those of the ring as it is when they are used', () => {
   const names = ['n1', 'a0', 'owner:k', 'owner:k+1', 'n0+3', 'f0']
   expect(names.map((name) => resolve(name, ring))).toEqual(['40', '80', 'c0', '10', 'c0', 'f0'])
   expect(() => resolve('e', ring)).toThrow('unknown node: e')
-  expect(nameError('owner:', { started: 1, added: 0 })).toBe('owner of no key: owner:')
+  expect(nameError('owner:', { started: 1, added: 0 })).toBe('key missing: owner:')
 })
 
-test('reports say what came of each run', () => {
+test('reports show the outcome of each run', () => {
   const run = { file: 'a&b.jsonc', name: 'x <y>', where: 'simulator', seed: 3, tookMs: 1500 } as const
   const runs: RunReport[] = [
     { ...run, outcome: 'passed', failures: [] },

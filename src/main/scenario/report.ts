@@ -1,4 +1,4 @@
-/** What came of scenario runs, as text, as JUnit XML for CI, and as a page for people. */
+/** Formats the results of scenario runs as text, as JUnit XML for CI, and as HTML. */
 import type { IdSpace } from '../../shared/ids'
 import { escaped, pageOf } from '../recorder/exports/page'
 import type { Frame } from './film'
@@ -12,11 +12,11 @@ export interface RunReport {
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   readonly failures: readonly string[]
   readonly tookMs: number
-  /** What else was found out, a sentence each. */
+  /** Other findings, one message each. */
   readonly remarks?: readonly string[]
-  /** Numbers of the steps that are enough to fail in the same way, from 1; of a failed run in the simulator. */
+  /** For a failed simulator run: the steps (from 1) that suffice to reproduce the failure. */
   readonly enough?: readonly number[]
-  /** The ring on the way to the failure, and its circle. */
+  /** The frames that lead up to the failure, and the ring's id space. */
   readonly film?: { readonly frames: readonly Frame[]; readonly space: IdSpace }
 }
 
@@ -34,7 +34,7 @@ export function textOf(runs: readonly RunReport[]): string[] {
 }
 
 function enoughWords({ enough }: Pick<RunReport, 'enough'>): string[] {
-  return enough === undefined ? [] : [`enough to fail so: step ${enough.join(', ')}`]
+  return enough === undefined ? [] : [`steps that reproduce it: ${enough.join(', ')}`]
 }
 
 /** A JUnit report: one suite for each file. */
@@ -55,7 +55,7 @@ export function junitOf(runs: readonly RunReport[]): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.join('\n')}\n</testsuites>\n`
 }
 
-/** A page that stands by itself, with the film of each run that failed. */
+/** A self-contained page with the film of each failed run. */
 export function htmlOf(runs: readonly RunReport[]): string {
   const rows = runs.map(
     ({ name, file, where, seed, outcome, failures, tookMs, enough, remarks = [] }) =>
@@ -73,7 +73,7 @@ export function htmlOf(runs: readonly RunReport[]): string {
   )
   const failed = runs.filter(({ outcome }) => outcome !== 'passed').length
   const title = `${runs.length - failed} passed, ${failed} failed`
-  const head = ['Outcome', 'Scenario', 'Where', 'Seed', 'Took', 'What was found'].map((name) => `<th>${name}</th>`)
+  const head = ['Outcome', 'Scenario', 'Where', 'Seed', 'Took', 'Findings'].map((name) => `<th>${name}</th>`)
   const table = `<table><thead><tr>${head.join('')}</tr></thead>\n<tbody>${rows.join('\n')}</tbody></table>`
   return pageOf(`Scenarios: ${title}`, `<h1>${title}</h1>\n${table}\n${films.join('\n')}`, REPORT_STYLE)
 }

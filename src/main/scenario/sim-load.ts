@@ -1,4 +1,4 @@
-/** What the clients of a load ask, on simulated nodes and time. */
+/** Runs the requests of a load on simulated nodes and time. */
 import type { Accepted } from '../../shared/api/contract'
 import type { Id } from '../../shared/ids'
 import type { RaftAnswer } from '../../shared/services/raft'
@@ -12,7 +12,7 @@ import type { LoadWorld } from './load/load-run'
 export interface SimulatedRing {
   readonly clock: Clock
   shown(): readonly RaftNodeView[]
-  /** This node, or any; null while it is down. */
+  /** The node with this id, or any node for null; returns null if it is down. */
   node(id: Id | null): ChordNode | null
 }
 
@@ -39,7 +39,7 @@ export function simulatedLoad(ring: SimulatedRing, { asks, consistency }: Accept
         const record = op === 'get' ? (await node.get(key, undefined, consistency)).record : null
         return { code: null, value: textOf(record) }
       } catch (cause) {
-        // Whoever is refused at once comes back a little later: time has to go on.
+        // Delay an immediate failure, or the client would loop without simulated time advancing.
         await new Promise<void>((resolve) => clock.deadline(1, resolve))
         return { code: ChordError.from(cause).code, value: null }
       }
@@ -47,6 +47,6 @@ export function simulatedLoad(ring: SimulatedRing, { asks, consistency }: Accept
   }
 }
 
-/** The value of a record as text; null where there is none. */
+/** The value of a record as text; null if it is absent or deleted. */
 export const textOf = (record: StoredRecord | null | undefined): string | null =>
   record === null || record === undefined || record.deleted ? null : new TextDecoder().decode(record.value)

@@ -1,4 +1,4 @@
-/** The stage of the simulator: the same nodes over simulated time and network, under the same table of faults. */
+/** Plays scenarios in the simulator: the same node code and fault table, on a simulated clock and network. */
 import { type Condition, innerOf } from '../../shared/formats/condition'
 import type { Consistency } from '../../shared/consistency'
 import { type Fault, type FaultView, targetOf } from '../../shared/api/fault'
@@ -23,14 +23,14 @@ import { World } from '../verify/simulation/world'
 import { groupRefusal, type RaftNodeView } from './load/raft-load'
 import { LoadRun } from './load/load-run'
 import { simulatedLoad, textOf } from './sim-load'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type StagedNode } from './driver'
+import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type DriverNode } from './driver'
 
-/** A network on a good day. */
+/** A fast, reliable network. */
 const CONDITIONS = { leastMs: 0.1, mostMs: 0.5, inOrder: true }
-/** Conditions are looked at this often, and an act may take this long, simulated ms. */
-const LOOK_MS = 5
+/** Polling interval for conditions, and timeout of an action, in simulated ms. */
+const POLL_MS = 5
 const ACT_LIMIT_MS = 30_000
-/** Predicates that a node keeps by itself, whatever it is told: those are broken as soon as they do not hold. */
+/** Predicates that each node maintains locally, whatever its peers say, so any failure is a violation. */
 const LOCAL: ReadonlySet<string> = new Set(['D1', 'D2'])
 
 export class SimDriver implements ScenarioDriver {
@@ -39,11 +39,11 @@ export class SimDriver implements ScenarioDriver {
   #clients: LoadRun | null = null
   #loads = 0
   #consistency: Consistency = 'quorum'
-  readonly #found = new Set<string>()
+  readonly #violated = new Set<string>()
   #predicates: Pick<PredicateView, 'name' | 'level'>[] = []
-  #lookedMs = -Infinity
+  #checkedMs = -Infinity
   #services = new ServiceHealth()
-  /** The machine of each place, where they have several. */
+  /** The machine of each virtual node, if machines have several. */
   readonly #machines = new Map<Id, string>()
   #random!: SimRandom
 
@@ -77,16 +77,16 @@ export class SimDriver implements ScenarioDriver {
     this.#world = world
     world.onService = (event) => this.#services.note([event])
     this.#faults = new SimFaults(world, () => this.#contacts())
-    // A node that is alone has no neighbours to be placed between.
+    // A single node has no neighbours to be placed between.
     if (ids.length > 1) world.place(ids)
     else world.boot(world.addSlot(ids[0] as Id)).bootstrap()
-    // Every range has its members before anything is done to them.
-    const stands = (): boolean =>
+    // Wait until every range has all its replicas before the first step.
+    const isReady = (): boolean =>
       this.facts().level === 'ideal' && (world.profile.replicas === 1 || world.views.wrong().length === 0)
-    if (!(await this.until(stands, ACT_LIMIT_MS))) throw new Error('ring not ideal')
+    if (!(await this.until(isReady, ACT_LIMIT_MS))) throw new Error('ring not ideal')
   }
 
-  nodes(): readonly StagedNode[] {
+  nodes(): readonly DriverNode[] {
     return this.#world.slots.map((slot) => ({ id: slot.id, state: this.#stateOf(slot), machine: slot.machine }))
   }
 
@@ -108,7 +108,7 @@ export class SimDriver implements ScenarioDriver {
     const world = this.#world
     const live = world.up().filter(({ id }) => !world.faults.isHung(id))
     const joining = live.filter(({ node }) => node?.state !== 'running').length
-    const stateOf = (id: Id): StagedNode['state'] | null => {
+    const stateOf = (id: Id): DriverNode['state'] | null => {
       const slot = world.slots.find((one) => one.id === id)
       return slot === undefined ? null : this.#stateOf(slot)
     }
@@ -131,16 +131,16 @@ export class SimDriver implements ScenarioDriver {
   }
 
   broken(): ReadonlySet<string> {
-    return this.#found
+    return this.#violated
   }
 
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
     const { clock } = this.#world
-    let askedMs = -Infinity
+    let polledMs = -Infinity
     const isDone = (): boolean => {
       this.#observe()
-      if (clock.now() - askedMs < LOOK_MS) return false
-      askedMs = clock.now()
+      if (clock.now() - polledMs < POLL_MS) return false
+      polledMs = clock.now()
       return done()
     }
     return (await clock.run(limitMs, isDone)) || done()
@@ -154,9 +154,9 @@ export class SimDriver implements ScenarioDriver {
     await this.#reached(`${id} did not come up`, () => slot.node?.state === 'running')
   }
 
-  async addMachines(count: number, places: number): Promise<readonly Id[]> {
+  async addMachines(count: number, virtualNodes: number): Promise<readonly Id[]> {
     const { space, profile } = this.#world
-    const names = newMachines(this.#machines.values(), count, places)
+    const names = newMachines(this.#machines.values(), count, virtualNodes)
     const random = (): number => this.#random.next()
     const drawn = drawVirtualNodes(names, this.#world.slots, { space, successors: profile.successors, random })
     for (const { id, machine } of drawn) this.#machines.set(id, machine as string)
@@ -167,11 +167,11 @@ export class SimDriver implements ScenarioDriver {
   async actOnMachine(act: NodeAct, machine: string): Promise<void> {
     const suits = (slot: Slot): boolean => slot.machine === machine && SUITS[act].includes(this.#stateOf(slot))
     const ids = this.#world.slots.filter(suits).map(({ id }) => id)
-    if (ids.length === 0) throw new Error(`no place that could ${act}: ${machine}`)
+    if (ids.length === 0) throw new Error(`no virtual node that could ${act}: ${machine}`)
     await Promise.all(ids.map((id) => this.act(act, id, ids)))
   }
 
-  /** `together`: those that it happens to at the same time. */
+  /** `together`: the nodes that undergo the same action at the same time. */
   async act(act: NodeAct, id: Id, together: readonly Id[] = []): Promise<void> {
     const slot = this.#slot(id)
     const state = this.#stateOf(slot)
@@ -180,7 +180,7 @@ export class SimDriver implements ScenarioDriver {
       case 'crash':
         return this.#faults.crash(slot)
       case 'hang':
-        // A fault as any other, which is taken back with them.
+        // Set as a fault, so that clearing the faults also resumes the node.
         return this.setFaults({ faults: [{ kind: 'hang', nodes: id }] })
       case 'resume':
         this.#faults.forget(id, 'hang')
@@ -197,18 +197,18 @@ export class SimDriver implements ScenarioDriver {
     }
   }
 
-  async order(id: Id, asked: Order): Promise<OrderAnswer> {
-    const { service, order } = partsOf(asked)
+  async order(id: Id, command: Order): Promise<OrderAnswer> {
+    const { service, order } = partsOf(command)
     const refs = placed(order, (one) => this.#slot(one).ref)
     const { node } = this.#slot(id)
     if (node === null) throw new Error(`node is down: ${id}`)
-    return this.#finished(`order to ${id}`, node.order({ service, order: refs } as ServiceOrder))
+    return this.#finished(`command to ${id}`, node.order({ service, order: refs } as ServiceOrder))
   }
 
   async stabilized(id: Id): Promise<void> {
     const slot = this.#slot(id)
     slot.hasStabilized = false
-    await this.#reached(`${id} made no round`, () => slot.hasStabilized)
+    await this.#reached(`${id} did not stabilize`, () => slot.hasStabilized)
   }
 
   async put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void> {
@@ -237,11 +237,11 @@ export class SimDriver implements ScenarioDriver {
   async load(order: Accepted<'load.start'>): Promise<void> {
     await this.endLoad()
     this.#loads++
-    const refusal = order.asks === 'group' ? groupRefusal(this.#shown(), order) : null
+    const refusal = order.asks === 'group' ? groupRefusal(this.#serviceViews(), order) : null
     if (refusal !== null) throw new Error(refusal)
     const ring = {
       clock: this.#world.clock,
-      shown: () => this.#shown(),
+      shown: () => this.#serviceViews(),
       node: (id: Id | null) => (id === null ? this.#origin() : this.#slot(id).node)
     }
     this.#clients = new LoadRun(simulatedLoad(ring, { consistency: this.#consistency, ...order }), order, {
@@ -265,28 +265,28 @@ export class SimDriver implements ScenarioDriver {
 
   async clearFaults(which?: readonly Fault[]): Promise<void> {
     if (this.#world === undefined) return
-    const places = which?.map(targetOf)
-    const isMeant = ({ what }: FaultView): boolean => places === undefined || places.includes(targetOf(what))
-    await this.#finished('taking faults back', this.#faults.clear(isMeant))
+    const targets = which?.map(targetOf)
+    const matches = ({ what }: FaultView): boolean => targets === undefined || targets.includes(targetOf(what))
+    await this.#finished('clearing faults', this.#faults.clear(matches))
     if (which === undefined) this.#world.faults.heldMessages.releaseAll()
   }
 
   decide({ decision, ms, ...which }: HeldOrder): Promise<void> {
-    const { heldMessages: tray } = this.#world.faults
-    tray.decide(heldThatFit(tray.views, which), decision, ms)
+    const { heldMessages } = this.#world.faults
+    heldMessages.decide(heldThatFit(heldMessages.views, which), decision, ms)
     return Promise.resolve()
   }
 
   clock(act: 'pause' | 'run' | 'step' | number): Promise<void> {
-    return Promise.reject(new Error(`clock of the simulator cannot be set: ${act}`))
+    return Promise.reject(new Error(`simulator clock cannot be set: ${act}`))
   }
 
-  /** The nodes with what they show beside the ring. */
-  #shown(): RaftNodeView[] {
+  /** The nodes with the state of their services. */
+  #serviceViews(): RaftNodeView[] {
     return this.#world.slots.map((slot) => ({ id: slot.id, state: this.#stateOf(slot), services: slot.node?.services }))
   }
 
-  #stateOf(slot: Slot): StagedNode['state'] {
+  #stateOf(slot: Slot): DriverNode['state'] {
     const { id, node } = slot
     if (node === null) return slot.ended
     if (this.#world.faults.isHung(id)) return 'hung'
@@ -312,8 +312,8 @@ export class SimDriver implements ScenarioDriver {
     if (world.errors.length > 0) throw new Error(`node code: ${world.errors[0]}`)
     const nowMs = world.clock.now()
     this.#faults.check(this.#lazyFacts())
-    if (!isDirty && nowMs - this.#lookedMs < LOOK_MS) return
-    this.#lookedMs = nowMs
+    if (!isDirty && nowMs - this.#checkedMs < POLL_MS) return
+    this.#checkedMs = nowMs
     const broken = new Set<string>(world.watch.broken().map(({ predicate }) => predicate))
     const hasMachines = this.#machines.size > 0
     if (hasMachines && world.views.crowded().length > 0) broken.add('M1')
@@ -321,12 +321,12 @@ export class SimDriver implements ScenarioDriver {
       name,
       level: !broken.has(name) ? 'holds' : LOCAL.has(name) ? 'broken' : 'healing'
     }))
-    for (const { name, level } of this.#predicates) if (level === 'broken') this.#found.add(name)
-    for (const { predicate, level } of this.#services.check(this.#shown(), this.#faults.views, nowMs))
-      if (level === 'broken') this.#found.add(predicate)
+    for (const { name, level } of this.#predicates) if (level === 'broken') this.#violated.add(name)
+    for (const { predicate, level } of this.#services.check(this.#serviceViews(), this.#faults.views, nowMs))
+      if (level === 'broken') this.#violated.add(predicate)
   }
 
-  /** The facts, worked out only if a fault waits for them. */
+  /** Computes the facts only if a fault is waiting for a condition. */
   #lazyFacts(): RingFacts {
     const isAwaited = this.#faults.views.some(({ state, when }) => state === 'waiting' && when !== null)
     return isAwaited ? this.facts() : NO_FACTS
@@ -351,7 +351,7 @@ export class SimDriver implements ScenarioDriver {
     const { faults } = this.#world
     const running = this.#world.up().filter(({ id, node }) => node?.state === 'running' && !faults.isHung(id))
     const node = running[0]?.node
-    if (node === null || node === undefined) throw new Error('no running node to ask')
+    if (node === null || node === undefined) throw new Error('no running node for the request')
     return node
   }
 
@@ -365,7 +365,7 @@ export class SimDriver implements ScenarioDriver {
     if (!(await this.until(done, ACT_LIMIT_MS))) throw new Error(otherwise)
   }
 
-  /** Lets the simulation run until a promise has settled. */
+  /** Runs the simulation until the promise settles. */
   async #finished<T>(what: string, promise: Promise<T>): Promise<T> {
     let isOver = false
     const watched = promise.finally(() => (isOver = true))
@@ -382,7 +382,7 @@ export class SimDriver implements ScenarioDriver {
 
 const NAMES = ['I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7'] as const
 
-const SUITS: Record<NodeAct, readonly StagedNode['state'][]> = {
+const SUITS: Record<NodeAct, readonly DriverNode['state'][]> = {
   crash: ['starting', 'joining', 'running', 'leaving', 'hung'],
   hang: ['joining', 'running'],
   resume: ['hung'],
@@ -390,7 +390,7 @@ const SUITS: Record<NodeAct, readonly StagedNode['state'][]> = {
   restart: ['crashed', 'left']
 }
 
-/** What only an observer of real nodes knows. */
+/** Throws for conditions that only the lab's monitor can decide. */
 function refuseUnknown(condition: Condition): void {
   if ('lostKeys' in condition || 'transfers' in condition)
     throw new Error(`condition not known in the simulator: ${Object.keys(condition)[0]}`)

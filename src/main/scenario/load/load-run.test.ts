@@ -4,15 +4,15 @@ import { LoadRun } from './load-run'
 import { readScenario } from '../read'
 import { playSimulated } from '../../cli/commands/scenario-run'
 
-it('finds a ring out that forgets what it acknowledged', async () => {
+it('detects a ring that forgets acknowledged writes', async () => {
   let nowMs = 0
   const clock = {
     now: () => (nowMs += 0.1),
     pause: () => new Promise<void>((resolve) => setImmediate(resolve))
   }
   const options = loadSchema.parse({ keys: 2, inFlight: 1, forMs: 200, mix: { get: 50, put: 50, delete: 0 } })
-  const place = { number: 1, startedAtMs: 0 }
-  const run = new LoadRun({ ...clock, request: () => Promise.resolve({ code: null, value: null }) }, options, place)
+  const identity = { number: 1, startedAtMs: 0 }
+  const run = new LoadRun({ ...clock, request: () => Promise.resolve({ code: null, value: null }) }, options, identity)
   await run.ended
   const { staleReads, verdict, failed } = run.view('done')
   expect(staleReads).toBeGreaterThan(10)
@@ -31,6 +31,6 @@ it('loads simulated nodes beside the steps of a scenario', async () => {
   const scenario = readScenario(JSON.stringify({ name: 'x', nodes: 4, steps }))
   const { failures } = await playSimulated(scenario, 'x')
   expect(failures).toEqual([
-    expect.stringMatching(/^step 5: 99 in 100 requests of the load expected within 0.001 ms: \d+\.\d/)
+    expect.stringMatching(/^step 5: p99 latency of the load expected within 0.001 ms: \d+\.\d/)
   ])
 })

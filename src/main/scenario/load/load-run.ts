@@ -1,4 +1,6 @@
-/** Clients that load the ring, and what they saw: throughput, latency, errors, and whether their histories can be explained. */
+/**
+ * A load generator: runs clients against a ring, measures throughput, latency and errors, and checks linearizability.
+ */
 import type { Accepted } from '../../../shared/api/contract'
 import type { WorkloadView } from '../../../shared/api/load'
 import { quantile } from '../../../shared/util/quantile'
@@ -8,30 +10,30 @@ import { ClosedLoop } from './closed-loop'
 import { History } from './history'
 import { StaleReads } from './stale-reads'
 
-/** Operations that are kept for judging, of one key and of all. */
+/** Limits on the operations recorded for the linearizability check, per key and in total. */
 const MAX_OPERATIONS_OF_KEY = 400
 const MAX_OPERATIONS = 20_000
-/** States of one search: what is more concurrent than that is said to be undecided. */
+/** State limit of one search; a history that exceeds it is reported as undecided. */
 const MAX_STATES = 5000
-/** Latencies that percentiles are of, and how often the view is told. */
-const KEPT_LATENCIES = 2000
-const TELL_MS = 250
+/** How many recent latencies the percentiles cover, and the interval of progress reports. */
+const MAX_LATENCIES = 2000
+const PROGRESS_MS = 250
 const HOT_SHARE = 0.5
 const MAX_SAMPLE = 5
 
 export type ClientOp = 'get' | 'put' | 'delete'
 
-/** What clients need of the ring that they load: of real nodes, or of the simulator's. */
+/** What the clients need from the ring under load, real or simulated. */
 export interface LoadWorld {
   /** Monotonic time, ms. */
   now(): number
   pause(ms: number): Promise<void>
-  /** Asks `from`, or any node; resolves to what was read, or to why it failed. */
+  /** Sends a request to `from`, or to any node; resolves to the value read or the error code. */
   request(from: string | null, op: ClientOp, key: string, value: string | null): Promise<ClientAnswer>
 }
 
 export interface ClientAnswer {
-  /** The code of a failure; null for none. */
+  /** The error code; null on success. */
   readonly code: string | null
   readonly value: Value
 }
@@ -40,13 +42,13 @@ export class LoadRun {
   readonly ended: Promise<void>
   readonly #world: LoadWorld
   readonly #options: Accepted<'load.start'>
-  readonly #tell: (view: WorkloadView) => void
+  readonly #onProgress: (view: WorkloadView) => void
   readonly #random: SeededRandom
   readonly #prefix: string
   readonly #weights: number[]
   readonly #history = new History(MAX_OPERATIONS, MAX_OPERATIONS_OF_KEY)
   readonly #clients = new ClosedLoop()
-  readonly #freshness = new StaleReads()
+  readonly #staleness = new StaleReads()
   #staleReads = 0
   readonly #latencies: number[] = []
   readonly #errors: Record<string, number> = {}
@@ -61,16 +63,16 @@ export class LoadRun {
   #tookMs = 0
   #verdict: WorkloadView['verdict'] = null
 
-  /** `number` keeps the keys of two loads apart; `startedAtMs` is what views are stamped by. `from` of the options are ids. */
+  /** `number` keeps the keys of different loads apart, and `startedAtMs` stamps the views. `options.from` holds ids. */
   constructor(
     world: LoadWorld,
     options: Accepted<'load.start'>,
     { number, startedAtMs }: { number: number; startedAtMs: number },
-    tell: (view: WorkloadView) => void = () => undefined
+    onProgress: (view: WorkloadView) => void = () => undefined
   ) {
     this.#world = world
     this.#options = options
-    this.#tell = tell
+    this.#onProgress = onProgress
     this.#random = new SeededRandom(`${options.seed}/load`)
     this.#prefix = `load:${number}:`
     this.#startedAtMs = startedAtMs
@@ -80,7 +82,7 @@ export class LoadRun {
     this.ended = this.#run(options.from ?? [])
   }
 
-  /** No request begins any more. */
+  /** Starts no more requests. */
   stop(): void {
     this.#clients.stop()
   }
@@ -112,21 +114,21 @@ export class LoadRun {
   }
 
   async #run(from: readonly string[]): Promise<void> {
-    void this.#keepTelling()
+    void this.#reportProgress()
     this.#clients.start(this.#options.inFlight, () => this.#step(from))
     await this.#clients.ended()
     this.#isOver = true
     this.#tookMs = this.#world.now() - this.#startMs
-    this.#tell(this.view('judging'))
+    this.#onProgress(this.view('judging'))
     await this.#judge()
-    this.#tell(this.view(this.#clients.isStopped ? 'stopped' : 'done'))
+    this.#onProgress(this.view(this.#clients.isStopped ? 'stopped' : 'done'))
   }
 
-  async #keepTelling(): Promise<void> {
+  async #reportProgress(): Promise<void> {
     for (;;) {
-      await this.#world.pause(TELL_MS)
+      await this.#world.pause(PROGRESS_MS)
       if (this.#isOver) return
-      this.#tell(this.view())
+      this.#onProgress(this.view())
     }
   }
 
@@ -151,8 +153,8 @@ export class LoadRun {
     const start = from.length === 0 ? null : (from[Math.floor(this.#random.next() * from.length)] as string)
     const data = op === 'put' ? `${++this.#writes} `.padEnd(this.#options.valueBytes, '.') : null
     const startMs = this.#world.now()
-    const isStale = op === 'get' ? this.#freshness.reads(key) : null
-    const wrote = op === 'get' ? null : this.#freshness.writes(key, data, startMs)
+    const isStale = op === 'get' ? this.#staleness.reads(key) : null
+    const wrote = op === 'get' ? null : this.#staleness.writes(key, data, startMs)
     const end = this.#history.begin(key, startMs)
     const { code, value: read } = await this.#world.request(start, op, key, data)
     const endMs = this.#world.now()
@@ -166,7 +168,7 @@ export class LoadRun {
 
   #note(tookMs: number, code: string | null): void {
     if (code === null) {
-      this.#latencies[this.#answered++ % KEPT_LATENCIES] = tookMs
+      this.#latencies[this.#answered++ % MAX_LATENCIES] = tookMs
     } else {
       this.#failed++
       this.#errors[code] = (this.#errors[code] ?? 0) + 1
@@ -182,7 +184,7 @@ export class LoadRun {
     let judgedReads = 0
     for (const key of this.#history.keys()) {
       const operations = this.#history.checkable(key)
-      // What nobody answered is known to the search, and proves nothing.
+      // Unanswered writes take part in the search, but prove nothing on their own.
       const answered = operations.filter(({ endMs }) => endMs !== Infinity)
       if (answered.length === 0) continue
       const { violations, undecided } = judge(operations, null, MAX_STATES)
@@ -192,10 +194,10 @@ export class LoadRun {
       verdict.wrongReads += violations.length
       if (undecided) verdict.undecidedKeys++
       if (violations.length > 0 && verdict.sample.length < MAX_SAMPLE) verdict.sample.push(key)
-      // Others have their turn between two keys.
+      // Yield to other work between keys.
       await this.#world.pause(0)
     }
-    // Only a read can be wrong: without one every history has an order.
+    // Only a read can be wrong: a history without reads is always linearizable.
     this.#verdict = judgedReads + verdict.wrongReads === 0 ? null : verdict
   }
 
@@ -220,7 +222,7 @@ export class LoadRun {
   }
 }
 
-/** Running sums of 1/k, for draws by Zipf's law. */
+/** Cumulative sums of 1/k, for sampling a Zipf distribution. */
 function weightsOf({ distribution, keys }: Accepted<'load.start'>): number[] {
   if (distribution !== 'zipf') return []
   let sum = 0

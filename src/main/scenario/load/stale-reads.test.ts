@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
 import { StaleReads } from './stale-reads'
 
-it('calls a read stale when what it answered was replaced before it began', () => {
+it('calls a read stale if its value was replaced before it started', () => {
   const fresh = new StaleReads()
   const early = fresh.reads('k')
   fresh.writes('k', 'a', 0)(1)
@@ -14,12 +14,12 @@ it('calls a read stale when what it answered was replaced before it began', () =
   during(3)
   expect([early('a'), early(null), meanwhile('a'), meanwhile('b')]).toEqual([false, false, false, false])
   expect(fresh.reads('k')('a')).toBe(true)
-  // A delete whose outcome nobody knows may have taken effect, now or later.
+  // A delete with an unknown outcome may take effect now or later.
   fresh.writes('k', null, 4)
   expect(fresh.reads('k')(null)).toBe(false)
 })
 
-it('calls no read stale that an order of the operations explains', () => {
+it('finds no stale read in a linearizable history', () => {
   const step = fc.record({
     kind: fc.constantFrom('read' as const, 'write' as const, 'delete' as const),
     client: fc.integer({ min: 0, max: 2 }),
@@ -31,14 +31,14 @@ it('calls no read stale that an order of the operations explains', () => {
       const fresh = new StaleReads()
       const operations: Operation[] = []
       const written: Value[] = [null]
-      const underWay = new Map<number, (atMs: number) => void>()
+      const inFlight = new Map<number, (atMs: number) => void>()
       let stale = 0
       for (const [i, { kind, client, answer, isLost }] of steps.entries()) {
         const startMs = i + 1
-        underWay.get(client)?.(startMs - 0.5)
+        inFlight.get(client)?.(startMs - 0.5)
         if (kind === 'read') {
           const isStale = fresh.reads('k')
-          underWay.set(client, (endMs) => {
+          inFlight.set(client, (endMs) => {
             const value = written[answer % written.length] ?? null
             operations.push({ kind: 'read', value, startMs, endMs })
             if (isStale(value)) stale++
@@ -47,13 +47,13 @@ it('calls no read stale that an order of the operations explains', () => {
           const value = kind === 'write' ? `v${i}` : null
           written.push(value)
           const acknowledged = fresh.writes('k', value, startMs)
-          underWay.set(client, (endMs) => {
+          inFlight.set(client, (endMs) => {
             operations.push({ kind: 'write', value, startMs, endMs: isLost ? Infinity : endMs })
             if (!isLost) acknowledged(endMs)
           })
         }
       }
-      for (const end of underWay.values()) end(steps.length + 1)
+      for (const end of inFlight.values()) end(steps.length + 1)
       const { violations } = judge(operations.sort((a, b) => a.startMs - b.startMs))
       if (violations.length === 0) expect(stale).toBe(0)
     })

@@ -1,25 +1,25 @@
 /**
- * Stale reads as they happen. A read is stale when what it answered had been replaced before it began: some write began
- * after that one had ended, and was acknowledged before the read was asked. That is less than linearizability asks for,
- * and needs no search; the histories are judged when the load is over.
+ * Detects stale reads during a load. A read is stale if it returns the value of a write W, although another write
+ * started after W ended and was acknowledged before the read started. This is weaker than linearizability but needs no
+ * search; the full histories are checked when the load is over.
  */
 import type { Value } from '../../invariants/linearizability'
 
-/** Writes of one key that are remembered. A read of an older one is not counted: it may have been under way for long. */
+/** Writes remembered per key. A read of an older write is not counted: that write may have been in flight for long. */
 const MAX_REMEMBERED = 256
 
 interface Key {
-  /** When the write of each value ended; Infinity while nobody knows. Of deletes the last end counts. */
+  /** When the write of each value ended; Infinity while unknown. For deletes, the last end counts. */
   readonly endedMs: Map<Value, number>
   deletesInFlight: number
-  /** The latest beginning among the acknowledged writes. */
+  /** The latest start time of any acknowledged write. */
   newestMs: number
 }
 
 export class StaleReads {
   readonly #keys = new Map<string, Key>()
 
-  /** A write begins; what is returned is told when it was acknowledged, and never when it failed. */
+  /** Starts a write. Call the returned function when it is acknowledged, and never if it fails. */
   writes(name: string, value: Value, startMs: number): (endMs: number) => void {
     const key = this.#keyOf(name)
     if (value === null) key.deletesInFlight++
@@ -35,7 +35,7 @@ export class StaleReads {
     }
   }
 
-  /** A read begins; what is returned says of its answer whether it is stale. */
+  /** Starts a read. The returned function tests whether its result is stale. */
   reads(name: string): (value: Value) => boolean {
     const key = this.#keyOf(name)
     const { newestMs } = key
@@ -48,7 +48,7 @@ export class StaleReads {
 
   #keyOf(name: string): Key {
     let key = this.#keys.get(name)
-    // Before the first write there is nothing, as if that had been written long ago.
+    // Treat the initial absence of the key as a write in the distant past.
     if (key === undefined)
       this.#keys.set(name, (key = { endedMs: new Map([[null, -Infinity]]), deletesInFlight: 0, newestMs: -Infinity }))
     return key

@@ -1,4 +1,4 @@
-/** What nobody answered meets no expectation. */
+/** Unanswered requests must not satisfy any expectation. */
 import { expect, test } from 'vitest'
 import { loadSchema, unjudgedWords } from '../../../shared/api/load'
 import { LoadRun } from '../load/load-run'
@@ -16,14 +16,14 @@ test.each([
   [{ linearizable: true }, 'load expected to be linearizable: not judged, nothing was answered'],
   [{ failedAtMost: 1e6 }, 'and nothing was answered'],
   [{ p99Ms: 1e6 }, 'none']
-])('a load that nobody answers does not meet %j', async (load, words) => {
-  // The right to answer reads alone has run out when it begins.
+])('an unanswered load does not meet %j', async (load, words) => {
+  // The read leases have expired by the time the load starts.
   const steps = [SILENCE, { after: 20_000, load: { forMs: 5000 } }, { after: 5000, expect: { load, withinMs: 10 } }]
   expect(await failuresOf(steps)).toEqual([expect.stringContaining(words)])
 })
 
 test.each([{ atLeast: 1 }, { atMost: 100 }])(
-  'keys that nobody answers for are neither lost nor kept: %j',
+  'unanswered keys count as neither lost nor retained: %j',
   async (writesLost) => {
     const steps = [SILENCE, { after: 20_000, expect: { writesLost, withinMs: 10 } }]
     expect(await failuresOf(steps, { keys: 3 })).toEqual([expect.stringContaining('0, and no answer for 3')])
@@ -34,16 +34,16 @@ test.each([{ writes: 'kept' }, { writesLost: { atMost: 0 } }, { p99Ms: 1 }])(
   'where nothing was written %j is not met',
   async (expected) => {
     const steps = [{ put: {}, expect: { ...expected, withinMs: 10 } }]
-    expect(await failuresOf(steps)).toEqual([expect.stringContaining('there was none')])
+    expect(await failuresOf(steps)).toEqual([expect.stringContaining('there were no')])
   }
 )
 
-test('what the simulator does not know does not hold there', async () => {
+test('a condition that the simulator cannot decide fails there', async () => {
   const steps = [{ expect: { holds: { not: { lostKeys: 1 } } } }]
   expect(await failuresOf(steps)).toEqual(['step 1: condition not known in the simulator: lostKeys'])
 })
 
-test('an expectation of no key and no node is none', () => {
+test('an expectation without keys or nodes is rejected', () => {
   const text = JSON.stringify({ name: 'x', nodes: 4, steps: [{ expect: { value: {}, state: {} } }] })
   expect(() => readScenario(text)).toThrow('nothing is expected')
 })

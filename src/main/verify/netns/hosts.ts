@@ -1,13 +1,13 @@
-/** Hosts of a test: network namespaces with an address each, on one bridge, and the node processes that run on them. */
+/** Test hosts: network namespaces with one address each on a shared bridge, and the node processes that run in them. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { promisify } from 'node:util'
 
 const run = promisify(execFile)
-/** Of nobody outside: the bridge is in a namespace without any way out. */
+/** Cannot clash with a real network: the bridge is in a namespace with no route out. */
 const NETWORK = '10.77.0'
 const FIRST_PORT = 8441
-/** Lines of a process that are kept, for when it does not come up. */
-const KEPT_LINES = 20
+/** How many output lines of a process to retain for the error if it fails to start. */
+const MAX_LINES = 20
 
 /** A node process on a host. */
 export interface NetnsHost {
@@ -15,15 +15,15 @@ export interface NetnsHost {
   readonly address: string
   readonly id: string
   child: ChildProcess | null
-  /** What it said last. */
+  /** Its most recent output. */
   lines: string[]
 }
 
 const ip = (...args: string[]): Promise<unknown> => run('ip', args)
 
-/** Makes the bridge, and `count` hosts on it. The caller's own namespace has an address there too. */
+/** Creates the bridge and `count` hosts on it. The caller's namespace also gets an address there. */
 export async function makeHosts(count: number): Promise<void> {
-  // Names of namespaces are files, which go with this process's own view of the file system.
+  // Namespace names are files; on a private tmpfs they disappear with this process's mount namespace.
   await run('mount', ['-t', 'tmpfs', 'tmpfs', '/run'])
   await ip('link', 'set', 'lo', 'up')
   await ip('link', 'add', 'bridge0', 'type', 'bridge')
@@ -39,7 +39,7 @@ export async function makeHosts(count: number): Promise<void> {
   }
 }
 
-/** Pulls a host's cable out, or puts it back. */
+/** Disconnects a host from the bridge, or reconnects it. */
 export async function setCable(host: number, state: 'up' | 'down'): Promise<void> {
   await ip('link', 'set', `cable${host}`, state)
 }
@@ -49,7 +49,7 @@ export function machine(host: number, index: number, id: string): NetnsHost {
   return { host, address: `${NETWORK}.${host}:${FIRST_PORT + index}`, id, child: null, lines: [] }
 }
 
-/** Starts the process of a node; resolves when it serves. Rejects with its last lines when it does not come up. */
+/** Starts a node's process; resolves when it is running. Rejects with its last output if it exits first. */
 export async function start(node: NetnsHost, program: readonly string[], args: readonly string[]): Promise<void> {
   const [command = '', ...rest] = program
   const all = ['node', '--json', '--listen', node.address, '--id', node.id, ...args]
@@ -59,13 +59,13 @@ export async function start(node: NetnsHost, program: readonly string[], args: r
   node.child = child
   node.lines = []
   await new Promise<void>((resolve, reject) => {
-    const hear = (chunk: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       node.lines.push(...chunk.toString().trimEnd().split('\n'))
-      node.lines.splice(0, node.lines.length - KEPT_LINES)
+      node.lines.splice(0, node.lines.length - MAX_LINES)
       if (node.lines.some((line) => line.includes('"event":"running"'))) resolve()
     }
-    child.stdout.on('data', hear)
-    child.stderr.on('data', hear)
+    child.stdout.on('data', onData)
+    child.stderr.on('data', onData)
     child.on('close', (code) => {
       if (node.child === child) node.child = null
       reject(new Error(`node did not come up: ${node.address} (exit code ${code})\n${node.lines.join('\n')}`))
@@ -73,7 +73,7 @@ export async function start(node: NetnsHost, program: readonly string[], args: r
   })
 }
 
-/** Ends the process of a node by a signal; resolves with its exit code when it is gone. */
+/** Sends a signal to a node's process; resolves to its exit code once it has exited. */
 export async function end(node: NetnsHost, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null> {
   const { child } = node
   if (child === null) return null

@@ -1,4 +1,4 @@
-/** Clients that write all the while, and what each key must hold in the end. */
+/** Clients that write continuously, and a final check that no acknowledged write is lost. */
 import { setTimeout as pause } from 'node:timers/promises'
 import { RingClient } from '../../rpc/client/client'
 import { ClosedLoop } from '../../scenario/load/closed-loop'
@@ -7,7 +7,7 @@ import { History } from '../../scenario/load/history'
 const ANSWER_MS = 5000
 const PAUSE_MS = 5
 
-/** Each writer has its own keys: what is right in the end needs no history. */
+/** Each writer has its own keys, so the final values can be checked without a linearizability search. */
 export class Writers {
   acknowledged = 0
   failed = 0
@@ -16,7 +16,7 @@ export class Writers {
   readonly #clients = new Map<string, RingClient>()
   readonly #loop = new ClosedLoop()
 
-  /** `addresses`: the nodes that are asked, as they are at the moment. */
+  /** `addresses` returns the nodes that requests may currently go to. */
   constructor(addresses: () => readonly string[]) {
     this.#addresses = addresses
   }
@@ -30,7 +30,7 @@ export class Writers {
     await this.#loop.ended()
   }
 
-  /** Reads every key until it answers, for at most `withinMs` each, and says which lack what was acknowledged. */
+  /** Reads every key, retrying for up to `withinMs` each, and describes those that lack an acknowledged write. */
   async lost(withinMs: number): Promise<string[]> {
     const found: string[] = []
     for (const name of this.#history.keys()) {
@@ -39,9 +39,9 @@ export class Writers {
       const sent = Number(writes.at(-1)?.value)
       if (acknowledged === 0) continue
       const value = await this.#read(name, withinMs)
-      // A write that failed may have been kept all the same.
+      // A failed write may still have been applied.
       if (!(value >= acknowledged && value <= sent))
-        found.push(`${name}: ${Number.isNaN(value) ? 'no answer' : value}, acknowledged ${acknowledged}, asked ${sent}`)
+        found.push(`${name}: ${Number.isNaN(value) ? 'no answer' : value}, acknowledged ${acknowledged}, sent ${sent}`)
     }
     return found
   }

@@ -1,4 +1,7 @@
-/** The paper's figures (Stoica et al., SIGCOMM 2001 and ToN 11(1), 2003), and the experiments that reproduce them. */
+/**
+ * The paper's figures (Stoica et al., SIGCOMM 2001 and ToN 11(1), 2003), and the sizes of the experiments that
+ * reproduce them.
+ */
 import type { Id } from '../../../shared/ids'
 
 /** The first 20 bytes of SHA-256 of a text, as an id. */
@@ -31,7 +34,7 @@ export function expectedHops(nodes: number): number {
   return Math.log2(nodes) / 2 - 0.13
 }
 
-/** How much is done, and how near the paper it must come. Shares are of the paper's figure, 0.03 for 3 %. */
+/** Experiment sizes and tolerances. A tolerance is a fraction of the paper's figure: 0.03 for 3 %. */
 export interface Budget {
   readonly name: 'full' | 'quick'
   readonly tableTwo: {
@@ -42,24 +45,24 @@ export interface Budget {
     readonly lookups: number
   }
   readonly hops: {
-    /** Exponents of two. */
+    /** Ring sizes, as exponents of two. */
     readonly sizes: readonly number[]
     readonly lookups: number
     readonly nodesPerSize: number
-    /** Exponents of the sizes at which real nodes make the same lookups. */
+    /** Exponents of the sizes at which real nodes repeat the lookups. */
     readonly compared: readonly number[]
     readonly comparedLookups: number
   }
   readonly load: { readonly nodes: number; readonly keys: number; readonly identifiers: readonly number[] }
   readonly kademlia: {
-    /** Sizes of buckets, for the hops in networks of the sizes above. */
+    /** Bucket sizes, for the hop counts at the network sizes above. */
     readonly sizes: readonly number[]
     readonly nodes: number
     readonly searches: number
     readonly churns: number
   }
   readonly clocks: { readonly runs: number }
-  /** Machines with several places, which real nodes stand for; how many rings of them, and how near their variance must come. */
+  /** Machines with several virtual nodes, run as real nodes: the number of rings, and the tolerance of the variance. */
   readonly machines: {
     readonly machines: number
     readonly places: readonly (readonly [places: number, rings: number])[]
@@ -70,9 +73,9 @@ export interface Budget {
     readonly path: number
     readonly timeouts: number
     readonly hops: number
-    /** Of the paper's figure at the 99th percentile, of the mean load at the 1st. */
+    /** Relative to the paper's figure at the 99th percentile, and to the mean load at the 1st. */
     readonly load: number
-    /** Of the hops that a doubling of the network adds. */
+    /** Relative to the hops that a doubling of the network adds. */
     readonly doubling: number
   }
 }
@@ -109,7 +112,7 @@ export const FULL: Budget = {
   bounds: { path: 0.03, timeouts: 0.15, hops: 0.02, load: 0.05, doubling: 0.05 }
 }
 
-/** For the tests: a few seconds, and bounds for so few draws. */
+/** For the tests: takes a few seconds, with wider tolerances for the small samples. */
 export const QUICK: Budget = {
   name: 'quick',
   tableTwo: { nodes: 1000, successors: 20, fractions: [0, 0.3], rings: 1, lookups: 400 },
@@ -121,7 +124,7 @@ export const QUICK: Budget = {
   bounds: { path: 0.1, timeouts: 0.35, hops: 0.06, load: 0.15, doubling: 0.15 }
 }
 
-/** One figure held against its bound. */
+/** One result compared with its bound. */
 export interface Check {
   readonly name: string
   readonly ok: boolean

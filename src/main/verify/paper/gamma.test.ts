@@ -23,7 +23,7 @@ describe('Gamma(v, 1/v)', () => {
   })
 })
 
-test('a percentile is the value that so many lie below', () => {
+test('a percentile is the value below which that share lies', () => {
   const values = Array.from({ length: 200 }, (_, i) => i)
   expect([percentile(values, 0), percentile(values, 1), percentile(values, 50), percentile(values, 100)]).toEqual([
     0, 2, 100, 199

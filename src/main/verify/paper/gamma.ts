@@ -1,6 +1,6 @@
-/** The distributions that the load of a node follows in closed form. */
+/** The closed-form distribution of a node's load. */
 
-/** Chance that a Gamma variable of whole shape `v` and mean 1 is at most `x`: one minus v Poisson terms (Erlang). */
+/** CDF of a Gamma variable with integer shape `v` and mean 1: one minus v Poisson terms (Erlang). */
 export function gammaCdf(v: number, x: number): number {
   if (x <= 0) return 0
   let term = Math.exp(-v * x)

@@ -1,4 +1,4 @@
-/** Hops against the size of the ring (Stoica et al., ToN §V-C, figure 10). */
+/** Hop count by ring size (Stoica et al., ToN §V-C, figure 10). */
 import { SimRandom } from '../../sim/random'
 import type { Hash } from './figures'
 import { PlacedRing } from './placed-ring'
@@ -7,11 +7,11 @@ import { TableRing } from './table-ring'
 export interface HopsOptions {
   readonly seed: string
   readonly hash: Hash
-  /** Length of the successor lists. The paper's figure knows one successor; the lab keeps eight. */
+  /** Successor list length. The paper's figure assumes one successor; the lab keeps eight. */
   readonly successors: number
-  /** Lookups per size, shared out evenly among the rings. */
+  /** Lookups per size, divided evenly among the rings. */
   readonly lookups: number
-  /** Rings of one size together have about so many nodes, so that a small ring's luck is evened out. */
+  /** The rings of one size total about this many nodes, which averages out the variance of small rings. */
   readonly nodesPerSize: number
 }
 
@@ -21,11 +21,11 @@ export interface HopsRow {
   readonly lookups: number
   /** Mean forward hops to the key's predecessor. */
   readonly toPredecessor: number
-  /** The same, with the contact with the owner, where that is not the node that asks. */
+  /** The same plus the hop to the owner, unless the owner started the lookup. */
   readonly toOwner: number
 }
 
-/** Mean hops in rings of `nodes` nodes whose tables are right. */
+/** Mean hops in ideal rings of `nodes` nodes. */
 export function hopsRow(nodes: number, options: HopsOptions): HopsRow {
   const rings = Math.max(1, Math.round(options.nodesPerSize / nodes))
   const perRing = Math.ceil(options.lookups / rings)
@@ -35,8 +35,8 @@ export function hopsRow(nodes: number, options: HopsOptions): HopsRow {
     const random = new SimRandom(`${options.seed} hops ${nodes} ${index}`)
     for (let i = 0; i < perRing; i++) {
       const origin = random.pick(ring.ids)
-      const { owner, asked } = ring.lookup(origin, options.hash(`${options.seed} key ${index} ${i}`))
-      hops += asked.length
+      const { owner, route } = ring.lookup(origin, options.hash(`${options.seed} key ${index} ${i}`))
+      hops += route.length
       if (owner !== origin) owners++
     }
   }
@@ -44,14 +44,14 @@ export function hopsRow(nodes: number, options: HopsOptions): HopsRow {
   return { nodes, rings, lookups, toPredecessor: hops / lookups, toOwner: (hops + owners) / lookups }
 }
 
-/** Where the walk over tables and the lookup of real nodes part ways, and how many lookups were compared. */
+/** How many lookups were compared between tables and real nodes, and how many differed. */
 export interface Agreement {
   readonly nodes: number
   readonly lookups: number
   readonly different: number
 }
 
-/** Makes each lookup twice, by real nodes and over tables alone, and compares the nodes asked and the owner named. */
+/** Runs each lookup on real nodes and on tables alone, and compares the routes and the owners. */
 export async function compareWithNodes(nodes: number, options: HopsOptions): Promise<Agreement> {
   const names = namesOf(nodes, 0, options)
   const tables = new TableRing(names, options.successors)
@@ -63,7 +63,7 @@ export async function compareWithNodes(nodes: number, options: HopsOptions): Pro
     const key = options.hash(`${options.seed} compared ${i}`)
     const walked = tables.lookup(origin, key)
     const { owner, path, hops } = await ring.finish(ring.nodes.get(origin)!.lookup(key))
-    const same = path.map((hop) => hop.to).join() === walked.asked.join() && hops === walked.asked.length
+    const same = path.map((hop) => hop.to).join() === walked.route.join() && hops === walked.route.length
     if (!same || owner.id !== walked.owner) different++
   }
   return { nodes, lookups: options.lookups, different }

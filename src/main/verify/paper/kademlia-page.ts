@@ -1,9 +1,9 @@
-/** The section of docs/paper.md on Kademlia, and its picture. */
+/** Generates the Kademlia section of docs/paper.md and its chart. */
 import { expectedHops } from './figures'
 import type { Plot, Point, SeriesKind } from './plot'
 import { doublings, fixed, type Results } from './run'
 
-/** Sizes of buckets that the picture shows, each in a way of its own. */
+/** The bucket sizes that the chart shows, each with its own line style. */
 const DRAWN: ReadonlyMap<number, SeriesKind> = new Map([
   [1, 'formula'],
   [4, 'ours'],
@@ -24,19 +24,19 @@ export function kademliaSection(results: Results): string {
   ]
   return `## Hops of Kademlia beside those of Chord
 
-Mean hops to the node nearest to a key by XOR, each to the nearest node that the one before knows, where every bucket holds k random nodes,
-or all that there are. *Chord* is ½·log2 N − 0.13, as above.
+Mean hops to the node nearest to a key by XOR, each hop going to the current node's nearest contact, where every bucket holds k random nodes,
+or all candidates if there are fewer. *Chord* is ½·log2 N − 0.13, as above.
 
 ${table.join('\n')}
 
 ![Hops of Kademlia](paper/kademlia.svg)
 
-A hop goes to the nearest of k random nodes that share at least one bit more with the key than the node before. It wins
-μ = Σ (1 − (1 − 2⁻ʲ)ᵏ) bits in the mean, j from 0, so a doubling of N adds 1/μ hops: as many as in Chord for k = 1. This is a derivation of our own; Cai and Devroye (*A Probabilistic
+A hop goes to the nearest of k random nodes that share at least one more bit with the key than the current node. It gains
+μ = Σ (1 − (1 − 2⁻ʲ)ᵏ) bits on average, j from 0, so a doubling of N adds 1/μ hops: as many as in Chord for k = 1. This is a derivation of our own; Cai and Devroye (*A Probabilistic
 Analysis of Kademlia Networks*, 2013) prove that hops grow as c·log N with a constant c. Bound: ${100 * results.budget.bounds.doubling} % of 1/μ.
 
-The nodes of the lab (k = 4, three questions at a time) made ${searches.searches} searches among ${searches.nodes} nodes, of which an eighth crashed and was replaced
-${searches.churns} times. As soon as all buckets were full again, ${searches.wrong} searches found others than the four that come first in a sort of all ids by XOR.`
+The nodes of the lab (k = 4, three queries in parallel) made ${searches.searches} searches among ${searches.nodes} nodes, of which an eighth crashed and was replaced
+${searches.churns} times. As soon as all buckets were full again, ${searches.wrong} searches missed any of the four nearest nodes, as found by sorting all ids by XOR distance.`
 }
 
 export function kademliaPlot({ kademlia: { rows }, budget }: Results): Plot {

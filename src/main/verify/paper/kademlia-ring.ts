@@ -1,4 +1,6 @@
-/** Nodes that run Kademlia and nothing else, over simulated time and network. Each has the neighbours and fingers of a right ring. */
+/**
+ * Simulated nodes that run only Kademlia. Each knows the neighbours and fingers that it would have in an ideal ring.
+ */
 import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { KademliaView, SearchView } from '../../../shared/services/kademlia'
@@ -17,21 +19,21 @@ import { SimRandom } from '../../sim/random'
 const SUCCESSORS = 8
 const LATENCY_MS = 0.1
 const FIND_MS = 10_000
-/** Contacts that died are found within some rounds of each node. */
+/** Long enough for every node to detect its dead contacts, which takes a few rounds. */
 const SETTLE_MS = 600_000
-const LOOK_EVERY_MS = 1000
+const CHECK_EVERY_MS = 1000
 
-type KademliaSeat = ServiceContext<KademliaMethods, never>
+type KademliaContext = ServiceContext<KademliaMethods, never>
 
 export class KademliaRing {
   readonly clock = new SimClock()
   readonly network = new MemoryNetwork(this.clock, LATENCY_MS)
-  /** Names of predicates that were broken. */
+  /** The names of the violated predicates. */
   readonly broken = new Set<string>()
   readonly #nodes = new Map<Id, Kademlia>()
-  readonly #watch = new KademliaInvariants()
+  readonly #invariants = new KademliaInvariants()
   readonly #steps: typeof KADEMLIA_STEPS
-  /** Who is on the ring, ascending. */
+  /** The ids of the live nodes, ascending. */
   ids: readonly Id[] = []
   readonly #neighbours = new Map<Id, NodeRef[]>()
 
@@ -43,7 +45,7 @@ export class KademliaRing {
     this.ids = [...this.ids, ...ids].sort()
     this.#neighbours.clear()
     for (const id of ids) {
-      const node = new Kademlia(this.#seat(id), this.#steps)
+      const node = new Kademlia(this.#context(id), this.#steps)
       const handle = (_: string, request: KademliaMethods['findClosest']['request']) =>
         node.answers.findClosest(request)
       this.network.serve(refOf(id).address, { handle } as unknown as Handler)
@@ -59,19 +61,19 @@ export class KademliaRing {
     this.#neighbours.clear()
   }
 
-  /** Looks at all nodes, as an observer does now and then. */
+  /** Checks the invariants on all nodes, as the monitor does periodically. */
   check(): void {
     const views = [...this.#nodes].map(([id, node]): [Id, KademliaView] => [id, node.view()])
     const truth = { live: () => this.ids, clockErrorMs: () => 0 }
-    for (const { predicate } of this.#watch.check(new Map(views), truth)) this.broken.add(predicate)
+    for (const { predicate } of this.#invariants.check(new Map(views), truth)) this.broken.add(predicate)
   }
 
   /** Runs until all buckets are full. */
   async settle(): Promise<void> {
-    for (let ms = 0; ms < SETTLE_MS; ms += LOOK_EVERY_MS) {
-      await this.clock.run(LOOK_EVERY_MS)
+    for (let ms = 0; ms < SETTLE_MS; ms += CHECK_EVERY_MS) {
+      await this.clock.run(CHECK_EVERY_MS)
       this.check()
-      if (this.#watch.isSettled) return
+      if (this.#invariants.isSettled) return
     }
     throw new Error(`buckets not full after ${SETTLE_MS} ms`)
   }
@@ -87,7 +89,7 @@ export class KademliaRing {
     return answer
   }
 
-  #seat(id: Id): KademliaSeat {
+  #context(id: Id): KademliaContext {
     const transport = this.network.transport(refOf(id))
     return {
       self: refOf(id),
@@ -101,7 +103,7 @@ export class KademliaRing {
         transport.call(to, method as never, request as never, timeoutMs) as Promise<never>,
       keep: () => (work) => work(),
       emit: (what, facts) => {
-        for (const { predicate } of this.#watch.onEvent(id, what, facts)) this.broken.add(predicate)
+        for (const { predicate } of this.#invariants.onEvent(id, what, facts)) this.broken.add(predicate)
       },
       changed: () => {}
     }

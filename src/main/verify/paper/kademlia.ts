@@ -1,4 +1,7 @@
-/** Kademlia: hops against the size of the network and of its buckets, and searches under churn held against a sort of all ids. */
+/**
+ * Kademlia experiments: hops by network size and bucket size, and searches under churn checked against a sort of all
+ * ids.
+ */
 import type { Id } from '../../../shared/ids'
 import { Table, TABLE_STEPS } from '../../chord/services/kademlia/buckets'
 import { nearestOf } from '../../chord/services/kademlia/invariants'
@@ -14,27 +17,29 @@ interface Draw {
 
 export interface KademliaRow {
   readonly nodes: number
-  /** Mean hops to the nearest node, for each size of the buckets. */
+  /** Mean hops to the nearest node, for each bucket size. */
   readonly hops: readonly number[]
 }
 
 export interface Searches {
   readonly nodes: number
   readonly searches: number
-  /** Times that nodes crashed and others came. */
+  /** How many times nodes crashed and were replaced. */
   readonly churns: number
-  /** Searches that found others than the nearest. */
+  /** Searches that did not return the nearest nodes. */
   readonly wrong: number
 }
 
-/** Bits that a hop wins: one, and those that the nearest of k random contacts shares besides. */
+/**
+ * Expected bits gained per hop: one, plus the extra prefix that the nearest of k random contacts shares with the key.
+ */
 export function bitsPerHop(size: number): number {
   let bits = 1
   for (let j = 1; j <= 64; j++) bits += 1 - (1 - 2 ** -j) ** size
   return bits
 }
 
-/** Mean hops in networks of `nodes` nodes, each with k random contacts in each bucket, or all that there are. */
+/** Mean hops in networks of `nodes` nodes, with k random contacts per bucket, or all candidates if there are fewer. */
 export function kademliaRow(
   nodes: number,
   options: Draw & { readonly sizes: readonly number[]; readonly lookups: number; readonly nodesPerSize: number }
@@ -61,7 +66,7 @@ export function kademliaRow(
   return { nodes, hops }
 }
 
-/** Hops from node to node, each the nearest that the one before knows. */
+/** Counts the hops of a greedy walk: each goes to the nearest contact of the current node. */
 function walk(tableOf: (id: Id) => Table, from: Id, key: Id): number {
   const order = nearestTo(key)
   for (let [at, hops] = [from, 0]; ; hops++) {
@@ -71,7 +76,9 @@ function walk(tableOf: (id: Id) => Table, from: Id, key: Id): number {
   }
 }
 
-/** Searches by nodes as in the lab. Between them an eighth of the nodes crash and as many come, and all buckets become full again. */
+/**
+ * Runs searches on the lab's Kademlia code. Periodically an eighth of the nodes are replaced, and all buckets refill.
+ */
 export async function searchesUnderChurn({
   seed,
   hash,
@@ -98,13 +105,15 @@ export async function searchesUnderChurn({
   return { nodes, searches, churns, wrong }
 }
 
-/** The table of `self` with k random contacts in each bucket. `ids` ascend: those of one bucket lie together. */
+/**
+ * The table of `self` with k random contacts per bucket. `ids` is sorted, so each bucket's candidates are contiguous.
+ */
 function fullTable(ids: readonly Id[], self: Id, size: number, random: SimRandom): Table {
   const table = new Table(self, size, TABLE_STEPS, () => {})
   let [from, to] = [0, ids.length]
   while (to - from > 1) {
     const bits = sharedBits(ids[from] as Id, ids[to - 1] as Id)
-    // The first of those that share one bit more with the last one.
+    // The first id that shares a longer prefix with the last one.
     const middle = firstWhere(from, to, (i) => sharedBits(ids[i] as Id, ids[to - 1] as Id) > bits)
     const isUpper = (ids[middle] as Id) <= self
     const [low, high] = isUpper ? [from, middle] : [middle, to]

@@ -1,4 +1,4 @@
-/** Keys per node, with one and with more identifiers per node (Stoica et al., SIGCOMM 2001 §6.2, figures 8 and 9). */
+/** Keys per node, with one or more identifiers per node (Stoica et al., SIGCOMM 2001 §6.2, figures 8 and 9). */
 import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
 import type { Hash } from './figures'
 import { gammaQuantile, percentile } from './gamma'
@@ -24,13 +24,13 @@ export interface LoadRow {
   readonly identifiers: number
   /** Keys per node. */
   readonly keys: Percentiles
-  /** Share of the circle per node: what the keys would be if there were infinitely many. */
+  /** Share of the circle per node: the limit for infinitely many keys. */
   readonly shares: Percentiles
   /** Gamma(v, 1/v). */
   readonly gamma: Percentiles
 }
 
-/** One ring: identifiers in order, and which node each belongs to. */
+/** One ring: its sorted identifiers, and the node that each belongs to. */
 interface Circle {
   readonly identifiers: number
   readonly ids: readonly Id[]
@@ -38,10 +38,10 @@ interface Circle {
   readonly keys: Float64Array
 }
 
-/** Keys hashed at a time: a million ids at once would be most of the memory of the whole run. */
+/** Keys hashed per chunk: a million ids at once would dominate the run's memory. */
 const CHUNK_KEYS = 50_000
 
-/** Loads of all rings; each key is hashed once and given to its owner in every ring. */
+/** The load in all rings; each key is hashed once and assigned to its owner in every ring. */
 export function loadRows({ seed, hash, nodes, keys, identifiers }: LoadOptions): LoadRow[] {
   const circles = identifiers.map((count) => circleOf(count, nodes, (text) => hash(`${seed} ${text}`)))
   for (let first = 0; first < keys; first += CHUNK_KEYS) {
@@ -61,7 +61,7 @@ export function loadRows({ seed, hash, nodes, keys, identifiers }: LoadOptions):
   }))
 }
 
-/** Counts sorted keys at their owners: the first identifier at or after each, and the first of all beyond the last. */
+/** Counts each sorted key for its owner: the first identifier at or after it, wrapping around. */
 function deal({ ids, nodeOf, keys: held }: Circle, sorted: readonly Id[]): void {
   let at = 0
   for (const key of sorted) {

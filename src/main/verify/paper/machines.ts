@@ -1,6 +1,6 @@
 /**
- * Keys per machine where each has several places (Stoica et al., SIGCOMM 2001 §6.2), on real nodes: what each says that it
- * serves, over many rings, and who takes the keys that are put into one of them.
+ * Keys per machine with virtual nodes (Stoica et al., SIGCOMM 2001 §6.2), on real nodes: the ranges that they report
+ * serving, over many rings, and the owners that lookups find in the first ring.
  */
 import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
 import { drawVirtualNodes, newMachines } from '../../../shared/machines'
@@ -16,17 +16,17 @@ export interface MachinesOptions {
   readonly seed: string
   readonly hash: Hash
   readonly machines: number
-  /** Places of each machine, and how many rings of them there are. */
+  /** Virtual nodes per machine, and the number of rings with that many. */
   readonly places: readonly (readonly [places: number, rings: number])[]
-  /** Keys that are put into the first ring. */
+  /** Keys that are looked up in the first ring. */
   readonly keys: number
 }
 
 export interface MachinesRow {
   readonly places: number
-  /** Machines of all rings together. */
+  /** Total machines in all rings. */
   readonly machines: number
-  /** Of the shares of the circle, in multiples of the mean: measured, and (M − 1) ∕ (Mv + 1). */
+  /** Variance of the shares of the circle, in multiples of the mean: measured, and (M − 1) ∕ (Mv + 1). */
   readonly variance: number
   readonly expected: number
   /** The largest distance between the distribution of the shares and Gamma(v, 1/v). */
@@ -36,7 +36,7 @@ export interface MachinesRow {
   readonly most: number
 }
 
-/** One row for each number of places. */
+/** One row for each number of virtual nodes. */
 export async function machinesRows({ places, ...options }: MachinesOptions): Promise<MachinesRow[]> {
   const rows: MachinesRow[] = []
   for (const [each, rings] of places) rows.push(await machinesRow(each, rings, options))
@@ -44,16 +44,16 @@ export async function machinesRows({ places, ...options }: MachinesOptions): Pro
 }
 
 async function machinesRow(
-  places: number,
+  virtualNodes: number,
   rings: number,
   options: Omit<MachinesOptions, 'places'>
 ): Promise<MachinesRow> {
   const { seed, machines, keys } = options
-  const random = new SimRandom(`${seed}/machines/${places}`)
+  const random = new SimRandom(`${seed}/machines/${virtualNodes}`)
   const shares: number[] = []
   let held: number[] = []
   for (let i = 0; i < rings; i++) {
-    const drawn = drawVirtualNodes(newMachines([], machines, places), [], {
+    const drawn = drawVirtualNodes(newMachines([], machines, virtualNodes), [], {
       space: SPACE_160,
       successors: SUCCESSORS,
       random: () => random.next()
@@ -70,17 +70,17 @@ async function machinesRow(
   }
   const mean = keys / machines
   return {
-    places,
+    places: virtualNodes,
     machines: shares.length,
     variance: shares.reduce((sum, share) => sum + (share - 1) ** 2, 0) / shares.length,
-    expected: (machines - 1) / (machines * places + 1),
-    distance: distanceTo(places, shares),
+    expected: (machines - 1) / (machines * virtualNodes + 1),
+    distance: distanceTo(virtualNodes, shares),
     least: Math.min(...held) / mean,
     most: Math.max(...held) / mean
   }
 }
 
-/** Puts keys through the nodes in turns; one entry for each, with the node that took it. */
+/** Looks up keys from the nodes in rotation; returns one entry per key, with its owner. */
 async function owners(ring: PlacedRing, keys: number, { seed, hash }: Pick<MachinesOptions, 'seed' | 'hash'>) {
   const origins = [...ring.nodes.values()]
   const taken: [Id, number][] = []
@@ -91,7 +91,7 @@ async function owners(ring: PlacedRing, keys: number, { seed, hash }: Pick<Machi
   return taken
 }
 
-/** What belongs to each machine together. */
+/** Sums the parts per machine. */
 function sums(parts: readonly (readonly [Id, number])[], machineOf: ReadonlyMap<Id, string>): number[] {
   const totals = new Map([...machineOf.values()].map((machine) => [machine, 0]))
   for (const [id, part] of parts) {
@@ -101,7 +101,7 @@ function sums(parts: readonly (readonly [Id, number])[], machineOf: ReadonlyMap<
   return [...totals.values()]
 }
 
-/** Of Kolmogorov and Smirnov. */
+/** The Kolmogorov–Smirnov distance to Gamma(v, 1/v). */
 function distanceTo(v: number, values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b)
   const gaps = sorted.map((value, i) => {

@@ -1,17 +1,17 @@
-/** docs/paper.md and its pictures: our figures laid beside the paper's. */
+/** Generates docs/paper.md and its charts, which compare our results with the paper's. */
 import { clockSection } from './clocks'
 import { expectedHops, LOAD_STATED, TABLE_TWO, type Check } from './figures'
 import { kademliaPlot, kademliaSection } from './kademlia-page'
 import { type Plot, type Point, svgOf } from './plot'
 import { chanceDistance, checksOf, fixed, HOPS_LISTS, off, type Results } from './run'
 
-/** A file of the page, by its path below the folder that the page is written to. */
+/** A generated file; its path is relative to the output folder. */
 export interface PageFile {
   readonly path: string
   readonly text: string
 }
 
-/** The page and its pictures. The same results give the same text. */
+/** The page and its charts. The same results give the same text. */
 export function pageOf(results: Results): PageFile[] {
   const plots = { ...plotsOf(results), kademlia: kademliaPlot(results) }
   const pictures = Object.entries(plots).map(([name, plot]) => ({ path: `paper/${name}.svg`, text: svgOf(plot) }))
@@ -37,7 +37,7 @@ function tableTwo({ tableTwo: rows, budget }: Results): string {
   const { path, timeouts } = budget.bounds
   const table = rows.map(({ fraction, forgetful, remembering, pathScatter, lookups }) => {
     const paper = TABLE_TWO.find((one) => one.fraction === fraction)
-    const cells = [
+    const columns = [
       fraction,
       fixed(paper?.path ?? 0),
       `${fixed(forgetful.path)} ± ${fixed(pathScatter)}`,
@@ -47,13 +47,13 @@ function tableTwo({ tableTwo: rows, budget }: Results): string {
       `${fixed(remembering.timeouts)} / ${fixed(remembering.timeoutsToOwner)}`,
       `${forgetful.failed + remembering.failed} of ${2 * lookups}`
     ]
-    return `| ${cells.join(' | ')} |`
+    return `| ${columns.join(' | ')} |`
   })
   return `## Lookups while nodes are dead (ToN, Table II)
 
-${nodes} nodes with lists of ${successors} successors; a fraction p dies at once and nobody stabilizes. Each row: ${rows[0]?.lookups} lookups from random
+${nodes} nodes with lists of ${successors} successors; a fraction p fails at once and no node stabilizes. Each row: ${rows[0]?.lookups} lookups from random
 live nodes to random keys, on ${rings} rings (the paper had one), made twice: without and with a memory of dead peers. A lookup fails when it
-ends with an error or names another node than the first live one at or after the key.
+ends with an error or does not return the first live node at or after the key.
 
 | p | path, paper | path, ours | off by | timeouts, paper | timeouts, ours | with memory | failed |
 |---|---|---|---|---|---|---|---|
@@ -65,19 +65,19 @@ ${table.join('\n')}
 
 - **Path** is the number of forward hops to the key's predecessor; ± is the standard deviation between single rings.
   The paper's figure comes from one ring, so it must lie within ${percent(path)} of ours after allowing for one such deviation.
-- **Timeouts** are contacts with dead nodes: on the way to the predecessor / on the way to the owner. The difference is the dead
+- **Timeouts** are contacts with dead nodes: on the route to the predecessor / on the route to the owner. The difference is the dead
   successors that the predecessor names first. The paper does not say which it counts. Since whether a node is dead does not depend on
-  the choice to contact it, timeouts = live contacts × p ∕ (1 − p) in the mean, whatever the algorithm; by this rule the paper's rows for 0.3 to
+  the choice to contact it, timeouts = live contacts × p ∕ (1 − p) on average, whatever the algorithm; by this rule the paper's rows for 0.3 to
   0.5 are timeouts to the predecessor, and its row for 0.1 is above both. The paper's figure must lie within ${percent(timeouts)} of the nearer of the two.
-- **Without memory**: a node that met a dead peer is put back as it was at the moment of the deaths before it looks up again. **With memory**
-  nothing is put back: a verdict is believed for one second, dead fingers are dropped, and lookups follow one another on links of 30 µs round
+- **Without memory**: a node that met a dead peer is reset to its state at the time of the failures before its next lookup. **With memory**
+  nothing is reset: a peer counts as dead for one second, dead fingers are dropped, and lookups follow one another on links of 30 µs round
   trip. Both columns must be lower than without.`
 }
 
 function hops({ hops: rows, agreement, budget }: Results): string {
   const table = rows.map(({ paper, lab }) => {
     const expected = expectedHops(paper.nodes)
-    const cells = [
+    const columns = [
       paper.nodes,
       fixed(expected),
       fixed(paper.toPredecessor),
@@ -86,15 +86,15 @@ function hops({ hops: rows, agreement, budget }: Results): string {
       fixed(lab.toPredecessor),
       fixed(lab.toOwner)
     ]
-    return `| ${cells.join(' | ')} |`
+    return `| ${columns.join(' | ')} |`
   })
   const compared = [...new Set(agreement.map((one) => one.nodes))].join(', ')
   const lookups = agreement.reduce((sum, one) => sum + one.lookups, 0)
   const different = agreement.reduce((sum, one) => sum + one.different, 0)
   return `## Hops against the size of the ring (ToN §V-C, figure 10)
 
-Half of log2 N, less a little for what happens near the key: ½·log2 N − 0.13, a rule fitted to an independent simulation. Right tables, ${rows[0]?.paper.lookups} lookups or a few more per size. The
-figure knows one successor (r = ${HOPS_LISTS.paper}); with the lab's lists of ${HOPS_LISTS.lab} the last steps are shorter. Bound: ${percent(budget.bounds.hops)} of the formula.
+Half of log2 N, less a little for what happens near the key: ½·log2 N − 0.13, a rule fitted to an independent simulation. Ideal tables, ${rows[0]?.paper.lookups} lookups or a few more per size. The
+figure assumes one successor (r = ${HOPS_LISTS.paper}); with the lab's lists of ${HOPS_LISTS.lab} the last steps are shorter. Bound: ${percent(budget.bounds.hops)} of the formula.
 
 | N | formula | to the predecessor, r = ${HOPS_LISTS.paper} | off by | to the owner, r = ${HOPS_LISTS.paper} | to the predecessor, r = ${HOPS_LISTS.lab} | to the owner, r = ${HOPS_LISTS.lab} |
 |---|---|---|---|---|---|---|
@@ -103,14 +103,14 @@ ${table.join('\n')}
 ![Hops](paper/hops.svg)
 
 These walks use the tables alone: folded and searched by the functions of the protocol core, without the nodes around them. In rings of
-${compared} nodes real nodes made the same lookups, ${lookups} in all, with both lengths of the list: ${different} asked other nodes or named another owner.`
+${compared} nodes real nodes made the same lookups, ${lookups} in all, with both list lengths: ${different} took a different route or returned a different owner.`
 }
 
 function load({ load: rows, budget }: Results): string {
   const { nodes, keys } = budget.load
   const table = rows.map(({ identifiers, keys: held, shares, gamma }) => {
     const stated = LOAD_STATED.find((one) => one.identifiers === identifiers)
-    const cells = [
+    const columns = [
       identifiers,
       stated?.low ?? '',
       fixed(gamma.low),
@@ -122,11 +122,11 @@ function load({ load: rows, budget }: Results): string {
       off(held.high, gamma.high),
       fixed(shares.high)
     ]
-    return `| ${cells.join(' | ')} |`
+    return `| ${columns.join(' | ')} |`
   })
   return `## Keys per node (SIGCOMM §6.2, figures 8 and 9)
 
-${nodes} nodes, ${keys} keys, v identifiers a node; 1st and 99th percentile of keys per node in multiples of the mean. In closed form the share of
+${nodes} nodes, ${keys} keys, v identifiers per node; 1st and 99th percentile of keys per node in multiples of the mean. In closed form the share of
 the circle that a node gets follows Gamma(v, 1/v).
 
 | v | 1st, paper | Gamma | keys | circle | 99th, paper | Gamma | keys | off by | circle |
@@ -135,9 +135,9 @@ ${table.join('\n')}
 
 ![Load](paper/load.svg)
 
-*Keys* counts keys, as the paper does; *circle* is the share of the circle, which is what Gamma describes. With ${keys / nodes} keys a node the keys add
-a scatter of their own (their variance is the share's plus ${fixed(nodes / keys)}), seen best where the shares scatter least, at large v. Bounds: the
-99th percentile of keys within ${percent(budget.bounds.load)} of Gamma's; the 1st, which is next to nothing for one identifier, within ${percent(budget.bounds.load)} of the mean load.`
+*Keys* counts keys, as the paper does; *circle* is the share of the circle, which is what Gamma describes. With ${keys / nodes} keys per node, sampling adds
+some scatter (their variance is the share's plus ${fixed(nodes / keys)}), most visible where the shares scatter least, at large v. Bounds: the
+99th percentile of keys within ${percent(budget.bounds.load)} of Gamma's; the 1st, which is almost zero for one identifier, within ${percent(budget.bounds.load)} of the mean load.`
 }
 
 function machines({ machines: rows, budget }: Results): string {
@@ -150,15 +150,15 @@ function machines({ machines: rows, budget }: Results): string {
   })
   return `## Keys per machine, on real nodes (SIGCOMM §6.2)
 
-${count} [machines](machines.md) with v places each, every place a whole node. The share of a machine is what its nodes say they serve, in multiples of
+${count} [machines](machines.md) with v virtual nodes each, all of them full nodes. A machine's share is the range that its nodes report serving, in multiples of
 the mean. In one ring it has the variance (M − 1) ∕ (Mv + 1), and over many rings it follows Gamma(v, 1/v).
 
-| v | rings | variance, formula | ours | distance to Gamma | by chance | least keys | most keys |
+| v | rings | variance, formula | ours | distance to Gamma | critical value | fewest keys | most keys |
 |---|---|---|---|---|---|---|---|
 ${table.join('\n')}
 
-The distance is that of Kolmogorov and Smirnov, and one by chance is reached in 1 of 100 runs. The last two columns are of the first ring: the owners that
-its nodes name for ${keys} keys. Bound of the variance: ${percent(variance)} of the formula.`
+The distance is the Kolmogorov–Smirnov statistic; chance exceeds the critical value in 1 of 100 runs. The last two columns come from the first ring: the owners that
+its nodes find for ${keys} keys. Bound of the variance: ${percent(variance)} of the formula.`
 }
 
 function verdict(checks: readonly Check[]): string {

@@ -1,6 +1,6 @@
 /**
- * A ring of real nodes put exactly where they belong, with no maintenance: the paper's experiments look at lookups in a
- * ring that is right at the start, or was right before some of it died (Stoica et al., ToN §V).
+ * A ring of real nodes that start with ideal pointers and run no maintenance. The paper's experiments measure lookups
+ * in a ring that is ideal, or was ideal before some nodes failed (Stoica et al., ToN §V).
  */
 import { idealFingers, idealNeighbours } from '../../../shared/ideal-ring'
 import { type Id, SPACE_160 } from '../../../shared/ids'
@@ -13,19 +13,19 @@ import { SimRandom } from '../../sim/random'
 
 export { firstAtOrAfter } from '../../../shared/ideal-ring'
 
-/** One way of a message, ms: half the round trip measured on a link between two nodes of one machine. */
+/** One-way latency, ms: half the round trip measured between two nodes on one host. */
 const LATENCY_MS = 0.015
 const RPC_TIMEOUT_MS = 500
-/** A lookup of the paper's size takes well under a simulated second; one that takes a minute hangs. */
+/** A lookup at the paper's scale takes well under a simulated second; one that takes a minute is stuck. */
 const LIMIT_MS = 60_000
 
-/** The entry `steps` places after `index` on the circle. */
+/** The entry `steps` positions after `index`, wrapping around. */
 export function placeAfter(sorted: readonly Id[], index: number, steps: number): Id {
   const { length } = sorted
   return sorted[(((index + steps) % length) + length) % length] as Id
 }
 
-/** The distinct nodes that the fingers of `self` name (§4.2): for each exponent the first node at or after its start. */
+/** The distinct other nodes in the ideal finger table of `self` (§4.2), farthest first. */
 export function fingerTargets(sorted: readonly Id[], self: Id): Id[] {
   return idealFingers(SPACE_160, sorted, self)
     .map(({ node }) => node)
@@ -37,7 +37,7 @@ export class PlacedRing {
   readonly clock = new SimClock()
   readonly network = new MemoryNetwork(this.clock, LATENCY_MS)
   readonly nodes = new Map<Id, ChordNode>()
-  /** The ids that the ring was placed with, ascending; the dead stay. */
+  /** The initial ids, ascending, including those of nodes that have crashed since. */
   readonly ids: readonly Id[]
   readonly #successors: number
 
@@ -47,7 +47,7 @@ export class PlacedRing {
     for (const id of this.ids) this.renew(id)
   }
 
-  /** Puts a node at its place as it was when the ring was placed, with nothing learned since. */
+  /** Creates a node in its initial state, discarding whatever it has learned. */
   renew(id: Id): ChordNode {
     const self: NodeRef = { id, address: `node ${id}` }
     const node = new ChordNode(
@@ -79,7 +79,7 @@ export class PlacedRing {
     return node
   }
 
-  /** These nodes die at once and without a word. */
+  /** Crashes these nodes at once. */
   crash(ids: Iterable<Id>): void {
     for (const id of ids) {
       this.nodes.get(id)?.halt()

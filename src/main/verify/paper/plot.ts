@@ -1,4 +1,4 @@
-/** Small charts as SVG text, readable on light and on dark ground: what docs/paper.md shows. */
+/** Draws the SVG charts of docs/paper.md, readable on light and dark backgrounds. */
 import { scaleLinear, scaleLog } from 'd3-scale'
 import { line } from 'd3-shape'
 

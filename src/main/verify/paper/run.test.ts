@@ -53,13 +53,13 @@ describe("the paper's figures, the quick form", () => {
 })
 
 describe('the page', () => {
-  test('is the same for the same seed, and another for another', async () => {
+  test('is the same for the same seed, and differs for another', async () => {
     const [one, same, other] = [await run(TINY, 7), await run(TINY, 7), await run(TINY, 8)]
     expect(pageOf(same)).toEqual(pageOf(one))
     expect(pageOf(other)[0]?.text).not.toBe(pageOf(one)[0]?.text)
   })
 
-  test('shows every picture that it writes, as SVG for light and dark ground', async () => {
+  test('shows every picture that it writes, as SVG for light and dark backgrounds', async () => {
     const [page, ...pictures] = pageOf(await run(TINY, 7))
     expect(pictures.map((file) => file.path).sort()).toEqual([
       'paper/hops.svg',

@@ -1,4 +1,5 @@
-/** All experiments of one budget, and the verdict on each figure. */
+/** Runs all experiments of a budget, and checks each result against its bound. */
+import { plural } from '../../../shared/util/words'
 import { clockChecks, type ClockResults, clockResults } from './clocks'
 import { type Budget, expectedHops, type Hash, TABLE_TWO, type Check } from './figures'
 import { type Agreement, compareWithNodes, type HopsRow, hopsRow } from './hops'
@@ -7,7 +8,7 @@ import { type LoadRow, loadRows } from './load'
 import { type MachinesRow, machinesRows } from './machines'
 import { type TableTwoRow, tableTwoRow } from './table-two'
 
-/** Lengths of the successor lists in the experiment on hops: the paper's figure knows one successor, the lab has eight. */
+/** Successor list lengths in the hop experiment: the paper's figure assumes one successor, and the lab has eight. */
 export const HOPS_LISTS = { paper: 1, lab: 8 }
 
 export interface Results {
@@ -22,44 +23,44 @@ export interface Results {
   readonly machines: MachinesRow[]
 }
 
-/** Runs everything; `tell` hears what is being worked on. The same seed gives the same results. */
+/** Runs all experiments and reports each to `onProgress`. The same seed gives the same results. */
 export async function runExperiments(
   budget: Budget,
   seed: number,
   hash: Hash,
-  tell: (text: string) => void
+  onProgress: (text: string) => void
 ): Promise<Results> {
   const base = { seed: `paper ${seed}`, hash }
   const tableTwo: TableTwoRow[] = []
   for (const fraction of budget.tableTwo.fractions) {
-    tell(`Table II, ${fraction * 100} % of ${budget.tableTwo.nodes} nodes dead`)
+    onProgress(`Table II, ${fraction * 100} % of ${budget.tableTwo.nodes} nodes dead`)
     tableTwo.push(await tableTwoRow(fraction, { ...base, ...budget.tableTwo }))
   }
   const { lookups, nodesPerSize } = budget.hops
   const hops = budget.hops.sizes.map((exponent) => {
-    tell(`hops in rings of ${2 ** exponent} nodes`)
+    onProgress(`hops in rings of ${2 ** exponent} nodes`)
     const row = (successors: number): HopsRow => hopsRow(2 ** exponent, { ...base, successors, lookups, nodesPerSize })
     return { paper: row(HOPS_LISTS.paper), lab: row(HOPS_LISTS.lab) }
   })
   const agreement: Agreement[] = []
   for (const exponent of budget.hops.compared) {
-    tell(`the same lookups by ${2 ** exponent} real nodes`)
+    onProgress(`the same lookups by ${2 ** exponent} real nodes`)
     for (const successors of [HOPS_LISTS.paper, HOPS_LISTS.lab]) {
       const options = { ...base, successors, lookups: budget.hops.comparedLookups, nodesPerSize }
       agreement.push(await compareWithNodes(2 ** exponent, options))
     }
   }
-  tell(`shares of ${budget.machines.machines} machines`)
+  onProgress(`shares of ${budget.machines.machines} machines`)
   const machines = await machinesRows({ ...base, ...budget.machines })
-  tell(`load of ${budget.load.nodes} nodes, ${budget.load.keys} keys`)
+  onProgress(`load of ${budget.load.nodes} nodes, ${budget.load.keys} keys`)
   const load = loadRows({ ...base, ...budget.load })
   const rows = budget.hops.sizes.map((exponent) => {
-    tell(`hops of Kademlia among ${2 ** exponent} nodes`)
+    onProgress(`hops of Kademlia among ${2 ** exponent} nodes`)
     return kademliaRow(2 ** exponent, { ...base, lookups, nodesPerSize, sizes: budget.kademlia.sizes })
   })
-  tell(`${budget.kademlia.searches} searches of Kademlia under churn`)
+  onProgress(`${budget.kademlia.searches} searches of Kademlia under churn`)
   const searches = await searchesUnderChurn({ ...base, ...budget.kademlia })
-  tell(`clocks, ${budget.clocks.runs} runs`)
+  onProgress(`clocks, ${budget.clocks.runs} runs`)
   const clocks = clockResults(base.seed, budget.clocks.runs)
   const kademlia = { rows, searches }
   return { seed, budget, tableTwo, hops, agreement, machines, load, clocks, kademlia }
@@ -117,13 +118,13 @@ function hopsChecks({ hops, agreement, budget }: Results): Check[] {
   })
   const lookups = agreement.reduce((sum, one) => sum + one.lookups, 0)
   const different = agreement.reduce((sum, one) => sum + one.different, 0)
-  const text = `${different} of ${lookups} take another way`
+  const text = `${different} of ${lookups} take a different route`
   return [...sizes, { name: 'tables alone and real nodes', ok: different === 0, text }]
 }
 
 function loadChecks({ load, budget }: Results): Check[] {
   return load.flatMap(({ identifiers, keys, gamma }): Check[] => {
-    const name = `${identifiers} identifier${identifiers === 1 ? '' : 's'} a node`
+    const name = `${identifiers} identifier${identifiers === 1 ? '' : 's'} per node`
     const bound = budget.bounds.load
     return [
       {
@@ -140,12 +141,12 @@ function loadChecks({ load, budget }: Results): Check[] {
   })
 }
 
-/** A distance that chance exceeds in one of a hundred runs, for so many values. */
+/** The Kolmogorov–Smirnov critical value at the 1 % level for this many values. */
 export const chanceDistance = (values: number): number => 1.63 / Math.sqrt(values)
 
 function machinesChecks({ machines, budget }: Results): Check[] {
   return machines.flatMap(({ places, variance, expected, distance, machines: values }): Check[] => {
-    const name = `${places} place${places === 1 ? '' : 's'} a machine`
+    const name = `${plural(places, 'virtual node')} per machine`
     const bound = chanceDistance(values)
     return [
       {
@@ -156,13 +157,15 @@ function machinesChecks({ machines, budget }: Results): Check[] {
       {
         name: `${name}, distance to Gamma`,
         ok: distance <= bound,
-        text: `${distance.toFixed(3)}, by chance up to ${bound.toFixed(3)}`
+        text: `${distance.toFixed(3)}, critical value ${bound.toFixed(3)}`
       }
     ]
   })
 }
 
-/** Hops that a doubling of the network adds, for each size of the buckets: as measured, and by the bits that a hop wins. */
+/**
+ * Hops added per doubling of the network, for each bucket size: measured, and predicted from the bits gained per hop.
+ */
 export function doublings({ kademlia: { rows }, budget }: Results): { size: number; ours: number; law: number }[] {
   const [first, last] = [rows[0] as KademliaRow, rows[rows.length - 1] as KademliaRow]
   return budget.kademlia.sizes.map((size, i) => {
@@ -178,15 +181,15 @@ function kademliaChecks(results: Results): Check[] {
     const text = `${fixed(ours)}, expected ${fixed(law)} (${off(ours, law)})`
     return { name: `Kademlia, k = ${size}, hops per doubling`, ok, text }
   })
-  return [...slopes, { name: 'Kademlia, not the nearest', ok: wrong === 0, text: `${wrong} of ${searches}` }]
+  return [...slopes, { name: 'Kademlia, wrong results', ok: wrong === 0, text: `${wrong} of ${searches}` }]
 }
 
-/** Two decimals: more than the paper gives, and less than chance moves. */
+/** Two decimals: more than the paper gives, and less than the sampling noise. */
 export function fixed(value: number): string {
   return value.toFixed(2)
 }
 
-/** How far `ours` is off, in per cent with its sign. */
+/** The signed deviation of `ours`, in percent. */
 export function off(ours: number, paper: number): string {
   const percent = (100 * (ours - paper)) / paper
   return `${percent < 0 ? '−' : '+'}${Math.abs(percent).toFixed(1)} %`

@@ -1,7 +1,7 @@
 /**
- * Lookups in a right ring of which only the tables exist: the tables are folded and searched by the functions of the
- * protocol core, and the walk is the one that real nodes make when all of them are alive. For rings that would be heavy
- * as full nodes; that both take the same way is tested and shown.
+ * Lookups in an ideal ring that consists of routing tables only, for rings that are too large to run as full nodes. The
+ * protocol's own functions fold and search the tables, and the route is the one that real nodes take when all are live,
+ * which `compareWithNodes` verifies.
  */
 import { idealNeighbours } from '../../../shared/ideal-ring'
 import { between, type Id, SPACE_160 } from '../../../shared/ids'
@@ -26,19 +26,19 @@ export class TableRing {
     this.#successors = successors
   }
 
-  /** The nodes asked on the way from `origin` to the predecessor of `key`, in order, and who owns the key. */
-  lookup(origin: Id, key: Id): { owner: Id; asked: Id[] } {
-    const asked: Id[] = []
+  /** The nodes queried on the route from `origin` to the predecessor of `key`, in order, and the key's owner. */
+  lookup(origin: Id, key: Id): { owner: Id; route: Id[] } {
+    const route: Id[] = []
     for (let at = origin; ;) {
       const { predecessor, successor, routes } = this.#at(at)
-      if (key === at || between(predecessor, key, at)) return { owner: at, asked }
-      if (key === successor || between(at, key, successor)) return { owner: successor, asked }
+      if (key === at || between(predecessor, key, at)) return { owner: at, route }
+      if (key === successor || between(at, key, successor)) return { owner: successor, route }
       at = closestPreceding(at, routes, key, ALL_ALIVE, 1)[0]?.id ?? successor
-      asked.push(at)
+      route.push(at)
     }
   }
 
-  /** Made when first needed: a lookup touches few nodes of a large ring. */
+  /** Built lazily: a lookup touches few nodes of a large ring. */
   #at(id: Id): Tables {
     const known = this.#tables.get(id)
     if (known !== undefined) return known

@@ -1,6 +1,6 @@
 /**
- * Table II of the paper (Stoica et al., ToN §V-D): nodes die at once, nobody stabilizes, and lookups must still find the
- * right owner. The nodes are the product's, and so are the lookups.
+ * Table II of the paper (Stoica et al., ToN §V-D): nodes fail simultaneously, no node stabilizes, and lookups must
+ * still find the correct owner. The experiment uses the product's nodes and lookups.
  */
 import { type Id, ownerOf } from '../../../shared/ids'
 import type { RequestOutcome } from '../../chord/routing/requests'
@@ -13,9 +13,9 @@ export interface TableTwoOptions {
   readonly hash: Hash
   readonly nodes: number
   readonly successors: number
-  /** Rings per row, each placed and killed afresh; the paper had one. */
+  /** Rings per row, each with new nodes and failures; the paper used one. */
   readonly rings: number
-  /** Lookups per row, shared out evenly among the rings. */
+  /** Lookups per row, divided evenly among the rings. */
   readonly lookups: number
 }
 
@@ -27,22 +27,22 @@ export interface LookupMeans {
   readonly timeouts: number
   /** Contacts with dead nodes on the way to the owner. */
   readonly timeoutsToOwner: number
-  /** Lookups that threw, or named another node than the first live one at or after the key. */
+  /** Lookups that threw, or did not return the first live node at or after the key. */
   readonly failed: number
 }
 
 export interface TableTwoRow {
   readonly fraction: number
   readonly lookups: number
-  /** Every lookup starts at a node that knows of no death. */
+  /** Every lookup starts at a node that knows of no failure. */
   readonly forgetful: LookupMeans
-  /** Nodes keep what their lookups taught them. */
+  /** Nodes remember the failures that their lookups found. */
   readonly remembering: LookupMeans
   /** Standard deviation between the mean paths of single rings, without memory. */
   readonly pathScatter: number
 }
 
-/** One row: the fraction of nodes that die, each ring looked at without and then with memory. */
+/** One row: `fraction` of the nodes fail, and each ring is measured without and then with memory. */
 export async function tableTwoRow(fraction: number, options: TableTwoOptions): Promise<TableTwoRow> {
   const perRing = Math.floor(options.lookups / options.rings)
   const forgetful: LookupMeans[] = []
@@ -51,7 +51,7 @@ export async function tableTwoRow(fraction: number, options: TableTwoOptions): P
     const random = new SimRandom(`${options.seed} table II ${fraction} ring ${index}`)
     const ring = ringWithDeaths(fraction, index, random, options)
     const experiment = { ring, hash: options.hash, lookups: perRing, seed: `${options.seed} ${index}` }
-    // In this order: a forgetful run leaves every node as it was placed.
+    // The forgetful run goes first, because it leaves every node in its initial state.
     forgetful.push(await lookups(experiment, false))
     remembering.push(await lookups(experiment, true))
   }
@@ -105,7 +105,7 @@ async function lookups(experiment: Experiment, remembers: boolean): Promise<Look
       sum.timeoutsToOwner += outcome.timeouts
       sum.timeouts += outcome.timeouts - deadOwners(outcome)
     }
-    // Only the origin of a lookup contacts anybody, so it alone has learned.
+    // Only the origin of a lookup contacts other nodes, so only it has learned anything.
     if (!remembers && outcome?.timeouts !== 0) ring.renew(origin)
   }
   const { failed } = sum

@@ -1,13 +1,13 @@
 /**
- * What the ring owes its clients: the newest acknowledged write of every key. A debt ends only when the last copy that
- * is as new is destroyed with its disk.
+ * The durability oracle: the ring owes its clients the newest acknowledged write of every key. Such a debt is forgiven
+ * only when the last replica that is at least as new is destroyed with its disk.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { Version } from '../../chord/messages'
 import type { Store } from '../../chord/ports'
 import { compareVersions } from '../../chord/records/records'
 
-/** A message is under way no longer than this, a hung receiver included, ms. */
+/** The longest that a message can be in flight, even to a hung receiver, ms. */
 const MESSAGE_LIFE_MS = 10_000
 
 interface Debt {
@@ -15,7 +15,7 @@ interface Debt {
   readonly version: Version
 }
 
-/** Versions of a key that nobody holds any more: those above `left`, up to `newest`. */
+/** Versions of a key that no node holds any more: those above `left`, up to `newest`. */
 interface Destroyed {
   readonly newest: Version
   readonly left: Version | undefined
@@ -23,11 +23,11 @@ interface Destroyed {
 
 export class AckedWrites {
   readonly #debts = new Map<Id, Debt>()
-  /** The acknowledgement of such a version may still be on its way. */
+  /** The acknowledgement of such a version may still be in flight. */
   readonly #destroyed = new Map<Id, Destroyed>()
-  /** The newest version of each key of which some copy was destroyed, and when. */
+  /** The newest version of each key of which a replica was destroyed, and when. */
   readonly #copies = new Map<Id, { version: Version; atMs: number }>()
-  /** Acknowledged writes in all, and debts whose last copy was destroyed. */
+  /** Total acknowledged writes, and debts whose last replica was destroyed. */
   acknowledged = 0
   forgiven = 0
 
@@ -43,7 +43,7 @@ export class AckedWrites {
     else this.#debts.set(keyId, { key, version })
   }
 
-  /** `disk` is destroyed while `others` are not: forgives what nobody holds any more. */
+  /** `disk` is destroyed and `others` survive: forgives the writes that no disk holds any more. */
   destroy(disk: Store, others: readonly Store[], atMs: number): void {
     for (const { keyId, key, version } of disk.range('', '')) {
       const known = this.#copies.get(keyId)
@@ -54,8 +54,8 @@ export class AckedWrites {
   }
 
   /**
-   * A process with a disk was cut off: of what it `held`, what is not `left` anywhere was never on a disk. Nobody has
-   * acknowledged it then, unless by a copy that was destroyed since.
+   * A process with a disk crashed. Whatever it `held` that is not `left` on any store never reached a disk, so it
+   * cannot have been acknowledged, except by a replica that has since been destroyed.
    */
   cutOff(held: Store, left: readonly Store[]): void {
     for (const { keyId, key } of held.range('', '')) {
@@ -64,7 +64,7 @@ export class AckedWrites {
     }
   }
 
-  /** A copy is gone. An older write that other `disks` hold is still owed. */
+  /** A replica is gone. An older write that other `disks` hold is still owed. */
   #forgive({ keyId, key, version }: Debt & { readonly keyId: Id }, disks: readonly Store[]): void {
     const left = newestOf(disks.map((one) => one.get(keyId, key)?.version))
     if (left !== undefined && compareVersions(left, version) >= 0) return
@@ -81,15 +81,15 @@ export class AckedWrites {
     return gone.left === undefined || compareVersions(version, gone.left) > 0
   }
 
-  /** Whether some copy as new as `version` was destroyed, not long before `atMs`. */
+  /** Whether a replica at least as new as `version` was destroyed shortly before `atMs`, or later. */
   wasDestroyed(keyId: Id, version: Version, atMs: number): boolean {
     const copy = this.#copies.get(keyId)
     return copy !== undefined && compareVersions(copy.version, version) >= 0 && copy.atMs + MESSAGE_LIFE_MS >= atMs
   }
 
   /**
-   * A node dropped a record that another one had confirmed. That one may have been destroyed while its confirmation was on
-   * its way: then the last copy is gone, and nobody did wrong.
+   * A node dropped a record that a peer had confirmed. The peer may have been destroyed while its confirmation was in
+   * flight: then the last replica is gone, and no node is at fault.
    */
   drop(keyId: Id, key: string, disks: readonly Store[], atMs: number): void {
     const copy = this.#copies.get(keyId)
@@ -105,13 +105,13 @@ function newestOf(versions: readonly (Version | undefined)[]): Version | undefin
     .at(-1)
 }
 
-/** Whether a disk has the key at least as new as `version`. */
+/** Whether a disk holds the key at `version` or newer. */
 export function holds(disk: Pick<Store, 'get'>, keyId: Id, key: string, version: Version): boolean {
   const record = disk.get(keyId, key)
   return record !== undefined && compareVersions(record.version, version) >= 0
 }
 
-/** Whether a disk has a note that deletions of this id and age are forgotten: it stands for their tombstones. */
+/** Whether a disk records that tombstones of this id and age were collected; that note replaces them. */
 export function notesDeletion({ forgotten }: Pick<Store, 'forgotten'>, keyId: Id, version: Version): boolean {
   return forgotten.some(({ start, end, wallMs }) => inArc(start, keyId, end) && version.wallMs <= wallMs)
 }

@@ -1,6 +1,6 @@
 /**
- * All processes end at once, as when the power fails or a person quits the lab. Then the ring begins anew from its disks: one
- * node founds it, and the others join. Nobody knows the views of before.
+ * Blackouts: all processes stop at once, as when the power fails or the user quits the lab. The ring then restarts from
+ * its disks: one node bootstraps it, and the others join. No node remembers the earlier views.
  */
 import type { Id } from '../../../shared/ids'
 import type { PlannedFault } from './profile'
@@ -12,18 +12,18 @@ import type { World } from './world'
 export interface BlackoutDeps {
   log(text: string): void
   freshId(share: number): Id
-  /** Gives the next process of a slot its clock and its disk. Resolves to whether it can start. */
+  /** Sets up the clock and disk of a slot's next process. Resolves to whether it can start. */
   prepare(slot: Slot): Promise<boolean>
 }
 
-/** Share of the blackouts after which a new, empty node founds the ring. */
+/** Fraction of blackouts after which a new, empty node bootstraps the ring. */
 const EMPTY_FOUNDER = 0.2
 
 export class Blackouts {
   readonly #world: World
   readonly #faults: SimFaults
   readonly #deps: BlackoutDeps
-  /** Who is still to start again, the founder first. */
+  /** The slots that have yet to restart, the bootstrap node first. */
   #down: Slot[] = []
 
   constructor(world: World, faults: SimFaults, deps: BlackoutDeps) {
@@ -44,13 +44,13 @@ export class Blackouts {
     world.network.era++
     world.views.forget()
     world.data.blackout()
-    // The lab starts its nodes at once. Nodes in processes of their own may come one by one.
+    // The lab starts its nodes together, but nodes in separate processes may start one by one.
     const random = new SimRandom(`${world.profile.seed}/blackout/${c}`)
     const gapMs = c < 0.5 ? 0 : random.magnitude(1, 2000)
     for (const i of this.#down.keys()) world.clock.deadline(ms + i * gapMs, () => void this.#startNext())
   }
 
-  /** The faults are over: whoever is still to start does so at once. */
+  /** Ends the faults: restarts all remaining nodes at once. */
   async stop(): Promise<void> {
     while (this.#down.length > 0) await this.#startNext()
   }
@@ -59,10 +59,12 @@ export class Blackouts {
     const world = this.#world
     const slot = this.#down.shift()
     if (slot === undefined || slot.node !== null) return
-    // Its disk is in order again when the faults end, at the latest.
+    // Try again later: the disk recovers when the faults end, at the latest.
     if (!(await this.#deps.prepare(slot))) return void this.#down.push(slot)
     const contacts = world.members().slice(0, 3)
-    world.log(`${name(slot)} ${contacts.length === 0 ? 'founds the ring' : 'joins'} with ${slot.store.size} records`)
+    world.log(
+      `${name(slot)} ${contacts.length === 0 ? 'bootstraps the ring' : 'joins'} with ${slot.store.size} records`
+    )
     if (contacts.length === 0) world.boot(slot).bootstrap(true)
     else world.join(slot, contacts)
   }

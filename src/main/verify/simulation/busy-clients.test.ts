@@ -10,7 +10,7 @@ import { World } from './world'
 
 const BUSY: BusyProfile = { timeoutMs: 20, toAll: 0, throughNodes: 0 }
 
-/** A ring on a good day whose clients ask for one key. */
+/** A ring without faults whose clients use one key. */
 function ringOf(seed: number): { world: World; clients: BusyClients } {
   const profile = profileOf(seed, 0, 3, 'busy')
   const conditions = { leastMs: 1, mostMs: 2, inOrder: true }
@@ -29,17 +29,17 @@ function ringOf(seed: number): { world: World; clients: BusyClients } {
   return { world, clients: new BusyClients(world, BUSY) }
 }
 
-test('a client that hears nothing tries again with the same operation, and the write is done once', async () => {
+test('a client without a reply retries the same operation, and the write is applied once', async () => {
   const { world, clients } = ringOf(1)
   await world.clock.run(60_000, () => world.views.wrong().length === 0)
-  const asked = new Map<string, number>()
+  const attempts = new Map<string, number>()
   let answers = 0
   const send = world.network.send.bind(world.network)
   world.network.send = (message: FaultableMessage, sending: Sending): void => {
     const isWrite = message.method === 'write'
     if (isWrite && !message.isAnswer) {
       const { operation } = message.fields as WriteRequest
-      asked.set(operation, (asked.get(operation) ?? 0) + 1)
+      attempts.set(operation, (attempts.get(operation) ?? 0) + 1)
     }
     // Every fourth answer is lost.
     if (isWrite && message.isAnswer && ++answers % 4 === 0) return
@@ -49,7 +49,7 @@ test('a client that hears nothing tries again with the same operation, and the w
   await world.clock.run(3000)
   clients.stop()
   await world.clock.run(6000)
-  expect([...asked.values()].filter((times) => times > 1).length).toBeGreaterThan(10)
+  expect([...attempts.values()].filter((times) => times > 1).length).toBeGreaterThan(10)
   expect(clients.done).toBeGreaterThan(100)
   expect(world.data.histories.reads()).toBeGreaterThan(30)
   expect(world.data.histories.wrongAnswers()).toEqual([])

@@ -1,6 +1,6 @@
 /**
- * Clients that hurt. They share one to three keys and hardly pause. Whoever hears nothing for a moment tries again at another
- * node, with the same operation, while the first try may still be under way.
+ * High-contention clients: they share one to three keys and hardly pause. After a short timeout, a client retries with
+ * the same operation id at another node, while the first attempt may still be in flight.
  */
 import type { Consistency } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
@@ -19,9 +19,9 @@ import type { World } from './world'
 const TEXT = new TextEncoder()
 const READ = new TextDecoder()
 const NO_BYTES = new Uint8Array(0)
-/** A request ends after this, ms: in good time before the run's answers are judged. */
+/** Deadline of a request, ms: short enough that it ends before the histories are checked. */
 const REQUEST_MS = 5000
-/** Redirections followed in a row before it pauses. */
+/** Redirects that a client follows in a row before it pauses. */
 const MAX_REDIRECTS = 3
 const READS = 0.4
 const DELETES = 0.1
@@ -29,14 +29,14 @@ const DELETES = 0.1
 const keyOf = (index: number): string => `key-${index}`
 
 type Done = Extract<DataReply, { kind: 'found' | 'written' }>
-type Asked = Omit<WriteRequest, 'keyId' | 'ageMs' | 'expiresAtMs'>
+type WriteFields = Omit<WriteRequest, 'keyId' | 'ageMs' | 'expiresAtMs'>
 
 export class BusyClients {
   readonly #world: World
   readonly #clients: readonly Client[]
   #stopped = false
   #writes = 0
-  /** Requests that ended well, and that did not. */
+  /** Requests that succeeded, and that failed. */
   done = 0
   failed = 0
 
@@ -53,7 +53,7 @@ export class BusyClients {
     this.#stopped = true
   }
 
-  /** Reads every key once more, to be judged with all that was seen before. */
+  /** Reads every key once more, so that the final values are part of the histories. */
   async readAll(): Promise<void> {
     const keys = Array.from({ length: this.#world.profile.keys }, (_, i) => keyOf(i))
     await Promise.all(keys.map((key) => this.#clients[0]?.read(key)))
@@ -103,7 +103,7 @@ class Client {
     const startMs = clock.now()
     const reply = this.random.chance(this.#busy.throughNodes)
       ? await this.#through((node) => node.get(key))
-      : await this.#ask(keyId, (to) => this.#call(to, 'read', { keyId, key, consistency: 'quorum' }))
+      : await this.#retry(keyId, (to) => this.#call(to, 'read', { keyId, key, consistency: 'quorum' }))
     if (reply === null) return false
     const record = 'record' in reply ? reply.record : null
     const value = record === null || record.deleted ? null : READ.decode(record.value)
@@ -111,7 +111,7 @@ class Client {
     return true
   }
 
-  /** Writes a value, or deletes the key where it is null. */
+  /** Writes a value, or deletes the key if it is null. */
   async write(value: string | null): Promise<boolean> {
     const { clock, data, ledger } = this.#world
     const key = this.#key()
@@ -121,12 +121,12 @@ class Client {
     const consistency: Consistency = this.random.chance(this.#busy.toAll) ? 'all' : 'quorum'
     const bytes = value === null ? NO_BYTES : TEXT.encode(value)
     const operation = `${this.#name}.${++this.#operations}`
-    const asked: Asked = { key, value: bytes, deleted: value === null, operation, consistency }
+    const fields: WriteFields = { key, value: bytes, deleted: value === null, operation, consistency }
     const reply = this.random.chance(this.#busy.throughNodes)
       ? await this.#through((node) =>
           value === null ? node.delete(key, REQUEST_MS, consistency) : node.put(key, bytes, 0, REQUEST_MS, consistency)
         )
-      : await this.#ask(keyId, (to, ageMs) => this.#call(to, 'write', { ...asked, keyId, ageMs, expiresAtMs: 0 }))
+      : await this.#retry(keyId, (to, ageMs) => this.#call(to, 'write', { ...fields, keyId, ageMs, expiresAtMs: 0 }))
     const version = reply !== null && 'version' in reply ? reply.version : null
     data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
     if (reply === null || version === null) return false
@@ -140,8 +140,8 @@ class Client {
     return this.#transport.call(to, method, request, this.#busy.timeoutMs)
   }
 
-  /** A node of the ring does it, and tries again by itself; null when it fails, or dies. */
-  #through(ask: (node: ChordNode) => Promise<RequestOutcome>): Promise<RequestOutcome | null> {
+  /** Runs the request on a ring node, which retries by itself; null if it fails or the node dies. */
+  #through(send: (node: ChordNode) => Promise<RequestOutcome>): Promise<RequestOutcome | null> {
     const slot = this.#anySlot()
     const node = slot?.node
     if (slot === undefined || node == null) return Promise.resolve(null)
@@ -152,37 +152,37 @@ class Client {
       }
       const died = (): void => end(null)
       slot.onDeath.add(died)
-      ask(node).then(end, (cause) => {
+      send(node).then(end, (cause) => {
         this.#noteBug(ChordError.from(cause))
         end(null)
       })
     })
   }
 
-  /** Asks one node after the other until one of them did it; null when nobody knows what came of it. */
-  async #ask(keyId: Id, ask: (to: NodeRef, ageMs: number) => Promise<DataReply>): Promise<Done | null> {
+  /** Tries one node after another until one completes the request; null if the outcome is unknown. */
+  async #retry(keyId: Id, send: (to: NodeRef, ageMs: number) => Promise<DataReply>): Promise<Done | null> {
     const { clock } = this.#world
     const endMs = clock.now() + REQUEST_MS - this.#busy.timeoutMs
     let unknownSinceMs: number | null = null
     let redirects = 0
     let to = this.#anySlot()?.ref ?? null
     while (clock.now() < endMs) {
-      const askedMs = clock.now()
+      const sentMs = clock.now()
       try {
-        const ageMs = unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(askedMs - unknownSinceMs))
-        const reply = to === null ? null : await ask(to, ageMs)
+        const ageMs = unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(sentMs - unknownSinceMs))
+        const reply = to === null ? null : await send(to, ageMs)
         if (reply?.kind === 'found' || reply?.kind === 'written') return reply
         if (reply?.kind === 'doubtful' || reply?.kind === 'absent') return null
-        if (reply !== null && mayBeStored(reply)) unknownSinceMs ??= askedMs
+        if (reply !== null && mayBeStored(reply)) unknownSinceMs ??= sentMs
         to = reply?.kind === 'moved' ? reply.hint : null
-        // Two nodes may send it to each other while nobody serves the key.
+        // Two nodes may redirect to each other while no node serves the key.
         if (++redirects % MAX_REDIRECTS === 0) await pause(clock, this.random.magnitude(1, 30))
       } catch (cause) {
         const error = ChordError.from(cause)
         this.#noteBug(error)
-        if (error.code !== 'refused' && error.code !== 'off-ring') unknownSinceMs ??= askedMs
+        if (error.code !== 'refused' && error.code !== 'off-ring') unknownSinceMs ??= sentMs
         to = null
-        // Some come back late.
+        // Some retries come late.
         await pause(clock, this.random.chance(0.1) ? this.random.magnitude(50, 3000) : this.random.magnitude(1, 30))
       }
       to ??= await this.#ownerOf(keyId)
@@ -190,7 +190,7 @@ class Client {
     return null
   }
 
-  /** Who owns an id, by the word of any node; any node where that one does not say. */
+  /** Looks up the owner of an id through a random node; falls back to a random node. */
   async #ownerOf(id: Id): Promise<NodeRef | null> {
     const to = this.#anySlot()?.ref
     if (to === undefined) return null

@@ -1,4 +1,4 @@
-/** Clients of a simulated ring: each puts, gets and deletes at nodes of its choice, one request after the other. */
+/** The default clients of a simulated ring: each sends puts, gets and deletes to random nodes, one at a time. */
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
@@ -9,13 +9,15 @@ import type { World } from './world'
 
 const TEXT = new TextEncoder()
 const READ = new TextDecoder()
-/** Share of the requests that go to keys whose values expire, and how many such keys there are. */
+/** Fraction of requests that go to expiring keys, and the number of such keys. */
 const EXPIRING_SHARE = 0.15
 const EXPIRING_KEYS = 4
-/** Share of the requests that go to a key of a node that hangs, while one does: what a client asks for is what fails. */
+/**
+ * Fraction of requests that go to a key of a paused node, if there is one: a bug shows only on keys that are requested.
+ */
 const AT_RISK_SHARE = 0.5
 
-/** One request: what is asked of a node, and what is made of its answer; null when nobody knows what came of it. */
+/** One request: `run` sends it to a node, and `end` handles the outcome, which is null if unknown. */
 interface Job {
   readonly run: (node: ChordNode) => Promise<RequestOutcome>
   readonly end: (outcome: RequestOutcome | null) => void
@@ -24,13 +26,13 @@ interface Job {
 export class Workload {
   readonly #world: World
   readonly #random: SimRandom
-  /** Apart from the others, so that a seed's requests to lasting keys are what they were. */
+  /** A separate generator, so that a seed's requests to non-expiring keys are unaffected. */
   readonly #expiring: SimRandom
-  /** Apart as well. */
+  /** Separate for the same reason. */
   readonly #atRisk: SimRandom
   #stopped = false
   #writes = 0
-  /** Requests that ended well, and that did not. */
+  /** Requests that succeeded, and that failed. */
   done = 0
   failed = 0
 
@@ -52,10 +54,10 @@ export class Workload {
   #next(): void {
     if (this.#stopped) return
     const { thinkMs } = this.#world.profile
-    this.#world.clock.deadline(thinkMs * 2 * this.#random.next(), () => this.#ask())
+    this.#world.clock.deadline(thinkMs * 2 * this.#random.next(), () => this.#request())
   }
 
-  #ask(): void {
+  #request(): void {
     const members = this.#world.members()
     const anyKey = `key-${this.#random.int(this.#world.profile.keys)}`
     const key = this.#keyAtRisk() ?? anyKey
@@ -77,7 +79,7 @@ export class Workload {
       )
   }
 
-  /** A key that a node holds that stands still, now and then; null when none does. */
+  /** Sometimes picks a key that a paused node holds; otherwise null. */
   #keyAtRisk(): string | null {
     const paused = this.#world.slots.filter((slot) => slot.endpoint?.process.isPaused === true)
     if (paused.length === 0 || !this.#atRisk.chance(AT_RISK_SHARE)) return null
@@ -99,11 +101,11 @@ export class Workload {
     }
   }
 
-  #write(key: string, value: string | null, ask: Job['run']): Job {
+  #write(key: string, value: string | null, send: Job['run']): Job {
     const { clock, data, ledger } = this.#world
     const startMs = clock.now()
     return {
-      run: ask,
+      run: send,
       end: (outcome) => {
         const version = outcome?.version ?? null
         data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
@@ -112,7 +114,7 @@ export class Workload {
     }
   }
 
-  /** Values that expire, replaced by such that expire sooner or are deleted: what is gone must not come back. */
+  /** A request on an expiring key. Shorter TTLs and deletes replace its values, and what is gone must not come back. */
   #expiringJob(kind: number): Job {
     const { clock, data } = this.#world
     const key = `expiring-${this.#expiring.int(EXPIRING_KEYS)}`
@@ -135,7 +137,7 @@ export class Workload {
     }
   }
 
-  /** Ends with the answer, the error, or the death of the node that works on it. */
+  /** Ends with the reply, an error, or the death of the node that handles the request. */
   #run(slot: Slot, job: Job): void {
     let over = false
     const end = (outcome: RequestOutcome | null): void => {

@@ -1,6 +1,6 @@
 /**
- * Watches what becomes of records and answers while a run goes on: who answers, who drops what, what a leaver leaves behind,
- * and what clients were told.
+ * Checks the data predicates during a run: which nodes serve a key, which records they drop, what a leaving node leaves
+ * behind, and what clients read.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import { type Arc, common, overlaps } from '../../chord/arcs'
@@ -18,7 +18,7 @@ export interface DataFault {
   readonly detail: string
 }
 
-/** What is watched. */
+/** The parts of the world that the checker reads. */
 interface Watched {
   readonly profile: Profile
   readonly clock: SimClock
@@ -31,18 +31,18 @@ interface Watched {
 export class DataChecker {
   readonly #world: Watched
   readonly histories = new Histories()
-  /** What is wrong, first things first. */
+  /** The first violation found. */
   fault: DataFault | null = null
-  /** How often a second node began to serve what another one served. */
+  /** How often a second node started to serve a range that another still served. */
   doubleOwners = 0
   #overlaps = 0
   /** The newest acknowledged version of each expiring key. */
   readonly #newest = new Map<Id, Version>()
-  /** Keys of which it may come back from a disk that nobody runs on. */
+  /** Keys whose newest version is only on the disks of nodes that are down, and may come back from there. */
   readonly #away = new Set<Id>()
-  /** Arcs that began anew while their old view may have gone on. */
+  /** Arcs that were restarted while their old view may have continued. */
   readonly #twoLines: Arc[] = []
-  /** The newest tombstone of each key that went. */
+  /** The newest collected tombstone of each key. */
   readonly #forgotten = new Map<Id, Version>()
   /** The last record of each key that a node dropped. */
   readonly #dropped = new Map<Slot, Map<string, StoredRecord>>()
@@ -55,7 +55,7 @@ export class DataChecker {
     this.fault ??= { predicate, detail }
   }
 
-  /** So many members of a view died that what only they held is gone, or was taken for gone. */
+  /** So many members of a view died that the data which only they held is lost, or presumed lost. */
   lossy(start: Id, end: Id): void {
     const { clock } = this.#world
     const isAlone = !this.#mayHaveTwoLines({ start, end })
@@ -67,20 +67,20 @@ export class DataChecker {
     })
   }
 
-  /** Where a refusal proves nothing the view before may go on as well. */
+  /** If a refused connection does not prove death, the previous view may continue as well. */
   #mayHaveTwoLines(arc: Arc): boolean {
     const { profile, views } = this.#world
     return profile.faults.some(({ kind }) => kind === 'false-refusal') || views.wasBegunTwice(arc)
   }
 
-  /** All nodes have stopped. Versions of the next ring lie above those on the disks only as far as the clocks agree. */
+  /** All nodes have stopped. The next ring's versions exceed those on the disks only if the clocks agree. */
   blackout(): void {
     const { clock, profile } = this.#world
     const agree = profile.skewMs === 0 && !profile.faults.some(({ kind }) => kind === 'clock-set-right')
     this.histories.beganAnew({ atMs: clock.now(), has: () => true, isAlone: agree })
   }
 
-  /** No two nodes answer for one key without asking anybody. */
+  /** K3: no two nodes serve the same key as sole members of their views. */
   checkOwners(): void {
     const alone = this.#world.slots.flatMap(({ id, node }) =>
       (node?.views() ?? []).flatMap((view) =>
@@ -103,13 +103,13 @@ export class DataChecker {
     this.#overlaps = pairs.length
   }
 
-  /** A store lets go of a record; the node says why afterwards. */
+  /** A store is about to drop a record; the node reports the cause afterwards. */
   dropping(slot: Slot, record: StoredRecord): void {
     const known = this.#dropped.get(slot) ?? new Map<string, StoredRecord>()
     this.#dropped.set(slot, known.set(record.key, record))
   }
 
-  /** A tombstone went: whatever is older must not come back. */
+  /** A tombstone was collected: older versions must not come back. */
   droppedAsForgotten(slot: Slot, key: string): void {
     const record = this.#dropped.get(slot)?.get(key)
     if (record === undefined) return
@@ -118,40 +118,41 @@ export class DataChecker {
       this.#forgotten.set(record.keyId, record.version)
   }
 
-  /** Whether a write was deleted, by that deletion or a later one, and the tombstone went. */
+  /** Whether a tombstone at this version or a later one was collected. */
   wasForgotten(keyId: Id, version: Version): boolean {
     const forgotten = this.#forgotten.get(keyId)
     return forgotten !== undefined && compareVersions(forgotten, version) >= 0
   }
 
-  /** A node stored a tombstone that no client asked for: it may bury only what was deleted. */
+  /** A node stored a tombstone that no client requested; it may only cover a write that was already deleted. */
   buried(slot: Slot, { keyId, key, version }: StoredRecord): void {
     const owed = this.#world.ledger.debts.get(keyId)?.version
     if (owed === undefined || compareVersions(version, owed) <= 0 || this.wasForgotten(keyId, owed)) return
-    this.found('K1 acknowledged write kept', `${name(slot)} buried ${key}, which nobody deleted`)
+    this.found('K1 acknowledged write kept', `${name(slot)} wrote a tombstone for ${key}, which no client deleted`)
   }
 
-  /** Nothing is dropped before another node holds it. */
+  /** K4: a record is not dropped before another node holds it. */
   droppedAsHandedOff(slot: Slot, key: string): void {
     const record = this.#dropped.get(slot)?.get(key)
-    if (record === undefined) return this.found('K4 drops what it held', `${name(slot)} dropped ${key} without it`)
+    if (record === undefined)
+      return this.found('K4 drops what it held', `${name(slot)} dropped ${key} without holding it`)
     const { keyId, version } = record
     const now = this.#world.clock.now()
     const holders = this.#holders(slot, record)
     if (holders.some((one) => one.node !== null) || this.#world.views.hasForgotten(keyId, forgettableMs(record))) return
-    // Whoever had confirmed it may have died while the confirmation was on its way.
+    // The node that confirmed it may have died while the confirmation was in flight.
     if (holders.length > 0) return void this.#away.add(record.keyId)
     if (this.#world.ledger.wasDestroyed(keyId, version, now)) return
     this.found('K4 nothing dropped before another holds it', `${name(slot)} dropped the last copy of ${key}`)
   }
 
-  /** A machine that leaves gives what it has to others: its own places leave as well, and keys would move twice. */
+  /** M2: a leaving machine hands off to other machines. Its own virtual nodes leave too, so keys would move twice. */
   handsOver(from: Slot, to: Id): void {
     if (from.leaving && from.together.includes(to))
-      this.found('M2 a leaving machine gives to others', `${name(from)} gives to ${this.#name(to)}`)
+      this.found('M2 a leaving machine gives to others', `${name(from)} hands off to ${this.#name(to)}`)
   }
 
-  /** A leave that is not cut short loses nothing. */
+  /** K5: a completed leave loses nothing. */
   left(slot: Slot): void {
     for (const record of slot.store.range('', '')) {
       if (this.#holders(slot, record).length > 0 || this.#isGone(record)) continue
@@ -159,17 +160,17 @@ export class DataChecker {
     }
   }
 
-  /** Others whose disks have the record, whether they are up or not. */
+  /** The other slots whose stores hold the record, whether they are up or down. */
   #holders(slot: Slot, { keyId, key, version }: StoredRecord): Slot[] {
     return this.#world.slots.filter((one) => one !== slot && holds(one.store, keyId, key, version))
   }
 
-  /** Expired and deleted long ago: nobody needs to know of it any more. */
+  /** A deleted or expired record need not survive. */
   #isGone({ deleted, expiresAtMs }: StoredRecord): boolean {
     return deleted || (expiresAtMs !== 0 && expiresAtMs <= this.#world.clock.wall())
   }
 
-  /** A process dies: what only it held is lost with its memory, or out of reach with its disk. */
+  /** A process dies: records that only it held are lost with its memory, or unreachable on its disk. */
   dies(slot: Slot): void {
     for (const record of slot.store.range('', '')) {
       const others = this.#holders(slot, record)
@@ -188,7 +189,7 @@ export class DataChecker {
     if (known === undefined || compareVersions(version, known) > 0) this.#newest.set(keyId, version)
   }
 
-  /** A write is on as many copies as its acknowledgement says: so many nodes have had it, on their disks if they have any. */
+  /** K9: as many nodes as the acknowledgement claims have held the write, on disk if they have one. */
   heldBy(record: Pick<StoredRecord, 'keyId' | 'key' | 'version'>, copies: number): void {
     const { keyId, key, version } = record
     const holders = this.#world.slots.filter((slot) => {
@@ -200,10 +201,10 @@ export class DataChecker {
     })
     if (holders.length >= copies) return
     const who = holders.map(name).join(', ')
-    this.found('K9 copies as said', `${key} was acknowledged on ${copies} copies, and held by ${who || 'nobody'}`)
+    this.found('K9 copies as said', `${key} was acknowledged on ${copies} copies, but held by ${who || 'no node'}`)
   }
 
-  /** What replaced it stays, and what expired stays expired: `newest` and `sinceMs` are of when the read began. */
+  /** K6: replaced and expired values do not come back. `newest` and `sinceMs` refer to the start of the read. */
   readExpiring(record: StoredRecord | null, newest: Version | undefined, sinceMs: number): void {
     if (record === null) return
     const { key, keyId, version, expiresAtMs } = record
@@ -219,7 +220,7 @@ export class DataChecker {
     )
   }
 
-  /** Every answer is explained by an order of the operations. */
+  /** K7: all histories are linearizable. */
   judgeAnswers(): void {
     const wrong = this.histories.wrongAnswers()[0]
     if (wrong !== undefined) this.found('K7 linearizable', wrong.detail)

@@ -1,6 +1,6 @@
 /**
- * The disks of a run that has faults of disks: there a node whose records outlive it has the store of real nodes, on a disk
- * that fails. In other runs whatever a node holds is on its disk at once.
+ * The disks of a run with disk faults: each node with persistent records uses the real disk store on a simulated disk
+ * that can fail. In other runs, whatever a node holds counts as being on its disk immediately.
  */
 import { DiskStore, loadStore } from '../../store/disk-store'
 import type { DataChecker } from './data-checker'
@@ -21,7 +21,7 @@ interface Around {
   log(text: string): void
 }
 
-/** The share of processes that have one where disks have faults. */
+/** Fraction of processes that have a disk in runs with disk faults. */
 const SHARE = 0.8
 
 export class Disks {
@@ -33,12 +33,12 @@ export class Disks {
     this.#haveFaults = world.profile.faults.some(({ kind }) => DISK_KINDS.some((one) => one === kind))
   }
 
-  /** The share of processes whose records outlive them. */
+  /** Fraction of processes whose records outlive them. */
   get share(): number {
     return this.#haveFaults ? SHARE : this.#world.profile.disks
   }
 
-  /** A process begins at a slot, with the store that lies there. */
+  /** Attaches a new process to the slot's store. */
   begin(slot: Slot, process: Process): void {
     if (!this.#haveFaults) return
     if (slot.disk === null && slot.hasDisk) {
@@ -50,32 +50,32 @@ export class Disks {
     slot.disk?.runs(process)
   }
 
-  #options(slot: Slot, disk: SimDisk, told: string[] = []): Parameters<typeof loadStore>[1] {
+  #options(slot: Slot, disk: SimDisk, reported: string[] = []): Parameters<typeof loadStore>[1] {
     const onError = (text: string): void => {
-      told.push(text)
+      reported.push(text)
       this.#world.log(`${name(slot)}: ${text}`)
     }
     return { onError, later: (ms, task) => disk.later(ms, task) }
   }
 
-  /** Reads what lies on the disk of a slot, for its next process. Returns why that cannot begin now, or null. */
+  /** Loads a slot's disk for its next process. Resolves to the reason why that process cannot start, or null. */
   async open(slot: Slot, disk: SimDisk): Promise<string | null> {
     const { ledger, data, clock } = this.#world
-    const [trouble] = disk.errors
-    if (trouble !== undefined) return trouble.why
+    const [error] = disk.errors
+    if (error !== undefined) return error.why
     const damaged = disk.spoil()
     ledger.destroy(damaged, [disk.image(), ...this.#others(slot)], clock.now())
-    const told: string[] = []
-    slot.store = await loadStore(disk, this.#options(slot, disk, told))
-    if (damaged.size > 0 !== told.length > 0)
+    const reported: string[] = []
+    slot.store = await loadStore(disk, this.#options(slot, disk, reported))
+    if (damaged.size > 0 !== reported.length > 0)
       data.found(
         'K10 what a disk lost is told',
-        `${name(slot)} lost ${damaged.size}, and said ${told.join() || 'nothing'}`
+        `${name(slot)} lost ${damaged.size}, and reported ${reported.join() || 'nothing'}`
       )
     return null
   }
 
-  /** The process of a slot with a disk ended at once: what had not come there yet is gone. */
+  /** The slot's process crashed: whatever had not reached its disk is lost. */
   cutOff(slot: Slot): void {
     if (slot.disk === null) return
     const held = slot.store

@@ -1,7 +1,7 @@
 /**
- * Which failures the theorem allows (docs/protocol.md §2): everyone keeps a live successor, and a principal fails only while more
- * than r + 1 are there. Zave's steps are atomic; ours have answers on their way, so the guard asks the same of the ring
- * as it will be when they have been applied. It sees everything; no node does.
+ * The guard that limits failures to what the theorem allows (docs/protocol.md §2): every node keeps a live successor,
+ * and a principal fails only while there are more than r + 1. Zave's steps are atomic, but ours have replies in flight,
+ * so the guard also checks the ring as it will be once they are applied. It uses global knowledge that no node has.
  */
 import { join, stabilizeFromSuccessor } from '../../chord/ring/steps'
 import { between, type Id, SPACE_160 } from '../../../shared/ids'
@@ -10,7 +10,7 @@ import { type Belief, principals } from '../../invariants/predicates'
 import type { Adoption } from '../../sim/network'
 import type { World } from './world'
 
-/** Whether these nodes may fail now, all at once, those that are about to leave counted as gone. */
+/** Whether these nodes may all fail now, counting nodes that are leaving as gone. */
 export function mayFail(world: World, how: 'crash' | 'leave', ...victims: readonly Id[]): boolean {
   if (world.profile.clean && !world.armed) return false
   if (!world.guarded) return world.watch.size > victims.length + 1
@@ -26,8 +26,8 @@ export function mayFail(world: World, how: 'crash' | 'leave', ...victims: readon
 }
 
 /**
- * The ring as it is and as it may become: several answers may be on their way to one node, and any of them may be the
- * last that it applies before the next failure. Each belief that a node may come to hold stands in one of the rings.
+ * The current ring and its possible next states. Several replies may be in flight to one node, and any of them may be
+ * the last that it applies before the next failure. Every state that a node may reach appears in one of the rings.
  */
 export function layers(world: World, now: ReadonlyMap<Id, Belief>): ReadonlyMap<Id, Belief>[] {
   world.network.forgetOldTellings()
@@ -48,8 +48,8 @@ export function layers(world: World, now: ReadonlyMap<Id, Belief>): ReadonlyMap<
 }
 
 /**
- * Whom each node can ask, with every answer that is on its way applied. The theorem's nodes ask whatever id stands in their
- * list; ours need an address, which padding has not, even where it is the id of a live node by chance.
+ * The peers that each node can contact once all replies in flight are applied. The theorem's nodes can contact any id
+ * in their list, but ours need an address. Padding has none, even if it happens to be the id of a live node.
  */
 function addressed(world: World): Map<Id, Set<Id>> {
   const known = new Map<Id, Set<Id>>()
@@ -59,19 +59,19 @@ function addressed(world: World): Map<Id, Set<Id>> {
   }
   for (const { id, node } of world.up()) {
     if (node?.isOnRing !== true) continue
-    // A node that is alone on its list looks for everybody whom it has heard of.
+    // A node that is alone in its list probes every peer that it knows of.
     add(id, node.successors()[0]?.id === id ? world.slots.map((slot) => node.ref(slot.id)) : node.successors())
   }
-  for (const { asker, answer } of world.network.adoptions) add(asker, [answer.node, ...answer.successors])
+  for (const { asker: caller, answer } of world.network.adoptions) add(caller, [answer.node, ...answer.successors])
   return known
 }
 
 interface Outlook {
   readonly rings: readonly ReadonlyMap<Id, Belief>[]
-  /** The members: who is about to join believes something in `rings`, and is there for nobody yet. */
+  /** The current members. A node that is about to join has pointers in `rings`, but cannot yet serve as a successor. */
   readonly now: ReadonlyMap<Id, Belief>
   readonly known: ReadonlyMap<Id, ReadonlySet<Id>>
-  /** Leavers: until they are gone, a joiner may copy their lists, with all that these skip. */
+  /** Leaving nodes: until they are gone, a joining node may copy their lists, and skip what these skip. */
   readonly answering: ReadonlySet<Id>
 }
 
@@ -81,21 +81,21 @@ function survives(
   r: number,
   small: boolean
 ): boolean {
-  const lives = (id: Id): boolean => now.has(id) && !gone.has(id)
-  let unskipped = new Set([...now.keys()].filter(lives))
-  // Below r + 1 nodes everybody knows everybody: somebody must be left, and known.
+  const isLive = (id: Id): boolean => now.has(id) && !gone.has(id)
+  let unskipped = new Set([...now.keys()].filter(isLive))
+  // Below r + 1 nodes every node knows all others, so each only needs one known peer to survive.
   if (unskipped.size < Math.min(r + 1, 2)) return false
   for (const ring of rings) {
     const left = new Map([...ring].filter(([id]) => !gone.has(id)))
     for (const [id, { succ }] of left) {
-      const reaches = (one: Id): boolean => one !== id && lives(one) && known.get(id)?.has(one) === true
+      const reaches = (one: Id): boolean => one !== id && isLive(one) && known.get(id)?.has(one) === true
       const isMet = ([other, belief]: [Id, Belief]): boolean =>
         reaches(other) || (other !== id && belief.succ.includes(id))
       const head = succ[0] as Id
       if (!(head === id ? [...left].some(isMet) : succ.some(reaches))) return false
-      // Before its head has left, the node may copy that one's list in place of its own.
+      // Before its first successor has left, the node may replace its list with that successor's.
       const copied = answering.has(head) ? ring.get(head)?.succ.slice(0, r - 1) : undefined
-      if (gone.has(head) && !small && copied?.some(lives) === false) return false
+      if (gone.has(head) && !small && copied?.some(isLive) === false) return false
     }
     const here = principals(new Map([...ring].filter(([id]) => left.has(id) || answering.has(id))))
     unskipped = new Set([...unskipped].filter((id) => here.has(id)))
@@ -103,15 +103,15 @@ function survives(
   return small || unskipped.size >= r + 1
 }
 
-/** What a node believes once it has applied an answer; null when the answer changes nothing for it. */
-function adopt({ asker, answer }: Adoption, belief: Belief | undefined, r: number): Belief | null {
+/** A node's pointers after it applies a reply; null if the reply changes nothing. */
+function adopt({ asker: caller, answer }: Adoption, belief: Belief | undefined, r: number): Belief | null {
   const head = answer.node.id
-  const told = { pred: answer.predecessor.id, succ: answer.successors.map((ref) => ref.id) }
-  if (head === asker) return null
-  if (belief === undefined) return join(asker, head, told, r)
-  // Others ask as well, to look after their fingers; what they hear changes no list.
+  const reported = { pred: answer.predecessor.id, succ: answer.successors.map((ref) => ref.id) }
+  if (head === caller) return null
+  if (belief === undefined) return join(caller, head, reported, r)
+  // Nodes also send this request to fix their fingers; those replies change no list.
   const first = belief.succ[0] as Id
-  if (head !== first && !between(asker, head, first)) return null
-  const state = { self: asker, succ: [head, ...belief.succ.slice(1)], pred: belief.pred }
-  return stabilizeFromSuccessor(SPACE_160, state, told, r).state
+  if (head !== first && !between(caller, head, first)) return null
+  const state = { self: caller, succ: [head, ...belief.succ.slice(1)], pred: belief.pred }
+  return stabilizeFromSuccessor(SPACE_160, state, reported, r).state
 }

@@ -1,6 +1,6 @@
 /**
- * The simulator's interpreter of faults: what befalls messages and clocks goes into the ring's table, and nodes crash, hang
- * and stand still. Scenarios and the faults that a seed draws both come this way.
+ * Applies faults in the simulator: message and clock faults go into the fault table, and nodes crash, hang or pause.
+ * Both scenarios and the faults that a seed draws use it.
  */
 import { isMessage, type MessageCondition } from '../../../shared/formats/condition'
 import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/api/fault'
@@ -16,12 +16,12 @@ export class SimFaults {
   readonly #schedule: FaultSchedule
   readonly #contacts: () => readonly Slot[]
 
-  /** Nodes that start again when their crash is taken back join through `contacts`. */
+  /** Nodes that restart when their crash fault is cleared join through `contacts`. */
   constructor(world: World, contacts: () => readonly Slot[]) {
     this.#world = world
     this.#contacts = contacts
     const { clock, faults, profile } = world
-    // Once the message has gone where it goes: the table is being asked about it.
+    // Deferred until the message has been routed, because the table is in the middle of deciding on it.
     faults.onSpent = (fault) => void clock.deadline(0, () => this.#schedule.end(fault))
     this.#schedule = new FaultSchedule({
       clock,
@@ -43,7 +43,7 @@ export class SimFaults {
     return this.#schedule.views
   }
 
-  /** Sets faults off; those that begin now have begun when it resolves, within the same event of the simulation. */
+  /** Sets faults. Immediate ones are in effect when it resolves, within the same simulation event. */
   async set(order: FaultOrder): Promise<FaultView[]> {
     const views = await this.#schedule.set(order)
     const [view] = views
@@ -51,7 +51,7 @@ export class SimFaults {
     return views
   }
 
-  /** The faults of a group begin before the message that they wait for leaves; then it meets what it set off. */
+  /** Starts a group of faults before the message that triggers them is sent, so they also affect that message. */
   #await(message: MessageCondition, group: string): void {
     const { faults } = this.#world
     const deliver = (): void => {
@@ -72,8 +72,8 @@ export class SimFaults {
   }
 
   /**
-   * Calls `then` in an event of its own, once the `nth` message of a kind is on its way: nobody dies in the middle of a
-   * line of code. Of one `name` the latest call waits.
+   * Calls `then` once the `nth` matching message is in flight, in a separate event, so that no node dies in the middle
+   * of a function. A later call with the same `name` replaces the earlier one.
    */
   atMessage(name: string, message: MessageCondition, nth: number, then: (message: FaultableMessage) => void): void {
     const { faults, clock } = this.#world
@@ -88,17 +88,17 @@ export class SimFaults {
     })
   }
 
-  /** Takes back the faults that `which` accepts. */
+  /** Clears the faults that match `which`. */
   clear(which: (fault: FaultView) => boolean): Promise<number> {
     return this.#schedule.clear(which)
   }
 
-  /** Looks whether conditions have come true. */
+  /** Starts the faults whose conditions now hold. */
   check(facts: RingFacts): void {
     this.#schedule.check(facts)
   }
 
-  /** Somebody ended by hand what a fault had done to a node. */
+  /** Drops a node from a fault whose effect the caller has ended directly. */
   forget(id: Id, kind: 'crash' | 'hang'): void {
     this.#schedule.forget((node, { what }) => node === id && what.kind === kind)
   }
@@ -107,11 +107,11 @@ export class SimFaults {
     if (isLinkFault(fault)) return
     for (const id of namesOf(fault.nodes)) {
       const slot = this.#world.slots.find((one) => one.id === id)
-      if (slot !== undefined) this.#befall(slot, fault, phase)
+      if (slot !== undefined) this.#apply(slot, fault, phase)
     }
   }
 
-  #befall(slot: Slot, fault: NodeFault, phase: 'begin' | 'end'): void {
+  #apply(slot: Slot, fault: NodeFault, phase: 'begin' | 'end'): void {
     const world = this.#world
     const isUp = slot.node !== null
     if (fault.kind === 'crash') {
@@ -123,7 +123,7 @@ export class SimFaults {
     } else if (fault.kind === 'pause' && phase === 'end') slot.pausedMs = world.clock.now()
   }
 
-  /** Ends the process of a node at once; a hang of it is over. */
+  /** Kills a node's process, which also ends its hang. */
   crash(slot: Slot, withHost = false): void {
     if (slot.node === null) return
     this.forget(slot.id, 'hang')

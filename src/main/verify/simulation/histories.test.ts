@@ -10,14 +10,14 @@ function oldAnswer(): Histories {
 
 const OLD_READ = { kind: 'read', value: '1', startMs: 6, endMs: 7 } as const
 
-test('an old answer is wrong, and said to be', () => {
+test('a stale read is reported', () => {
   const histories = oldAnswer()
   histories.note('k', OLD_READ)
-  expect(histories.wrongAnswers()).toEqual([{ key: 'k', detail: 'read of k gave "1" (6.0 to 7.0 ms), right was "2"' }])
+  expect(histories.wrongAnswers()).toEqual([{ key: 'k', detail: 'read of k gave "1" (6.0 to 7.0 ms), expected "2"' }])
   expect(histories.reads()).toBe(1)
 })
 
-/** A view began anew at 4 ms, without what had been acknowledged. */
+/** The range was restarted at 4 ms, without its acknowledged writes. */
 function begunAnew(isAlone: boolean): Histories {
   const histories = oldAnswer()
   histories.beganAnew({ atMs: 4, has: (key) => key === 'k', isAlone })
@@ -25,26 +25,24 @@ function begunAnew(isAlone: boolean): Histories {
   return histories
 }
 
-test('where a view began anew an older write may come home, until another one is acknowledged', () => {
+test('after a range restart an older write may reappear, until a new one is acknowledged', () => {
   const histories = begunAnew(true)
   expect(histories.wrongAnswers()).toEqual([])
   histories.note('k', { kind: 'write', value: '3', startMs: 8, endMs: 9 })
   histories.note('k', { kind: 'read', value: '3', startMs: 10, endMs: 11 })
   expect(histories.wrongAnswers()).toEqual([])
   histories.note('k', { kind: 'read', value: '2', startMs: 12, endMs: 13 })
-  expect(histories.wrongAnswers()).toEqual([
-    { key: 'k', detail: 'read of k gave "2" (12.0 to 13.0 ms), right was "3"' }
-  ])
+  expect(histories.wrongAnswers()).toEqual([{ key: 'k', detail: 'read of k gave "2" (12.0 to 13.0 ms), expected "3"' }])
 })
 
-test('what was wrong before a view began anew stays wrong', () => {
+test('a violation before a range restart is still reported', () => {
   const histories = oldAnswer()
   histories.note('k', { kind: 'read', value: '1', startMs: 3.2, endMs: 3.4 })
   histories.beganAnew({ atMs: 4, has: () => true, isAlone: true })
   expect(histories.wrongAnswers()).toHaveLength(1)
 })
 
-test('nothing is claimed of a key whose old view may go on beside the new one', () => {
+test('a key is not checked if its old view may continue beside the new one', () => {
   const histories = begunAnew(false)
   histories.note('k', { kind: 'write', value: '3', startMs: 8, endMs: 9 })
   histories.note('k', OLD_READ)

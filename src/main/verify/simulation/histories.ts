@@ -1,6 +1,6 @@
 /**
- * What the clients of a run saw, key by key, for the question whether it is linearizable. Where a view that was lost with its members began anew, a key is judged
- * again from the first write on that was acknowledged since.
+ * The per-key histories of a run, for the linearizability check. If a range was restarted because its members were
+ * lost, checking of its keys resumes at the first write acknowledged after that.
  */
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
 
@@ -9,18 +9,18 @@ export interface WrongAnswer {
   readonly detail: string
 }
 
-/** A view that began without what the one before it had acknowledged. */
-export interface Anew {
+/** A view that started without the acknowledged writes of its predecessor. */
+export interface Restart {
   readonly atMs: number
-  /** Whether a key lies in it. */
+  /** Whether the view covers a key. */
   has(key: string): boolean
-  /** Whether the view before it is over for sure; otherwise nothing is claimed of its keys any more. */
+  /** Whether the previous view has certainly ended; otherwise its keys are no longer checked. */
   readonly isAlone: boolean
 }
 
 export class Histories {
   readonly #operations = new Map<string, Operation[]>()
-  readonly #anew: Anew[] = []
+  readonly #restarts: Restart[] = []
 
   note(key: string, operation: Operation): void {
     const known = this.#operations.get(key)
@@ -28,41 +28,41 @@ export class Histories {
     else known.push(operation)
   }
 
-  /** So many members of a view died that a new one began without what they had acknowledged. */
-  beganAnew(anew: Anew): void {
-    this.#anew.push(anew)
+  /** Records that so many members of a view died that a new one started without their acknowledged writes. */
+  beganAnew(restart: Restart): void {
+    this.#restarts.push(restart)
   }
 
-  /** Whether a view of the key began so since then. */
+  /** Whether the key's range was restarted at or after `sinceMs`. */
   beganAnewSince(key: string, sinceMs: number): boolean {
-    return this.#anew.some(({ atMs, has }) => atMs >= sinceMs && has(key))
+    return this.#restarts.some(({ atMs, has }) => atMs >= sinceMs && has(key))
   }
 
-  /** Answers that no order of the operations explains. */
+  /** The responses that cannot be linearized. */
   wrongAnswers(): WrongAnswer[] {
     return this.#judged().flatMap(({ key, history }) => {
       return judge(history).violations.map(({ operation, allowed }) => {
         const { kind, value, startMs, endMs } = operation
-        const wanted = allowed === 'any' ? 'any that was written' : allowed.map(shown).join(' or ')
+        const wanted = allowed === 'any' ? 'any written value' : allowed.map(shown).join(' or ')
         const when = `${startMs.toFixed(1)} to ${endMs.toFixed(1)} ms`
-        return { key, detail: `${kind} of ${key} gave ${shown(value)} (${when}), right was ${wanted}` }
+        return { key, detail: `${kind} of ${key} gave ${shown(value)} (${when}), expected ${wanted}` }
       })
     })
   }
 
-  /** Reads that are judged, in all. */
+  /** The total number of reads that are checked. */
   reads(): number {
     return this.#judged().reduce((count, { history }) => count + history.filter(isRead).length, 0)
   }
 
   #judged(): { key: string; history: Operation[] }[] {
     return [...this.#operations].flatMap(([key, operations]) => {
-      const anew = this.#anew.filter(({ has }) => has(key))
-      const lastMs = anew.find(({ isAlone }) => !isAlone)?.atMs ?? Infinity
+      const restarts = this.#restarts.filter(({ has }) => has(key))
+      const lastMs = restarts.find(({ isAlone }) => !isAlone)?.atMs ?? Infinity
       const endMs = lastMs
-      const anewMs = anew.map(({ atMs }) => atMs).filter((atMs) => atMs < endMs)
-      const parts = [0, ...anewMs].map((atMs, i) => {
-        const part = until(operations, anewMs[i] ?? endMs)
+      const restartMs = restarts.map(({ atMs }) => atMs).filter((atMs) => atMs < endMs)
+      const parts = [0, ...restartMs].map((atMs, i) => {
+        const part = until(operations, restartMs[i] ?? endMs)
         return i === 0 ? part : since(part, atMs)
       })
       return parts.map((history) => ({ key, history }))
@@ -70,7 +70,9 @@ export class Histories {
   }
 }
 
-/** What can be judged since a view began anew: the first write that is acknowledged then replaces whatever was there. */
+/**
+ * The checkable operations after a range restart: the first write acknowledged since then replaces any earlier value.
+ */
 function since(operations: readonly Operation[], atMs: number): Operation[] {
   const writes = operations.filter((one) => one.kind === 'write' && one.endMs > atMs)
   const knownMs = Math.min(...writes.filter((one) => one.startMs >= atMs).map((one) => one.endMs))
@@ -81,7 +83,7 @@ function isRead({ kind }: Operation): boolean {
   return kind === 'read'
 }
 
-/** What had begun by then; nobody knows what came of a write that had not been answered. */
+/** The operations that had started by `untilMs`; a write that was still pending has an unknown outcome. */
 function until(operations: readonly Operation[], untilMs: number): Operation[] {
   return operations
     .filter((one) => one.startMs < untilMs && (one.kind === 'write' || one.endMs < untilMs))

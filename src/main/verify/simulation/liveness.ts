@@ -1,18 +1,19 @@
 /**
- * How long a ring may take to become Ideal once nothing more happens to it (docs/protocol.md §2): after crashes r rounds, after g
- * joins into one gap g + r; where nodes may have been cut off or wrongly given up, 2(r + log2 N) more. One round is over
- * when every live node has stabilized once since the round before: the slowest node may be another one in each.
+ * The bound on how long a ring may take to become Ideal after the last fault (docs/protocol.md §2): r rounds after
+ * crashes, g + r after g joins into one gap, and 2(r + log2 N) more if nodes may have been cut off or falsely
+ * suspected. A round ends when every live node has stabilized once since the previous round; the slowest node may
+ * differ each time.
  */
 import { between, shortId } from '../../../shared/ids'
 import { bestSuccessor, isIdeal, type RingView } from '../../invariants/predicates'
 import type { Slot } from './slot'
 import { STABILIZE_INTERVAL_MS, type World } from './world'
 
-/** So long a peer that was given up is not asked again, ms: rounds in that time bring nobody back who was given up wrongly. */
+/** How long a suspected peer is not contacted again, ms: rounds in that time cannot undo a false suspicion. */
 const VERDICT_MS = 1000
-/** Longest pause of a quiet node between rounds: the slow period with its jitter, ms. */
+/** The longest pause between the rounds of an idle node: the slow period plus jitter, ms. */
 const ROUND_MS = STABILIZE_INTERVAL_MS * 1.2
-/** For what is not counted in rounds: joins that try again, ranges on their way, silent peers given up, ms. */
+/** Allowance for work that is not counted in rounds: join retries, range transfers, timeouts of silent peers, ms. */
 const GRACE_MS = 90_000
 
 export class LivenessBound {
@@ -21,11 +22,11 @@ export class LivenessBound {
   #dueMs = 0
   #ideal = false
   #idealAtMs = 0
-  /** Rounds in which nobody could come back who was given up. */
+  /** Rounds in which no suspected node could come back. */
   #vain = 0
-  /** Rounds that the ring took, or has taken so far. */
+  /** Rounds taken so far. */
   rounds = 0
-  /** Rounds that it may take. */
+  /** Rounds allowed. */
   allowed = 0
 
   constructor(world: World) {
@@ -37,7 +38,7 @@ export class LivenessBound {
     return Math.max(0, this.#idealAtMs - this.#sinceMs)
   }
 
-  /** Somebody joined, failed or left after the last count began: it begins again. */
+  /** Restarts the count, as is needed whenever a node joins, fails or leaves. */
   #restart(sinceMs: number): void {
     const { profile, watch } = this.#world
     this.#sinceMs = sinceMs
@@ -46,18 +47,18 @@ export class LivenessBound {
     this.#beginRound()
     const r = profile.successors
     const extra = profile.clean ? 0 : 2 * (r + Math.ceil(Math.log2(Math.max(2, watch.size))))
-    // The round under way when it began is not a whole one.
+    // Add one, because the round in progress at the start is incomplete.
     this.allowed = crowdInOneGap(watch.view) + r + extra + 1
     this.#dueMs = sinceMs + this.allowed * ROUND_MS + GRACE_MS
   }
 
-  /** Whether every pointer is right, every node is up, and every arc and every record is with its owner. */
+  /** Whether all pointers are ideal, and every node is running and serves its whole arc. */
   isReached(): boolean {
-    this.#look()
+    this.#update()
     return this.#ideal && this.#everyArcServed()
   }
 
-  #look(): void {
+  #update(): void {
     const { watch, profile, changedMs, clock } = this.#world
     if (changedMs > this.#sinceMs) this.#restart(changedMs)
     const ideal = isIdeal(watch.view, profile.successors)
@@ -78,7 +79,7 @@ export class LivenessBound {
     for (const slot of this.#world.slots) slot.hasStabilized = false
   }
 
-  /** What is late, if anything is. */
+  /** The violation if a bound has been exceeded, or null. */
   exceeded(): { predicate: string; why: string } | null {
     if (!this.#ideal && this.rounds - this.#vain > this.allowed) {
       return { predicate: 'L0 Ideal', why: `not after ${this.rounds} rounds, ${this.allowed} allowed` }
@@ -91,7 +92,7 @@ export class LivenessBound {
   }
 }
 
-/** Why the arc of a node is not its own yet, or null. */
+/** Why a node does not yet serve its arc, or null. */
 function unserved({ node, id }: Slot): string | null {
   const name = shortId(id)
   if (node === null || node.state !== 'running') return `${name} is ${node?.state ?? 'down'}`
@@ -102,8 +103,8 @@ function unserved({ node, id }: Slot): string | null {
 }
 
 /**
- * The largest number of live nodes that lie between a node and its successor: it comes nearer by one in a round. A joiner
- * that is no member of the ring yet may have the longest way.
+ * The largest number of live nodes between a node and its successor, which moves closer by one per round. A joining
+ * node that is not yet a ring member may have the farthest to go.
  */
 function crowdInOneGap(view: RingView): number {
   const ids = [...view.keys()]

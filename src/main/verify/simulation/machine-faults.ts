@@ -1,6 +1,6 @@
 /**
- * Machines with several places on the ring: all of them crash at once, or leave together. A crash takes no acknowledged write
- * with it while fewer than a majority of the members of its view are on the machine, or down already.
+ * Faults of whole machines: all their virtual nodes crash or leave together. A crash must not lose an acknowledged
+ * write while fewer than a majority of its view's members are on the machine or already down.
  */
 import type { Id } from '../../../shared/ids'
 import { mayFail } from './fault-budget'
@@ -12,36 +12,36 @@ import type { World } from './world'
 export class MachineFaults {
   readonly #world: World
   readonly #faults: SimFaults
-  readonly #say: (text: string) => void
+  readonly #log: (text: string) => void
 
-  constructor(world: World, faults: SimFaults, say: (text: string) => void) {
+  constructor(world: World, faults: SimFaults, log: (text: string) => void) {
     this.#world = world
     this.#faults = faults
-    this.#say = say
+    this.#log = log
   }
 
-  /** Befalls the machine of `one`, where nothing forbids it. */
+  /** Applies the fault to the machine of `one`, if the guard allows it. */
   play(fault: PlannedFault, one: Slot | undefined): void {
     const isThere = ({ machine }: Slot): boolean => machine !== undefined && machine === one?.machine
-    const places = this.#world.up().filter((slot) => slot === one || isThere(slot))
-    const ids = places.map(({ id }) => id)
+    const slots = this.#world.up().filter((slot) => slot === one || isThere(slot))
+    const ids = slots.map(({ id }) => id)
     const how = fault.kind === 'machine-leave' ? 'leave' : 'crash'
-    if (places.length === 0 || places.some(({ leaving }) => leaving) || !mayFail(this.#world, how, ...ids)) return
-    const who = places.map(name).join(', ')
+    if (slots.length === 0 || slots.some(({ leaving }) => leaving) || !mayFail(this.#world, how, ...ids)) return
+    const who = slots.map(name).join(', ')
     if (how === 'leave') {
-      this.#say(`a machine leaves: ${who}`)
-      for (const slot of places) this.#world.leave(slot, ids)
+      this.#log(`a machine leaves: ${who}`)
+      for (const slot of slots) this.#world.leave(slot, ids)
     } else void this.#crash(ids, who, fault.b < 0.3)
   }
 
   async #crash(ids: readonly Id[], who: string, silent: boolean): Promise<void> {
     const { ledger, views, data } = this.#world
-    const kept = [...ledger.debts].filter(
+    const safe = [...ledger.debts].filter(
       ([keyId, { version }]) => views.survives(keyId, ids) && !data.wasForgotten(keyId, version)
     )
-    this.#say(`a machine crashes${silent ? ' and is silent' : ''}: ${who}`)
+    this.#log(`a machine crashes${silent ? ' and is silent' : ''}: ${who}`)
     await this.#faults.set({ faults: [{ kind: 'crash', nodes: [...ids], silent }] })
-    const lost = kept.find(([keyId]) => !ledger.debts.has(keyId))
-    if (lost !== undefined) data.found('K11 a machine takes no write with it', `${lost[1].key} went with ${who}`)
+    const lost = safe.find(([keyId]) => !ledger.debts.has(keyId))
+    if (lost !== undefined) data.found('K11 a machine takes no write with it', `${lost[1].key} was lost with ${who}`)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Lets come true what chance has in store for a run, each on whom it meets when it comes: somebody joins or leaves, or faults
- * are set off, for a while or until they stop.
+ * Runs the seed's fault schedule. Each fault picks its victim when it fires: a node joins or leaves, or faults are set
+ * for a while or until the fault phase ends.
  */
 import { type Fault, faultWords } from '../../../shared/api/fault'
 import { addToId, between, type Id, SPACE_160, toId } from '../../../shared/ids'
@@ -17,17 +17,17 @@ import type { World } from './world'
 
 type Players = { [K in PlannedKind]: (fault: PlannedFault) => void }
 
-/** Rings grow no further than this. */
+/** Maximum ring size. */
 const MAX_NODES = 28
-/** Steps that a crash may fall into: the asker or the answerer dies when the answer is on its way. */
+/** Methods that a crash may interrupt: the caller or the callee dies while the reply is in flight. */
 const STEPS = ['neighbours', 'neighbours', 'notify', 'route', 'prepare', 'accept', 'install', 'write']
-/** What does not end with the faults: whoever is down stays down, and wrong clocks stay wrong. */
+/** Faults that outlast the fault phase: crashed nodes stay down, and skewed clocks stay skewed. */
 const STAYS: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'clock'])
 const PARTITION = 'partition'
 const MOST_AHEAD_MS = 10_000
-/** A clock that is wrong for a while only. */
+/** Title of a temporary clock skew. */
 const SET_RIGHT = 'clock set right'
-/** Who waits for a message. */
+/** Names of the watchers that wait for a message. */
 const STEP = 'step'
 const HANDOFF = 'hand-off'
 
@@ -40,8 +40,8 @@ export class Nemesis {
   readonly #disks: DiskFaults
   readonly #machines: MachineFaults
   readonly #blackouts: Blackouts
-  /** The sides of the network, and until when it is split. */
-  #split: { readonly sides: Id[][]; readonly untilMs: number } | null = null
+  /** The sides of the current partition, and when it ends. */
+  #partitioned: { readonly sides: Id[][]; readonly untilMs: number } | null = null
   played = 0
   #stopped = false
 
@@ -56,25 +56,25 @@ export class Nemesis {
       leave: (slot) => !this.#stopped && this.#leaves(slot)
     })
     this.#disks = new DiskFaults(world, {
-      log: (text) => this.#say(text),
+      log: (text) => this.#log(text),
       crash: (slot, fault, what) => !this.#stopped && this.#crash(slot, fault, what),
       restart: (slot, fault) => !this.#stopped && this.#startAgain(slot, fault)
     })
-    this.#machines = new MachineFaults(world, this.#faults, (text) => this.#say(text))
+    this.#machines = new MachineFaults(world, this.#faults, (text) => this.#log(text))
     this.#blackouts = new Blackouts(world, this.#faults, {
-      log: (text) => this.#say(text),
+      log: (text) => this.#log(text),
       freshId: (share) => this.#freshId(share),
       prepare: (slot) => this.#prepare(slot)
     })
     this.#players = this.#all()
   }
 
-  /** The wall clocks of the nodes that start the ring go wrong. */
+  /** Skews the wall clocks of the initial nodes. */
   begin(): void {
-    void this.#misset(this.#world.slots)
+    void this.#skewClocks(this.#world.slots)
   }
 
-  /** Nothing more will come, and what lasted is over. */
+  /** Ends the fault phase: drops pending faults and clears the active ones. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#due.length = 0
@@ -92,7 +92,7 @@ export class Nemesis {
       const fault = this.#due[this.#due.length - 1]
       if (fault === undefined || fault.atEvent > event) return
       this.#due.pop()
-      // As an event of its own, so that the predicates are asked between it and what caused it.
+      // In a separate event, so that the predicates are checked between the fault and the event that triggered it.
       this.#world.clock.deadline(0, () => {
         if (this.#stopped) return
         this.#world.trace.text(fault.kind)
@@ -101,16 +101,16 @@ export class Nemesis {
     }
   }
 
-  #say(text: string): void {
+  #log(text: string): void {
     this.played++
     this.#world.log(text)
   }
 
-  /** Sets faults off, for `ms`. */
+  /** Sets faults for `ms`. */
   #set(faults: readonly Fault[], ms: number, why = ''): void {
     if (this.#stopped) return
     const words = faults.map((fault) => faultWords(fault, (id) => this.#name(id))).join(', ')
-    this.#say(`${words} for ${Math.ceil(ms)} ms${why === '' ? '' : ` ${why}`}`)
+    this.#log(`${words} for ${Math.ceil(ms)} ms${why === '' ? '' : ` ${why}`}`)
     void this.#faults.set({ faults, forMs: ms })
   }
 
@@ -119,7 +119,7 @@ export class Nemesis {
     return slot === undefined ? id : name(slot)
   }
 
-  /** One of the members, chosen by `share`, where clients are busy with few keys one that holds some; undefined when there is none. */
+  /** The member that `share` selects, if any. With busy clients, prefers members that hold some of their few keys. */
   #member(share: number): Slot | undefined {
     const all = this.#world.members()
     const holders = this.#world.profile.busy === undefined ? [] : all.filter(({ store }) => store.size > 0)
@@ -146,7 +146,7 @@ export class Nemesis {
       'crash-in-step': (fault) => this.#crashInStep(fault),
       'leave-cut-short': (fault) => this.#leaveCutShort(fault),
       hang: ({ a, ms }) => ofNode(a, (nodes) => ({ kind: 'hang', nodes }), ms),
-      // Some stand still for longer than most records live.
+      // Some pauses outlast the TTL of most records.
       pause: ({ a, c, ms }) => ofNode(a, (nodes) => ({ kind: 'pause', nodes }), c < 0.15 ? 10 * ms : ms),
       'slow-processor': ({ a, b, ms }) => ofNode(a, (nodes) => ({ kind: 'slow', nodes, ms: 1 + b * 60 }), ms),
       'one-way-cut': (fault) => ofPair(fault, (from, to) => [{ kind: 'cut', from, to }]),
@@ -203,7 +203,7 @@ export class Nemesis {
     if (members.length === 0 || this.#world.up().length >= MAX_NODES) return
     const contacts = [fault.a, fault.b].map((share) => members[Math.floor(share * members.length)] as Slot)
     const slot = this.#world.addSlot(id)
-    this.#say(`${name(slot)} joins through ${contacts.map(name).join(', ')}`)
+    this.#log(`${name(slot)} joins through ${contacts.map(name).join(', ')}`)
     void this.#enter(slot, contacts)
   }
 
@@ -235,23 +235,23 @@ export class Nemesis {
     const members = this.#world.members().filter((one) => !one.leaving)
     if (members.length === 0) return
     const contacts = [fault.b, fault.c].map((share) => members[Math.floor(share * members.length)] as Slot)
-    // To those who know its id, a node at another address is a dead node: no reliable detection of failures.
+    // Peers that know its id see a node at a new address as dead, which breaks reliable failure detection.
     if (!this.#world.profile.clean && fault.c < 0.3)
       slot.ref = { id: slot.id, address: addressOf(slot.index, slot.incarnations) }
     const memory = slot.store.size > 0 ? `with ${slot.store.size} records` : 'empty'
-    this.#say(`${name(slot)} restarts ${memory} at ${slot.ref.address} through ${contacts.map(name).join(', ')}`)
+    this.#log(`${name(slot)} restarts ${memory} at ${slot.ref.address} through ${contacts.map(name).join(', ')}`)
     this.#faults.forget(slot.id, 'crash')
     void this.#enter(slot, contacts)
   }
 
-  /** A process starts, with a clock of its own, and during a partition on the side of the one through which it joins. */
+  /** Starts a process with its own clock skew and joins it; during a partition, on the side of its first contact. */
   async #enter(slot: Slot, contacts: readonly Slot[]): Promise<void> {
     if (await this.#prepare(slot, contacts[0])) this.#world.join(slot, contacts)
   }
 
   /** Resolves to whether the process can start. */
   async #prepare(slot: Slot, contact?: Slot): Promise<boolean> {
-    await this.#misset([slot])
+    await this.#skewClocks([slot])
     if (contact !== undefined) await this.#sideWith(slot, contact)
     const { disk } = slot
     const why = disk === null ? null : await this.#world.disks.open(slot, disk)
@@ -259,32 +259,32 @@ export class Nemesis {
     return why === null
   }
 
-  async #misset(slots: readonly Slot[]): Promise<void> {
+  async #skewClocks(slots: readonly Slot[]): Promise<void> {
     const { seed, skewMs } = this.#world.profile
     if (skewMs === 0) return
-    const faults = slots.map(({ id, index, incarnations: lives }): Fault => {
-      const random = new SimRandom(`${seed}/clock/${index}/${lives}`)
+    const faults = slots.map(({ id, index, incarnations }): Fault => {
+      const random = new SimRandom(`${seed}/clock/${index}/${incarnations}`)
       return { kind: 'clock', nodes: id, offsetMs: Math.floor(skewMs * (2 * random.next() - 1)), driftPpm: 0 }
     })
     await this.#faults.set({ faults })
   }
 
-  /** A clock runs ahead, and is set right while its node goes on: what it wrote meanwhile is of the future. */
+  /** A clock runs ahead and is then corrected while its node runs, so the node's writes carry future timestamps. */
   #clockSetRight({ a, b, ms }: PlannedFault): void {
     const slot = this.#member(a)
     if (slot === undefined) return
     const offsetMs = Math.ceil(b * MOST_AHEAD_MS)
-    this.#say(`the clock of ${name(slot)} is ${offsetMs} ms ahead for ${Math.ceil(ms)} ms`)
+    this.#log(`the clock of ${name(slot)} is ${offsetMs} ms ahead for ${Math.ceil(ms)} ms`)
     const faults: Fault[] = [{ kind: 'clock', nodes: slot.id, offsetMs, driftPpm: 0 }]
     void this.#faults.set({ faults, forMs: ms, title: SET_RIGHT })
   }
 
   #leaves(slot: Slot | undefined): boolean {
     if (slot === undefined || slot.leaving || slot.node?.state === 'leaving') return false
-    // One at a time where the theorem must hold: what one leaver promises the guard, another could break.
+    // One leave at a time when the theorem must hold: a second could break what the guard checked for the first.
     if (this.#world.profile.clean && this.#world.slots.some((one) => one.leaving)) return false
     if (!mayFail(this.#world, 'leave', slot.id)) return false
-    this.#say(`${name(slot)} leaves`)
+    this.#log(`${name(slot)} leaves`)
     this.#world.leave(slot)
     return true
   }
@@ -293,31 +293,32 @@ export class Nemesis {
     if (slot === undefined || slot.node === null || !mayFail(this.#world, 'crash', slot.id)) return false
     const silent = fault.b < 0.3
     const records = slot.hasDisk ? 'on its disk' : 'gone'
-    this.#say(`${name(slot)} ${what}${silent ? ' with its machine' : ''}, its records ${records}`)
+    this.#log(`${name(slot)} ${what}${silent ? ' with its machine' : ''}, its records ${records}`)
     void this.#faults.set({ faults: [{ kind: 'crash', nodes: slot.id, silent }] })
     return true
   }
 
   #crashInStep(fault: PlannedFault): void {
     const message = STEPS[Math.floor(fault.a * STEPS.length)] as string
-    const asks = fault.b < 0.5
+    const killsCaller = fault.b < 0.5
     const nth = 1 + Math.floor(fault.c * 5)
     this.#faults.atMessage(STEP, { message, answers: true }, nth, ({ from, to }) => {
-      const slot = this.#world.slots.find(({ id }) => id === (asks ? to : from))
-      if (!this.#stopped) this.#crash(slot, fault, `crashes ${asks ? 'after asking' : 'after answering'} ${message}`)
+      const slot = this.#world.slots.find(({ id }) => id === (killsCaller ? to : from))
+      if (!this.#stopped)
+        this.#crash(slot, fault, `crashes ${killsCaller ? 'after calling' : 'after answering'} ${message}`)
     })
   }
 
   #leaveCutShort(fault: PlannedFault): void {
     const slot = this.#member(fault.a)
     if (slot === undefined || slot.leaving || !mayFail(this.#world, 'leave', slot.id)) return
-    this.#say(`${name(slot)} leaves`)
+    this.#log(`${name(slot)} leaves`)
     this.#world.leave(slot)
     const { endpoint } = slot
     const shortMs = this.#world.profile.conditions.mostMs * fault.b * 12
     this.#world.clock.deadline(shortMs, () => {
       if (slot.endpoint !== endpoint) return
-      // It does not stand in its own way; if others do, it goes on leaving.
+      // Do not let the guard count its own leave against it; if the guard still refuses, the leave continues.
       const { leaving } = slot
       slot.leaving = false
       if (!this.#crash(slot, fault, 'crashes while it leaves')) slot.leaving = leaving
@@ -326,19 +327,19 @@ export class Nemesis {
 
   #partition(fault: PlannedFault): void {
     const { slots, clock, profile } = this.#world
-    if (this.#split !== null && this.#split.untilMs > clock.now()) return
+    if (this.#partitioned !== null && this.#partitioned.untilMs > clock.now()) return
     const random = new SimRandom(`${profile.seed}/sides/${fault.b}`)
     const sides: Id[][] = Array.from({ length: 2 + Math.floor(fault.a * 3) }, () => [])
     const oneAlone = fault.c < 0.2
     for (const [i, { id }] of slots.entries()) sides[oneAlone ? Number(i === 0) : random.int(sides.length)]?.push(id)
     const named = sides.map((side) => side.map((id) => this.#name(id)).join(' ')).join(' | ')
-    this.#say(`the network splits for ${Math.ceil(fault.ms)} ms: ${named}`)
-    this.#split = { sides, untilMs: clock.now() + fault.ms }
+    this.#log(`the network is partitioned for ${Math.ceil(fault.ms)} ms: ${named}`)
+    this.#partitioned = { sides, untilMs: clock.now() + fault.ms }
     void this.#divide()
   }
 
   async #sideWith(slot: Slot, contact: Slot): Promise<void> {
-    const sides = this.#split?.sides ?? []
+    const sides = this.#partitioned?.sides ?? []
     const side = sides.find((ids) => ids.includes(contact.id))
     if (side === undefined || side.includes(slot.id)) return
     for (const ids of sides) if (ids.includes(slot.id)) ids.splice(ids.indexOf(slot.id), 1)
@@ -346,9 +347,9 @@ export class Nemesis {
     await this.#divide()
   }
 
-  /** Cuts the sides off from each other; what was cut before is not mended in between. */
+  /** Cuts the sides off from each other. The new cuts are set before the old ones are cleared, to leave no gap. */
   async #divide(): Promise<void> {
-    const { sides, untilMs } = this.#split ?? { sides: [], untilMs: 0 }
+    const { sides, untilMs } = this.#partitioned ?? { sides: [], untilMs: 0 }
     const forMs = untilMs - this.#world.clock.now()
     const faults = sides.flatMap((side, i): Fault[] => {
       const others = sides.filter((_, j) => j !== i).flat()
@@ -360,7 +361,7 @@ export class Nemesis {
   }
 }
 
-/** A share as faults say it: above 0. */
+/** Converts a fraction to the percentage of a fault, which must be above 0. */
 function percent(share: number): number {
   return Math.max(0.1, Math.round(share * 1000) / 10)
 }

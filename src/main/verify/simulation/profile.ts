@@ -1,14 +1,17 @@
 /**
- * What a seed stands for: how large the ring is and where its nodes lie, what the network is like on a good day, and
- * which faults come when. Swarm style: a seed switches whole classes of faults off and others to the extreme, because
- * a little of everything all the time hides what two faults do together.
+ * Derives a run from its seed: the size and ids of the ring, the baseline network, and the fault schedule. This is
+ * swarm testing: each seed turns some fault classes off and others up to the extreme, because a little of everything
+ * all the time hides how two faults interact.
  */
 import { type Id, type IdSpace, SPACE_160, toId } from '../../../shared/ids'
 import { assignVirtualNodes } from '../../../shared/machines'
 import type { Conditions } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 
-/** Faults under which the theorem's assumptions hold: failures are noticed reliably, and never too many (docs/protocol.md §2). */
+/**
+ * Faults that respect the theorem's assumptions: failures are detected reliably, and never too many (docs/protocol.md
+ * §2).
+ */
 export const CLEAN_KINDS = ['join', 'mass-join', 'restart', 'leave', 'crash', 'crash-in-step'] as const
 const OTHER_KINDS = [
   'leave-cut-short',
@@ -24,12 +27,12 @@ const OTHER_KINDS = [
   'false-refusal'
 ] as const
 const BASE_KINDS = [...CLEAN_KINDS, ...OTHER_KINDS] as const
-/** Faults in the middle of hand-offs and around leaves (handoff-faults.ts). The first one keeps to the assumptions. */
+/** Faults during hand-offs and leaves (handoff-faults.ts). The first respects the assumptions. */
 export const HANDOFF_KINDS = ['crash-in-handoff', 'fault-in-handoff', 'leave-in-doubt', 'leave-after-pause'] as const
 export type HandoffKind = (typeof HANDOFF_KINDS)[number]
-/** Faults of disks (disk-faults.ts). They keep to the assumptions. A run that has any gives its nodes the store of real ones. */
+/** Disk faults (disk-faults.ts). They respect the assumptions. A run that has any uses the real disk store. */
 export const DISK_KINDS = ['disk-full', 'disk-error', 'disk-damage'] as const
-/** What befalls all places of a machine at once (machine-faults.ts). The first one keeps to the assumptions. */
+/** Faults of all virtual nodes of a machine (machine-faults.ts). The first respects the assumptions. */
 export const MACHINE_KINDS = ['machine-crash', 'machine-leave'] as const
 export const PLANNED_KINDS = [
   ...BASE_KINDS,
@@ -43,8 +46,8 @@ export const PLANNED_KINDS = [
 export type PlannedKind = (typeof PLANNED_KINDS)[number]
 
 /**
- * What chance has in store for a run. `a`, `b` and `c` choose whom it meets, and how, among what is there when it comes: then
- * it becomes a join, a leave, or faults as everybody sets them (shared/api/fault.ts).
+ * One entry of the fault schedule. When it fires, `a`, `b` and `c` select its victim and parameters from the current
+ * ring, and it becomes a join, a leave, or ordinary faults (shared/api/fault.ts).
  */
 export interface PlannedFault {
   readonly atEvent: number
@@ -52,81 +55,82 @@ export interface PlannedFault {
   readonly a: number
   readonly b: number
   readonly c: number
-  /** How long it lasts, where it does. */
+  /** Its duration, if it has one. */
   readonly ms: number
 }
 
-/** Who asks: a few clients now and then, many at few keys, or what each seed says. */
+/** The workload: a few occasional clients, many clients on few keys, or a choice per seed. */
 export const CLIENTS = ['usual', 'busy', 'drawn'] as const
 export type ClientKind = (typeof CLIENTS)[number]
-/** Those that searches ask for unless they are told otherwise. */
+/** The workload that searches use by default. */
 export const DEFAULT_CLIENTS: ClientKind = 'usual'
 
-/** Clients that hurt: they hardly pause, share few keys, and try again elsewhere before the first answer is there. */
+/** High-contention clients: they hardly pause, share few keys, and retry elsewhere before the first reply arrives. */
 export interface BusyProfile {
-  /** How long a client waits for one answer before it asks another node, ms. */
+  /** How long a client waits for a reply before it tries another node, ms. */
   readonly timeoutMs: number
-  /** Share of the writes that are to be on all copies. */
+  /** Fraction of writes that require all replicas. */
   readonly toAll: number
-  /** Share of the requests that a node of the ring makes for its client. */
+  /** Fraction of requests that a ring node makes on the client's behalf. */
   readonly throughNodes: number
 }
 
 export interface Profile {
   readonly seed: number
-  /** The circle; 160 bits when it is left out. */
+  /** The id space; 160 bits by default. */
   readonly space?: IdSpace
-  /** Whether the theorem's assumptions hold throughout, so that every predicate must. */
+  /** Whether the theorem's assumptions hold throughout, so that every predicate must hold. */
   readonly clean: boolean
   /** r, the length of the successor list. */
   readonly successors: number
-  /** Ids of the nodes that start the ring. */
+  /** Ids of the initial nodes. */
   readonly ids: readonly Id[]
-  /** `placed`: Ideal from the start; `grown`: one after the other by joins, all at once. */
+  /** `placed`: Ideal from the start; `grown`: all nodes join the first one concurrently. */
   readonly start: 'placed' | 'grown'
   readonly conditions: Conditions
-  /** Largest difference of a wall clock to the true time. */
+  /** Largest offset of a wall clock from true time. */
   readonly skewMs: number
-  /** The share of processes whose records are on a disk that outlives them. */
+  /** Fraction of processes whose records are on a disk that outlives them. */
   readonly disks: number
   readonly clients: number
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number
   readonly keys: number
-  /** How the clients are, where they are those that hurt. */
+  /** Set if the clients are busy ones. */
   readonly busy?: BusyProfile
-  /** Copies of each record. */
+  /** Replicas of each record. */
   readonly replicas: number
-  /** The machines of the nodes that start the ring, where these have several places; left out, each has one. */
+  /** The machine of each initial node, if machines have several virtual nodes. */
   readonly machines?: ReadonlyMap<Id, string>
-  /** Deadline of one call, ms; 500 where it is left out. */
+  /** Timeout of one call, ms; 500 by default. */
   readonly rpcTimeoutMs?: number
-  /** Whether nodes merge any two views. Runs are too short for the number at which they usually begin. */
+  /** Whether nodes merge any two views. Runs are too short to reach the usual threshold for merging. */
   readonly mergesAll?: boolean
   readonly faults: readonly PlannedFault[]
 }
 
-/** Sizes of rings, most of them of the size that the speed is measured at. */
+/** Ring sizes; the most frequent one is the size at which speed is measured. */
 const SIZES = [16, 16, 16, 16, 4, 5, 6, 8, 10, 12, 20, 24]
 
-/** Works out what `seed` stands for, with faults spread over `events` events, and so many `places` on each machine. */
+/** The profile of `seed`, with faults spread over `events` events, and `virtualNodes` nodes per machine. */
 export function profileOf(
   seed: number,
   events: number,
   replicas = 1,
   clients: ClientKind = 'usual',
-  places = 1,
+  virtualNodes = 1,
   blackouts = true
 ): Profile {
   const usual = usualProfile(seed, events, replicas)
   const random = new SimRandom(`${seed}/busy`)
   const isBusy = random.chance(0.5)
-  const asked = clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
-  const profile = blackouts ? withBlackouts(asked, events) : asked
-  return places === 1 ? profile : withMachines(profile, places, events)
+  const withClients =
+    clients === 'busy' || (clients === 'drawn' && isBusy) ? withBusyClients(usual, events, random) : usual
+  const profile = blackouts ? withBlackouts(withClients, events) : withClients
+  return virtualNodes === 1 ? profile : withMachines(profile, virtualNodes, events)
 }
 
-/** In a sixth of the seeds that need not keep to the theorem, all nodes stop and start again. Most of them have disks there. */
+/** Adds blackouts to a sixth of the seeds that are not clean, and gives most of their nodes disks. */
 function withBlackouts(profile: Profile, events: number): Profile {
   const random = new SimRandom(`${profile.seed}/blackouts`)
   if (profile.clean || !random.chance(1 / 6)) return profile
@@ -142,11 +146,11 @@ function withBlackouts(profile: Profile, events: number): Profile {
   return { ...profile, disks, faults: [...profile.faults, ...faults].sort((a, b) => a.atEvent - b.atEvent) }
 }
 
-/** The same ring on fewer machines, which crash and leave as a whole beside everything else that happens. */
-function withMachines(profile: Profile, places: number, events: number): Profile {
+/** Groups the same ring into machines, and adds crashes and leaves of whole machines to the other faults. */
+function withMachines(profile: Profile, virtualNodes: number, events: number): Profile {
   const { seed, clean, ids, successors } = profile
   const random = new SimRandom(`${seed}/machines`)
-  const dealt = assignVirtualNodes([...ids].sort(), places, successors, () => random.next())
+  const dealt = assignVirtualNodes([...ids].sort(), virtualNodes, successors, () => random.next())
   const kinds = [...(clean ? MACHINE_KINDS.slice(0, 1) : MACHINE_KINDS), 'restart', 'restart'] as const
   const faults = Array.from({ length: Math.ceil(random.magnitude(2, 24)) }, (): PlannedFault => ({
     atEvent: random.int(events),
@@ -163,12 +167,12 @@ function withMachines(profile: Profile, places: number, events: number): Profile
   }
 }
 
-/** Places of a machine that a seed may stand for when they are drawn: several in a part of the seeds. */
-const PLACES = [1, 1, 1, 2, 3, 4]
+/** The numbers of virtual nodes per machine that a seed may draw. */
+const VIRTUAL_NODES = [1, 1, 1, 2, 3, 4]
 
-/** How many places each machine has in a seed when that is drawn: apart from everything else. */
+/** Draws a seed's number of virtual nodes per machine, independently of everything else. */
 export function virtualNodesOf(seed: number): number {
-  return new SimRandom(`${seed}/places`).pick(PLACES)
+  return new SimRandom(`${seed}/places`).pick(VIRTUAL_NODES)
 }
 
 function usualProfile(seed: number, events: number, replicas: number): Profile {
@@ -204,7 +208,7 @@ function usualProfile(seed: number, events: number, replicas: number): Profile {
   }
 }
 
-/** What befalls rings with busy clients: mostly what makes their nodes take living ones for dead, and views follow on views. */
+/** Faults for rings with busy clients: mostly those that cause false suspicions and frequent view changes. */
 const BUSY_KINDS: readonly PlannedKind[] = [
   'crash',
   'crash',
@@ -225,7 +229,7 @@ const BUSY_KINDS: readonly PlannedKind[] = [
   'clock-set-right'
 ]
 
-/** A small ring whose calls wait for a short time only, so that much happens to the few keys in few events. */
+/** A small ring with short call timeouts, so that much happens to the few keys in few events. */
 function withBusyClients(usual: Profile, events: number, random: SimRandom): Profile {
   const successors = random.pick([2, 3, 4])
   const size = successors + 2 + random.int(3)
@@ -260,10 +264,10 @@ function withBusyClients(usual: Profile, events: number, random: SimRandom): Pro
   }
 }
 
-/** Numbers of copies that a seed may stand for when they are drawn, most often the usual ones. */
+/** The replication factors that a seed may draw, weighted towards the usual one. */
 const COPIES = [2, 3, 3, 3, 5]
 
-/** How many copies a seed stands for when they are drawn: apart from everything else, which stays what it was. */
+/** Draws a seed's replication factor, without affecting its other draws. */
 export function copiesOf(seed: number): number {
   return new SimRandom(`${seed}/copies`).pick(COPIES)
 }
@@ -285,7 +289,7 @@ function planFaults(seed: number, clean: boolean, events: number): PlannedFault[
   return faults
 }
 
-/** Drawn apart from the others, which stay what they were. Each comes with a join or a leave that it can fall into. */
+/** Drawn independently of the other faults. Each comes with a join or a leave that it can interrupt. */
 function planHandoffFaults(seed: number, clean: boolean, events: number): PlannedFault[] {
   const random = new SimRandom(`${seed}/handoff-faults`)
   if (random.chance(0.4)) return []
@@ -304,7 +308,7 @@ function planHandoffFaults(seed: number, clean: boolean, events: number): Planne
   }).flat()
 }
 
-/** Who knows that a node stands still dies as well. Drawn apart from the others, too. */
+/** A node pauses, and the successor that knows about it crashes. Also drawn independently. */
 function planDoubleFaults(seed: number, clean: boolean, events: number): PlannedFault[] {
   const random = new SimRandom(`${seed}/double-faults`)
   if (clean || random.chance(0.6)) return []
@@ -318,7 +322,7 @@ function planDoubleFaults(seed: number, clean: boolean, events: number): Planned
   }))
 }
 
-/** In three of ten seeds; drawn apart from the others, too. */
+/** In three of ten seeds. Also drawn independently. */
 function planDiskFaults(seed: number, events: number): PlannedFault[] {
   const random = new SimRandom(`${seed}/disk-faults`)
   if (random.chance(0.7)) return []
@@ -354,14 +358,14 @@ export function placeIds(count: number, random: SimRandom): Id[] {
     else if (style === 'clusters') ids.add(toId(SPACE_160, random.pick(centers) + near))
     else ids.add(toId(SPACE_160, near - BigInt(count)))
   }
-  // The order of the joins of a grown ring is not the order of the ids.
+  // Shuffle, so that a grown ring does not join in id order.
   return [...ids]
     .map((id) => ({ id, at: random.next() }))
     .sort((a, b) => a.at - b.at)
     .map(({ id }) => id)
 }
 
-/** A number anywhere on the circle. */
+/** A random position on the circle. */
 export function anyId(random: SimRandom): bigint {
   let value = 0n
   for (let i = 0; i < 5; i++) value = (value << 32n) | BigInt(Math.floor(random.next() * 2 ** 32))

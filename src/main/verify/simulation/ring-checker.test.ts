@@ -11,7 +11,7 @@ const change = fc.oneof(
   { weight: 1, arbitrary: fc.record({ id, succ: fc.constant(undefined), pred: id }) }
 )
 
-test('says what the predicates say, after every change', () => {
+test('agrees with the predicates, after every change', () => {
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), fc.integer({ min: 2, max: 3 }), (changes, r) => {
       const watch = new RingChecker(r)

@@ -1,7 +1,7 @@
 /**
- * The safety predicates after every event, at the price of what changed: what depends on one node's list alone is worked
- * out when that list changes, what depends on who lives when somebody comes or goes. predicates.ts says the same of a
- * whole ring at once, and is what this is tested against.
+ * Checks the ring's safety predicates incrementally after every event. What depends on one node's list is recomputed
+ * when that list changes, and what depends on the set of live nodes when a node joins or goes. It is tested against
+ * predicates.ts, which checks a whole ring at once.
  */
 import { between, type Id } from '../../../shared/ids'
 import { sameList } from '../../chord/ring/steps'
@@ -10,11 +10,11 @@ import { type Belief, type Broken, type Regime, type RingView, withDisorder } fr
 interface Entry {
   succ: readonly Id[]
   pred: Id
-  /** What the list alone says. */
+  /** Derived from the list alone. */
   repeats: boolean
   full: boolean
   disordered: boolean
-  /** What the list says of those who live now. */
+  /** Derived from the list and the current live nodes. */
   best: Id | undefined
   skipped: readonly Id[]
 }
@@ -37,7 +37,7 @@ export class RingChecker {
     return this.#entries.size
   }
 
-  /** The ring as predicates.ts takes it. */
+  /** The ring in the form that predicates.ts takes. */
   get view(): RingView {
     return this.#entries
   }
@@ -50,7 +50,7 @@ export class RingChecker {
     return this.#populationChanged || this.#changed.size > 0
   }
 
-  /** A live node believes this now. */
+  /** Sets the current pointers of a live node. */
   set(id: Id, { succ, pred }: Belief): void {
     const entry = this.#entries.get(id)
     if (entry !== undefined && sameList(entry.succ, succ)) {
@@ -95,35 +95,35 @@ export class RingChecker {
     if (this.#entries.size === 0) return []
     this.#refresh()
     const broken: Broken[] = []
-    const say = (predicate: Broken['predicate'], nodes: Id[], fails = nodes.length > 0): void => {
+    const report = (predicate: Broken['predicate'], nodes: Id[], fails = nodes.length > 0): void => {
       if (fails) broken.push({ predicate, nodes })
     }
     const { ring, rings, lost } = this.#follow()
     const principals = this.principals()
     const isPrincipal = new Set(principals)
-    say(
+    report(
       'I1',
       this.#where((entry) => entry.best === undefined)
     )
     const few = regime === 'full' && principals.length < this.#r + 1
-    say(
+    report(
       'I2',
       this.#where((_, id) => !isPrincipal.has(id)),
       few
     )
-    say(
+    report(
       'D1',
       this.#where((entry, id) => this.#isBadList(entry, id, regime))
     )
-    say(
+    report(
       'D2',
       this.#where((entry) => entry.disordered)
     )
-    say('D3', [...this.#entries.keys()], rings === 0)
-    say('D4', [...ring], rings > 1)
-    say('D5', this.#skipping(ring))
-    say('D6', lost)
-    say(
+    report('D3', [...this.#entries.keys()], rings === 0)
+    report('D4', [...ring], rings > 1)
+    report('D5', this.#skipping(ring))
+    report('D6', lost)
+    report(
       'D7',
       principals.filter((id) => !ring.has(id))
     )
@@ -145,15 +145,15 @@ export class RingChecker {
     if (this.#populationChanged) {
       this.#live = [...this.#entries.keys()].sort()
       this.#skips.clear()
-      for (const [id, entry] of this.#entries) this.#look(id, entry)
+      for (const [id, entry] of this.#entries) this.#update(id, entry)
     } else {
-      for (const id of this.#changed) this.#look(id, this.#entries.get(id) as Entry)
+      for (const id of this.#changed) this.#update(id, this.#entries.get(id) as Entry)
     }
     this.#populationChanged = false
     this.#changed.clear()
   }
 
-  #look(id: Id, entry: Entry): void {
+  #update(id: Id, entry: Entry): void {
     entry.best = entry.succ.find((one) => this.#entries.has(one))
     const skipped: Id[] = []
     let previous = id
@@ -177,7 +177,10 @@ export class RingChecker {
     }
   }
 
-  /** Follows the best successors from everywhere: who is on a cycle, how many cycles, who leads to none. */
+  /**
+   * Follows the best successors from every node: the nodes on a cycle, the number of cycles, and the nodes that reach
+   * none.
+   */
   #follow(): { ring: Set<Id>; rings: number; lost: Id[] } {
     const ring = new Set<Id>()
     const ends = new Map<Id, boolean>()
@@ -215,7 +218,7 @@ function judged(id: Id, succ: readonly Id[], pred: Id, r: number): Entry {
   return { succ, pred, repeats, full, disordered: isDisordered(id, succ, pred), best: undefined, skipped: [] }
 }
 
-/** A list that goes clockwise from `id` and less than once around is in order; any other is looked at closely. */
+/** Fast path: a list that goes clockwise from `id` and less than once around is ordered; others get the full check. */
 function isDisordered(id: Id, succ: readonly Id[], pred: Id): boolean {
   let turns = 0
   let previous = id
@@ -227,7 +230,7 @@ function isDisordered(id: Id, succ: readonly Id[], pred: Id): boolean {
   return withDisorder(new Map([[id, { succ, pred }]])).length > 0
 }
 
-/** Index of the first id above `id`, the length if there is none. */
+/** Index of the first id above `id`, or the length if there is none. */
 function above(ids: readonly Id[], id: Id): number {
   let low = 0
   let high = ids.length

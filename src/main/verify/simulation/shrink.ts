@@ -1,12 +1,12 @@
-/** Finds a small part of a failing run's faults that still makes it fail in the same way. */
+/** Shrinks the fault schedule of a failing run to a small subset that still fails in the same way. */
 import { type PlannedFault, profileOf } from './profile'
 import { type RunOptions, type RunResult, simulate } from './simulation'
 import { smallest } from '../../util/delta-debug'
 
-/** Runs spent on one failure at most. */
+/** Maximum number of runs per failure. */
 const MAX_RUNS = 150
 
-/** The failing run again with as few faults as were needed; the run itself when none could be left out. */
+/** Resolves to the failing run with the fewest faults found; the original run if no fault could be removed. */
 export async function shrink(failing: RunResult, options: RunOptions): Promise<RunResult> {
   let best = failing
   const { events, replicas, clients, places, blackouts } = options

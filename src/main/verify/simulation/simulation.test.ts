@@ -4,7 +4,7 @@ import { EXTRA_SEEDS } from '../test/seeds'
 import { shrink } from './shrink'
 import { type RunResult, simulate } from './simulation'
 
-/** Seeds of the everyday run. Those from 1 on are searched by `npm test` with the command line. */
+/** Seeds of this test. `npm test` searches those from 1 on through the command line. */
 const SEEDS = Array.from({ length: 25 }, (_, i) => i + 100_001)
 
 function failureOf({ seed, failure }: RunResult): string | null {
@@ -12,14 +12,14 @@ function failureOf({ seed, failure }: RunResult): string | null {
 }
 
 describe('a run', () => {
-  test.each(['usual', 'busy'] as const)('is the same run again for the same seed: %s clients', async (clients) => {
-    const asked = { events: 1000, replicas: clients === 'busy' ? 3 : 1, clients }
-    const first = await simulate(1, asked)
-    expect(await simulate(1, asked)).toEqual(first)
-    expect((await simulate(2, asked)).trace).not.toBe(first.trace)
+  test.each(['usual', 'busy'] as const)('is deterministic for a seed: %s clients', async (clients) => {
+    const options = { events: 1000, replicas: clients === 'busy' ? 3 : 1, clients }
+    const first = await simulate(1, options)
+    expect(await simulate(1, options)).toEqual(first)
+    expect((await simulate(2, options)).trace).not.toBe(first.trace)
   })
 
-  test('ends well, whatever happens to the ring', async () => {
+  test('violates no predicate, whatever the faults', async () => {
     const runs: RunResult[] = []
     for (const seed of SEEDS) runs.push(await simulate(seed, { events: 2000, clients: DEFAULT_CLIENTS }))
     expect(runs.map(failureOf).filter((failure) => failure !== null)).toEqual([])
@@ -30,7 +30,7 @@ describe('a run', () => {
     expect(runs.filter((run) => run.rounds > 0).length).toBeGreaterThan(2)
   })
 
-  test('meets every kind of fault that there is', () => {
+  test('draws every kind of fault', () => {
     const clean: readonly PlannedKind[] = [...CLEAN_KINDS, 'crash-in-handoff', ...DISK_KINDS]
     const profiles = SEEDS.flatMap((seed) => [
       profileOf(seed, 2000),
@@ -47,7 +47,7 @@ describe('a run', () => {
 })
 
 describe('what the theorem does not allow', () => {
-  test('is found, and shrunk to the faults that it takes', async () => {
+  test('is found, and shrunk to the faults that cause it', async () => {
     let found: RunResult | undefined
     for (let seed = 1; found === undefined && seed <= 60; seed++) {
       const result = await simulate(seed, { events: 2000, unguarded: true })
@@ -61,9 +61,9 @@ describe('what the theorem does not allow', () => {
   })
 })
 
-describe('a node stands still, and the one behind it, which knew that, crashes', () => {
-  // The seeds that saw a key of the first one read as not found.
-  test.each([87, 299, 375])('seed %i answers right', async (seed) => {
+describe('a node pauses, and its successor, which knew that, crashes', () => {
+  // These seeds once read a key of the paused node as not found.
+  test.each([87, 299, 375])('seed %i reads correctly', async (seed) => {
     const faults = [0.1, 0.37, 0.64, 0.91].map((a, i) => {
       return { atEvent: 300 + 400 * i, kind: 'crash-behind-pause' as const, a, b: 0.5, c: 0.9, ms: 4000 }
     })

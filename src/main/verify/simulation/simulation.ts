@@ -1,6 +1,7 @@
 /**
- * One simulated run: first faults, with the safety predicates after every event; then no more faults, and the ring must
- * become Ideal within the bounds of docs/protocol.md §2, serve every key once, and give back every write that it owes.
+ * One simulated run. In the fault phase, the safety predicates are checked after every event. Then the faults stop, and
+ * the ring must become Ideal within the bounds of docs/protocol.md §2, serve every key once, and return every write
+ * that it owes.
  */
 import { shortId } from '../../../shared/ids'
 import { ChordError } from '../../chord/errors'
@@ -42,51 +43,54 @@ export interface RunResult {
   readonly rounds: number
   readonly roundsAllowed: number
   readonly healMs: number
-  /** How often a second node began to answer for a range that another one still served. */
+  /** How often a second node started to serve a range that another still served. */
   readonly doubleOwners: number
-  /** Answers to reads that were judged with all the operations on their keys. */
+  /** Reads that were checked for linearizability. */
   readonly judgedReads: number
   readonly failure: RunFailure | null
-  /** What was done to the ring. */
+  /** A log of the faults. */
   readonly log: readonly string[]
   /** The schedule that it followed. */
   readonly faults: readonly PlannedFault[]
 }
 
-/** Faults go on for no longer than this, ms: a small idle ring has few events. */
+/** Time limit of the fault phase, ms: a small idle ring has few events. */
 const FAULTS_LIMIT_MS = 3_600_000
-/** How long the healed ring is watched for staying as it is, ms. */
+/** How long the healed ring must stay unchanged, ms. */
 const STAYS_MS = 6000
-/** Copies that are missing when the ring is at rest may take so long to come, and are looked for so often, ms. */
+/** How long missing replicas may take to appear once the ring is at rest, and the polling interval, ms. */
 const COPIES_LIMIT_MS = 60_000
-const COPIES_LOOK_MS = 100
-/** Each read of the final check may take this long, ms. */
+const COPIES_POLL_MS = 100
+/** Timeout of each read in the final check, ms. */
 const READ_LIMIT_MS = 10_000
-/** What others hold of a range that began anew is back within so long, ms (docs/replication.md, "Limits"). */
+/**
+ * After a range restarts, the records that other nodes hold return within this time, ms (docs/replication.md,
+ * "Limits").
+ */
 const HOME_MS = 10_000
 
 export interface RunOptions {
-  /** Events under faults. */
+  /** Length of the fault phase, in events. */
   readonly events: number
-  /** Copies of each record; one where it is left out. */
+  /** Replicas of each record; 1 by default. */
   readonly replicas?: number
-  /** Places of each machine; one where it is left out. */
+  /** Virtual nodes per machine; 1 by default. */
   readonly places?: number | undefined
-  /** Who asks; the usual clients where it is left out. */
+  /** The workload; `usual` by default. */
   readonly clients?: ClientKind
-  /** False leaves out the blackouts that a seed may have. */
+  /** False omits the seed's blackouts. */
   readonly blackouts?: boolean
-  /** Deadline of one call between nodes, ms; 500 where it is left out. */
+  /** Timeout of one call between nodes, ms; 500 by default. */
   readonly rpcTimeoutMs?: number | undefined
-  /** Takes the place of the seed's own faults, when a failure is shrunk. */
+  /** Replaces the seed's fault schedule, as when shrinking a failure. */
   readonly faults?: readonly PlannedFault[]
-  /** Puts every change of a pointer, verdict and transfer into the log as well. */
+  /** Also logs every pointer change, failure verdict and transfer. */
   readonly logsAll?: boolean
-  /** Lets more nodes fail than the theorem allows, to see that the predicates notice. */
+  /** Lets more nodes fail than the theorem allows, to test that the predicates detect it. */
   readonly unguarded?: boolean
 }
 
-/** Runs what `seed` stands for. */
+/** Runs the simulation for `seed`. */
 export function simulate(seed: number, options: RunOptions): Promise<RunResult> {
   const { events, replicas, clients, places, blackouts, rpcTimeoutMs } = options
   const profile = profileOf(seed, events, replicas, clients, places, blackouts)
@@ -98,16 +102,16 @@ class Simulation {
   readonly #profile: Profile
   readonly #events: number
   readonly #world: World
-  readonly #player: Nemesis
+  readonly #nemesis: Nemesis
   readonly #workload: Workload | BusyClients
   #failure: RunFailure | null = null
   #bound: LivenessBound | null = null
 
-  constructor(profile: Profile, { events, logsAll: logsAll = false, unguarded = false }: RunOptions) {
+  constructor(profile: Profile, { events, logsAll = false, unguarded = false }: RunOptions) {
     this.#profile = profile
     this.#events = events
     this.#world = new World(profile, { logsAll, guarded: !unguarded })
-    this.#player = new Nemesis(this.#world, profile.faults)
+    this.#nemesis = new Nemesis(this.#world, profile.faults)
     const { busy } = profile
     this.#workload = busy === undefined ? new Workload(this.#world) : new BusyClients(this.#world, busy)
   }
@@ -137,7 +141,7 @@ class Simulation {
       events: world.clock.ran,
       trace: world.trace.hash,
       simulatedMs: world.clock.now(),
-      faultsPlayed: this.#player.played,
+      faultsPlayed: this.#nemesis.played,
       requests: this.#workload.done + this.#workload.failed,
       acknowledged: world.ledger.acknowledged,
       rounds: this.#bound?.rounds ?? 0,
@@ -151,20 +155,20 @@ class Simulation {
     }
   }
 
-  /** Faults, until the budget of events is used up. */
+  /** The fault phase, until the event budget is used up. */
   async #faults(): Promise<void> {
     this.#start()
-    this.#player.begin()
+    this.#nemesis.begin()
     this.#workload.start()
     await this.#world.clock.run(FAULTS_LIMIT_MS, () => {
-      this.#player.play(this.#world.clock.ran)
+      this.#nemesis.play(this.#world.clock.ran)
       this.#after()
       return this.#failure !== null || this.#world.clock.ran >= this.#events
     })
     this.#workload.stop()
-    await this.#player.stop()
-    // A range may wait for a host that vanished. In every other seed all of them are back in the end, so that
-    // nothing excuses what is missing.
+    await this.#nemesis.stop()
+    // A range may be waiting for a host that vanished. In every other seed all hosts return at the end, so that nothing
+    // excuses missing data.
     if (this.#profile.seed % 2 === 0) this.#world.network.vanished.clear()
   }
 
@@ -177,7 +181,7 @@ class Simulation {
     for (const slot of others) this.#world.join(slot, [first])
   }
 
-  /** After every event: bugs first, then the predicates, if anything that they speak of changed. */
+  /** After every event: checks for errors first, then the predicates whose inputs changed. */
   #after(): void {
     const world = this.#world
     const error = world.errors[0]
@@ -197,7 +201,7 @@ class Simulation {
     this.#fail('safety', `${predicate} ${PREDICATE_NAMES[predicate]}`, what)
   }
 
-  /** Every answer that clients had is one that a single copy of each key, never lost but by a crash, could have given. */
+  /** Every response is one that a single replica per key, lost only in a crash, could have given. */
   async #answersWereRight(): Promise<void> {
     const { data, clock } = this.#world
     if (this.#workload instanceof BusyClients) {
@@ -210,9 +214,9 @@ class Simulation {
   }
 
   /**
-   * All predicates where the theorem's assumptions hold: from the first state on that satisfies them all with r + 1 members
-   * (a grown ring has its bootstrap phase first). Otherwise those that a node keeps by itself whatever it is told, since one
-   * that believes live peers dead may truly be a ring of its own for a while.
+   * If the theorem's assumptions hold, checks all predicates from the first state that satisfies them with r + 1
+   * members (a grown ring bootstraps first). Otherwise checks only those that each node maintains locally, since a node
+   * that believes its live peers dead may really form a separate ring for a while.
    */
   #judge(): Broken[] {
     const world = this.#world
@@ -223,7 +227,7 @@ class Simulation {
     return broken.filter(isLocal)
   }
 
-  /** Whether the predicates hold also when answers that are on their way have been applied, whichever comes last. */
+  /** Whether the predicates also hold once the replies in flight are applied, whichever comes last. */
   #holdsWithAnswers(): boolean {
     const { watch, profile } = this.#world
     const rings = layers(this.#world, watch.view)
@@ -243,12 +247,12 @@ class Simulation {
     this.#failure ??= { kind, predicate, detail, event: this.#world.clock.ran, atMs: this.#world.clock.now() }
   }
 
-  /** No more faults: Ideal within the bound, every arc served by its owner, and then no more changes. */
+  /** After the faults: the ring must become Ideal within the bound, serve every arc at its owner, and stay that way. */
   async #heals(): Promise<void> {
     const bound = new LivenessBound(this.#world)
     this.#bound = bound
     const { clock } = this.#world
-    // A range that waited for a vanished host may begin anew meanwhile: then the ring has to come right once more.
+    // A range that was waiting for a vanished host may restart meanwhile, and then the ring must converge again.
     let wasStuck: boolean
     do {
       await clock.run(Number.MAX_SAFE_INTEGER, () => {
@@ -284,7 +288,7 @@ class Simulation {
     return [...pointers, ...serving, ...copies].join('; ')
   }
 
-  /** Every acknowledged write with a surviving copy is held by a live node, and read back through the ring. */
+  /** Every acknowledged write with a surviving replica is held by a live node, and can be read through the ring. */
   async #keysAreThere(): Promise<void> {
     const { ledger, clock, data } = this.#world
     const random = new SimRandom(`${this.#profile.seed}/readers`)
@@ -293,10 +297,10 @@ class Simulation {
       const [keyId, { key, version }] = debt
       const members = this.#world.members()
       const newest = this.#newest(keyId, key)
-      const isKept = newest !== undefined && compareVersions(newest.version, version) >= 0
+      const isHeld = newest !== undefined && compareVersions(newest.version, version) >= 0
       const isForgotten = data.wasForgotten(keyId, version)
-      if (!isKept && !(isForgotten && !isVisible(newest, clock.wall()))) {
-        // What the disk of a node that is down knows is out of reach, not lost.
+      if (!isHeld && !(isForgotten && !isVisible(newest, clock.wall()))) {
+        // Data on the disk of a node that is down is unreachable, not lost.
         const disks = this.#world.slots.filter((slot) => slot.node === null).map((slot) => slot.store)
         if (disks.some((disk) => holds(disk, keyId, key, version))) continue
         if (isForgotten && disks.some((disk) => notesDeletion(disk, keyId, version))) continue
@@ -311,7 +315,7 @@ class Simulation {
           found = record
         },
         (cause) => {
-          // Nobody can know what a node holds that is down with its host: it says nothing, not even that it is gone.
+          // A node whose host is down does not even refuse connections, so no peer can know what it holds.
           if (this.#isAway(cause) || this.#world.isStuck()) found = null
           else this.#fail('liveness', 'K2 key readable', `${key} from ${name(reader)}: ${describe(cause)}`)
           isAway = found === null
@@ -325,9 +329,9 @@ class Simulation {
       const right = expected === null ? found === null : found && compareVersions(found.version, expected.version) === 0
       if (right) continue
       if (data.histories.beganAnewSince(key, clock.now() - HOME_MS)) {
-        // A read may still miss it: it is asked for again after the others.
+        // A read may still miss it, so retry after the other keys.
         debts.push(debt)
-        await clock.run(COPIES_LOOK_MS, () => false)
+        await clock.run(COPIES_POLL_MS, () => false)
         continue
       }
       const holders = this.#world.up().filter((slot) => holds(slot.store, keyId, key, newest?.version ?? version))
@@ -336,7 +340,7 @@ class Simulation {
     }
   }
 
-  /** Whether the ring said that the only copy may be at a node, and that node is down with its host. */
+  /** Whether the error says that the only replica may be on a node whose host is down. */
   #isAway(cause: unknown): boolean {
     const { code, message } = ChordError.from(cause)
     const world = this.#world
@@ -346,7 +350,7 @@ class Simulation {
     )
   }
 
-  /** Every range has its copies, all the same, where silence does not keep a view from going on. */
+  /** Every range has all its replicas, and they are identical, unless a silent host blocks a view. */
   async #copiesAreThere(): Promise<void> {
     const { views, clock } = this.#world
     if (this.#world.isStuck()) return
@@ -357,7 +361,7 @@ class Simulation {
         if (crowded !== undefined) return this.#fail('liveness', 'M1 copies on different machines', crowded)
         return this.#fail('liveness', 'V2 copies everywhere and the same', views.wrong().slice(0, 3).join('; '))
       }
-      await clock.run(COPIES_LOOK_MS, () => {
+      await clock.run(COPIES_POLL_MS, () => {
         this.#after()
         return this.#failure !== null
       })
@@ -372,7 +376,7 @@ class Simulation {
       .sort()
     const id = ids.find((one) => one >= keyId) ?? ids[0]
     const slot = this.#world.slots.find((one) => one.id === id)
-    return slot === undefined ? 'nobody' : name(slot)
+    return slot === undefined ? 'none' : name(slot)
   }
 
   #newest(keyId: string, key: string): StoredRecord | undefined {
@@ -387,7 +391,7 @@ class Simulation {
   }
 }
 
-/** D1 and D2 hang on one node's list alone. */
+/** D1 and D2 depend only on one node's list. */
 function isLocal({ predicate }: Broken): boolean {
   return predicate === 'D1' || predicate === 'D2'
 }

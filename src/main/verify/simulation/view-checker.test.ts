@@ -6,7 +6,7 @@ import { ViewChecker } from './view-checker'
 const slotOf = (id: string, isUp: boolean, known = 0): Slot =>
   ({ id, node: isUp ? { life: id, epochAt: () => known } : null }) as unknown as Slot
 
-test('what a later view leaves of one whose majority is out of reach still waits for the host', () => {
+test('the rest of a partly replaced view without a reachable majority still waits for the host', () => {
   const [up, away] = [slotOf('80', true, 2), slotOf('c0', false)]
   const watch = new ViewChecker([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
   const view = (start: string, end: string, epoch: number, ...members: Slot[]) => ({
@@ -18,12 +18,12 @@ test('what a later view leaves of one whose majority is out of reach still waits
   expect(isStuck()).toBe(true)
   watch.decided([view('00', '40', 2, up)])
   expect(isStuck()).toBe(true)
-  // News of the first view that comes late changes nothing.
+  // A late report of the first view changes nothing.
   watch.decided([view('40', '80', 2, up), view('00', '80', 1, up, away)])
   expect(isStuck()).toBe(false)
 })
 
-test('a view of which no living node has heard waits for a host that might have', () => {
+test('a view that no live node knows waits for a host that might know it', () => {
   const [up, away] = [slotOf('80', true, 1), slotOf('c0', false)]
   const watch = new ViewChecker([up, away], { replicas: 2, successors: 2, faults: [] } as unknown as Profile)
   watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '80', life: '80' }] }])
@@ -31,9 +31,9 @@ test('a view of which no living node has heard waits for a host that might have'
 })
 
 test.each([
-  ['has no excuse while somebody knows the one before', 2, 'V3 nothing given up while enough members live'],
-  ['is right where nobody who lives has heard of the one before', 0, undefined]
-])('who begins a view anew %s', (_, known, predicate) => {
+  ['is a violation while a live node knows the previous view', 2, 'V3 nothing given up while enough members live'],
+  ['is allowed if no live node knows the previous view', 0, undefined]
+])('restarting a range %s', (_, known, predicate) => {
   const slots = [slotOf('40', false), slotOf('80', true, 3), slotOf('c0', true, known)]
   const watch = new ViewChecker(slots, { replicas: 3, successors: 2, faults: [] } as unknown as Profile)
   const members = slots.map(({ id }) => ({ id, life: id }))

@@ -1,8 +1,8 @@
 /**
- * Watches the views of a run with copies: no two of one epoch overlap, and in the end every range has its n copies, all
- * of them the same, and nothing lies outside of its view. A view that began when too many members were dead is outside of
- * what is promised; its arc is told, so that nobody claims anything of what was lost there. Whoever begins one while
- * enough of them live has no excuse.
+ * Checks the views of a run: no two of one epoch overlap, and in the end every range has n identical replicas and no
+ * record lies outside its view. A lossy view, started when too many members were dead, is outside the guarantees; its
+ * arc is reported so that other checks ignore what was lost there. Starting one while enough members are live is a
+ * violation.
  */
 import { majorityOf } from '../../../shared/consistency'
 import { type Id, inArc, shortId } from '../../../shared/ids'
@@ -23,7 +23,7 @@ export interface ViewFault {
 
 type ViewChanged = NodeEvent & { type: 'view-changed' }
 
-/** A view that nothing was taken over of. */
+/** A view, or the part of it, that no later view has replaced. */
 interface OpenView extends ViewName {
   readonly members: readonly Incarnation[]
 }
@@ -33,48 +33,53 @@ export class ViewChecker {
   readonly #replicas: number
   readonly #successors: number
   #seen: ViewChanged[] = []
-  /** Those of which nothing was taken over by later ones. */
+  /** The views, or parts of them, that no later view has replaced. */
   #open: OpenView[] = []
   readonly #forgotten: Pick<View, 'start' | 'end' | 'forgottenMs'>[] = []
-  /** How many views began, and how many of them beyond the promise. */
+  /** How many views started, and how many of them were lossy. */
   begun = 0
   lossy = 0
 
-  /** Whether a refused connection is always a proof of death. */
+  /** Whether a refused connection always proves death. */
   readonly #areProofsTrue: boolean
 
   constructor(slots: readonly Slot[], { replicas, successors, faults }: Profile) {
     this.#slots = slots
-    // A node gives copies to those in its successor list, and to nobody else.
+    // A node replicates only to the nodes in its successor list.
     this.#replicas = Math.min(replicas, successors + 1)
     this.#successors = successors
     this.#areProofsTrue = !faults.some((one) => one.kind === 'false-refusal')
   }
 
-  /** Somebody says that these views were decided. */
+  /** Records views that a message reports as decided. */
   decided(views: readonly (OpenView & Pick<View, 'forgottenMs'>)[]): void {
     for (const { start, end, epoch, members, forgottenMs } of views) {
       if (forgottenMs > 0) this.#forgotten.push({ start, end, forgottenMs })
       const view = { start, end, epoch, members }
       const known = this.#open.findIndex((one) => sameView(one, view))
-      // A coordinator that began it told the ids of its members, and not their lives.
+      // Replace the entry: the coordinator's event gave only the ids of the members, not their incarnations.
       if (known >= 0) this.#open[known] = view
       else this.#opens(view)
     }
   }
 
-  /** All nodes have stopped: the next ring counts its epochs from the start. */
+  /** All nodes have stopped: the next ring restarts its epochs. */
   forget(): void {
     this.#seen = []
     this.#open = []
   }
 
-  /** Whether deletions of that time were forgotten where the id lies: a copy as old that no member holds is left over. */
+  /**
+   * Whether tombstones of that age were collected at this id; an equally old replica that no member holds is obsolete.
+   */
   hasForgotten(keyId: Id, wallMs: number): boolean {
     return this.#forgotten.some(({ start, end, forgottenMs }) => wallMs <= forgottenMs && inArc(start, keyId, end))
   }
 
-  /** What a later view leaves of an earlier one stays open: it may wait for a host although the rest goes on. */
+  /**
+   * The part of an earlier view that a later one does not cover stays open: it may wait for a host while the rest goes
+   * on.
+   */
   #opens(view: OpenView): void {
     const later = this.#open.filter((one) => one.epoch >= view.epoch)
     const earlier = this.#open.filter((one) => one.epoch < view.epoch)
@@ -82,11 +87,11 @@ export class ViewChecker {
     this.#open = [...later, ...earlier.flatMap((one) => rest(one, parts)), ...parts]
   }
 
-  /** A coordinator says that its view began. Returns what is wrong with that, or null. */
+  /** A coordinator reports that its view started. Returns the violation, or null. */
   began(event: ViewChanged): ViewFault | null {
     this.begun++
     if (event.lossy) this.lossy++
-    // Where a view was made without those who could have known better, another line of views may go on elsewhere.
+    // After a lossy view, which was made without the previous members, another line of views may continue elsewhere.
     const isTainted = this.#seen.some((one) => one.lossy && overlaps(one, event))
     const other = this.#seen.find((one) => one.epoch === event.epoch && overlaps(one, event) && !isSame(one, event))
     this.#seen.push(event)
@@ -100,25 +105,27 @@ export class ViewChecker {
     })
     if (unlost !== undefined) {
       const detail = `${shown(event)} gives up (${unlost.start.slice(-4)}, ${unlost.end.slice(-4)}] epoch ${unlost.epoch}`
-      const live = unlost.members.filter((one) => this.#lives(one)).map(({ id }) => this.#name(id))
+      const live = unlost.members.filter((one) => this.#isLive(one)).map(({ id }) => this.#name(id))
       return {
         predicate: 'V3 nothing given up while enough members live',
         detail: `${detail}: ${live.join(', ')} live`
       }
     }
-    // Where a refusal proves nothing two lines of views may exist (docs/replication.md).
+    // If a refusal does not prove death, two lines of views may exist (docs/replication.md).
     if (other === undefined || isTainted || event.lossy || !this.#areProofsTrue) return null
     return { predicate: 'V1 one view of an epoch', detail: `${shown(other)} and ${shown(event)}` }
   }
 
-  /** Whether a view began when too many members of the one before were dead: others may have begun the same. */
+  /**
+   * Whether a view started when too many members of the previous one were dead; other nodes may have started one too.
+   */
   wasLossy(view: ViewName): boolean {
     return this.#seen.some((one) => one.lossy && sameView(one, view))
   }
 
   /**
-   * Whether two nodes began a part of this arc anew, the second without knowing of the first. With the members dead nobody
-   * is left to decide between them, so two lines of views go on until they meet (docs/replication.md, limits).
+   * Whether two nodes restarted part of this arc, the second without knowing of the first. With the members dead, no
+   * node can decide between them, so two lines of views continue until they meet (docs/replication.md, limits).
    */
   wasBegunTwice(arc: Arc): boolean {
     const lossy = this.#seen.filter((one) => one.lossy && overlaps(one, arc))
@@ -129,18 +136,19 @@ export class ViewChecker {
     )
   }
 
-  /** A view before this one of which so many members live that nothing acknowledged is missing. */
+  /** An earlier view that still has enough live members to hold every acknowledged write. */
   #unlost(event: ViewChanged): OpenView | undefined {
     return this.#open.find(({ members, epoch, ...arc }) => {
-      const dead = members.filter((one) => !this.#lives(one))
+      const dead = members.filter((one) => !this.#isLive(one))
       const isBefore = epoch < event.epoch && overlaps(arc, event)
       return isBefore && dead.length < majorityOf(members.length) && this.#isKnown(arc.end, epoch, event.epoch)
     })
   }
 
   /**
-   * Whether a living node has heard of such a view from before `next`. Who decides alone may die before anybody hears of it:
-   * its members have the records then, and cannot go on with a view that they do not know (docs/replication.md, limits).
+   * Whether a live node knows such a view from before epoch `next`. A node that decides a view alone may die before
+   * announcing it; the members then have the records, but cannot continue a view that they do not know
+   * (docs/replication.md, limits).
    */
   #isKnown(id: Id, epoch: number, next: number): boolean {
     return this.#slots.some(({ node }) => {
@@ -149,15 +157,15 @@ export class ViewChecker {
     })
   }
 
-  /** Whether enough members of the view of an id live on without these nodes. */
+  /** Whether the view of an id still has enough live members without these nodes. */
   survives(keyId: Id, gone: readonly Id[]): boolean {
     const view = this.#open.find(({ start, end }) => inArc(start, keyId, end))
     if (view === undefined) return false
-    const dead = view.members.filter((one) => gone.includes(one.id) || !this.#lives(one))
+    const dead = view.members.filter((one) => gone.includes(one.id) || !this.#isLive(one))
     return dead.length < majorityOf(view.members.length)
   }
 
-  /** M1: arcs whose copies share machines though others are near enough, in words. */
+  /** M1: describes the arcs whose replicas share a machine although other machines are close enough. */
   crowded(): string[] {
     const up = this.#slots.filter((slot) => slot.node !== null)
     const machineOf = (id: Id): string | undefined => this.#slot(id)?.machine
@@ -166,12 +174,12 @@ export class ViewChecker {
         const ids = members.map(({ id }) => id)
         const shares = sharesMachine(ids, slot.node?.beliefs().successors ?? [], machineOf)
         const who = ids.map((id) => this.#name(id)).join(', ')
-        return shares ? [`(${shortId(start)}, ${shortId(end)}] is with ${who}`] : []
+        return shares ? [`(${shortId(start)}, ${shortId(end)}] is held by ${who}`] : []
       })
     )
   }
 
-  #lives({ id, life }: Incarnation): boolean {
+  #isLive({ id, life }: Incarnation): boolean {
     return this.#slot(id)?.node?.life === life
   }
 
@@ -179,7 +187,7 @@ export class ViewChecker {
     return this.#slots.find((slot) => slot.id === id)
   }
 
-  /** What is not as it should be once the ring is at rest, in words. */
+  /** Describes everything that differs from the expected state of a ring at rest. */
   wrong(): string[] {
     const up = this.#slots.filter((slot) => slot.node !== null)
     const order = [...up].sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -189,7 +197,7 @@ export class ViewChecker {
         { length: Math.min(this.#successors + 1, order.length) },
         (_, at) => order[(i + at) % order.length] as Slot
       )
-      // The nearest one of each machine first.
+      // The nearest node of each machine comes first.
       const isNew = ({ machine }: Slot, at: number): boolean =>
         machine === undefined || near.findIndex((one) => one.machine === machine) === at
       const wanted = [...near.filter(isNew), ...near.filter((one, at) => !isNew(one, at))]
@@ -197,11 +205,11 @@ export class ViewChecker {
       return (slot.node?.views() ?? []).flatMap((view) => this.#wrongView(slot, view, ids))
     })
     for (const slot of up) {
-      const stray = [...slot.store.range('', '')].find(
+      const orphan = [...slot.store.range('', '')].find(
         ({ keyId }) =>
           !views.some((one) => inArc(one.start, keyId, one.end) && one.members.some(({ id }) => id === slot.id))
       )
-      if (stray !== undefined) wrong.push(`${name(slot)} holds ${stray.key}, which is in no view of it`)
+      if (orphan !== undefined) wrong.push(`${name(slot)} holds ${orphan.key}, which is in none of its views`)
     }
     for (const [i, one] of views.entries()) {
       const twice = views.slice(i + 1).find((other) => overlaps(one, other))
@@ -219,13 +227,13 @@ export class ViewChecker {
     const ids = members.map((one) => one.id)
     if (state !== 'serving') return [`${arc} is ${state}`]
     if (ids.length !== wanted.length || !wanted.every((id) => ids.includes(id))) {
-      return [`${arc} is with ${ids.map((id) => this.#name(id)).join(', ')}`]
+      return [`${arc} is held by ${ids.map((id) => this.#name(id)).join(', ')}`]
     }
-    const dead = members.find((one) => !this.#lives(one))
-    if (dead !== undefined) return [`${arc} is with an earlier life of ${this.#name(dead.id)}`]
+    const dead = members.find((one) => !this.#isLive(one))
+    if (dead !== undefined) return [`${arc} is held by an earlier incarnation of ${this.#name(dead.id)}`]
     const held = this.#slots.filter((one) => ids.includes(one.id))
     const digests = new Set(held.map((one) => digestOf(one.store.range(start, end))))
-    return digests.size === 1 ? [] : [`${arc} is not the same at all of its members`]
+    return digests.size === 1 ? [] : [`${arc} differs between its members`]
   }
 
   #name(id: Id): string {
@@ -234,22 +242,22 @@ export class ViewChecker {
   }
 
   /**
-   * Whether a range is out of reach until a host is back: fewer members than a majority live on, and another one is on a
-   * host that vanished, where silence is no proof of its death. The same holds if no living node
-   * knows the view, for the vanished one might. `isVanished` says it of a slot.
+   * Whether a range is unavailable until a host returns: less than a majority of its members are live, and another is
+   * on a vanished host, whose silence does not prove death. The same holds if no live node knows the view, because the
+   * vanished node might. `isVanished` tests a slot.
    */
   isStuck(isVanished: (slot: Slot) => boolean): boolean {
     const vanished = this.#slots.filter(isVanished)
     if (vanished.length === 0) return false
     return this.#open.some(({ members, end, epoch }) => {
-      const live = members.filter((one) => this.#lives(one))
+      const live = members.filter((one) => this.#isLive(one))
       if (live.length === 0 || !this.#isKnown(end, epoch, Number.POSITIVE_INFINITY)) return true
       return live.length < majorityOf(members.length) && members.some(({ id }) => vanished.some((one) => one.id === id))
     })
   }
 }
 
-/** What of a view lies outside of these arcs. */
+/** The parts of a view that lie outside these arcs. */
 function rest(view: OpenView, arcs: readonly Arc[]): OpenView[] {
   const cut = (left: OpenView[], arc: Arc): OpenView[] =>
     left.flatMap((one) => without(one, arc).map(({ start, end }) => ({ ...one, start, end })))

@@ -1,4 +1,4 @@
-/** A store that shows what is dropped from it before it goes. */
+/** A store wrapper that reports each record before it is deleted. */
 import type { Id } from '../../../shared/ids'
 import type { RangeTree } from '../../chord/records/merkle-tree'
 import type { Forgotten, RecordPosition, StoredRecord } from '../../chord/messages'

@@ -1,4 +1,4 @@
-/** A simulated ring: processes, disks and the network between them, and what the observer sees of it. */
+/** A simulated ring: its processes, disks and network, and the checkers that observe it. */
 import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
 import type { NodeEvent } from '../../../shared/events'
 import { machineNumber } from '../../../shared/machines'
@@ -27,18 +27,18 @@ import { WatchedStore } from './watched-store'
 import { wireCheck } from '../../sim/wire-check'
 import { hashId } from '../../rpc/wire/hash'
 
-/** Slow maintenance period of simulated nodes, ms: that of the lab. */
+/** Slow maintenance period of simulated nodes, ms; the same as in the lab. */
 export const STABILIZE_INTERVAL_MS = 2000
-/** How long simulated nodes with copies keep tombstones at least, ms: short, so that they go while there are faults. */
+/** Minimum tombstone lifetime, ms: short, so that tombstones are collected during the fault phase. */
 export const TOMBSTONE_MS = 4000
-/** Deadline of one call, unless the profile says another, ms. */
+/** Default timeout of one call, ms. */
 const RPC_TIMEOUT_MS = 500
 
 export class World {
   readonly profile: Profile
   readonly space: IdSpace
   readonly clock = new SimClock()
-  /** The faults that are on, as on real nodes. */
+  /** The active faults, as on real nodes. */
   readonly faults = new FaultTable(this.clock)
   readonly trace = new TraceHash()
   readonly network: SimNetwork
@@ -49,29 +49,29 @@ export class World {
   readonly disks: Disks
   readonly slots: Slot[] = []
   readonly random: { faults: SimRandom; workload: SimRandom }
-  /** What was done to the ring, in words, with the event it came at. */
+  /** A log of the faults, each with its event number. */
   readonly logLines: string[] = []
   /** Bugs that nodes reported themselves. */
   readonly errors: string[] = []
-  /** Processes that have ended. */
+  /** The number of processes that have ended. */
   ends = 0
-  /** When somebody last joined, failed or left, ms. */
+  /** When a node last joined, failed or left, ms. */
   changedMs = 0
-  /** Whether the ring has satisfied the whole invariant in the full regime: from then on the theorem says it always will. */
+  /** Whether the ring has satisfied the whole invariant in the full regime; by the theorem, it then always will. */
   armed = false
-  /** Whether some view has begun or ended since somebody looked. */
+  /** Whether a view has started or ended since the last check. */
   viewsChanged = false
-  /** Told of what the protocols beside the ring say. */
+  /** Called with every service event. */
   onService: (event: NodeEvent & { atMs: number }) => void = () => undefined
   readonly #dirty = new Set<Slot>()
   readonly #byId = new Map<Id, Slot>()
   #hashes = new Map<string, Id>()
 
-  /** Whether failures keep within what the theorem allows. */
+  /** Whether failures are limited to what the theorem allows. */
   readonly guarded: boolean
   readonly #logsAll: boolean
 
-  /** `logsAll` puts every change of a pointer, verdict and transfer into the log as well. */
+  /** `logsAll` also logs every pointer change, failure verdict and transfer. */
   constructor(profile: Profile, { logsAll, guarded }: { logsAll: boolean; guarded: boolean }) {
     this.profile = profile
     this.space = profile.space ?? SPACE_160
@@ -88,12 +88,12 @@ export class World {
     this.random = { faults: new SimRandom(`${seed}/victims`), workload: new SimRandom(`${seed}/workload`) }
   }
 
-  /** Slots with a living process. */
+  /** Slots with a live process. */
   up(): Slot[] {
     return this.slots.filter((slot) => slot.node !== null)
   }
 
-  /** Slots whose node has its place on the ring. */
+  /** Slots whose node is on the ring. */
   members(): Slot[] {
     return this.slots.filter((slot) => slot.node !== null && slot.node.isOnRing)
   }
@@ -107,7 +107,7 @@ export class World {
     return id
   }
 
-  /** Where a node may run; nothing runs there yet. */
+  /** Adds a slot without starting a node in it. */
   addSlot(id: Id): Slot {
     const index = this.slots.length
     const slot: Slot = {
@@ -138,7 +138,7 @@ export class World {
     return this.#byId.has(id)
   }
 
-  /** Starts a process at `slot`, with what its disk holds; the node does nothing yet. */
+  /** Starts a process at `slot` with the contents of its disk; the node does nothing yet. */
   boot(slot: Slot): ChordNode {
     slot.incarnations++
     const { seed, successors, replicas, rpcTimeoutMs = RPC_TIMEOUT_MS } = this.profile
@@ -170,7 +170,7 @@ export class World {
         hash: (text) => this.hash(text),
         durableState: slot.durableState,
         emit: (event) => {
-          if (process.alive) this.#heard(slot, event)
+          if (process.alive) this.#onEvent(slot, event)
         }
       }
     )
@@ -182,7 +182,7 @@ export class World {
     return node
   }
 
-  /** The ring of all `ids`, Ideal, each node serving its arc and knowing every other. */
+  /** Starts an Ideal ring of `ids`, in which each node serves its arc and knows all others. */
   place(ids: readonly Id[]): void {
     const slots = ids.map((id) => this.addSlot(id))
     for (const slot of slots) {
@@ -197,7 +197,7 @@ export class World {
     }
   }
 
-  /** Starts a node at `slot` and lets it join through any of `contacts`. A join that gives up is tried again. */
+  /** Starts a node at `slot` and joins it through any of `contacts`. A failed join is retried. */
   join(slot: Slot, contacts: readonly Slot[]): void {
     const node = this.boot(slot)
     const { endpoint } = slot
@@ -205,14 +205,14 @@ export class World {
       node.join(through.map((one) => one.ref)).catch((cause) => {
         if (slot.endpoint !== endpoint) return
         this.log(`${name(slot)} could not join: ${messageOf(cause)}`)
-        // Its contacts may be gone for good: whoever starts nodes then names others.
+        // Its contacts may be gone for good; an operator would then supply others.
         endpoint?.process.deadline(STABILIZE_INTERVAL_MS, () => attempt(this.members().slice(0, 3)))
       })
     }
     attempt(contacts)
   }
 
-  /** Ends the process at `slot`. Without a disk, whatever only it held is gone too. */
+  /** Kills the process at `slot`. Without a disk, the records that only it held are lost. */
   crash(slot: Slot, withHost: boolean): void {
     if (slot.node === null) return
     this.data.dies(slot)
@@ -233,7 +233,7 @@ export class World {
     this.ends++
     this.network.close(endpoint, withHost)
     node.halt()
-    // Whoever starts here next does not hang, and what is held of this one is nobody's any more.
+    // The slot's next process must not inherit this one's hang or held messages.
     this.faults.resume(slot.id)
     this.faults.heldMessages.forget(slot.id)
     slot.node = null
@@ -241,7 +241,7 @@ export class World {
     slot.leaving = false
     this.watch.remove(slot.id)
     this.changedMs = this.clock.now()
-    for (const tell of [...slot.onDeath]) tell()
+    for (const notify of [...slot.onDeath]) notify()
   }
 
   /** A graceful leave, from the announcement to the end of the process. */
@@ -261,7 +261,7 @@ export class World {
         this.data.left(slot)
         this.#end(slot, false)
         slot.ended = 'left'
-        // Nobody told it to abandon keys: if what it held is not in other hands, that is no excuse.
+        // It was not allowed to abandon keys, so a record that it failed to hand off is not forgiven.
         slot.store = new MemoryStore()
         slot.disk = null
       },
@@ -272,14 +272,14 @@ export class World {
     )
   }
 
-  /** Whether a range may be out of reach until a host is back. */
+  /** Whether a range may be unavailable until a host returns. */
   isStuck(): boolean {
     return this.views.isStuck((slot) => slot.node === null && this.hasVanished(slot))
   }
 
   /**
-   * Whether a process of the slot vanished with its host. A later one may have run elsewhere: who hears only of the old
-   * address finds silence there, and silence proves nothing.
+   * Whether a process of the slot vanished with its host. A later one may have run elsewhere, but a peer that knows
+   * only the old address gets no answer there, and silence proves nothing.
    */
   hasVanished(slot: Slot): boolean {
     return addressesOf(slot).some((address) => this.network.vanished.has(address))
@@ -298,8 +298,8 @@ export class World {
     this.trace.number(index)
   }
 
-  #heard(slot: Slot, event: NodeEvent): void {
-    if (this.#logsAll) this.#tell(slot, event)
+  #onEvent(slot: Slot, event: NodeEvent): void {
+    if (this.#logsAll) this.#logEvent(slot, event)
     switch (event.type) {
       case 'successors-changed':
       case 'predecessor-changed':
@@ -343,7 +343,7 @@ export class World {
     }
   }
 
-  #tell(slot: Slot, event: NodeEvent): void {
+  #logEvent(slot: Slot, event: NodeEvent): void {
     if (event.type === 'stabilized' || event.type === 'fingers-changed') return
     const { type, node: __, ...rest } = { node: '', ...event }
     const short = (_: string, value: unknown): unknown => (typeof value === 'string' ? this.#short(value) : value)
@@ -355,7 +355,7 @@ export class World {
     return slot !== undefined ? `n${slot.index}` : text.length === 40 ? `..${text.slice(-4)}` : text
   }
 
-  /** Brings the observer's picture up to date after an event. Returns whether anything in it changed. */
+  /** Updates the ring checker after an event. Returns whether anything changed. */
   check(): boolean {
     for (const slot of this.slots) if (slot.leaving) this.#dirty.add(slot)
     if (this.#dirty.size === 0) return this.watch.isDirty
@@ -377,5 +377,5 @@ export class World {
   }
 }
 
-/** What the lives of the places of a machine begin with. */
+/** The prefix of the incarnation ids of a machine's virtual nodes. */
 const digitsOf = (machine: string): string => (machineNumber(machine) ?? 0).toString(16).padStart(MACHINE_DIGITS, '0')

@@ -11,7 +11,7 @@ import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
 import { TraceHash } from '../../sim/trace-hash'
 
-/** A network on a good day. */
+/** A fast, reliable network. */
 const GOOD = { leastMs: 0.1, mostMs: 0.2, inOrder: true }
 
 async function simulatedPair(handlers: { a: Handler; b: Handler }): Promise<OpenPair> {

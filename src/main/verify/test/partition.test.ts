@@ -4,7 +4,7 @@ import { type RunResult, simulate } from '../simulation/simulation'
 
 const EVENTS = 3000
 
-/** The first seeds of a ring of at least `size` nodes in which anything may fail. */
+/** The first seeds whose ring has at least `size` nodes and allows any fault. */
 function seedsOf(size: number, count: number): number[] {
   const seeds: number[] = []
   for (let seed = 1; seeds.length < count; seed++) {
@@ -14,7 +14,7 @@ function seedsOf(size: number, count: number): number[] {
   return seeds
 }
 
-/** Splits the network for the rest of the faults: `c` below 0.2 cuts one node off, else into two sides. */
+/** Partitions the network until the faults stop: `c` below 0.2 isolates one node, otherwise there are two sides. */
 function split(c: number): PlannedFault[] {
   return [{ atEvent: 100, kind: 'partition', a: 0, b: 0.5, c, ms: 10_000_000 }]
 }
@@ -32,10 +32,10 @@ test('two halves become one ring again within 2(r + log2 N) rounds', async () =>
     expectWithinBound(run)
     apart += Number(run.rounds > 0)
   }
-  // Otherwise nothing had come apart.
+  // Otherwise the partition had no effect.
   expect(apart).toBeGreaterThanOrEqual(6)
 })
 
-test('a node that was cut off is back in its place within 2(r + log2 N) rounds', async () => {
+test('a node that was cut off is back on the ring within 2(r + log2 N) rounds', async () => {
   for (const seed of seedsOf(8, 12)) expectWithinBound(await simulate(seed, { events: EVENTS, faults: split(0.1) }))
 })

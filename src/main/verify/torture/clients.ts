@@ -1,4 +1,4 @@
-/** Clients of a tortured ring, and what each of them saw. */
+/** The clients of a torture run, and the history that they observe. */
 import { performance } from 'node:perf_hooks'
 import type { NodeView } from '../../../shared/model'
 import type { Lab } from '../../lab/lab'
@@ -11,22 +11,22 @@ import { DirectWrites, GrpcNodeAccess } from './direct'
 
 /** Mean pause of a client between two requests, ms. */
 const THINK_MS = 8
-/** Keys that get half of all requests: a retry does harm only where others wrote meanwhile. */
+/** Keys that get half of all requests: a retry can do harm only if another client wrote in between. */
 const HOT_KEYS = 4
 
-/** What was seen of one key. */
+/** The observations for one key. */
 export interface Seen {
   readonly history: readonly Operation[]
-  /** When a request on the key failed that no success followed yet, ms; null while it answers. */
+  /** Start of the first failed request since the last success, ms; null while the key is available. */
   failingSinceMs: number | null
-  /** How long it was out of reach in all, ms. */
+  /** Total time for which the key was unavailable, ms. */
   awayMs: number
 }
 
 export class Clients {
   readonly #lab: Lab
   readonly #random: SimRandom
-  readonly #way: GrpcNodeAccess
+  readonly #access: GrpcNodeAccess
   readonly direct: DirectWrites
   readonly #loop = new ClosedLoop()
   readonly #history = new History()
@@ -35,14 +35,14 @@ export class Clients {
   acknowledged = 0
   answered = 0
   failed = 0
-  /** How long each answered request took, ms. */
+  /** The latency of each answered request, ms. */
   readonly tookMs: number[] = []
 
   constructor(lab: Lab, random: SimRandom, keys: number) {
     this.#lab = lab
     this.#random = random
-    this.#way = new GrpcNodeAccess(() => this.#nodes())
-    this.direct = new DirectWrites(this.#way, random)
+    this.#access = new GrpcNodeAccess(() => this.#nodes())
+    this.direct = new DirectWrites(this.#access, random)
     this.keys = new Map(
       Array.from({ length: keys }, (_, i) => `torture:${i}`).map((key) => [
         key,
@@ -60,7 +60,7 @@ export class Clients {
   async stop(): Promise<void> {
     this.#loop.stop()
     await this.#loop.ended()
-    this.#way.close()
+    this.#access.close()
   }
 
   async #step(keys: readonly string[]): Promise<void> {
@@ -71,18 +71,18 @@ export class Clients {
     await new Promise((resolve) => setTimeout(resolve, 2 * THINK_MS * this.#random.next()))
   }
 
-  /** Those that take requests. */
+  /** The nodes that accept requests. */
   #nodes(): NodeView[] {
     return [...this.#lab.model.nodes.values()].filter((node) => node.state === 'running')
   }
 
-  /** Where the next request starts. */
+  /** Picks the node for the next request. */
   #from(): { from?: string } {
     const nodes = this.#nodes()
     return nodes.length === 0 ? {} : { from: this.#random.pick(nodes).id }
   }
 
-  /** Reads a key; undefined when there was no answer. */
+  /** Reads a key; undefined if the read failed. */
   async read(key: string): Promise<Value | undefined> {
     const startMs = performance.now()
     const reply = await labClient(this.#lab).call('key.get', { ...this.#from(), key })
@@ -93,7 +93,7 @@ export class Clients {
     return value
   }
 
-  /** Half of the writes go through a node, which tries again by itself; with the others the client does that. */
+  /** Half of the writes go through a node, which retries by itself; the client retries the other half. */
   async #write(key: string, value: Value): Promise<void> {
     const startMs = performance.now()
     const isDone = this.#random.chance(0.5)
@@ -126,7 +126,7 @@ export class Clients {
     seen.failingSinceMs = null
   }
 
-  /** A node died between these moments with the only copy of a key's newest write. */
+  /** Records that a node died in this interval with the only replica of a key's newest write. */
   lost(key: string, startMs: number, endMs: number): void {
     if (this.keys.has(key)) this.#history.begin(key, startMs)('loss', null, endMs)
   }

@@ -1,6 +1,6 @@
 /**
- * Writes as a program sends them that speaks to the nodes itself: where it hears no answer, it sends the same write again,
- * under the same operation, to another node, while the first one may still be under way.
+ * Writes from a client that talks to the nodes directly. If it gets no reply, it resends the write with the same
+ * operation id to another node, while the first attempt may still be in flight.
  */
 import { performance } from 'node:perf_hooks'
 import { type Id, SPACE_160 } from '../../../shared/ids'
@@ -13,18 +13,18 @@ import { RingClient } from '../../rpc/client/client'
 import type { Value } from '../../invariants/linearizability'
 import type { SimRandom } from '../../sim/random'
 
-/** A write ends after this, ms: nodes remember operations for twice as long. */
+/** Deadline of a write, ms; nodes remember operation ids for twice as long. */
 const REQUEST_MS = 5000
-/** An answer is waited for so long, ms. */
-const PATIENCE_MS = 1000
-/** Share of the answers that get lost on their way to the client: no fault of the lab reaches beyond its nodes. */
-const UNHEARD = 0.2
-/** Share of the retries that come late, when others may have written the key. */
+/** Timeout of one attempt, ms. */
+const TIMEOUT_MS = 1000
+/** Fraction of replies that the client discards, because the lab's faults affect only links between nodes. */
+const LOST_REPLIES = 0.2
+/** Fraction of retries that are delayed, so that other clients may write the key first. */
 const LATE = 0.2
 
-/** How a client gets at the nodes, and at time. */
+/** The client's access to the nodes and the clock. */
 export interface NodeAccess {
-  /** Nodes that take requests now. */
+  /** The nodes that currently accept requests. */
   nodes(): readonly NodeRef[]
   call<M extends 'write' | 'lookup'>(
     to: NodeRef,
@@ -37,22 +37,22 @@ export interface NodeAccess {
 }
 
 export class DirectWrites {
-  readonly #way: NodeAccess
+  readonly #access: NodeAccess
   readonly #random: SimRandom
   #operations = 0
-  /** Writes that were sent again although a node may have done them. */
+  /** Writes that were resent although a node may have applied them. */
   retries = 0
-  /** What nodes called wrong with a write that is right. */
+  /** Errors from nodes that rejected a valid write as invalid. */
   readonly errors: string[] = []
 
-  constructor(way: NodeAccess, random: SimRandom) {
-    this.#way = way
+  constructor(access: NodeAccess, random: SimRandom) {
+    this.#access = access
     this.#random = random
   }
 
-  /** Writes a value, or deletes the key where it is null. False when nobody knows what came of it. */
+  /** Writes a value, or deletes the key if it is null. Resolves to false if the outcome is unknown. */
   async write(key: string, value: Value): Promise<boolean> {
-    const way = this.#way
+    const access = this.#access
     const keyId = hashId(SPACE_160, key)
     const request: WriteRequest = {
       keyId,
@@ -64,67 +64,67 @@ export class DirectWrites {
       ageMs: 0,
       consistency: 'quorum'
     }
-    const endMs = way.now() + REQUEST_MS
+    const endMs = access.now() + REQUEST_MS
     let sinceMs: number | null = null
     let to = this.#anyNode()
-    while (way.now() < endMs) {
-      const askedMs = way.now()
-      const ageMs = sinceMs === null ? 0 : Math.max(1, Math.ceil(askedMs - sinceMs))
+    while (access.now() < endMs) {
+      const sentMs = access.now()
+      const ageMs = sinceMs === null ? 0 : Math.max(1, Math.ceil(sentMs - sinceMs))
       if (ageMs > 0) this.retries++
-      const reply = to === null ? null : await this.#ask(to, { ...request, ageMs }, endMs - askedMs)
+      const reply = to === null ? null : await this.#attempt(to, { ...request, ageMs }, endMs - sentMs)
       if (reply === 'done') return true
       if (reply === 'in doubt') return false
-      if (reply === 'unheard') sinceMs ??= askedMs
+      if (reply === 'no reply') sinceMs ??= sentMs
       if (reply !== null && typeof reply === 'object') to = reply
       else {
-        const isLate = reply === 'unheard' && this.#random.chance(LATE)
-        await way.pause(isLate ? this.#random.magnitude(50, 3000) : this.#random.magnitude(1, 30))
+        const isLate = reply === 'no reply' && this.#random.chance(LATE)
+        await access.pause(isLate ? this.#random.magnitude(50, 3000) : this.#random.magnitude(1, 30))
         to = await this.#ownerOf(keyId)
       }
     }
     return false
   }
 
-  /** What a node did, or whom to ask instead; null where it did nothing and knows nobody. */
-  async #ask(
+  /** One attempt: its outcome, or the node to try instead; null if the node did nothing and gave no hint. */
+  async #attempt(
     to: NodeRef,
     request: WriteRequest,
     leftMs: number
-  ): Promise<'done' | 'unheard' | 'in doubt' | NodeRef | null> {
+  ): Promise<'done' | 'no reply' | 'in doubt' | NodeRef | null> {
     let reply: DataReply
     try {
-      reply = await this.#way.call(to, 'write', request, Math.min(PATIENCE_MS, leftMs))
+      reply = await this.#access.call(to, 'write', request, Math.min(TIMEOUT_MS, leftMs))
     } catch (cause) {
       const { code, message } = ChordError.from(cause)
       if (code === 'invalid') {
         this.errors.push(`write: ${message}`)
         return 'in doubt'
       }
-      return code === 'refused' || code === 'off-ring' ? null : 'unheard'
+      return code === 'refused' || code === 'off-ring' ? null : 'no reply'
     }
-    if (reply.kind === 'written') return this.#random.chance(UNHEARD) ? 'unheard' : 'done'
-    if (mayBeStored(reply)) return 'unheard'
+    if (reply.kind === 'written') return this.#random.chance(LOST_REPLIES) ? 'no reply' : 'done'
+    if (mayBeStored(reply)) return 'no reply'
     if (reply.kind === 'doubtful' || reply.kind === 'absent') return 'in doubt'
     return reply.kind === 'moved' ? reply.hint : null
   }
 
-  /** Who owns an id, by the word of any node; any node where that one does not say. */
+  /** Looks up the owner of an id through a random node; falls back to a random node. */
   async #ownerOf(id: Id): Promise<NodeRef | null> {
-    const asked = this.#anyNode()
-    if (asked === null) return null
-    return this.#way.call(asked, 'lookup', { id }, PATIENCE_MS).then(
+    const contact = this.#anyNode()
+    if (contact === null) return null
+    return this.#access.call(contact, 'lookup', { id }, TIMEOUT_MS).then(
       ({ owner }) => owner,
       () => this.#anyNode()
     )
   }
 
   #anyNode(): NodeRef | null {
-    const nodes = this.#way.nodes()
+    const nodes = this.#access.nodes()
     return nodes.length === 0 ? null : this.#random.pick(nodes)
   }
 }
 
-/** The way over gRPC, to the port of each node. */
+/** Calls each node over gRPC. */
 export class GrpcNodeAccess implements NodeAccess {
   readonly nodes: NodeAccess['nodes']
   readonly #clients = new Map<string, RingClient>()

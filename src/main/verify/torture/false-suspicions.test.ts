@@ -17,18 +17,18 @@ const verdict = (node: string, peer: string, evidence: 'refused' | 'timeout' | '
   peer,
   evidence
 })
-const freeze = (node: string, phase: 'set' | 'began' | 'ended'): LabEvent => ({
+const pause = (node: string, phase: 'set' | 'began' | 'ended'): LabEvent => ({
   type: 'fault',
   phase,
   fault: 'f1',
   group: 'g1',
-  title: 'frozen',
+  title: 'paused',
   kind: 'pause',
   text: '',
   nodes: [node]
 })
 
-/** What is counted after these events, each at its time in ms, in 20 calls. */
+/** The counts after these events, each at its time in ms, over 20 calls. */
 function counted(...events: [number, LabEvent][]) {
   const verdicts = new Verdicts()
   const recorded = events.map(([atMs, event], seq) => ({ ...event, atMs, seq }))
@@ -50,13 +50,13 @@ test('a verdict is right on a node that died, until a while after it is back', (
   expect(counted(died, back, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1 })
 })
 
-test('silence excuses a verdict on whoever fell silent, and one by it', () => {
-  const frozen: [number, LabEvent][] = [
-    [10, freeze('b', 'set')],
-    [10, freeze('b', 'began')],
-    [900, freeze('b', 'ended')]
+test('silence excuses verdicts on the silent node and by it', () => {
+  const paused: [number, LabEvent][] = [
+    [10, pause('b', 'set')],
+    [10, pause('b', 'began')],
+    [900, pause('b', 'ended')]
   ]
-  expect(counted(...frozen, [500, verdict('a', 'b')], [950, verdict('b', 'a')])).toMatchObject({ wrong: 0, excused: 2 })
-  expect(counted(...frozen, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1, excused: 0 })
+  expect(counted(...paused, [500, verdict('a', 'b')], [950, verdict('b', 'a')])).toMatchObject({ wrong: 0, excused: 2 })
+  expect(counted(...paused, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1, excused: 0 })
   expect(counted([10, state('b', 'hung')], [500, verdict('a', 'b')])).toMatchObject({ wrong: 0, excused: 1 })
 })

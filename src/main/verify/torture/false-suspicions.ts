@@ -1,10 +1,10 @@
-/** Counts how often nodes took others for dead that lived, from the lab's own stream. */
+/** Counts how often nodes declared a live peer dead, from the lab's event stream. */
 import type { Id } from '../../../shared/ids'
 import type { Recorded } from '../../../shared/events'
 import type { NodeState } from '../../../shared/model'
 import type { Update, Batch } from '../../../shared/api/stream'
 
-/** Who was out of reach until so long before a verdict may be its reason, ms: the simulator counts the same way. */
+/** An outage that ended up to this long before a verdict may explain it, ms. The simulator counts the same way. */
 const AFTERMATH_MS = 5000
 /** Faults that keep a node from answering. */
 const SILENCING: ReadonlySet<string> = new Set(['pause', 'cut'])
@@ -19,9 +19,9 @@ interface Absence {
 
 export interface VerdictCounts {
   readonly calls: number
-  /** On nodes that answered, by nodes that could hear. */
+  /** Verdicts on a reachable node, by a reachable node. */
   readonly wrong: number
-  /** On nodes that were only silent for a while, or by nodes that were. */
+  /** Verdicts where either node was temporarily unreachable. */
   readonly excused: number
 }
 
@@ -33,10 +33,10 @@ export class Verdicts {
   take(update: Update): void {
     if (update.kind !== 'batch') return
     this.#calls += update.rpcs
-    for (const event of update.events) this.#hear(event)
+    for (const event of update.events) this.#onEvent(event)
   }
 
-  /** Events of different threads may come out of order, so all is judged in the end. */
+  /** Events from different threads may arrive out of order, so the verdicts are classified at the end. */
   count(): VerdictCounts {
     let [wrong, excused] = [0, 0]
     for (const { atMs, by, on } of this.#passed) {
@@ -47,9 +47,9 @@ export class Verdicts {
     return { calls: this.#calls, wrong, excused }
   }
 
-  #hear(event: Batch['events'][number]): void {
+  #onEvent(event: Batch['events'][number]): void {
     const { atMs } = event
-    // What a node says of itself, that it leaves or has no place yet, is true.
+    // A node's own report that it is leaving, or not yet on the ring, is true.
     if (event.type === 'peer-dead' && event.evidence !== 'told')
       this.#passed.push({ atMs, by: event.node, on: event.peer })
     else if (event.type === 'node-state') this.#stateChanged(event)

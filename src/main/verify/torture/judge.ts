@@ -1,20 +1,20 @@
-/** Judges what the clients of a tortured ring saw. */
+/** Checks the per-key histories of a torture run. */
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
 
 export interface KeyVerdict {
   readonly key: string
-  /** The key's last answer is not what is right. */
+  /** Whether the final read of the key was correct, and how it was wrong otherwise. */
   readonly end: 'right' | 'missing' | 'stale' | 'resurrected' | 'unanswered'
-  /** Reads that returned a write that an acknowledged one had replaced. */
+  /** Reads that returned a value after an acknowledged write had replaced it. */
   readonly staleReads: number
   readonly linearizable: boolean
-  /** The search for an order grew too large. */
+  /** The linearizability search exceeded its limit. */
   readonly undecided: boolean
-  /** What was wrong first, in words; null when nothing was. */
+  /** A description of the first violation, or null. */
   readonly detail: string | null
 }
 
-/** The last operation of the history is the read when all was quiet; `answered` says whether there was one. */
+/** The history ends with the final read on the quiet ring, if that read was `answered`. */
 export function judgeKey(key: string, history: readonly Operation[], answered: boolean): KeyVerdict {
   const { violations, undecided } = judge(history)
   const last = history.at(-1)
@@ -32,7 +32,7 @@ export function judgeKey(key: string, history: readonly Operation[], answered: b
     detail:
       first === undefined
         ? null
-        : `${key}: ${shown(first.operation.value)} was read at ${Math.round(first.operation.startMs)} ms where ${wanted} was right`
+        : `${key}: ${shown(first.operation.value)} was read at ${Math.round(first.operation.startMs)} ms, expected ${wanted}`
   }
 }
 

@@ -1,4 +1,4 @@
-/** What is done to a tortured ring: kills, joins, leaves, hangs, freezes and cuts, each so many times a minute at random moments, over bad links. */
+/** Injects the faults of a torture run: kills, joins, leaves, hangs, pauses and cuts at given rates, over bad links. */
 import { performance } from 'node:perf_hooks'
 import type { CommandName, Failure, Request, Responses } from '../../../shared/api/contract'
 import type { FaultInput } from '../../../shared/api/fault'
@@ -17,23 +17,23 @@ export interface Rates {
   readonly cuts: number
 }
 
-/** What befalls every message between nodes. */
+/** The conditions that apply to every message between nodes. */
 export interface Links {
-  /** One way. */
+  /** One-way delay. */
   readonly delayMs: number
   readonly lossPercent: number
 }
 
-/** Below so many running nodes nobody else goes. */
+/** No node is taken out when only this many are running. */
 const LEAST_RUNNING = 6
-/** Rows of the ledger of losses in one answer. */
+/** Page size for listing lost keys. */
 const LOSS_ROWS = 1000
 
 export interface ChurnCounts {
   kills: number
   joins: number
   leaves: number
-  /** Leaves that could not be finished: the node stayed. */
+  /** Leaves that could not finish, so the node stayed. */
   unfinished: number
   hangs: number
   freezes: number
@@ -51,15 +51,15 @@ export class Churn {
   readonly #undo = new Set<() => void>()
   readonly #working = new Set<Promise<void>>()
   readonly counts: ChurnCounts = { kills: 0, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 0, cuts: 0 }
-  /** Keys whose only copy went with a node that was killed. */
+  /** Keys whose only replica was lost with a killed node. */
   excused = 0
-  /** Commands that failed though nothing stood in their way. */
+  /** Commands that failed for a reason that the churn does not explain. */
   readonly errors: string[] = []
-  /** When each key was lost that has been excused, ms of lab time. */
+  /** When each excused key was lost, in ms of lab time. */
   readonly #known = new Map<string, number>()
   #stopped = false
 
-  /** `onLoss` is told of each key whose only copy went with a killed node. */
+  /** `onLoss` is called for each key whose only replica was lost with a killed node. */
   constructor(lab: Lab, random: SimRandom, nodes: number, onLoss: OnLoss) {
     this.#lab = lab
     this.#random = random
@@ -67,40 +67,39 @@ export class Churn {
     this.#onLoss = onLoss
   }
 
-  /** Resolves when the links are as bad as they should be. */
+  /** Resolves once the link faults are in effect. */
   async start(rates: Rates, links: Links, seed: number): Promise<void> {
-    await this.#ask('fault.seed', { seed: seed % 2 ** 31 })
+    await this.#call('fault.seed', { seed: seed % 2 ** 31 })
     const faults = linkFaults(links)
-    if (faults.length > 0) await this.#ask('fault.set', { faults, title: 'bad links' })
+    if (faults.length > 0) await this.#call('fault.set', { faults, title: 'bad links' })
     this.#repeat(rates.kills, () => this.#kill())
     this.#repeat(rates.joins, () => this.#join())
     this.#repeat(rates.leaves, () => this.#leave())
     this.#repeat(rates.hangs, () => this.#hang())
-    this.#repeat(rates.freezes, () => this.#freeze())
+    this.#repeat(rates.freezes, () => this.#pause())
     this.#repeat(rates.cuts, () => this.#cut())
   }
 
   /**
-   * Nothing more is done; what lasts is over when it resolves: everybody goes on, and whoever was killed is back. Resolves to
-   * when the last fault ended, ms.
+   * Stops injecting faults, resumes all nodes and restarts the killed ones. Resolves to when the last fault ended, ms.
    */
   async stop(): Promise<number> {
     this.#stopped = true
     for (const timer of this.#timers) clearTimeout(timer)
     this.#timers.clear()
-    await this.#ask('fault.clear', {})
+    await this.#call('fault.clear', {})
     for (const undo of [...this.#undo]) undo()
     const endedMs = performance.now()
     while (this.#undo.size + this.#working.size > 0) {
       for (const undo of [...this.#undo]) undo()
       await Promise.all(this.#working)
     }
-    // One may have been on its way when the others were taken back.
-    const late = await this.#ask('fault.clear', {})
+    // A fault may have been in flight during the first clear.
+    const late = await this.#call('fault.clear', {})
     return (late?.cleared ?? 0) > 0 ? performance.now() : endedMs
   }
 
-  /** Does `work` so many times a minute, at moments that do not know of each other. */
+  /** Runs `work` at the given rate, as a Poisson process. */
   #repeat(perMinute: number, work: () => Promise<void>): void {
     if (perMinute === 0 || this.#stopped) return
     const pauseMs = (-Math.log(1 - this.#random.next()) * 60_000) / perMinute
@@ -139,17 +138,17 @@ export class Churn {
     return [...this.#lab.model.nodes.values()].filter((node) => node.state === 'running')
   }
 
-  /** A running node, unless too few are left. */
+  /** A random running node, or null if too few are left. */
   #victim(): NodeView | null {
     const running = this.#running()
     return running.length <= LEAST_RUNNING ? null : this.#random.pick(running)
   }
 
-  /** Null when something that happens at the same time stood in the way. */
-  async #ask<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C] | null> {
+  /** Runs a lab command; null if it fails. Failures that concurrent faults explain are not counted as errors. */
+  async #call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C] | null> {
     const reply = await labClient(this.#lab).call(command, request)
     if (reply.ok) return reply.value
-    if (!isInTheWay(reply.error)) this.errors.push(`${command}: ${reply.error.message}`)
+    if (!isExpectedUnderChurn(reply.error)) this.errors.push(`${command}: ${reply.error.message}`)
     return null
   }
 
@@ -157,17 +156,17 @@ export class Churn {
     const node = this.#victim()
     if (node === null) return
     const startMs = performance.now()
-    const crashed = await this.#ask('node.crash', { node: node.id })
+    const crashed = await this.#call('node.crash', { node: node.id })
     if (crashed === null) return
     this.counts.kills++
     this.#later(500 + 1500 * this.#random.next(), () => this.#restart(node.id))
     if (crashed.keysLost > 0) await this.#excuse(node.id, startMs)
   }
 
-  /** Enters what the ledger says went with a killed node. Other losses may be entered at the same time. */
+  /** Excuses the keys that the lab lists as lost with this node. The list may gain other losses meanwhile. */
   async #excuse(node: string, startMs: number): Promise<void> {
     for (let offset = 0, total = 1; offset < total; offset += LOSS_ROWS) {
-      const page = await this.#ask('losses.list', { offset, limit: LOSS_ROWS })
+      const page = await this.#call('losses.list', { offset, limit: LOSS_ROWS })
       total = page?.total ?? 0
       for (const { key, atMs, node: last, cause } of page?.rows ?? []) {
         if (last !== node || cause !== 'crashed' || this.#known.get(key) === atMs) continue
@@ -178,7 +177,7 @@ export class Churn {
     }
   }
 
-  /** A start that fails is tried again: a port may be taken for a moment, and the ring may be in motion. */
+  /** Retries a failed restart: the port may be in use for a moment, or the ring may be changing. */
   async #restart(node: string): Promise<void> {
     const reply = await labClient(this.#lab).call('node.restart', { node })
     if (reply.ok || reply.error.code === 'not-found' || reply.error.code === 'conflict') return
@@ -188,33 +187,33 @@ export class Churn {
 
   async #join(): Promise<void> {
     if (this.#running().length > this.#nodes + LEAST_RUNNING) return
-    if ((await this.#ask('node.add', {})) !== null) this.counts.joins++
+    if ((await this.#call('node.add', {})) !== null) this.counts.joins++
   }
 
   async #leave(): Promise<void> {
     const node = this.#victim()
     if (node === null) return
-    const left = await this.#ask('node.leave', { node: node.id })
+    const left = await this.#call('node.leave', { node: node.id })
     if (left === null) return
     if (left.unfinished === undefined) {
       this.counts.leaves++
-      await this.#ask('node.forget', { node: node.id })
+      await this.#call('node.forget', { node: node.id })
     } else this.counts.unfinished++
   }
 
   async #hang(): Promise<void> {
     const node = this.#victim()
-    if (node === null || (await this.#ask('node.hang', { node: node.id })) === null) return
+    if (node === null || (await this.#call('node.hang', { node: node.id })) === null) return
     this.counts.hangs++
-    this.#later(200 + 5800 * this.#random.next(), async () => void (await this.#ask('node.resume', { node: node.id })))
+    this.#later(200 + 5800 * this.#random.next(), async () => void (await this.#call('node.resume', { node: node.id })))
   }
 
-  async #freeze(): Promise<void> {
+  async #pause(): Promise<void> {
     const node = this.#victim()
     if (node === null) return
     this.counts.freezes++
     const faults = [{ kind: 'pause' as const, nodes: node.id }]
-    await this.#ask('fault.set', { faults, title: 'frozen', forMs: 200 + 5800 * this.#random.next() })
+    await this.#call('fault.set', { faults, title: 'paused', forMs: 200 + 5800 * this.#random.next() })
   }
 
   async #cut(): Promise<void> {
@@ -225,8 +224,8 @@ export class Churn {
       { from: node.id, to: null },
       { from: null, to: node.id }
     ]
-    const faults = ends.map((way) => ({ kind: 'cut' as const, ...way }))
-    await this.#ask('fault.set', { faults, title: 'cut off', forMs: 1000 + 3000 * this.#random.next() })
+    const faults = ends.map((link) => ({ kind: 'cut' as const, ...link }))
+    await this.#call('fault.set', { faults, title: 'cut off', forMs: 1000 + 3000 * this.#random.next() })
   }
 }
 
@@ -238,8 +237,8 @@ function linkFaults({ delayMs, lossPercent }: Links): FaultInput[] {
   ]
 }
 
-/** The node went another way meanwhile, or the ring is in motion: that is what the churn is for. */
-function isInTheWay({ code }: Failure): boolean {
+/** The node changed state meanwhile, or the ring is changing: both are normal under churn. */
+function isExpectedUnderChurn({ code }: Failure): boolean {
   return (
     code === 'conflict' || code === 'not-found' || code === 'unavailable' || code === 'timeout' || code === 'cancelled'
   )

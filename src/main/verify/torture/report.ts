@@ -1,4 +1,4 @@
-/** Says what came of a tortured ring. */
+/** Formats the result of a torture run. */
 import { quantile } from '../../../shared/util/quantile'
 import type { Churn } from './nemesis'
 import type { Clients } from './clients'
@@ -6,13 +6,13 @@ import type { DirectWrites } from './direct'
 import type { KeyVerdict } from './judge'
 import type { VerdictCounts } from './false-suspicions'
 
-/** Verdicts that are told in words. */
-const MAX_TOLD = 10
+/** The most violations and errors that are printed. */
+const MAX_PRINTED = 10
 
-/** How the ring came to rest after the last fault. */
+/** How the ring settled after the last fault. */
 export interface QuietPhase {
   readonly tookMs: number
-  /** What was not right when nobody waited any longer; null when all was. */
+  /** What was still wrong when the wait timed out; null if the ring settled. */
   readonly missing: string | null
 }
 
@@ -24,11 +24,11 @@ export interface TortureOutcome {
   readonly keys: readonly KeyVerdict[]
   readonly rest: QuietPhase
   readonly verdicts: VerdictCounts
-  /** What the lab itself says of each key that it ever counted as lost, oldest first. */
+  /** The lab's own account of each key that it ever counted as lost, oldest first. */
   readonly losses: ReadonlyMap<string, ReadonlySet<string>>
 }
 
-/** The lines to print, of which the last ones count, and whether a promise was broken. */
+/** The lines to print, with the summary last, and whether a guarantee was violated. */
 export function report(outcome: TortureOutcome): { lines: readonly string[]; failed: boolean } {
   const { clients, churn, keys, rest } = outcome
   const count = (is: (one: KeyVerdict) => boolean): number => keys.filter(is).length
@@ -42,10 +42,10 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
   const at = (share: number): string => (quantile(took, share) ?? 0).toFixed(1)
   const errors = [...churn.errors, ...clients.direct.errors]
   const lines = [
-    ...toldKeys(outcome),
-    ...errors.slice(0, MAX_TOLD).map((error) => `command failed: ${error}`),
+    ...keyLines(outcome),
+    ...errors.slice(0, MAX_PRINTED).map((error) => `command failed: ${error}`),
     countsOf(churn.counts),
-    `${clients.answered} requests answered, ${clients.failed} failed; p50 ${at(0.5)} ms, p99 ${at(0.99)} ms; ${clients.direct.retries} writes sent again`,
+    `${clients.answered} requests answered, ${clients.failed} failed; p50 ${at(0.5)} ms, p99 ${at(0.99)} ms; ${clients.direct.retries} writes resent`,
     `${churn.excused} keys lost with killed nodes that held the only copy`,
     `in the end: ${ends('missing')} missing, ${ends('stale')} stale, ${ends('resurrected')} resurrected, ${ends('unanswered')} unanswered`,
     ...(undecided > 0 ? [`${undecided} histories too concurrent to judge`] : []),
@@ -56,21 +56,24 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
   return { lines, failed: lost + broken + undecided + errors.length > 0 || rest.missing !== null }
 }
 
-function toldKeys({ keys, losses }: TortureOutcome): string[] {
-  const told = keys.flatMap(({ detail, end, key }) => {
+function keyLines({ keys, losses }: TortureOutcome): string[] {
+  const lines = keys.flatMap(({ detail, end, key }) => {
     const what = detail ?? (end === 'unanswered' ? `${key}: no answer` : null)
     return what === null ? [] : `${what}; the lab lost it: ${[...(losses.get(key) ?? ['never'])].join('; ')}`
   })
-  return [...told.slice(0, MAX_TOLD), ...(told.length > MAX_TOLD ? [`and ${told.length - MAX_TOLD} more keys`] : [])]
+  return [
+    ...lines.slice(0, MAX_PRINTED),
+    ...(lines.length > MAX_PRINTED ? [`and ${lines.length - MAX_PRINTED} more keys`] : [])
+  ]
 }
 
 function countsOf({ kills, joins, leaves, unfinished, hangs, freezes, cuts }: Churn['counts']): string {
-  return `${kills} kills, ${joins} joins, ${leaves} leaves, ${unfinished} leaves not finished, ${hangs} hangs, ${freezes} freezes, ${cuts} cuts`
+  return `${kills} kills, ${joins} joins, ${leaves} leaves, ${unfinished} leaves not finished, ${hangs} hangs, ${freezes} pauses, ${cuts} cuts`
 }
 
 function verdictLine({ wrong, excused, calls }: VerdictCounts): string {
   const share = calls === 0 ? 0 : (wrong * 10_000) / calls
-  return `${wrong} verdicts on living nodes in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just hung, frozen or been cut off`
+  return `${wrong} false suspicions in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just been hung, paused or cut off`
 }
 
 function restLine({ tookMs, missing }: QuietPhase): string {

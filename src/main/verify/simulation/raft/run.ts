@@ -1,6 +1,7 @@
 /**
- * One random run of a group: its members crash, freeze, lose their disks and each other, come and go, while clients read and write.
- * Judged are R1 to R5 at every change, what the clients saw, who is a member in the end, and that all is well again once nothing happens any more.
+ * One random run of a Raft group: members crash, pause, lose their disks, are partitioned, join and leave, while
+ * clients read and write. It checks R1 to R5 at every change, linearizability, the final membership, and recovery after
+ * the faults.
  */
 import { ChordError } from '../../../chord/errors'
 import type { GroupOrder } from '../../../chord/services/raft/group'
@@ -9,29 +10,31 @@ import { RaftWorld, type SimNode } from './world'
 
 export interface GroupResult {
   readonly seed: number
-  /** What went wrong; null for nothing. */
+  /** The failure, or null. */
   readonly failure: string | null
   readonly elections: number
-  /** Requests of clients, and those that were answered. */
+  /** Client requests, and how many were answered. */
   readonly asked: number
   readonly answered: number
 }
 
-/** The orders to add or remove one node. */
+/** The commands that add or remove one node. */
 interface Changes {
-  /** Those without an acknowledgement: they may take effect at any time. */
+  /** Unacknowledged commands, which may take effect at any time. */
   open: number
-  /** What the last one asked for; null if it ran beside another. */
+  /** Whether the last command added the node; null if it overlapped with another. */
   isIn: boolean | null
 }
 
 const NAMES = ['config/a', 'config/b']
 const CLIENTS = 3
-/** Faults go on for so long, ms. */
+/** Duration of the fault phase, ms. */
 const RUN_MS = 15_000
-/** Messages stay slow and lossy afterwards. Where each voter that is left is needed, an election may take 26 s (seed 41195). */
+/**
+ * Messages stay slow and lossy afterwards. If every remaining voter is needed, an election may take 26 s (seed 41195).
+ */
 const RECOVERY_MS = 60_000
-const ORDER_MS = 2_000
+const COMMAND_MS = 2_000
 
 export async function runGroup(seed: number): Promise<GroupResult> {
   return new Run(seed).run()
@@ -43,9 +46,9 @@ class Run {
   readonly #histories = new Map<string, Operation[]>(NAMES.map((name) => [name, []]))
   readonly #changes = new Map<string, Changes>()
   #written = 0
-  #asked = 0
+  #requests = 0
   #answered = 0
-  /** Either a disk is emptied or members are removed: with both, a majority of the cells may be gone for good. */
+  /** A run either wipes a disk or removes members: with both, a majority of the disks may be lost for good. */
   #wipes: number
   #isOver = false
 
@@ -53,19 +56,19 @@ class Run {
     this.#seed = seed
     this.#wipes = seed % 2
     const draw = (share: number): number => (((seed * 0.6180339887 * share) % 1) + 1) % 1
-    const weather = {
+    const conditions = {
       latencyMs: [1, 5, 40, 150][seed % 4] ?? 1,
       loss: draw(3) * 0.1,
       duplicates: draw(5) * 0.1,
       writeMs: seed % 2 === 0 ? 0 : 5
     }
-    this.#world = new RaftWorld(`group ${seed}`, 5, weather)
+    this.#world = new RaftWorld(`group ${seed}`, 5, conditions)
   }
 
   async run(): Promise<GroupResult> {
     const { clock, nodes, broken } = this.#world
     const others = nodes.slice(1, this.#seed % 4 === 0 ? 5 : 3).map((one) => one.ref)
-    // Invitations may get lost; then nobody is in a group.
+    // Invitations may be lost, and then no group is formed.
     const first = nodes[0] as SimNode
     for (let tries = 20; (first.service?.view() ?? null) === null; tries--) {
       if (tries === 0) return this.#result('no group was formed')
@@ -75,14 +78,14 @@ class Run {
     const endMs = clock.now() + RUN_MS
     while (clock.now() < endMs && broken.length === 0) {
       await clock.run(this.#world.random.magnitude(50, 2_000), () => broken.length > 0)
-      this.#strike()
+      this.#injectFault()
     }
     this.#isOver = true
     this.#heal()
     const isWell = await this.#recovers()
-    const [flaw] = broken
-    if (flaw !== undefined) return this.#result(`${flaw.predicate} broken by ${flaw.nodes.join(' ')}`)
-    if (!isWell) return this.#result('no leader answers though nothing happens any more')
+    const [violated] = broken
+    if (violated !== undefined) return this.#result(`${violated.predicate} broken by ${violated.nodes.join(' ')}`)
+    if (!isWell) return this.#result('no leader answers after the faults have stopped')
     const wrong = this.#wrongMember()
     if (wrong !== undefined) return this.#result(`the last change of member ${wrong} was undone`)
     for (const [name, history] of this.#histories) {
@@ -95,7 +98,7 @@ class Run {
   #result(failure: string | null): GroupResult {
     for (const node of this.#world.nodes) this.#world.crash(node)
     const { elections } = this.#world
-    return { seed: this.#seed, failure, elections, asked: this.#asked, answered: this.#answered }
+    return { seed: this.#seed, failure, elections, asked: this.#requests, answered: this.#answered }
   }
 
   async #done(order: GroupOrder, at: SimNode, ms: number): Promise<boolean> {
@@ -108,7 +111,7 @@ class Run {
     return isDone === true
   }
 
-  #strike(): void {
+  #injectFault(): void {
     const world = this.#world
     const { random, nodes } = world
     const node = random.pick(nodes)
@@ -137,31 +140,31 @@ class Run {
     }
   }
 
-  /** Voters by the last word of any member. */
+  /** The smallest number of voters that any member reports. */
   #voters(): number {
     const views = this.#world.nodes.flatMap((one) => one.service?.view() ?? [])
     return Math.min(...views.map(({ members }) => members.filter((one) => !one.isLearner).length))
   }
 
   #order(node: SimNode, order: GroupOrder): void {
-    node.service?.order(order, ORDER_MS).catch(() => {})
+    node.service?.order(order, COMMAND_MS).catch(() => {})
   }
 
-  /** Adds or removes a member, and often undoes that at once: a late copy of the first request must not prevail. */
+  /** Adds or removes a member, and often undoes that at once: a late duplicate of the first request must not win. */
   async #change(at: SimNode, { ref }: Pick<SimNode, 'ref'>, wantsIn: boolean): Promise<void> {
     const isIn = wantsIn || this.#seed % 2 === 1
     const members = at.service?.view()?.members.length ?? 0
     if (this.#isOver || members === 0 || (!isIn && members <= 3)) return
-    const orders = this.#changes.get(ref.id) ?? { open: 0, isIn: null }
-    this.#changes.set(ref.id, orders)
-    orders.isIn = orders.open++ === 0 ? isIn : null
-    const answer = await at.service?.order({ do: isIn ? 'add' : 'remove', nodes: [ref] }, ORDER_MS).catch(() => null)
+    const changes = this.#changes.get(ref.id) ?? { open: 0, isIn: null }
+    this.#changes.set(ref.id, changes)
+    changes.isIn = changes.open++ === 0 ? isIn : null
+    const answer = await at.service?.order({ do: isIn ? 'add' : 'remove', nodes: [ref] }, COMMAND_MS).catch(() => null)
     if (answer === null) return
-    orders.open--
+    changes.open--
     if (this.#world.random.chance(0.6)) await this.#change(at, { ref }, !isIn)
   }
 
-  /** A node that is a member though it was removed last, or the other way round. */
+  /** A node that is a member although its last command removed it, or vice versa. */
   #wrongMember(): string | undefined {
     const members = this.#world.leader()?.service?.view()?.members
     const isWrong = ([id, { open, isIn }]: [string, Changes]): boolean =>
@@ -178,14 +181,14 @@ class Run {
     }
   }
 
-  /** Whether a member of the group answers in the end. */
+  /** Whether the group eventually answers a read. */
   async #recovers(): Promise<boolean> {
     const { clock } = this.#world
     const endMs = clock.now() + RECOVERY_MS
     while (clock.now() < endMs) {
       await clock.run(1_000)
       const leader = this.#world.leader()
-      if (leader !== undefined && (await this.#done({ do: 'get', name: 'config/' }, leader, ORDER_MS))) return true
+      if (leader !== undefined && (await this.#done({ do: 'get', name: 'config/' }, leader, COMMAND_MS))) return true
     }
     return false
   }
@@ -202,12 +205,12 @@ class Run {
       const value = random.chance(0.5) ? `${++this.#written}` : null
       const startMs = clock.now()
       const at = history.length
-      this.#asked++
+      this.#requests++
       if (value !== null) history.push({ kind: 'write', value, startMs, endMs: Infinity })
       const order: GroupOrder = value === null ? { do: 'get', name } : { do: 'set', name, value }
-      // A node that crashes or freezes answers nobody.
-      const gone = new Promise<null>((resolve) => clock.schedule(2 * ORDER_MS, () => resolve(null)))
-      const answer = await Promise.race([service.order(order, ORDER_MS).catch(ChordError.from), gone])
+      // A node that crashes or pauses never answers.
+      const gone = new Promise<null>((resolve) => clock.schedule(2 * COMMAND_MS, () => resolve(null)))
+      const answer = await Promise.race([service.order(order, COMMAND_MS).catch(ChordError.from), gone])
       if (answer === null || answer instanceof ChordError) continue
       this.#answered++
       const endMs = clock.now()

@@ -1,4 +1,6 @@
-/** Nodes that run Raft over simulated time, with disks, a network that loses and delays, and whatever else a run does to them. */
+/**
+ * A simulated world for Raft alone: nodes with disks, a network that drops and delays messages, and hooks for faults.
+ */
 import { SPACE_160 } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { RaftView } from '../../../../shared/services/raft'
@@ -18,42 +20,42 @@ export interface SimNode {
   disk: { readonly name: string; saved: PersistentState | null }
   /** Null while it is down. */
   service: RaftGroup | null
-  /** What waits for it to go on; null while it runs. */
+  /** Tasks that wait for it to resume; null while it runs. */
   paused: (() => void)[] | null
 }
 
-/** How bad the network and the disks of a run are. */
+/** The network and disk conditions of a run. */
 export interface NetworkConditions {
   readonly latencyMs: number
   readonly loss: number
-  /** Requests that come twice. */
+  /** Fraction of requests that are duplicated. */
   readonly duplicates: number
-  /** 0 for a cell that keeps at once. */
+  /** 0 for a disk that writes synchronously. */
   readonly writeMs: number
 }
 
-/** The copy of a request leaves so long after it at most, ms. */
+/** The longest delay of a duplicate request, ms. */
 const LATEST_MS = 3_000
 
 export class RaftWorld {
   readonly clock = new SimClock()
   readonly random: SimRandom
   readonly nodes: readonly SimNode[]
-  readonly #weather: NetworkConditions
-  readonly #watch = new RaftInvariants()
+  readonly #conditions: NetworkConditions
+  readonly #invariants = new RaftInvariants()
   readonly #views = new Map<string, RaftView>()
   readonly broken: BrokenPredicate[] = []
-  /** Nodes that no message passes between: each of the one side with each of the other. */
+  /** One side of a partition: no message passes between these nodes and the others. */
   apart: ReadonlySet<string> = new Set()
-  /** As in a lab that is paused for good: waits of protocol time that begin never end. */
+  /** Models a lab that stays paused: protocol timers that are set from now on never fire. */
   isPaused = false
-  /** Leaders that were elected. */
+  /** The number of leaders elected. */
   elections = 0
   #disks = 0
 
-  constructor(seed: string, size: number, weather: NetworkConditions) {
+  constructor(seed: string, size: number, conditions: NetworkConditions) {
     this.random = new SimRandom(seed)
-    this.#weather = weather
+    this.#conditions = conditions
     this.nodes = Array.from({ length: size }, (_, i) => {
       const ref = { id: `${i}`.repeat(4), address: `n${i}` }
       return { ref, disk: this.#emptyDisk(), service: null, paused: null }
@@ -62,8 +64,8 @@ export class RaftWorld {
   }
 
   start(node: SimNode): void {
-    node.service = new RaftGroup(this.#seat(node))
-    this.#look(node)
+    node.service = new RaftGroup(this.#context(node))
+    this.#check(node)
   }
 
   crash(node: SimNode): void {
@@ -87,7 +89,7 @@ export class RaftWorld {
     for (const task of waiting) task()
   }
 
-  /** Who leads, as far as the nodes that are up believe; undefined when nobody or several do. */
+  /** The node that considers itself leader; undefined if there is none, or several. */
   leader(): SimNode | undefined {
     const leaders = this.nodes.filter((one) => one.service?.view()?.role === 'leader')
     return leaders.length === 1 ? leaders[0] : undefined
@@ -97,7 +99,7 @@ export class RaftWorld {
     return { name: `disk${this.#disks++}`, saved: null }
   }
 
-  /** Runs a task of a node in this life of it, and not while it is frozen. */
+  /** Wraps a task so that it runs only in this incarnation of the node, and waits while the node is paused. */
   #in(node: SimNode, service: RaftGroup | null, task: () => void): () => void {
     return () => {
       if (node.service !== service) return
@@ -106,9 +108,9 @@ export class RaftWorld {
     }
   }
 
-  #seat(node: SimNode): RaftContext {
+  #context(node: SimNode): RaftContext {
     const later = (delayMs: number, task: () => void) => {
-      // The service may be about to be made: its life begins with this node's.
+      // The service may still be under construction, so read `node.service` when the timer fires.
       let cancel = (): void => {}
       cancel = this.clock.schedule(delayMs, () => this.#in(node, node.service, task)())
       return () => cancel()
@@ -132,28 +134,28 @@ export class RaftWorld {
       call: (to, method, request, timeoutMs) => this.#call(node, to, method, request, timeoutMs),
       emit: (what, facts) => {
         if (what === 'role' && facts.role === 'leader') this.elections++
-        this.broken.push(...this.#watch.onEvent(node.ref.id, what, facts))
+        this.broken.push(...this.#invariants.onEvent(node.ref.id, what, facts))
       },
-      changed: () => this.#look(node)
+      changed: () => this.#check(node)
     }
   }
 
-  #look(node: SimNode): void {
+  #check(node: SimNode): void {
     const view = node.service?.view() ?? null
     if (view === null) this.#views.delete(node.ref.id)
     else this.#views.set(node.ref.id, view)
-    this.broken.push(...this.#watch.check(this.#views))
+    this.broken.push(...this.#invariants.check(this.#views))
   }
 
   #write(node: SimNode, disk: SimNode['disk'], state: PersistentState): Promise<void> | null {
-    const { writeMs } = this.#weather
+    const { writeMs } = this.#conditions
     if (writeMs === 0) {
       disk.saved = state
       return null
     }
     const { service } = node
     return new Promise((resolve) => {
-      // In the order of the writes: each takes as long.
+      // All writes take equally long, so they complete in order.
       this.clock.schedule(writeMs, () => {
         if (node.service !== service) return
         disk.saved = state
@@ -182,21 +184,21 @@ export class RaftWorld {
       const late = (): void => reject(new ChordError('timeout', `no answer in ${timeoutMs} ms: ${method}`))
       const cancel = this.clock.schedule(timeoutMs, settle(late))
       const arrive = (): void => {
-        const asked = to.service
-        if (asked === null || to.ref.address !== ref.address) return fail(new Unsent(`nobody listens: ${ref.address}`))
-        const answer = async (): Promise<RaftMethods[M]['response']> => asked.answers[method](request, timeoutMs)
-        this.#in(to, asked, () => void answer().then((response) => back(() => resolve(response)), fail))()
+        const callee = to.service
+        if (callee === null || to.ref.address !== ref.address) return fail(new Unsent(`no listener: ${ref.address}`))
+        const answer = async (): Promise<RaftMethods[M]['response']> => callee.answers[method](request, timeoutMs)
+        this.#in(to, callee, () => void answer().then((response) => back(() => resolve(response)), fail))()
       }
       this.#travel(from, to, arrive)
-      // Orders are few among the messages, and their copies can do the most harm.
-      if (!this.random.chance(this.#weather.duplicates * (method === 'raftAsk' ? 5 : 1))) return
-      // Late enough for others to have written in between.
+      // Client commands are rare among the messages, and their duplicates can do the most harm.
+      if (!this.random.chance(this.#conditions.duplicates * (method === 'raftAsk' ? 5 : 1))) return
+      // Late enough for other clients to have written in between.
       this.clock.schedule(this.random.magnitude(1, LATEST_MS), () => this.#travel(from, to, arrive))
     })
   }
 
   #travel(from: SimNode, to: SimNode, arrive: () => void): void {
-    const { latencyMs, loss } = this.#weather
+    const { latencyMs, loss } = this.#conditions
     const isLost = this.random.chance(loss)
     this.clock.schedule(latencyMs * (0.5 + this.random.next() ** 4 * 4), () => {
       if (!isLost && this.apart.has(from.ref.id) === this.apart.has(to.ref.id)) arrive()
