@@ -8,9 +8,9 @@ import { NO_NARRATIVES, type Narratives, narrativesAfter } from './narrative'
 const RECORDED = readFileSync(new URL('test/narrative.recorded.jsonl', import.meta.url), 'utf8')
   .trim()
   .split('\n')
-  .map((line) => JSON.parse(line) as Recorded & { sample: string })
+  .map((line) => JSON.parse(line) as Recorded & { fixture: string })
 
-const eventsOf = (name: string): Recorded[] => RECORDED.filter((event) => event.sample === name)
+const eventsOf = (name: string): Recorded[] => RECORDED.filter((event) => event.fixture === name)
 
 /** The text of the last caption after these events. */
 function captionAfter(events: readonly Recorded[], before: Narratives = NO_NARRATIVES): string {
