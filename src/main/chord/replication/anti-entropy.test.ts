@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import { bytes, ownerOf } from '../test/ring-keys'
 
-test('a comparison of copies asks for no past writes only because new ones are on their way', async () => {
+test('anti-entropy does not fetch replaced writes merely because new writes are in flight', async () => {
   const ring = new MemoryRing({ replicas: 3, latencyMs: 20 })
   await ring.start(3)
   await ring.clock.run(5000)
-  const asked = new Set<string>()
+  const calls = new Set<string>()
   ring.network.lose = (method) => {
-    asked.add(method)
+    calls.add(method)
     return false
   }
   const owner = ownerOf(ring, 'key')
@@ -16,6 +16,6 @@ test('a comparison of copies asks for no past writes only because new ones are o
     void owner.put('key', bytes(`${i}`), 0)
     await ring.clock.run(10)
   }
-  expect(asked).toContain('fetch')
-  expect(asked).not.toContain('replacedWrites')
+  expect(calls).toContain('fetch')
+  expect(calls).not.toContain('replacedWrites')
 })

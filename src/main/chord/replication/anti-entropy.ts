@@ -1,7 +1,7 @@
 /**
- * Brings copies of an arc to be the same at two nodes: their trees of digests say in which ids they differ, and only the
- * records of those ids travel, many in a message. Versions decide what stays, so it matters neither which way comes first
- * nor what is written meanwhile.
+ * Anti-entropy between two replicas of a range. Their Merkle trees show which ids differ, and only the records of those
+ * ids are sent, in batches. The newer version always wins, so neither the order of the two directions nor concurrent
+ * writes matter.
  */
 import type { Id } from '../../../shared/ids'
 import { type Arc, idBefore } from '../arcs'
@@ -19,15 +19,15 @@ import type { Activity } from '../tracing'
 import { isForgotten } from './tombstones'
 import type { View } from './view'
 
-/** Ids asked for in one message. */
+/** The number of ids requested per message. */
 const CHUNK_IDS = 256
-/** Messages with records that are under way to one node at once. */
-const AT_ONCE = 4
+/** The number of record batches in flight to one node. */
+const CONCURRENCY = 4
 
-/** On a circle whose ids have so many digits at most several keys may share one. */
+/** With ids of at most this many digits, several keys may share an id. */
 const SMALL_ID_DIGITS = 8
 
-/** An arc of a view, and what that view has forgotten. */
+/** A range, with the epoch and the tombstone horizon of its view. */
 export type Held = Arc & Pick<View, 'epoch' | 'forgottenMs'>
 
 export interface AntiEntropyDeps extends Pick<NodeEnvironment, 'giveAhead'> {
@@ -35,9 +35,9 @@ export interface AntiEntropyDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly storage: Storage
   readonly peers: Peers
   readonly clock: Clock
-  /** Epoch of the view of an id that this node is a member of; undefined where it is in none. */
+  /** The epoch of this node's view for a key; undefined if it is not a member of one. */
   epochAt(keyId: Id): number | undefined
-  /** Throws ChordError `invalid` for a record that may not be taken in. */
+  /** Throws ChordError `invalid` if the record must be rejected. */
   check(record: StoredRecord): void
 }
 
@@ -52,17 +52,17 @@ export class AntiEntropy {
     this.#onAnswer = onAnswer
   }
 
-  /** The same, as a part of `activity`. */
+  /** A copy whose calls are traced as part of `activity`. */
   within(activity: Activity): AntiEntropy {
     return new AntiEntropy(this.#deps, activity)
   }
 
-  /** The same, and `listener` is told of each answer of the peer. */
+  /** A copy that calls `listener` on each reply from the peer. */
   watched(listener: () => void): AntiEntropy {
     return new AntiEntropy(this.#deps, this.#by, listener)
   }
 
-  /** Ids in the arc whose records are not the same here and there. */
+  /** The ids in the range whose records differ between this node and the peer. */
   differing(peer: Id, { start, end }: Arc): Promise<Id[]> {
     const { storage, peers, giveAhead } = this.#deps
     const by = this.#by ?? peers.tracing.current
@@ -81,7 +81,7 @@ export class AntiEntropy {
     return answered
   }
 
-  /** Takes in everything that the peer holds newer, and the writes of the last moments that are no records any more. */
+  /** Fetches the peer's newer records and its recently replaced writes. */
   async pull(peer: Id, arc: Arc): Promise<void> {
     const ids = await this.differing(peer, arc)
     await this.#pullReplaced(peer, arc)
@@ -89,7 +89,7 @@ export class AntiEntropy {
       for (const record of records) this.#deps.storage.keepCopy(record)
   }
 
-  /** Learns which writes were replaced in the last moments. That comes before the records: a retry may come at once. */
+  /** Fetches the recently replaced writes. They must precede the records, because a retry may arrive at any moment. */
   async #pullReplaced(peer: Id, { start, end }: Arc): Promise<void> {
     const { storage, clock } = this.#deps
     for (let after: ReplacedWrite | null = null, more = true; more;) {
@@ -101,15 +101,15 @@ export class AntiEntropy {
   }
 
   /**
-   * Makes a member hold the same as this coordinator, both ways. Returns true if nothing differed. It sends replaced writes
-   * only for the keys that differ, because under load some always do.
+   * Synchronizes a member with this coordinator in both directions. Resolves to true if nothing differed. It sends
+   * replaced writes only for the keys that differ, because under load some always do.
    */
   async repair(peer: Id, view: Held): Promise<boolean> {
     const ids = await this.differing(peer, view)
     if (ids.length === 0) return true
-    await this.#takeIn(peer, view, ids)
-    const graves = await this.#gravesFor(peer, view, ids)
-    const records = [...graves, ...recordsIn(this.#deps.storage.store, ids)]
+    await this.#pullNewer(peer, view, ids)
+    const tombstones = await this.#tombstonesFor(peer, view, ids)
+    const records = [...tombstones, ...recordsIn(this.#deps.storage.store, ids)]
     const { replaced } = this.#deps.storage.recent
     await this.#sendReplaced(
       peer,
@@ -120,22 +120,22 @@ export class AntiEntropy {
     return false
   }
 
-  /** Takes in what a member holds newer of these ids, but for what was deleted long ago. */
-  async #takeIn(peer: Id, view: Held, ids: readonly Id[]): Promise<void> {
+  /** Stores the member's newer records for these ids, except those deleted long ago. */
+  async #pullNewer(peer: Id, view: Held, ids: readonly Id[]): Promise<void> {
     const { storage } = this.#deps
-    const isNews = (record: StoredRecord): boolean => {
+    const isNewer = (record: StoredRecord): boolean => {
       const held = storage.store.get(record.keyId, record.key)
-      // An old tombstone is taken back, so that the digests match. The next rise of `forgottenMs` drops it everywhere.
+      // Accept an old tombstone so that the digests match. The next rise of `forgottenMs` drops it everywhere.
       return held === undefined ? record.deleted || !isForgotten(record, view) : replaces(record, held)
     }
     let pulled: Promise<void> | undefined
     for await (const records of this.#fetch(peer, ids)) {
-      if (records.some(isNews)) await (pulled ??= this.#pullReplaced(peer, view))
-      for (const record of records) if (isNews(record)) storage.keepCopy(record)
+      if (records.some(isNewer)) await (pulled ??= this.#pullReplaced(peer, view))
+      for (const record of records) if (isNewer(record)) storage.keepCopy(record)
     }
   }
 
-  /** What the peer holds of these ids, message by message. */
+  /** Yields the peer's records for these ids, one batch at a time. */
   async *#fetch(peer: Id, ids: readonly Id[]): AsyncGenerator<readonly StoredRecord[]> {
     const { check } = this.#deps
     for (let at = 0; at < ids.length; at += CHUNK_IDS) {
@@ -152,20 +152,20 @@ export class AntiEntropy {
   }
 
   /**
-   * Brings everything that is here to the peer, and the writes that were replaced in the last moments with it. What the peer holds of things
-   * deleted long ago it is told to bury. `onMoved` is told how many records arrived. Returns the number of ids that differed.
+   * Sends the peer the records that it lacks, the recently replaced writes, and tombstones for its records that were
+   * deleted long ago. `onMoved` receives the size of each delivered batch. Resolves to the number of ids that differed.
    */
   async push(peer: Id, arc: Held, onMoved: (count: number) => void = () => {}): Promise<number> {
     const { storage } = this.#deps
     const ids = await this.differing(peer, arc)
-    const graves = await this.#gravesFor(peer, arc, ids)
-    // Should this node die on the way, nobody is to have a record without its past.
+    const tombstones = await this.#tombstonesFor(peer, arc, ids)
+    // Replaced writes go first, so that the peer never holds a record without them if this node dies midway.
     await this.pushReplaced(peer, arc)
-    await this.#sendAll(peer, arc, chunksOf([...graves, ...recordsIn(storage.store, ids)]), onMoved)
+    await this.#sendAll(peer, arc, chunksOf([...tombstones, ...recordsIn(storage.store, ids)]), onMoved)
     return ids.length
   }
 
-  /** Tells the peer which writes were replaced here in the last moments. */
+  /** Sends the peer the recently replaced writes. */
   async pushReplaced(peer: Id, arc: Arc): Promise<void> {
     const { storage, clock } = this.#deps
     await this.#sendReplaced(peer, arc, [...storage.recent.replaced.of(arc.start, arc.end, clock.now())])
@@ -176,19 +176,19 @@ export class AntiEntropy {
   }
 
   /**
-   * Whether this node can still tell what was deleted in a view. It cannot after the view has ended: what it handed over and
-   * dropped since then was not deleted.
+   * Whether a missing old record still implies a deletion. It does not once the view has ended, because this node may
+   * since have handed records off and dropped them.
    */
   knowsDeleted({ end, epoch, forgottenMs }: Held): boolean {
     return forgottenMs === 0 || (this.#deps.epochAt(end) ?? Number.POSITIVE_INFINITY) <= epoch
   }
 
-  /** Tombstones for what the peer holds of these ids and was deleted long ago. */
-  async #gravesFor(peer: Id, view: Held, ids: readonly Id[]): Promise<StoredRecord[]> {
+  /** Tombstones for the peer's records among these ids that were deleted long ago. */
+  async #tombstonesFor(peer: Id, view: Held, ids: readonly Id[]): Promise<StoredRecord[]> {
     if (view.forgottenMs === 0) return []
-    const { storage, incarnation: party } = this.#deps
-    const graves: StoredRecord[] = []
-    // Of a record that is here the peer gets the newest version anyway.
+    const { storage, incarnation } = this.#deps
+    const tombstones: StoredRecord[] = []
+    // For a record that exists here, the peer gets the newest version anyway.
     const unknown = ids.filter(
       (id) => id.length <= SMALL_ID_DIGITS || recordsAt(storage.store, id).next().done === true
     )
@@ -196,9 +196,9 @@ export class AntiEntropy {
       for (const record of records) {
         if (!this.knowsDeleted({ ...view, end: record.keyId })) continue
         const isUnknown = storage.store.get(record.keyId, record.key) === undefined
-        if (isUnknown && !record.deleted && isForgotten(record, view)) graves.push(buried(record, party.id))
+        if (isUnknown && !record.deleted && isForgotten(record, view)) tombstones.push(buried(record, incarnation.id))
       }
-    return graves
+    return tombstones
   }
 
   async #sendAll(peer: Id, arc: Arc, parts: Iterator<StoredRecord[]>, onMoved: (count: number) => void): Promise<void> {
@@ -208,27 +208,27 @@ export class AntiEntropy {
         onMoved(next.value.length)
       }
     }
-    await Promise.all(Array.from({ length: AT_ONCE }, send))
+    await Promise.all(Array.from({ length: CONCURRENCY }, send))
   }
 
   async #send(peer: Id, { start, end }: Arc, records: StoredRecord[], replaced: ReplacedWrite[]): Promise<void> {
-    const { incarnation: party } = this.#deps
-    await this.#call(peer, 'push', { from: party, start, end, records, replaced })
+    const { incarnation } = this.#deps
+    await this.#call(peer, 'push', { from: incarnation, start, end, records, replaced })
   }
 }
 
-/** All records of one id: several keys of a small circle may share it. */
+/** All records with one id. In a small id space, several keys may share it. */
 function* recordsAt(store: Store, id: Id): Generator<StoredRecord, undefined> {
   const before = idBefore(id)
   for (const record of store.range(before, id)) if (record.keyId === id) yield record
 }
 
-/** All records of these ids, in the order of the ids. */
+/** All records with these ids, in the order given. */
 function* recordsIn(store: Store, ids: readonly Id[]): Iterable<StoredRecord> {
   for (const id of ids) yield* recordsAt(store, id)
 }
 
-/** One answer to `fetch`: records of these ids, in the order of the ids and then of the keys, behind `after`. */
+/** One page of the reply to `fetch`: the records after `after`, ordered by the given ids and then by key. */
 export function recordsOf(store: Store, ids: readonly Id[], after: RecordPosition | null): ResponseOf<'fetch'> {
   const records: StoredRecord[] = []
   let bytes = 0

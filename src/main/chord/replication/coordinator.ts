@@ -1,8 +1,10 @@
 /**
- * The coordinator of one view, from its beginning to its end. It alone orders writes: it gives the version, keeps the
- * record, and acknowledges when enough members keep it too. It answers a read after a majority has confirmed, since the
- * read began, that the view still holds: then nobody else can have acknowledged anything. It answers with nothing that a
- * majority does not hold (commit-tracker.ts). There is no lease, so a wrong clock cannot make a read stale.
+ * The coordinator is the primary of one view. It alone orders writes: it assigns a version, stores the record, sends it
+ * to the other members, and acknowledges once a majority (for `all`, every member) has stored it.
+ *
+ * Reads work like Raft's read index. After the read arrives, a majority confirms that the view is still current, which
+ * proves that no newer view has acknowledged a write. Only committed records are returned (commit-tracker.ts). There is
+ * no lease, so a wrong clock cannot cause a stale read.
  */
 import type { Id } from '../../../shared/ids'
 import { majorityOf } from '../../../shared/consistency'
@@ -20,19 +22,19 @@ import { CommitTracker, type CommitOutcome } from './commit-tracker'
 import { ReplicationQueue } from './replication-queue'
 import { CEILING_LEAD_MS, type ViewMember, nameOf, type View } from './view'
 
-/** Pause before a majority that was out of reach is asked again, ms. */
-const PAUSE_MS = 25
+/** Delay before retrying after a majority was unreachable. */
+const RETRY_DELAY_MS = 25
 
 export interface CoordinatorDeps {
   readonly incarnation: Incarnation
   readonly peers: Peers
   readonly storage: Storage
   readonly clock: Clock
-  /** Whether this node has promised a proposer of the next view. What it takes in from then on may not reach that view. */
+  /** Whether this node is fenced: it has promised a ballot in a view change, so new records may miss the next view. */
   isFenced(view: View): boolean
-  /** Neighbours that are no members. One of them begins the range anew if all members die. */
+  /** Ring neighbours outside the view. One of them takes over the range if all members die. */
   neighbours(view: View): readonly Id[]
-  /** A member said something else than yes: it is in another view, another life, or a change of this view is on its way. */
+  /** A member refused a request: it is in another view, has restarted, or is fenced. */
   onRefused(view: View, member: ViewMember, answer: ViewAnswer): void
 }
 
@@ -41,21 +43,21 @@ export class Coordinator {
   readonly #deps: CoordinatorDeps
   readonly #others: readonly ViewMember[]
   readonly #majority: number
-  readonly #outboxes: readonly ReplicationQueue[]
-  readonly #holdings: CommitTracker
-  /** The highest ceiling that a majority knows, ms: no version may pass it. */
+  readonly #queues: readonly ReplicationQueue[]
+  readonly #commits: CommitTracker
+  /** The highest ceiling (see view.ts) that a majority has stored. No version's wall time may exceed it. */
   #confirmedCeilingMs: number
-  /** The highest wall time that a waiting write needs, ms. It is ahead of this clock if a faster one wrote the key before. */
-  #wantedMs = 0
-  /** The highest ceiling that the neighbours know, ms. */
+  /** The highest wall time that a pending write needs; ahead of this clock if a faster one last wrote the key. */
+  #neededWallMs = 0
+  /** The highest ceiling sent to the neighbours. */
   #neighboursCeilingMs: number
-  /** The confirmation under way, and the one that begins after it. */
-  #round: Promise<CommitOutcome> | null = null
-  #nextRound: Promise<CommitOutcome> | null = null
-  /** Members that failed to answer the last question, or answered in another life. */
-  readonly #unreached = new Set<Id>()
+  /** The confirmation round in flight, and the one queued behind it. */
+  #confirmRound: Promise<CommitOutcome> | null = null
+  #nextConfirmRound: Promise<CommitOutcome> | null = null
+  /** Members that failed to answer their last request, or have restarted. */
+  readonly #unreachableMembers = new Set<Id>()
   #closed = false
-  /** One function for each round of questions under way: it ends that round. */
+  /** The resolvers of all confirmation rounds in flight. */
   readonly #openRounds = new Set<(outcome: CommitOutcome) => void>()
 
   constructor(view: View, deps: CoordinatorDeps) {
@@ -63,180 +65,183 @@ export class Coordinator {
     this.#deps = deps
     this.#others = view.members.slice(1)
     this.#majority = majorityOf(view.members.length)
-    this.#holdings = new CommitTracker(this.#majority)
+    this.#commits = new CommitTracker(this.#majority)
     this.#neighboursCeilingMs = view.floorMs
     this.#confirmedCeilingMs = this.isAlone ? Number.POSITIVE_INFINITY : view.floorMs
-    this.#outboxes = this.#others.map((one, place) => this.#outboxOf(one, place))
+    this.#queues = this.#others.map((one, index) => this.#createQueue(one, index))
   }
 
-  /** Whether this node is the only member: then nobody has to be asked or waited for. */
+  /** Whether this node is the only member, and so a majority by itself. */
   get isAlone(): boolean {
     return this.#others.length === 0
   }
 
-  /** Whether a majority answered when it was asked last. */
+  /** Whether a majority answered the latest requests. */
   get isReachable(): boolean {
     return this.reached >= this.#majority
   }
 
-  /** Members that answer as far as is known, this node included. */
+  /** The number of members believed to be reachable, including this node. */
   get reached(): number {
-    return this.view.members.length - this.#unreached.size
+    return this.view.members.length - this.#unreachableMembers.size
   }
 
-  /** The view is over. Nothing is acknowledged by that: whoever waits asks again in the next view. */
+  /** Ends the view. This acknowledges nothing: pending requests retry in the next view. */
   close(): void {
     this.#closed = true
-    for (const outbox of this.#outboxes) outbox.close()
+    for (const queue of this.#queues) queue.close()
     for (const end of this.#openRounds) end('ended')
-    this.#holdings.close()
+    this.#commits.close()
   }
 
-  /** Whether this view may answer nothing more: records that it keeps from now on may not reach the next view. */
+  /** Whether the coordinator must stop answering, because records stored from now on may miss the next view. */
   get #isClosedOrFenced(): boolean {
     return this.#closed || this.#deps.isFenced(this.view)
   }
 
-  /** Reads the record here, for `all` as for `quorum`. Resolves to null when the view ended before: then the next one is asked. */
+  /** Serves a `quorum` or `all` read from the local store. Resolves to null if the view ends first. */
   async read({ keyId, key }: RequestOf<'read'>, timeoutMs: number): Promise<DataReply | null> {
     const { storage, clock } = this.#deps
     const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
     for (;;) {
-      const confirmed = await this.#within(this.confirm(), deadlineMs)
+      const confirmed = await this.#withDeadline(this.confirm(), deadlineMs)
       if (confirmed === 'ended' || this.#isClosedOrFenced) return null
       if (confirmed === 'enough') {
         const held = storage.store.get(keyId, key)
-        if (held === undefined || this.#holdings.isCommitted(held)) return storage.read(keyId, key)
-        // The read waits for this version only, not for writes that come after it.
-        const outcome = await this.#within(this.awaitCopies(held), deadlineMs)
+        if (held === undefined || this.#commits.isCommitted(held)) return storage.read(keyId, key)
+        // Wait for this version to commit, but not for later writes.
+        const outcome = await this.#withDeadline(this.awaitCopies(held), deadlineMs)
         if (outcome === 'ended' || this.#isClosedOrFenced) return null
         if (outcome === 'enough') return { kind: 'found', record: isVisible(held, clock.wall()) ? held : null }
       }
-      if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
-      await pause(clock, PAUSE_MS)
+      if (clock.now() + RETRY_DELAY_MS >= deadlineMs) return this.#unreachableReply()
+      await pause(clock, RETRY_DELAY_MS)
     }
   }
 
-  /** Resolves to the reply. If the view ends first: to `stored` when the write is kept here, else to null. */
+  /** Serves a write. If the view ends first, resolves to `stored` if the record is stored locally, else to null. */
   async write(request: WriteRequest, timeoutMs: number): Promise<DataReply | 'stored' | null> {
     const { storage, clock } = this.#deps
     const startedMs = clock.now()
     const deadlineMs = startedMs + timeoutMs * WAIT_SHARE
-    // A version may not pass the ceiling that a majority knows, so the ceiling is raised first.
+    // A version must not exceed the ceiling that a majority has stored, so raise the ceiling first.
     let nextMs: number
     while ((nextMs = storage.nextWallMs(request.keyId, request.key)) > this.#confirmedCeilingMs) {
-      this.#wantedMs = Math.max(this.#wantedMs, nextMs)
-      const confirmed = await this.#within(this.confirm(), deadlineMs)
+      this.#neededWallMs = Math.max(this.#neededWallMs, nextMs)
+      const confirmed = await this.#withDeadline(this.confirm(), deadlineMs)
       if (confirmed === 'ended' || this.#closed) return null
       if (confirmed === 'enough') continue
-      if (clock.now() + PAUSE_MS >= deadlineMs) return this.#unreachable()
-      await pause(clock, PAUSE_MS)
+      if (clock.now() + RETRY_DELAY_MS >= deadlineMs) return this.#unreachableReply()
+      await pause(clock, RETRY_DELAY_MS)
     }
     if (this.#isClosedOrFenced) return null
-    this.#lookAhead()
-    // The storage calls `took`, which queues the record for every member. A disk is waited for below.
+    this.#raiseCeilingEarly()
+    // Storage calls back into `replicate`, which queues the record for every member. The disk write is awaited below.
     const written = storage.write(aged(request, clock.now() - startedMs), this.view.partedMs, nextMs)
     const record = storage.store.get(request.keyId, request.key)
-    // The write is in doubt, or repeats a deletion whose tombstone was dropped: there is nothing to copy.
+    // Nothing to replicate: the write is a retry with an unknown outcome, or repeats a delete whose tombstone is gone.
     if (record === undefined) return written
-    if (record.version.wallMs > this.#neighboursCeilingMs) this.#tellNeighbours()
+    if (record.version.wallMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
     const need = request.consistency === 'all' ? this.view.members.length : this.#majority
-    // A retry waits, too: enough members may still have to get what its first attempt wrote.
-    const kept = this.awaitCopies(record, need)
+    // A retry waits too, because its first attempt may not have reached enough members yet.
+    const replicated = this.awaitCopies(record, need)
     const reply = written instanceof Promise ? await written : written
     if (reply.kind !== 'written') return reply
-    const outcome = await this.#within(kept, deadlineMs)
+    const outcome = await this.#withDeadline(replicated, deadlineMs)
     if (outcome === 'ended') return 'stored'
-    if (outcome !== 'enough') return this.#unreachable()
+    if (outcome !== 'enough') return this.#unreachableReply()
     const { version, existed } = reply
     return { kind: 'written', version, existed, copies: need, members: this.view.members.length }
   }
 
-  /** Writes where this node is the only member. */
+  /** The fast path for a view with a single member. */
   writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
     const { storage } = this.#deps
     const reply = storage.write(request, this.view.partedMs)
-    if (storage.givenMs > this.#neighboursCeilingMs) this.#tellNeighbours()
+    if (storage.givenMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
     return reply
   }
 
   /**
-   * Queues a stored record for every member, with the write that it replaced, so that they recognise retries. For a record
-   * from another node it sends all remembered writes of the key.
+   * Queues a locally stored record for every member, together with the write that it replaced, so that members can
+   * deduplicate retries. If `replaced` is null, as for a record from another node, all the key's remembered writes are
+   * sent.
    */
-  took(record: StoredRecord, replaced: ReplacedWrite | null): void {
+  replicate(record: StoredRecord, replaced: ReplacedWrite | null): void {
     if (this.#isClosedOrFenced || this.isAlone) return
-    this.#holdings.took(record)
+    this.#commits.track(record)
     const { recent } = this.#deps.storage
-    const past = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
-    for (const outbox of this.#outboxes) outbox.add(record, past)
+    const replacedWrites = replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]
+    for (const queue of this.#queues) queue.add(record, replacedWrites)
   }
 
-  /** Resolves when `copies` members hold a record that is here, this node included. */
+  /** Resolves when `copies` members, including this node, hold a locally stored record. */
   awaitCopies(record: StoredRecord, copies = this.#majority): Promise<CommitOutcome> {
     if (this.#isClosedOrFenced) return Promise.resolve('ended')
     if (this.isAlone) return Promise.resolve('enough')
-    // A record whose copies are not counted is sent again, unless it is committed and a majority is enough.
-    if (!this.#holdings.isCounted(record) && !(copies <= this.#majority && this.#holdings.isCommitted(record)))
-      this.took(record, null)
-    return this.#holdings.wait(record, copies)
+    // Resend an untracked record, unless it is committed and a majority is enough.
+    if (!this.#commits.isTracked(record) && !(copies <= this.#majority && this.#commits.isCommitted(record)))
+      this.replicate(record, null)
+    return this.#commits.wait(record, copies)
   }
 
-  /** One promise for each record that is not committed. */
+  /** Returns one promise for each uncommitted record. */
   awaitUncommitted(): Promise<CommitOutcome>[] {
-    return this.#holdings.waitForAll()
+    return this.#commits.waitForAll()
   }
 
   /**
-   * Upkeep has made a member hold the same as this node. That counts only if the member is not fenced, which an empty
-   * `replicate` shows. Once a majority has passed, the records from before this view are committed.
+   * Called after anti-entropy has synchronized a member. That counts only if the member is not fenced, which an empty
+   * `replicate` verifies. Once a majority has passed this check, the records inherited from earlier views are
+   * committed.
    */
   async noteInSync(member: ViewMember): Promise<void> {
-    if ((await this.#send(member, [], []))?.verdict === 'granted') this.#holdings.noteInSync(member.id)
+    if ((await this.#sendRecords(member, [], []))?.verdict === 'granted') this.#commits.noteInSync(member.id)
   }
 
-  /** Neighbours that are no members refuse `confirm` but note its ceiling. If the range is lost, they begin it above that. */
-  #tellNeighbours(): void {
-    const { peers, incarnation: party, neighbours } = this.#deps
+  /** Neighbours outside the view refuse `confirm` but note its ceiling, and start above it if all members die. */
+  #sendCeilingToNeighbours(): void {
+    const { peers, incarnation, neighbours } = this.#deps
     this.#neighboursCeilingMs = this.#nextCeilingMs()
-    const request = { view: nameOf(this.view), from: party, ceilingMs: this.#neighboursCeilingMs }
+    const request = { view: nameOf(this.view), from: incarnation, ceilingMs: this.#neighboursCeilingMs }
     for (const id of neighbours(this.view)) peers.send(id, 'confirm', request)
   }
 
-  /** A majority hears of the next ceiling before this one is reached: no write has to wait for it. */
-  #lookAhead(): void {
+  /** Raises the ceiling before it is reached, so that writes need not wait for it. */
+  #raiseCeilingEarly(): void {
     if (this.#nextCeilingMs() > this.#confirmedCeilingMs + CEILING_LEAD_MS / 2) void this.confirm()
   }
 
-  #outboxOf(member: ViewMember, place: number): ReplicationQueue {
+  #createQueue(member: ViewMember, index: number): ReplicationQueue {
     const { clock } = this.#deps
     return new ReplicationQueue({
-      send: (records, replaced) => this.#send(member, records, replaced),
-      onReplicated: (record) => this.#holdings.holds(place, record),
+      send: (records, replaced) => this.#sendRecords(member, records, replaced),
+      onReplicated: (record) => this.#commits.onReplicated(index, record),
       isRecent: (write) => this.#deps.storage.recent.replaced.remembers(write),
       pause: (ms) => pause(clock, ms),
       soon: (task) => void Promise.resolve().then(task)
     })
   }
 
-  #send(
+  #sendRecords(
     member: ViewMember,
     records: readonly StoredRecord[],
     replaced: readonly ReplacedWrite[]
   ): Promise<ViewAnswer | null> {
-    const { incarnation: party } = this.#deps
+    const { incarnation } = this.#deps
     const ceilingMs = this.#nextCeilingMs()
     const view = nameOf(this.view)
-    return this.#answerOf(member, 'replicate', { view, from: party, ceilingMs, records, replaced })
+    return this.#callMember(member, 'replicate', { view, from: incarnation, ceilingMs, records, replaced })
   }
 
-  /** The ceiling that members are asked for next, ms. Where versions run ahead of the clock it covers one more version only. */
+  /** The next ceiling to propose. If versions run ahead of the clock, it covers only one more version. */
   #nextCeilingMs(): number {
     const { storage, clock } = this.#deps
-    return Math.max(Math.floor(clock.wall()) + CEILING_LEAD_MS, storage.givenMs + 1, this.#wantedMs + 1)
+    return Math.max(Math.floor(clock.wall()) + CEILING_LEAD_MS, storage.givenMs + 1, this.#neededWallMs + 1)
   }
 
-  async #answerOf<M extends 'replicate' | 'confirm'>(
+  /** Calls a member, installing the view first if the member has missed it. Resolves to null if there is no reply. */
+  async #callMember<M extends 'replicate' | 'confirm'>(
     member: ViewMember,
     method: M,
     request: RequestOf<M>
@@ -248,66 +253,66 @@ export class Coordinator {
         await peers.call(member.id, 'install', { views: [this.view] })
         answer = await peers.call(member.id, method, request)
       }
-      // A member that has restarted holds nothing of this view.
-      if (answer.life === member.life) this.#unreached.delete(member.id)
-      else this.#unreached.add(member.id)
+      // A restarted member holds nothing from this view.
+      if (answer.life === member.life) this.#unreachableMembers.delete(member.id)
+      else this.#unreachableMembers.add(member.id)
       if (answer.verdict !== 'granted' && !this.#closed) this.#deps.onRefused(this.view, member, answer)
       return answer
     } catch (cause) {
       const error = ChordError.from(cause)
       if (error.code === 'cancelled') return null
-      this.#unreached.add(member.id)
+      this.#unreachableMembers.add(member.id)
       void peers.suspect(member.id, error)
       return null
     }
   }
 
-  /** Resolves when a majority has confirmed the view by questions that are asked from now on. */
+  /** Resolves when a majority has confirmed the view and a new ceiling, in a round that starts after this call. */
   confirm(): Promise<CommitOutcome> {
     if (this.#closed) return Promise.resolve('ended')
     if (this.isAlone) return Promise.resolve('enough')
-    if (this.#round === null) return (this.#round = this.#ask())
-    // The round under way began earlier, so it does not count: all who ask now share the next one.
-    this.#nextRound ??= this.#round.then(() => {
-      this.#nextRound = null
-      return this.#closed ? 'ended' : (this.#round = this.#ask())
+    if (this.#confirmRound === null) return (this.#confirmRound = this.#startConfirmRound())
+    // The round in flight started too early to count. All callers that arrive meanwhile share the next round.
+    this.#nextConfirmRound ??= this.#confirmRound.then(() => {
+      this.#nextConfirmRound = null
+      return this.#closed ? 'ended' : (this.#confirmRound = this.#startConfirmRound())
     })
-    return this.#nextRound
+    return this.#nextConfirmRound
   }
 
-  #ask(): Promise<CommitOutcome> {
+  #startConfirmRound(): Promise<CommitOutcome> {
     const ceilingMs = this.#nextCeilingMs()
     const request = { view: nameOf(this.view), from: this.#deps.incarnation, ceilingMs }
     let granted = 1
-    let left = this.#others.length
+    let pending = this.#others.length
     const { promise: outcome, resolve: end } = deferred<CommitOutcome>()
     this.#openRounds.add(end)
     for (const one of this.#others) {
-      void this.#answerOf(one, 'confirm', request).then((answer) => {
-        left--
+      void this.#callMember(one, 'confirm', request).then((answer) => {
+        pending--
         if (answer?.verdict === 'granted') granted++
         if (granted === this.#majority && answer?.verdict === 'granted') {
           this.#confirmedCeilingMs = Math.max(this.#confirmedCeilingMs, ceilingMs)
           end('enough')
         }
-        if (left === 0) end('unreachable')
+        if (pending === 0) end('unreachable')
       })
     }
     const clear = (): void => {
       this.#openRounds.delete(end)
-      if (this.#round === outcome) this.#round = null
+      if (this.#confirmRound === outcome) this.#confirmRound = null
     }
     void outcome.then(clear)
     return outcome
   }
 
-  /** Resolves to null when the deadline comes first. */
-  #within(awaited: Promise<CommitOutcome>, deadlineMs: number): Promise<CommitOutcome | null> {
+  /** Resolves to null if the deadline passes first. */
+  #withDeadline(awaited: Promise<CommitOutcome>, deadlineMs: number): Promise<CommitOutcome | null> {
     const { clock } = this.#deps
     return withTimeout(clock, awaited, deadlineMs - clock.now())
   }
 
-  #unreachable(): DataReply {
+  #unreachableReply(): DataReply {
     const { start, end, members } = this.view
     return { kind: 'unreachable', start, end, reached: this.reached, copies: members.length }
   }

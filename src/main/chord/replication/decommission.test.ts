@@ -7,13 +7,13 @@ import { ChordError } from '../errors'
 import type { ChordNode } from '../node'
 import { Peers } from '../peers'
 
-test('a node that says goodbye acknowledges no write, for the record would go with it', async () => {
+test('a node in its farewell acknowledges no write, because the record would be lost with it', async () => {
   const ring = new MemoryRing({ latencyMs: 20 })
   const leaver = ring.make('leaver')
   leaver.bootstrap()
   const joiner = ring.make('joiner')
   void joiner.join([leaver.self])
-  // The leaver has heard of the joiner, to whom it will say goodbye, and is alone on its own list still.
+  // The leaving node knows the joining node, which will get its farewell, but its successor list still has only itself.
   await until(ring, () => leaver.beliefs().predecessor === joiner.self.id)
   expect(leaver.beliefs().successors).toEqual([leaver.self.id])
   const left = leaver.leave(5000)
@@ -30,14 +30,14 @@ test('a node that says goodbye acknowledges no write, for the record would go wi
 })
 
 test.each([
-  ['while it says goodbye', 0],
-  ['a moment before it says goodbye', 1]
-])('a node does not take the range that a plain node brings %s', async (_, aheadMs) => {
+  ['during its farewell', 0],
+  ['just before its farewell', 1]
+])('a node refuses a range that a foreign node hands over %s', async (_, aheadMs) => {
   const ring = new MemoryRing({ latencyMs: 20 })
   await ring.start(3)
   const contact = ownerOf(ring, 'any').self
   const leaver = ring.make('leaver')
-  // It has a place and no range, as before a plain successor.
+  // It is on the ring but has no range, as when its successor is foreign.
   ring.network.lose = (method, to) => method === 'branches' && to === leaver.self.address
   await ring.finish(leaver.join([contact]))
   const range = { start: leaver.beliefs().predecessor, end: leaver.self.id, whole: true }
@@ -54,12 +54,12 @@ test.each([
   expect(await ring.finish(early ?? bring())).toBe('unavailable')
 })
 
-test('a leaver refuses the range that its plain heir gives back', async () => {
+test('a leaving node refuses the range that its foreign successor hands back', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [before, node] = ['20', '80'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
   await ring.startAll([before, node])
   void node.leave(5000)
-  // The heir's view is decided, and the leaver is not let go.
+  // The successor's view is decided, but the leaving node is not released.
   ring.network.lose = (method, to) => method === 'prepare' && to === node.self.address
   await until(ring, () => node.views()?.length === 0)
   const range = { start: before.self.id, end: node.self.id, whole: true }
@@ -69,7 +69,7 @@ test('a leaver refuses the range that its plain heir gives back', async () => {
   })
 })
 
-test('a node that gave all gets its range again when it stays in the same life, as a node of Torus comes back', async () => {
+test('a node that gave everything away gets its range back if it returns as the same incarnation, as Torus nodes do', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [node, back] = ['80', '20'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
   node.bootstrap()
@@ -81,7 +81,7 @@ test('a node that gave all gets its range again when it stays in the same life, 
   expect(back.views()).toHaveLength(1)
 })
 
-test('a leaver finds out that a view went on without it', async () => {
+test('a leaving node discovers that a view has removed it', async () => {
   const ring = new MemoryRing({ latencyMs: 5, replicas: 3 })
   const [leaver] = (await ring.start(6)) as [ChordNode]
   const keys = await fill(ring, 30)
@@ -93,19 +93,19 @@ test('a leaver finds out that a view went on without it', async () => {
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('members that leave at the same time do not count on each other', async () => {
+test('members that leave at the same time do not rely on each other', async () => {
   const all = await setting()
   const { ring, c, p, m } = all
-  // Nobody else gets the records in time.
+  // No other node gets the records in time.
   all.lose = ({ method }) => method === 'push'
   const outcomes = await ring.finish(Promise.all([c, p, m].map((node) => node.leave(2000))))
   expect(outcomes.filter(({ stays }) => stays).length).toBeGreaterThanOrEqual(2)
 })
 
-test('a write that waits for the ceiling when its coordinator says goodbye is not acknowledged without copies', async () => {
+test('a write that is waiting for the ceiling when its coordinator leaves is not acknowledged unreplicated', async () => {
   const all = await setting(20)
   const { ring, c, client, reader } = all
-  // The ceiling lies behind, and no node can take the range over.
+  // The ceiling has fallen behind, and no node can take the range over.
   await ring.clock.run(5000)
   all.lose = ({ method }) => method === 'branches'
   const left = c.leave(1000)
@@ -119,7 +119,7 @@ test('a write that waits for the ceiling when its coordinator says goodbye is no
   expect(await all.read(reader)).toBe('new')
 })
 
-test('the only member of a view leaves while the ring goes to the most copies', async () => {
+test('the only member of a view leaves while the replication factor rises to its maximum', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const nodes = await ring.start(MAX_REPLICAS + 2)
   const keys = await fill(ring, 20)
@@ -128,7 +128,7 @@ test('the only member of a view leaves while the ring goes to the most copies', 
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('a plain leaver is refused where another node lies between, so that it looks for that one', async () => {
+test('a leaving foreign node is refused if another node lies in between, so that it looks that node up', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   await ring.start(3)
   const leaver = ownerOf(ring, KEY)
@@ -137,7 +137,7 @@ test('a plain leaver is refused where another node lies between, so that it look
   await expect(after(ring, leaver, 2).handle('bringHome', request, 1000)).rejects.toMatchObject({ code: 'refused' })
 })
 
-test('a leaver hands its records over again when its heir is gone before it could drop them', async () => {
+test('a leaving node hands its records off again if the recipient dies before they are dropped', async () => {
   const all = await setting(5, 6, 1)
   const { ring, c, p, reader } = all
   all.lose = ({ method }) => method === 'bringHome'
@@ -151,7 +151,7 @@ test('a leaver hands its records over again when its heir is gone before it coul
   expect(await all.read(reader)).toBe('old')
 })
 
-test('a leaver gives its range to a plain node in one view', async () => {
+test('a leaving node gives its range to a foreign node as one view', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [leaver, heir] = ['80', 'f0'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
   await ring.startAll([leaver, heir])

@@ -1,7 +1,7 @@
 /**
- * Leaving with copies: a node goes when no view needs it any more. It gives the ranges that it coordinates to its
- * successors and asks the coordinators of its other views to go on without it; what else lies here goes home. Where that
- * takes too long, others hold every record that this node holds, or the node stays and says what is at stake.
+ * Graceful leave: a node goes once no view needs it. It gives the ranges that it coordinates to its successors, asks
+ * the coordinators of its other views to replace it, and hands off its orphans. On timeout, it leaves if other nodes
+ * hold all its records; otherwise it stays and reports how many keys are at risk.
  */
 import { majorityOf } from '../../../shared/consistency'
 import { clockwiseFrom, type Id } from '../../../shared/ids'
@@ -18,31 +18,31 @@ import type { Orphans } from './orphans'
 import type { Replica } from './replica'
 import { coordinatorOf, type ViewMember, type View } from './view'
 
-/** What a leave may cost. */
+/** Options for a leave. */
 export interface LeaveOptions {
-  /** Go even if the last copies of some keys go as well. */
+  /** Leave even if that loses the last replica of some keys. */
   readonly abandonKeys?: boolean
-  /** Nodes that leave at the same time: they take nothing over. */
+  /** Nodes that leave at the same time, and so cannot take anything over. */
   readonly together?: readonly Id[]
 }
 
-/** How a leave ended. Unless it is complete or keys were abandoned, the node still runs. */
+/** The result of a leave. The node keeps running unless the leave is complete or keys were abandoned. */
 export interface LeaveOutcome {
   readonly complete: boolean
-  /** Live keys that are in other hands now. */
+  /** The number of live keys that other nodes now hold. */
   readonly handedOver: number
-  /** Live keys that only this node holds as far as it knows; those that are lost if it goes. */
+  /** The number of live keys with no other known replica, which are lost if this node goes. */
   readonly keysAtRisk: number
   /** Whether the node is still on the ring. */
   readonly stays: boolean
   readonly reason?: string
 }
 
-/** Pause before it is looked at again, ms. */
+/** The polling interval. */
 const PAUSE_MS = 20
-/** Everybody who may count on this node hears this often that it leaves, ms: their memory of it is short. */
-const TELL_MS = 250
-/** Coordinators behind which this node lies, at most, that are told: as many as there may be copies. */
+/** How often the leave is announced to the nodes that may rely on this one. An announcement expires quickly. */
+const ANNOUNCE_MS = 250
+/** How many preceding coordinators are notified: the maximum replication factor. */
 const COORDINATORS = 8
 
 export interface DecommissionDeps {
@@ -51,8 +51,8 @@ export interface DecommissionDeps {
   readonly peers: Peers
   readonly storage: Storage
   readonly membership: Membership
-  readonly upkeep: ViewReconciler
-  readonly claims: Takeover
+  readonly reconciler: ViewReconciler
+  readonly takeover: Takeover
   readonly orphans: Orphans
   readonly serving: RequestRouter
   readonly clock: Clock
@@ -63,20 +63,20 @@ export class Decommission {
   readonly #deps: DecommissionDeps
   #leaves = false
   #together: readonly Id[] = []
-  #toldAtMs = Number.NEGATIVE_INFINITY
-  /** The next node when they were told last: a new one has to hear it before it gets a range. */
-  #toldHead: Id | null = null
+  #announcedAtMs = Number.NEGATIVE_INFINITY
+  /** The successor at the last announcement. A new successor must be notified before it receives a range. */
+  #announcedHead: Id | null = null
 
   constructor(deps: DecommissionDeps) {
     this.#deps = deps
   }
 
-  /** Whether this node is on its way out. */
+  /** Whether this node is leaving. */
   get leaves(): boolean {
     return this.#leaves
   }
 
-  /** Whether another node leaves together with this one. */
+  /** Whether another node is leaving together with this one. */
   isWithIt(id: Id): boolean {
     return this.#together.includes(id)
   }
@@ -94,10 +94,10 @@ export class Decommission {
     const { membership, storage, clock, ring, peers, serving, wake } = this.#deps
     const before = storage.liveKeys()
     const deadlineMs = clock.now() + timeoutMs
-    await this.#begun(clock.now() + timeoutMs / 2)
+    await this.#awaitFirstView(clock.now() + timeoutMs / 2)
     membership.enter('leaves')
     this.#leaves = true
-    this.#toldAtMs = Number.NEGATIVE_INFINITY
+    this.#announcedAtMs = Number.NEGATIVE_INFINITY
     let reason = this.#reason()
     while (reason !== null && !ring.isAlone && clock.now() + PAUSE_MS < deadlineMs) {
       this.#giveAway()
@@ -105,11 +105,11 @@ export class Decommission {
       reason = this.#reason()
     }
     const shared = reason === null ? [] : await membership.unlessStopped(this.#sharedViews())
-    // It may have been let go while the others were asked.
+    // The node may have been released during those calls.
     reason = this.#reason()
     const keysAtRisk = reason === null ? 0 : this.#keysAtRisk(shared)
     const handedOver = Math.max(0, before - keysAtRisk)
-    // Tombstones count as well. Who is alone because the others are silent is not the last one.
+    // Tombstones count too. A node that is alone only because its peers are unresponsive is not the last node.
     const others = !ring.isAlone || peers.hasSilent
     if (reason !== null && !abandonKeys && (keysAtRisk > 0 || (others && !this.#isHeldByOthers(shared)))) {
       this.#leaves = false
@@ -117,7 +117,7 @@ export class Decommission {
       wake()
       return { complete: false, handedOver, keysAtRisk, stays: true, reason }
     }
-    // The goodbye takes a while. What was written here meanwhile would go with this node.
+    // The farewell takes a while, and any write accepted meanwhile would be lost with this node.
     serving.close()
     await membership.farewell()
     const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
@@ -125,32 +125,32 @@ export class Decommission {
   }
 
   /**
-   * Right after a restart what came back from the disk may lie in a range that nobody serves until this node begins it anew:
-   * as long as it is there nobody else does.
+   * Waits for a first view. Just after a restart, records from disk may lie in a range that stays unserved until this
+   * node takes it over; no other node will while this one is on the ring.
    */
-  async #begun(untilMs: number): Promise<void> {
-    const { membership, replica, orphans: strays, ring, clock } = this.#deps
-    while (!strays.none && replica.state.acceptors.length === 0 && !ring.isAlone && clock.now() < untilMs)
+  async #awaitFirstView(untilMs: number): Promise<void> {
+    const { membership, replica, orphans, ring, clock } = this.#deps
+    while (!orphans.none && replica.state.acceptors.length === 0 && !ring.isAlone && clock.now() < untilMs)
       await membership.pause(PAUSE_MS)
   }
 
   #giveAway(): void {
-    const { replica, upkeep, claims, orphans: strays, ring, clock } = this.#deps
-    if (clock.now() >= this.#toldAtMs + TELL_MS || ring.head !== this.#toldHead) {
-      this.#toldAtMs = clock.now()
-      this.#toldHead = ring.head
-      this.#tell()
+    const { replica, reconciler, takeover, orphans, ring, clock } = this.#deps
+    if (clock.now() >= this.#announcedAtMs + ANNOUNCE_MS || ring.head !== this.#announcedHead) {
+      this.#announcedAtMs = clock.now()
+      this.#announcedHead = ring.head
+      this.#announce()
     }
-    upkeep.check(false)
-    claims.check()
-    if (replica.state.acceptors.length === 0) void strays.sendHome()
+    reconciler.check(false)
+    takeover.check()
+    if (replica.state.acceptors.length === 0) void orphans.handOff()
   }
 
   /**
-   * Whoever gets a range must not give it back, and a coordinator that went on without this node must not take it for one
-   * that could have copies again. Another member that leaves must not count on this one.
+   * Announces the leave. A recipient must not give a range back, a coordinator that has removed this node must not add
+   * it again, and another leaving member must not rely on it.
    */
-  #tell(): void {
+  #announce(): void {
     const { replica, peers, ring } = this.#deps
     const { acceptors, known } = replica.state
     const behind = [...known].sort((a, b) => clockwiseFrom(replica.incarnation.id)(b.end, a.end))
@@ -161,30 +161,30 @@ export class Decommission {
     }
   }
 
-  /** What stands in the way, or null when nothing does. */
+  /** Why the node cannot leave yet; null if it can. */
   #reason(): string | null {
-    const { replica, ring, orphans: strays, storage } = this.#deps
+    const { replica, ring, orphans, storage } = this.#deps
     if (ring.isAlone) return storage.store.size === 0 ? null : 'no other node to hand over to'
     const [acceptor] = replica.state.acceptors
     if (acceptor !== undefined) return `a view still needs this node: (${acceptor.view.start}, ${acceptor.view.end}]`
-    return strays.none ? null : 'not all records found their owner in time'
+    return orphans.none ? null : 'not all records reached their owner in time'
   }
 
   #isHeldByOthers(shared: readonly View[]): boolean {
-    const { replica, orphans: strays } = this.#deps
-    return strays.none && replica.state.acceptors.every(({ view }) => shared.includes(view))
+    const { replica, orphans } = this.#deps
+    return orphans.none && replica.state.acceptors.every(({ view }) => shared.includes(view))
   }
 
   /**
-   * Views of which so many others answer, and stay, that one of them holds whatever was acknowledged there. They are told of the view
-   * with the question: this node may be the only one who has heard of it.
+   * The views in which enough other members answer, and are staying, that one of them holds each acknowledged write.
+   * The query installs the view, because this node may be the only one that knows it.
    */
   async #sharedViews(): Promise<readonly View[]> {
-    const { replica, peers, upkeep } = this.#deps
+    const { replica, peers, reconciler } = this.#deps
     const views = replica.state.acceptors.map(({ view }) => view)
     const areShared = await Promise.all(
       views.map(async (view) => {
-        const others = view.members.filter((one) => one.id !== replica.incarnation.id && !upkeep.retires(one.id))
+        const others = view.members.filter((one) => one.id !== replica.incarnation.id && !reconciler.retires(one.id))
         const knows = ({ id, life }: ViewMember): Promise<boolean> =>
           peers.call(id, 'install', { views: [view] }).then(
             (answer) => answer.life === life,
@@ -197,7 +197,7 @@ export class Decommission {
     return views.filter((_, i) => areShared[i])
   }
 
-  /** Live keys of which nobody else is known to hold a copy. */
+  /** Counts the live keys with no other known replica. */
   #keysAtRisk(shared: readonly View[]): number {
     const { replica, storage, clock } = this.#deps
     let count = 0

@@ -1,4 +1,4 @@
-/** The last call to a plain node, whose answers a script gives. */
+/** The final call to a foreign node, with scripted replies. */
 import { expect, test } from 'vitest'
 import type { Id } from '../../../shared/ids'
 import { SimClock } from '../../sim/clock'
@@ -9,11 +9,11 @@ import { ForeignExport } from './foreign-export'
 const HEIR = { id: '60', life: 'a1', address: 'heir' }
 const ARC = { start: '20', end: '40' }
 type Answer = 'taken' | 'refused' | 'timeout'
-/** Where the heir's range begins each time that it is asked, and what it then answers to the last call. */
+/** Where the recipient's range starts at each query, and how it then answers the final call. */
 type Turn = readonly [Id | 'silent' | 'dead' | 'restarted', Answer?]
 
 async function give(...turns: Turn[]) {
-  const [clock, said] = [new SimClock(), [] as string[]]
+  const [clock, calls] = [new SimClock(), [] as string[]]
   let turn: Turn = ['silent']
   const peers = {
     callUntilDead: () => {
@@ -22,7 +22,7 @@ async function give(...turns: Turn[]) {
       return Promise.resolve(turn[0] === 'silent' || turn[0] === 'dead' ? null : place)
     },
     call: (_: Id, __: string, { range }: { range: GivenRange }) => {
-      said.push(`${range.start}-${range.end}`)
+      calls.push(`${range.start}-${range.end}`)
       return turn[1] === 'taken' ? Promise.resolve({}) : Promise.reject(new ChordError(turn[1] ?? 'internal', ''))
     },
     isDead: () => turn[0] === 'dead',
@@ -32,26 +32,26 @@ async function give(...turns: Turn[]) {
   let outcome = 'waits'
   void handover.give(HEIR, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
   await clock.run(60_000)
-  return { handover, outcome, said: said.join(' ') }
+  return { handover, outcome, calls: calls.join(' ') }
 }
 
 test.each<[string, Turn[], string, string]>([
   ['takes it', [['40', 'taken']], 'given', '20-40'],
   ['refuses it', [['50', 'refused']], 'stays', '20-40'],
-  ['falls silent', [['40', 'timeout']], 'waits', '20-40'],
-  ['is silent, and then takes it', [['40', 'timeout'], ['silent'], ['40', 'taken']], 'given', '20-40 20-40'],
+  ['stops answering', [['40', 'timeout']], 'waits', '20-40'],
+  ['does not answer, and then takes it', [['40', 'timeout'], ['silent'], ['40', 'taken']], 'given', '20-40 20-40'],
   ['takes it, and the answer is lost', [['40', 'timeout'], ['20']], 'given', '20-40'],
   ['dies', [['40', 'timeout'], ['dead']], 'stays', '20-40'],
-  ['has started again without the records', [['restarted']], 'stays', ''],
-  ['has begun a part of it by itself', [['30', 'taken']], 'given', '20-30']
-])('a range and a plain node that %s', async (_, turns, outcome, said) => {
-  expect(await give(...turns)).toMatchObject({ outcome, said })
+  ['has restarted without the records', [['restarted']], 'stays', ''],
+  ['has taken over part of it itself', [['30', 'taken']], 'given', '20-30']
+])('handing a range to a foreign node that %s', async (_, turns, outcome, calls) => {
+  expect(await give(...turns)).toMatchObject({ outcome, calls })
 })
 
-test('what a plain node refused goes to its predecessor, and its own range does not', async () => {
+test('a range that a foreign node refused goes to its predecessor, unless it is its own range', async () => {
   const { handover } = await give(['50', 'refused'])
-  const heirs = ['40', '50', '58', '70', '80'].map((end) => handover.heirOf(end, HEIR.id, () => true))
+  const heirs = ['40', '50', '58', '70', '80'].map((end) => handover.recipientOf(end, HEIR.id, () => true))
   expect(['40', '50'].map((end) => handover.refuserOf(end))).toEqual([HEIR.id, undefined])
   expect(heirs).toEqual(['50', '50', '60', '60', '60'])
-  expect(handover.heirOf('40', HEIR.id, () => false)).toBe('60')
+  expect(handover.recipientOf('40', HEIR.id, () => false)).toBe('60')
 })

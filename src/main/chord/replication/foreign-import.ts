@@ -1,6 +1,7 @@
 /**
- * Ranges that plain nodes bring (proto/own-node.proto, BringHome): one that joined before this node gives it what is its own,
- * and one that leaves gives it everything. Nobody can ask them for it, or decide with them: the last call is the decision.
+ * Receives ranges from foreign nodes (BringHome in proto/own-node.proto). One that joined earlier gives this node its
+ * range, and one that leaves gives it everything. Foreign nodes cannot be asked for a range and do not run Paxos, so
+ * their final call is the decision.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -24,81 +25,84 @@ export interface ForeignImportDeps extends ViewDiscoveryDeps {
   readonly serving: RequestRouter
   readonly clock: Clock
   leaves(): boolean
-  /** The plain node gave all that it had, for it leaves: it must not get it back. */
-  gaveAll(party: Incarnation): void
+  /** The foreign node gave away everything because it is leaving, so it must not get the range back. */
+  gaveAll(incarnation: Incarnation): void
 }
 
-type Gift = RequestOf<'bringHome'> & { readonly range: GivenRange }
+type ImportRequest = RequestOf<'bringHome'> & { readonly range: GivenRange }
 
-/** A range of which nothing came for so long is brought no more, ms. */
-const COMING_MS = 10_000
-/** How long the last call waits for the neighbours' views, ms: a giver that gets no answer in time brings everything again. */
-const AROUND_MS = 300
-/** How long a leaver counts as gone, ms. Not for ever: a node of Torus comes back in the same life. */
+/** A transfer that is idle for this long counts as abandoned. */
+const IDLE_TIMEOUT_MS = 10_000
+/** How long the final call waits for the neighbours' views. A sender that times out resends everything. */
+const DISCOVERY_TIMEOUT_MS = 300
+/** How long a node that left counts as gone. Not forever, because a Torus node returns with the same incarnation id. */
 export const GONE_MS = 10_000
-/** Leavers that are remembered. */
+/** How many nodes that left are remembered. */
 const MAX_LEFT = 64
 
 export class ForeignImport {
   readonly #deps: ForeignImportDeps
-  /** What is being brought, by its end, and when the last of it came. Both neighbours may bring a range at once. */
-  readonly #coming = new Map<Id, Arc & { readonly atMs: number }>()
-  /** When the range of a leaver was taken, by its life, ms. */
+  /** Transfers in progress by range end, with the time of the last batch. Both neighbours may send at once. */
+  readonly #incoming = new Map<Id, Arc & { readonly atMs: number }>()
+  /** When each leaving node's range was accepted, by incarnation id. */
   readonly #left = new Map<string, number>()
 
   constructor(deps: ForeignImportDeps) {
     this.#deps = deps
   }
 
-  /** The ranges that are being brought: what lies here of them is nobody else's to have. */
+  /** The ranges being transferred here. Their records must not be handed off as orphans. */
   get incoming(): Arc[] {
-    const sinceMs = this.#deps.clock.now() - COMING_MS
-    for (const [end, { atMs }] of this.#coming) if (atMs <= sinceMs) this.#coming.delete(end)
-    return [...this.#coming.values()]
+    const sinceMs = this.#deps.clock.now() - IDLE_TIMEOUT_MS
+    for (const [end, { atMs }] of this.#incoming) if (atMs <= sinceMs) this.#incoming.delete(end)
+    return [...this.#incoming.values()]
   }
 
-  /** Keeps what is brought; with the last of it the range is served here. Throws ChordError `unavailable` to be asked again. */
-  async take({ from, records, range }: Gift, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
+  /** Stores a batch, and serves the range after the final one. Throws ChordError `unavailable` to request a retry. */
+  async take({ from, records, range }: ImportRequest, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
     const { replica, serving, storage, self, clock } = this.#deps
     this.#checkStays()
-    // The answer to the last call was lost, and the range may have gone on from here.
+    // The reply to the final call was lost, and the range may since have moved on.
     if (range.end === from.id && clock.now() < (this.#left.get(from.life) ?? -Infinity) + GONE_MS)
       return { refused: [] }
     const acceptor = replica.acceptorAt(range.end)
-    // The answer to the last call was lost, or somebody else had this range before: what is older does not replace anything.
+    // The reply to the final call was lost, or another node had this range before. Older records replace nothing.
     if (acceptor !== undefined && replica.coordinates(acceptor)) {
       const { refused } = await serving.bringHome({ from, records, range: null }, timeoutMs)
-      // The giver drops what it has an answer for, and the range may be on its way to it.
+      // The sender drops what is acknowledged, and the range may be moving back to it.
       if (refused.length > 0 || acceptor.promised !== null)
-        throw new ChordError('unavailable', `range is changing hands: ${range.end}`)
+        throw new ChordError('unavailable', `range is being handed over: ${range.end}`)
       if (range.end === from.id && range.whole) this.#deps.gaveAll(from)
       return { refused }
     }
-    // Only a refusal makes the giver look for its new successor: after any other error it asks here again.
+    // Only `refused` makes the sender look up its new successor. After any other error it retries here.
     if (!this.#isForUs(range.end, from)) throw new ChordError('refused', `range does not lie beside mine: ${range.end}`)
-    this.#coming.set(range.end, { start: range.start, end: range.end, atMs: clock.now() })
+    this.#incoming.set(range.end, { start: range.start, end: range.end, atMs: clock.now() })
     for (const record of records) {
       if (!inArc(range.start, record.keyId, range.end))
-        throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
+        throw new ChordError('invalid', `record is outside the range: ${record.keyId}`)
       storage.keepCopy(record)
     }
     await storage.store.flushed()
     if (range.whole) {
       if (range.end !== self.id) this.#deps.gaveAll(from)
       await this.#begin(range)
-      this.#coming.delete(range.end)
+      this.#incoming.delete(range.end)
       if (range.end === from.id) keepNewest(this.#left.set(from.life, clock.now()), MAX_LEFT)
     }
     return { refused: [] }
   }
 
-  /** The giver drops what this node takes, so a node that has said goodbye takes nothing. */
+  /** The sender drops whatever this node accepts, so a node that has left the ring accepts nothing. */
   #checkStays(): void {
     const { ring, self } = this.#deps
     if (!ring.isOnRing) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
   }
 
-  /** This node's own range, unless it leaves: its heir would give back what it got. Or that of its predecessor, which leaves. */
+  /**
+   * Accepts a leaving predecessor's range, or this node's own unless it is leaving, when its successor would just be
+   * returning it.
+   */
   #isForUs(end: Id, from: Incarnation): boolean {
     const { ring, self } = this.#deps
     if (this.incoming.some((arc) => arc.end === end)) return true
@@ -108,10 +112,10 @@ export class ForeignImport {
 
   async #begin(arc: Arc): Promise<void> {
     const { replica, self, storage, peers, audience } = this.#deps
-    // Others may know of views from before the plain node had the range: this one has to come after them.
-    await withTimeout(this.#deps.clock, discoverViews(this.#deps, arc), AROUND_MS)
+    // Other nodes may know views from before the foreign node had the range. The new view must outrank them.
+    await withTimeout(this.#deps.clock, discoverViews(this.#deps, arc), DISCOVERY_TIMEOUT_MS)
     this.#checkStays()
-    // The giver has asked again meanwhile, and that call came first.
+    // The sender has retried meanwhile, and the retry finished first.
     if (replica.acceptorAt(arc.end) !== undefined) return
     const known = replica.state.known.map(({ view }) => view)
     const partedMs = Math.max(0, ...known.filter((one) => overlaps(one, arc)).map((one) => one.partedMs))

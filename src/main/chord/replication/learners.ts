@@ -1,6 +1,6 @@
 /**
- * Nodes that get copies of an arc before they become members of its view: everything is brought to them while the view
- * works on, again and again what was written meanwhile, until so little is missing that the change of view can bring it.
+ * A learner is a node that catches up on a range before it joins the view. Records are copied in repeated passes while
+ * the view keeps serving, until so few are missing that the view change can transfer the rest.
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeEvent } from '../../../shared/events'
@@ -12,13 +12,13 @@ import type { Clock } from '../ports'
 import type { Held, AntiEntropy } from './anti-entropy'
 import type { ViewMember } from './view'
 
-/** A learner that misses no more than this is ready: the change of view brings the rest while writes wait. */
+/** A learner that lacks at most this many ids is ready. The view change transfers them while writes wait. */
 const READY_IDS = 64
-/** Passes over what is missing, at most: where more is written than a pass brings, the last one must do. */
+/** The limit on passes, in case writes arrive faster than a pass copies them. */
 const MAX_PASSES = 8
-/** How long a learner counts as ready at least, ms. */
+/** The minimum time for which a learner counts as ready. */
 const READY_MS = 5000
-/** A node that could not learn is left out for so long, ms. */
+/** How long to skip a node that failed to catch up. */
 const UNABLE_MS = 1000
 
 export interface LearnersDeps {
@@ -44,14 +44,14 @@ export class Learners {
   readonly #deps: LearnersDeps
   #learners: Learner[] = []
   readonly #unable = new Map<Id, number>()
-  #names = 0
+  #transferCount = 0
   #closed = false
 
   constructor(deps: LearnersDeps) {
     this.#deps = deps
   }
 
-  /** The node as a member to come, once it holds copies of the arc. */
+  /** The node as a new member, once it has caught up on the range; null until then. */
   learned(id: Id, { start, end }: Arc): ViewMember | null {
     const now = this.#deps.clock.now()
     this.#learners = this.#learners.filter((one) => one.untilMs > now)
@@ -59,62 +59,62 @@ export class Learners {
     return known?.member ?? null
   }
 
-  /** Whether it failed to learn a moment ago: no node of ours, or none that answers. */
+  /** Whether the node recently failed to catch up, because it is incompatible or did not answer. */
   isUnable(id: Id): boolean {
     return (this.#unable.get(id) ?? 0) > this.#deps.clock.now()
   }
 
-  /** Brings copies of the arc to the node, unless that is under way. */
-  teach(id: Id, arc: Held, cause: Transfer['cause'], brings: Transfer['brings']): void {
+  /** Starts copying the range to the node, unless that is already in progress. */
+  catchUp(id: Id, arc: Held, cause: Transfer['cause'], brings: Transfer['brings']): void {
     if (this.#closed || this.isUnable(id)) return
     if (this.#learners.some((one) => one.id === id && one.arc.start === arc.start && one.arc.end === arc.end)) return
     const learner: Learner = { arc, id, member: null, untilMs: Number.POSITIVE_INFINITY }
     this.#learners.push(learner)
-    void this.#teach(learner, cause, brings)
+    void this.#catchUp(learner, cause, brings)
   }
 
   close(): void {
     this.#closed = true
   }
 
-  async #teach(learner: Learner, cause: Transfer['cause'], brings: Transfer['brings']): Promise<void> {
+  async #catchUp(learner: Learner, cause: Transfer['cause'], brings: Transfer['brings']): Promise<void> {
     const { peers, clock, wake, self, emit } = this.#deps
     const { id, arc } = learner
     const by = peers.tracing.begin('hand-off')
     const sync = this.#deps.sync.within(by)
     const startedMs = clock.now()
     const { start, end } = arc
-    const story = { transfer: `${self}.${id}.${++this.#names}`, cause, brings, from: self, to: id, start, end }
+    const fields = { transfer: `${self}.${id}.${++this.#transferCount}`, cause, brings, from: self, to: id, start, end }
     let moved = 0
-    const tell = (phase: Transfer['phase'], total: number, reason?: string): void => {
+    const report = (phase: Transfer['phase'], total: number, reason?: string): void => {
       const why = reason === undefined ? {} : { reason }
       const tookMs = clock.now() - startedMs
-      peers.tracing.within(by, () => emit({ type: 'transfer', phase, ...story, total, moved, tookMs, ...why }))
+      peers.tracing.within(by, () => emit({ type: 'transfer', phase, ...fields, total, moved, tookMs, ...why }))
     }
     const total = this.#count(arc)
-    tell('started', total)
+    report('started', total)
     try {
       const { life } = await peers.call(id, 'ping', {}, peers.timeoutMs, by)
       peers.onIncarnation(id, life)
       const onMoved = (count: number): void => {
         moved += count
-        tell('progress', Math.max(total, moved))
+        report('progress', Math.max(total, moved))
       }
       for (let pass = 1; pass <= MAX_PASSES; pass++) {
         if ((await sync.push(id, arc, onMoved)) <= READY_IDS) break
       }
       learner.member = { id, life, address: peers.ref(id).address }
-      // The other half of a split arc is taught next, and may take as long.
+      // The other half of a split range is copied next, and may take as long.
       learner.untilMs = clock.now() + READY_MS + (clock.now() - startedMs)
-      // It may still hold keys that were deleted: the next view's coordinator teaches it again.
+      // The learner may still hold deleted keys, so the next view's coordinator must copy the range again.
       if (!sync.knowsDeleted(arc)) this.#learners = this.#learners.filter((one) => one !== learner)
-      tell('committed', Math.max(total, moved))
-      tell('confirmed', Math.max(total, moved))
+      report('committed', Math.max(total, moved))
+      report('confirmed', Math.max(total, moved))
     } catch (thrown) {
       const error = ChordError.from(thrown)
       this.#learners = this.#learners.filter((one) => one !== learner)
       this.#unable.set(id, clock.now() + UNABLE_MS)
-      tell('failed', Math.max(total, moved), error.message)
+      report('failed', Math.max(total, moved), error.message)
       if (error.code !== 'cancelled') await peers.suspect(id, error)
     }
     if (!this.#closed) wake()

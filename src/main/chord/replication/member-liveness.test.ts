@@ -4,7 +4,7 @@ import { after, bytes, inOrder, text, until } from '../test/ring-keys'
 import { KEY, setting } from '../test/three-copies'
 import type { ChordNode } from '../node'
 
-test('nobody is waited for at its old address that came back elsewhere', async () => {
+test('a member that restarted elsewhere is not awaited at its old address', async () => {
   const ring = new MemoryRing({ replicas: 2 })
   await ring.start(5)
   const [first, contact] = [0, 3].map((at) => inOrder(ring)[at]) as [ChordNode, ChordNode]
@@ -18,10 +18,10 @@ test('nobody is waited for at its old address that came back elsewhere', async (
   expect(back.map((one) => one.views()?.some(({ end }) => end === one.self.id))).toEqual([true, true])
 })
 
-test('silent members are not taken for dead because a single connection is refused', async () => {
+test('unresponsive members are not declared dead because of a single refused connection', async () => {
   const all = await setting()
   const { ring, c, m, client } = all
-  // Nothing that M says or is told arrives, and every second connection that it tries is refused.
+  // All messages to and from M are lost, and every second connection that it opens is refused.
   all.lose = ({ from, to }) => from === m || to === m
   const transport = ring.network.transports.get(m.self.address)
   if (transport === undefined) throw new Error('no transport')
@@ -41,9 +41,9 @@ test('silent members are not taken for dead because a single connection is refus
   expect({ found, serves: m.coordinates(c.self.id) }).toEqual({ found: 'no answer', serves: false })
 })
 
-test('a member that starts again before anybody misses it is replaced by its new life', async () => {
+test('a member that restarts unnoticed is replaced by its new incarnation', async () => {
   const { ring, c, m, client } = await setting()
-  // No connection ends and none is refused: only its answers tell the coordinator.
+  // No connection closes or is refused, so only its replies reveal the restart.
   m.halt()
   const again = ring.make(m.self.address, m.self.id)
   ring.network.hang(c.self.address)
@@ -58,11 +58,11 @@ test('a member that starts again before anybody misses it is replaced by its new
 test('a coordinator that waits for its members does not suspect itself', async () => {
   const all = await setting()
   const { ring, c } = all
-  let asksItself = false
+  let callsItself = false
   all.lose = ({ from, to, method }) => {
-    asksItself ||= from === to
+    callsItself ||= from === to
     return method === 'replicate'
   }
   await expect(ring.finish(c.put(KEY, bytes('new'), 0))).rejects.toMatchObject({ code: 'unavailable' })
-  expect(asksItself).toBe(false)
+  expect(callsItself).toBe(false)
 })

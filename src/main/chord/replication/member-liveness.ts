@@ -1,6 +1,6 @@
 /**
- * Which parties are dead. It is proven when nobody listens at the address of a member, or another node does, or when the node
- * answers in another life. Silence proves nothing.
+ * Tracks which incarnations are proven dead. Proof is a refused connection at the member's address, another node at
+ * that address, or a reply from a different incarnation of the node. A timeout proves nothing.
  */
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Incarnation } from '../incarnation'
@@ -10,9 +10,9 @@ import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import type { ViewMember } from './view'
 
-/** A member that was not dead a moment ago is not probed again before this, ms. */
+/** The minimum interval between probes of a member. */
 const PAUSE_MS = 200
-/** How many probed lives are remembered. */
+/** How many probed incarnations are remembered. */
 const MAX_PROBED = 1024
 
 export interface MemberLivenessDeps {
@@ -20,74 +20,74 @@ export interface MemberLivenessDeps {
   readonly peers: Peers
   readonly transport: Transport
   readonly clock: Clock
-  /** A member was found dead. */
+  /** Called when a probe proves a member dead. */
   onDead(): void
 }
 
 export class MemberLiveness {
   readonly #deps: MemberLivenessDeps
   readonly #dead = new Set<string>()
-  /** Those of them that a person declared dead: their nodes may still take connections. */
+  /** The dead incarnations that an operator declared. Their nodes may still accept connections. */
   readonly #declared = new Set<string>()
-  /** When each life was probed last, ms; infinite while that goes on. */
+  /** When each incarnation was last probed; infinite while a probe is in flight. */
   readonly #probed = new Map<string, number>()
 
   constructor(deps: MemberLivenessDeps) {
     this.#deps = deps
   }
 
-  /** Whether the party is dead. */
+  /** Whether the incarnation is proven dead. */
   isDead({ id, life }: Incarnation): boolean {
-    const { incarnation: party } = this.#deps
-    return (id === party.id && life !== party.life) || this.#dead.has(life)
+    const { incarnation } = this.#deps
+    return (id === incarnation.id && life !== incarnation.life) || this.#dead.has(life)
   }
 
-  /** The node of this member answered in `life`. Where that is another life than the member's, the member is dead. */
+  /** The member's node replied with the incarnation id `life`. If that is not the member's, the member is dead. */
   onReply(member: Incarnation, life: string): void {
     if (life === member.life) this.spoke(life)
     else this.#dead.add(member.life)
     this.#deps.peers.onIncarnation(member.id, life)
   }
 
-  /** Somebody knows that the member will never answer again. */
+  /** An operator declares that the member will never answer again. */
   declareDead({ life }: Incarnation): void {
     this.#dead.add(life)
     this.#declared.add(life)
   }
 
-  /** Somebody spoke in this life, so it is not dead: its port may have been blocked, and not closed. */
+  /** A message came from this incarnation, so it is alive. Its port may have been blocked rather than closed. */
   spoke(life: string): void {
     this.#dead.delete(life)
     this.#declared.delete(life)
   }
 
-  /** Whether a probe is under way. */
+  /** Whether a probe is in flight. */
   get isProbing(): boolean {
     return [...this.#probed.values()].includes(Number.POSITIVE_INFINITY)
   }
 
-  /** Probes whether members are dead; with `soon` also those that were probed a moment ago. */
+  /** Probes members for proof of death. With `soon`, includes those that were probed recently. */
   probe(members: readonly ViewMember[], soon = false): void {
-    const { clock, incarnation: party } = this.#deps
+    const { clock, incarnation } = this.#deps
     for (const member of members) {
       const atMs = this.#probed.get(member.life) ?? Number.NEGATIVE_INFINITY
       const isWaited = atMs === Number.POSITIVE_INFINITY || (!soon && clock.now() < atMs + PAUSE_MS)
-      if (isWaited || member.id === party.id || this.isDead(member)) continue
+      if (isWaited || member.id === incarnation.id || this.isDead(member)) continue
       this.#probed.set(member.life, Number.POSITIVE_INFINITY)
       keepNewest(this.#probed, MAX_PROBED)
       void this.#probe(member).finally(() => this.#probed.set(member.life, clock.now()))
     }
   }
 
-  /** Whether these are dead, by a new probe: a refusal may have been an error, and what follows cannot be undone. */
+  /** Probes again whether all are dead, because a refusal may have been spurious and the next step is irreversible. */
   async areDead(members: readonly ViewMember[]): Promise<boolean> {
     const found = await Promise.all(members.map((one) => this.#isStillDead(one)))
     return found.every((isDead) => isDead)
   }
 
   async #isStillDead(member: ViewMember): Promise<boolean> {
-    const { incarnation: party, transport, peers } = this.#deps
-    if (member.id === party.id || !this.isDead(member)) return this.isDead(member)
+    const { incarnation, transport, peers } = this.#deps
+    if (member.id === incarnation.id || !this.isDead(member)) return this.isDead(member)
     if (this.#declared.has(member.life)) return true
     if ((await probeLiveness(transport, member, peers.timeoutMs)) !== 'alive') return true
     this.#dead.delete(member.life)
@@ -99,12 +99,12 @@ export class MemberLiveness {
     const { transport, peers, onDead } = this.#deps
     const found = await probeLiveness(transport, member, peers.timeoutMs)
     if (found === 'refused') this.#dead.add(member.life)
-    else if (found === 'alive') await this.#ask(member)
-    else await this.#askElsewhere(member)
+    else if (found === 'alive') await this.#ping(member)
+    else await this.#pingElsewhere(member)
     if (this.#dead.has(member.life)) onDead()
   }
 
-  async #ask(member: ViewMember): Promise<void> {
+  async #ping(member: ViewMember): Promise<void> {
     const { peers } = this.#deps
     try {
       const { node, life } = await peers.callAt(member, 'ping', {}, peers.timeoutMs)
@@ -112,14 +112,14 @@ export class MemberLiveness {
       else this.#dead.add(member.life)
     } catch (cause) {
       const error = ChordError.from(cause)
-      // Another node listens there.
+      // Another node is listening at the address.
       if (error.code === 'off-ring') this.#dead.add(member.life)
       else await peers.suspect(member.id, error)
     }
   }
 
-  /** A node whose host is gone for good may have come back on another one, and says there that its life before is over. */
-  async #askElsewhere(member: ViewMember): Promise<void> {
+  /** The node may have restarted on another host, where its reply proves the old incarnation dead. */
+  async #pingElsewhere(member: ViewMember): Promise<void> {
     const { peers } = this.#deps
     const there = peers.ref(member.id)
     if (there.address === '' || there.address === member.address) return

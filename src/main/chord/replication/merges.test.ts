@@ -1,4 +1,4 @@
-/** Views that joins have split become one again, whoever fails meanwhile. */
+/** Views that joins have split are merged again, whichever node fails meanwhile. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, fill, inOrder, missing, until } from '../test/ring-keys'
@@ -17,14 +17,14 @@ async function visit(ring: MemoryRing, name: string, id?: string): Promise<void>
   await ring.leave(guest)
 }
 
-test.each([1, 3])('nodes that came and left leave few views behind, with %i copies', async (replicas) => {
+test.each([1, 3])('nodes that joined and left leave few views behind, with %i replicas', async (replicas) => {
   const ring = new MemoryRing({ replicas, tombstoneMs: 5000 })
   const nodes = await ring.start(3)
   const keys = await fill(ring, 100)
   const deleted: string[] = []
   for (let i = 0; i < 30; i++) {
     await visit(ring, `guest-${i}`)
-    // So the views differ in what they have forgotten.
+    // This gives the views different tombstone horizons.
     deleted.push(keys.pop() as string)
     await ring.finish((nodes[0] as ChordNode).delete(deleted.at(-1) as string))
     await ring.clock.run(1000)
@@ -87,7 +87,7 @@ test.each(FAULTS)('a merge happens for both views or for neither, when %s at any
   expect(outcomes.has(true)).toBe(true)
 })
 
-test('views are not merged while one member has not tied the first, and both go on', async () => {
+test('views are not merged while one member has not tied the first, and both keep serving', async () => {
   const { ring, c, keys, tied } = await merging((all) => {
     all.network.lose = (method, to) => method === 'accept' && to === 'c0'
   })
@@ -99,7 +99,7 @@ test('views are not merged while one member has not tied the first, and both go 
 test.each([
   ['a skipped epoch', 1, false],
   ['a later epoch, which may follow on the merged view', MERGE_EPOCHS + 1, true]
-])('a member that hears of the other arc at %s knows whether it may propose', (_, ahead, isTied) => {
+])('a member that learns of the other range at %s knows whether it may propose', (_, ahead, isTied) => {
   const self = { id: '80', life: 'a', address: '' }
   const first: View = { start: '10', end: '40', epoch: 3, members: [self], ...NO_PAST }
   const second = { ...first, start: '40', end: '80' }

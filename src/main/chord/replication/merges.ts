@@ -1,7 +1,8 @@
 /**
- * Every join splits a view. Without merges a ring would have more and more views, and each death would change all of them.
- * Two views decide apart, so one of them is first *tied* to the other by all of its members, and decides nothing until the
- * other has. That one decides on the merged view as on any next view. docs/replication.md has the argument.
+ * Merges adjacent views. Every join splits a view, so without merges their number would keep growing, and each death
+ * would change them all. Two views run separate Paxos instances, so all members of the first view *tie* it to the
+ * second: they fence it and propose nothing until the second has decided. The second then chooses the merged view like
+ * any other successor. docs/replication.md has the safety argument.
  */
 import type { Storage } from '../records/storage'
 import type { Peers } from '../peers'
@@ -11,19 +12,19 @@ import { TIE_ROUND, MERGE_EPOCHS } from './acceptor-steps'
 import type { Replica } from './replica'
 import { isMember, nameOf, type View } from './view'
 
-/** A node that coordinates more views than this merges them. Requests wait during a merge, so a few are left alone. */
+/** A node merges views when it coordinates more than this. Merges stall requests, so a few views are tolerated. */
 export const MAX_VIEWS = 4
-/** Pause after a merge that failed, ms. */
+/** Delay after a failed merge. */
 const PAUSE_MS = 10_000
 
 export interface MergesDeps {
   readonly replica: Replica
   readonly peers: Peers
   readonly storage: Storage
-  readonly changer: ViewChange
+  readonly viewChange: ViewChange
   readonly clock: Clock
   readonly maxViews: number
-  /** Whether all members of a view answer, and no change of it is due. */
+  /** Whether all members of a view are responsive and no view change is due. */
   isSettled(view: View): boolean
   recheck(): void
 }
@@ -37,29 +38,29 @@ export class Merges {
     this.#deps = deps
   }
 
-  /** Whether a merge that is under way has fenced this view. */
+  /** Whether a merge in progress has fenced this view. */
   isChanging(view: View): boolean {
     return view === this.#changing
   }
 
-  /** Merges a view with a neighbour, if there are too many. The view's deletions may be forgotten up to `forgettableMs`. */
+  /** Merges a view with a neighbour if there are too many. Its tombstones may be collected up to `forgettableMs`. */
   consider(view: View, forgettableMs: number): void {
     const { replica, maxViews, isSettled } = this.#deps
-    const own = replica.state.acceptors.filter((one) => replica.coordinates(one))
-    if (own.length > maxViews) this.begin(view, forgettableMs, isSettled)
+    const coordinated = replica.state.acceptors.filter((one) => replica.coordinates(one))
+    if (coordinated.length > maxViews) this.begin(view, forgettableMs, isSettled)
   }
 
-  /** Merges a view with a neighbour if both are ready. Returns whether some merge is under way. */
+  /** Merges a view with a neighbour if both are ready. Returns whether any merge is in progress. */
   begin(view: View, forgettableMs: number, isReady: (view: View) => boolean): boolean {
     const { replica, clock } = this.#deps
     const { acceptors } = replica.state
     if (this.#changing !== null) return true
-    // One at a time: a view must not take part in a second merge while another is still tied to it.
+    // One merge at a time: a view must not enter a second merge while another view is still tied to it.
     if (clock.now() < this.#pausedUntilMs || acceptors.some(({ promised }) => promised?.round === TIE_ROUND))
       return false
-    const own = acceptors.filter((one) => replica.coordinates(one))
-    if (own.some(({ promised }) => promised !== null)) return false
-    // A node's own id stays the end of a view.
+    const coordinated = acceptors.filter((one) => replica.coordinates(one))
+    if (coordinated.some(({ promised }) => promised !== null)) return false
+    // The node's own id must remain a view boundary.
     const isBefore = (first: View, second: View): boolean =>
       first.end === second.start && first.end !== replica.incarnation.id
     const fits = (one: View): boolean =>
@@ -68,43 +69,48 @@ export class Merges {
       one.members.every((member) => isMember(view, member)) &&
       one.forgottenMs >= view.forgottenMs &&
       one.forgottenMs <= Math.max(view.forgottenMs, forgettableMs)
-    const other = own.find((one) => one.view !== view && fits(one.view) && isReady(one.view))?.view
+    const other = coordinated.find((one) => one.view !== view && fits(one.view) && isReady(one.view))?.view
     if (other === undefined || !isReady(view)) return false
     const [first, second] = isBefore(other, view) ? [other, view] : [view, other]
     if (other.forgottenMs === view.forgottenMs) void this.#run(first, () => this.#merge(first, second))
     else {
-      // Only views that have forgotten the same are merged, so this one catches up first.
+      // Only views with the same tombstone horizon can merge, so this one catches up first.
       const next = { ...view, epoch: view.epoch + 1, forgottenMs: other.forgottenMs }
-      void this.#run(view, () => this.#deps.changer.change(view, [next]))
+      void this.#run(view, () => this.#deps.viewChange.change(view, [next]))
     }
     return true
   }
 
   async #run(view: View, change: () => Promise<boolean>): Promise<void> {
-    const { clock, recheck: lookAgain } = this.#deps
+    const { clock, recheck } = this.#deps
     this.#changing = view
     if (!(await change())) this.#pausedUntilMs = clock.now() + PAUSE_MS
     this.#changing = null
-    lookAgain()
+    recheck()
   }
 
   async #merge(first: View, second: View): Promise<boolean> {
-    const { changer, storage } = this.#deps
-    return (await this.#tie(first, second)) && changer.change(second, [merged(first, second, storage.givenMs)])
+    const { viewChange, storage } = this.#deps
+    return (await this.#tie(first, second)) && viewChange.change(second, [merged(first, second, storage.givenMs)])
   }
 
   /** Resolves to whether every member has tied the view, and so is fenced in it. */
   async #tie(view: View, to: View): Promise<boolean> {
     const { replica, peers } = this.#deps
-    const { incarnation: party } = replica
-    const request = { view: nameOf(view), from: party, ballot: { round: TIE_ROUND, proposer: party.id }, next: [to] }
+    const { incarnation } = replica
+    const request = {
+      view: nameOf(view),
+      from: incarnation,
+      ballot: { round: TIE_ROUND, proposer: incarnation.id },
+      next: [to]
+    }
     if (replica.accept(request).verdict !== 'granted') return false
-    const asked = view.members.slice(1).map(({ id }) => peers.callUntilDead(id, 'accept', request).catch(() => null))
-    return (await Promise.all(asked)).every((answer) => answer?.verdict === 'granted')
+    const calls = view.members.slice(1).map(({ id }) => peers.callUntilDead(id, 'accept', request).catch(() => null))
+    return (await Promise.all(calls)).every((answer) => answer?.verdict === 'granted')
   }
 }
 
-/** `givenMs` is the wall time of the last version that their coordinator gave. */
+/** `givenMs` is the wall time of the last version that their coordinator assigned. */
 function merged(first: View, second: View, givenMs: number): View {
   return {
     ...second,

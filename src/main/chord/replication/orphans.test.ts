@@ -10,10 +10,10 @@ import type { Store } from '../ports'
 import { recordWith } from '../test/testing'
 import { NO_PAST, type View } from './view'
 
-test('strays go home past a range that waits for a silent node', async () => {
+test('orphans are handed off past a range that is waiting for an unresponsive node', async () => {
   const ring = new MemoryRing({ space: idSpace(8) })
   const nodes = ['10', '40', '70', 'a0'].map((id) => ring.make(id, id))
-  // Nobody serves (10, 30].
+  // No node serves (10, 30].
   for (const [i, node] of nodes.entries()) {
     const others = [...nodes.slice(i + 1), ...nodes.slice(0, i)].map(({ self }) => self)
     const predecessor = others[others.length - 1] ?? node.self
@@ -31,7 +31,7 @@ test('strays go home past a range that waits for a silent node', async () => {
   expect([holds('10', waiting), holds('40', waiting)]).toEqual([true, false])
 })
 
-test('a member that has not heard of its view is not relieved of its copies, for they count', async () => {
+test('a member that has missed its view keeps its replicas, because they count towards the quorum', async () => {
   const { ring, c, p, client } = await setting()
   const record = ring.stores.get(p.self.id)?.get(ring.hash(KEY), KEY)
   if (record === undefined) throw new Error('no copy')
@@ -44,7 +44,7 @@ test('a member that has not heard of its view is not relieved of its copies, for
   expect(await bring(client)).toEqual({ refused: [] })
 })
 
-test('a stray on its way home stays when its owner begins to bring the range back', async () => {
+test('an orphan being handed off is not dropped if its owner starts to transfer the range back', async () => {
   const ring = new MemoryRing({ latencyMs: 20 })
   await ring.start(2)
   const owner = ownerOf(ring, KEY)
@@ -63,7 +63,7 @@ test('a stray on its way home stays when its owner begins to bring the range bac
   expect(store?.get(record.keyId, KEY)).toEqual(record)
 })
 
-test('a stray goes home as soon as its range begins anew, though the ring is not calm', async () => {
+test('an orphan is handed off as soon as its range is taken over, even if the ring is not calm', async () => {
   const { ring, c, m, p, reader, read } = await setting(5, 6, 1)
   const keyId = ring.hash(KEY)
   const record = ring.stores.get(c.self.id)?.get(keyId, KEY)
@@ -75,7 +75,7 @@ test('a stray goes home as soon as its range begins anew, though the ring is not
   expect(await read(reader)).toBe('old')
 })
 
-test('a stray is not dropped while no member but its coordinator holds it', async () => {
+test('an orphan is not dropped while only its coordinator holds it', async () => {
   const all = await setting()
   const { ring, c, p, client, reader } = all
   const keys = keysOf(ring, c, 20).sort((a, b) => clockwiseFrom(c.self.id)(ring.hash(a), ring.hash(b)))
@@ -94,13 +94,13 @@ test('a stray is not dropped while no member but its coordinator holds it', asyn
   expect(text((await ring.finish(client.get(key))).record?.value)).toBe('only copy')
 })
 
-test('what a plain node has brought of its range stays while the other neighbour brings a range too', async () => {
+test('records imported from a foreign node stay while the other neighbour also transfers a range', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   await ring.start(3)
   const leaver = ownerOf(ring, KEY)
   const next = after(ring, leaver, 1)
   const joiner = ring.make('joiner', idBefore(next.self.id))
-  // It has a place and no range, as before a plain successor.
+  // It is on the ring but has no range, as when its successor is foreign.
   ring.network.lose = (method, to) => method === 'branches' && to === joiner.self.address
   await ring.finish(joiner.join([leaver.self]))
   const version = { wallMs: Math.floor(ring.clock.wall()), counter: 0, writer: leaver.self.id }
@@ -109,23 +109,23 @@ test('what a plain node has brought of its range stays while the other neighbour
     joiner.handle('bringHome', { from: { id: self.id, life: '' }, records, range: { start, end, whole: false } }, 1000)
   await bring(leaver, leaver.beliefs().predecessor, leaver.self.id, [record])
   await bring(next, leaver.self.id, joiner.self.id, [])
-  // It sends strays home as soon as it hears of a range that began anew.
+  // It hands off orphans as soon as it learns of a takeover.
   const [view] = (await next.handle('viewsOf', { start: leaver.self.id, end: next.self.id }, 1000)).views as [View]
   await joiner.handle('install', { views: [{ ...view, lossy: true, epoch: 99 }] }, 1000)
   await ring.clock.run(8000)
   expect(ring.stores.get(joiner.self.id)?.get(record.keyId, KEY)).toEqual(record)
 })
 
-test('a range that a plain node brings outranks the old views that nobody around knew', async () => {
+test('a range imported from a foreign node outranks old views that no neighbour knew', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [contact] = (await ring.start(2)) as [ChordNode]
   const joiner = ring.make('joiner')
   ring.network.lose = (method, to) => method === 'branches' && to === joiner.self.address
   await ring.finish(joiner.join([contact.self]))
   const arc = { start: joiner.beliefs().predecessor, end: joiner.self.id }
-  const gift = { from: { id: contact.self.id, life: '' }, records: [], range: { ...arc, whole: true } }
-  await ring.finish(Promise.resolve(joiner.handle('bringHome', gift, 1000)))
-  const members = [{ ...contact.self, life: 'of a plain node' }]
+  const handOff = { from: { id: contact.self.id, life: '' }, records: [], range: { ...arc, whole: true } }
+  await ring.finish(Promise.resolve(joiner.handle('bringHome', handOff, 1000)))
+  const members = [{ ...contact.self, life: 'of a foreign node' }]
   await joiner.handle('install', { views: [{ ...arc, epoch: 500, members, ...NO_PAST }] }, 1000)
   expect(joiner.coordinates(joiner.self.id)).toBe(true)
 })

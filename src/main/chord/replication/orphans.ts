@@ -1,6 +1,7 @@
 /**
- * Strays are records that lie here though no view of this node covers them: from a view that went on without it, or from an
- * earlier life. They go to the coordinator of their view, and are dropped here once it has them.
+ * An orphan is a record stored on this node outside all of its views, left over from a view that dropped the node or
+ * from an earlier incarnation. Orphans are handed off to their coordinator (the `bringHome` RPC), and deleted here once
+ * it has them.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import { type Arc, common, idBefore, overlaps, without } from '../arcs'
@@ -13,12 +14,12 @@ import type { Replica } from './replica'
 import type { AntiEntropy } from './anti-entropy'
 import { coordinatorOf, type View } from './view'
 
-/** Arcs that are sent home at once. */
-const AT_ONCE = 8
-/** The coordinator answers after a round to its members, and may have to wait for the end of a change of view. */
+/** The number of ranges handed off concurrently. */
+const CONCURRENCY = 8
+/** The hand-off timeout, in call timeouts. The coordinator calls its members, and may wait for a view change. */
 const ROUNDS = 4
 
-/** An arc, and who coordinates the view of it. */
+/** A range and its coordinator. */
 interface Part {
   readonly arc: Arc
   readonly to: Id
@@ -28,7 +29,7 @@ export interface OrphansDeps extends LookupDeps {
   readonly storage: Storage
   readonly replica: Replica
   readonly sync: AntiEntropy
-  /** Ranges that somebody is bringing here. */
+  /** Ranges that a foreign node is transferring to this node. */
   incoming(): readonly Arc[]
 }
 
@@ -40,14 +41,14 @@ export class Orphans {
     this.#deps = deps
   }
 
-  /** Whether nothing lies here that no view of this node covers. */
+  /** Whether this node holds no orphans. */
   get none(): boolean {
     const { store } = this.#deps.storage
     return store.size === 0 || this.#outside().every(({ start, end }) => firstOf(store.range(start, end)) === undefined)
   }
 
-  /** Sends them home. Resolves to whether none is left; never rejects. */
-  sendHome(): Promise<boolean> {
+  /** Hands off all orphans. Resolves to whether none is left; never rejects. */
+  handOff(): Promise<boolean> {
     this.#sending ??= this.#send()
       .catch(() => false)
       .finally(() => {
@@ -56,7 +57,7 @@ export class Orphans {
     return this.#sending
   }
 
-  /** The circle without this node's views. */
+  /** The parts of the ring outside this node's views. */
   #outside(): Arc[] {
     const { self, replica } = this.#deps
     let left: Arc[] = [{ start: self.id, end: self.id }]
@@ -66,32 +67,32 @@ export class Orphans {
 
   async #send(): Promise<boolean> {
     const { replica } = this.#deps
-    // First to the coordinators that this node knows; where these are out of date it asks the owner of the key.
-    for (let asksOwner = false; ;) {
+    // Try the known coordinators first. If they are out of date, query the key's owner.
+    for (let queryOwner = false; ;) {
       if (this.none) return true
-      const parts = await this.#parts(asksOwner)
+      const parts = await this.#parts(queryOwner)
       replica.clearTouched()
       const sent = await Promise.all(parts.map((part) => this.#sendPart(part)))
       const areSent = parts.length > 0 && sent.every((one) => one)
-      if (!areSent && asksOwner) return false
-      asksOwner = !areSent
+      if (!areSent && queryOwner) return false
+      queryOwner = !areSent
     }
   }
 
-  /** The next arcs outside of this node's views that hold something here, each with who coordinates it. */
-  async #parts(asksOwner: boolean): Promise<Part[]> {
+  /** The next ranges that contain orphans, each with its coordinator. */
+  async #parts(queryOwner: boolean): Promise<Part[]> {
     const { replica, self, storage, peers } = this.#deps
     const parts: Part[] = []
     let arcs = this.#outside()
-    for (const coming of this.#deps.incoming()) arcs = arcs.flatMap((one) => without(one, coming))
+    for (const incoming of this.#deps.incoming()) arcs = arcs.flatMap((one) => without(one, incoming))
     for (const outside of arcs) {
-      for (let left: Arc | null = outside; left !== null && parts.length < AT_ONCE;) {
+      for (let left: Arc | null = outside; left !== null && parts.length < CONCURRENCY;) {
         const first = firstOf(storage.store.range(left.start, left.end))
         if (first === undefined) break
         const { keyId } = first
-        const known = asksOwner ? undefined : replica.knownAt(keyId)
-        const { owner, view } = known === undefined ? await this.#askOwner(keyId) : { owner: self.id, view: known }
-        // What nobody serves has to wait, and what lies behind it does not.
+        const known = queryOwner ? undefined : replica.knownAt(keyId)
+        const { owner, view } = known === undefined ? await this.#queryOwner(keyId) : { owner: self.id, view: known }
+        // A range with no view has to wait, but must not block the ranges after it.
         const around = view ?? { start: idBefore(keyId), end: owner }
         const arc: Arc | undefined = common(left, around).find((one) => inArc(one.start, keyId, one.end))
         if (arc === undefined) break
@@ -105,26 +106,30 @@ export class Orphans {
     return parts
   }
 
-  /** Asks the owner of an id for its newest view. */
-  async #askOwner(keyId: Id): Promise<{ owner: Id; view: View | undefined }> {
+  /** Queries a key's owner for its newest view. */
+  async #queryOwner(keyId: Id): Promise<{ owner: Id; view: View | undefined }> {
     const { peers, replica, self } = this.#deps
     const { owner } = await find(this.#deps, keyId, [], null, ROUNDS * peers.timeoutMs)
     // An owner that has just joined may know no view.
-    const asked = new Set([owner.id, ...this.#heirs(keyId)])
-    asked.delete(self.id)
+    const queried = new Set([owner.id, ...this.#likelyRecipients(keyId)])
+    queried.delete(self.id)
     const arc = { start: idBefore(keyId), end: keyId }
-    const answers = await Promise.all([...asked].map((id) => peers.callUntilDead(id, 'viewsOf', arc).catch(() => null)))
+    const answers = await Promise.all(
+      [...queried].map((id) => peers.callUntilDead(id, 'viewsOf', arc).catch(() => null))
+    )
     for (const answer of answers) if (answer !== null) replica.install(answer.views)
-    // Plain nodes pass ranges on among themselves, and no decided view tells of that.
-    const plain = answers.flatMap((answer, i) => (peers.isForeign([...asked][i] as Id) ? (answer?.views ?? []) : []))
-    return { owner: owner.id, view: plain.find(({ start, end }) => inArc(start, keyId, end)) ?? replica.knownAt(keyId) }
+    // Foreign nodes pass ranges among themselves, which no decided view reflects.
+    const foreign = answers.flatMap((answer, i) =>
+      peers.isForeign([...queried][i] as Id) ? (answer?.views ?? []) : []
+    )
+    return {
+      owner: owner.id,
+      view: foreign.find(({ start, end }) => inArc(start, keyId, end)) ?? replica.knownAt(keyId)
+    }
   }
 
-  /**
-   * Who may know where a range went that this node gave away: the next node,
-   * and the last coordinator that this node heard of, which knows to whom it gave the range.
-   */
-  #heirs(keyId: Id): Id[] {
+  /** The nodes that may know where a range went: the successor, and the last known coordinator, which passed it on. */
+  #likelyRecipients(keyId: Id): Id[] {
     const { ring, replica } = this.#deps
     const view = replica.knownAt(keyId)
     return view === undefined ? [ring.head] : [ring.head, coordinatorOf(view).id]
@@ -140,7 +145,7 @@ export class Orphans {
     }
   }
 
-  /** The records of one arc to the coordinator of its view; dropped if nobody meanwhile began to count on them. */
+  /** Sends one range's records to its coordinator, then drops them unless a peer has started to rely on them. */
   async #handOver(part: Arc, to: Id): Promise<boolean> {
     const { storage, sync, replica } = this.#deps
     const held = [...storage.store.range(part.start, part.end)]
@@ -148,14 +153,14 @@ export class Orphans {
     if (first === undefined) return true
     const ids = new Set(await sync.differing(to, part))
     const missed = held.filter((record) => ids.has(record.keyId))
-    // The coordinator has to know which writes were replaced: a retry of one must not undo a later write.
+    // The coordinator must know which writes were replaced, so that a retry cannot undo a later write.
     await sync.pushReplaced(to, part)
-    // At least one record is sent: the answer shows whether that node still coordinates the view.
+    // Send at least one record: the reply shows whether that node still coordinates the view.
     for (const records of chunksOf(missed.length > 0 ? missed : [first]))
-      if (!(await this.#bring(to, records))) return false
+      if (!(await this.#sendRecords(to, records))) return false
     if (replica.wasTouched(part)) return false
-    // A plain node may have begun to bring the range back meanwhile: what it brought is what lies here.
-    if (this.#deps.incoming().some((coming) => overlaps(coming, part))) return false
+    // A foreign node may have started to transfer the range back, in which case these are the transferred records.
+    if (this.#deps.incoming().some((incoming) => overlaps(incoming, part))) return false
     for (const record of held) {
       const isSame = storage.store.get(record.keyId, record.key) === record
       if (isSame && replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
@@ -163,7 +168,7 @@ export class Orphans {
     return true
   }
 
-  async #bring(to: Id, records: StoredRecord[]): Promise<boolean> {
+  async #sendRecords(to: Id, records: StoredRecord[]): Promise<boolean> {
     const { peers, replica } = this.#deps
     const request = { from: replica.incarnation, records, range: null }
     const { refused } = await peers.call(to, 'bringHome', request, ROUNDS * peers.timeoutMs)

@@ -9,7 +9,7 @@ import { NO_PAST } from './view'
 
 const COPIES = 3
 
-/** Which views are not what the ring and the number of copies say, in words. */
+/** Describes the views that do not match the ring and the replication factor. */
 function wrongViews(ring: MemoryRing, copies = COPIES): string[] {
   const nodes = inOrder(ring)
   return nodes.flatMap((node) => {
@@ -44,14 +44,14 @@ async function filled(nodes: number, keys: number): Promise<{ ring: MemoryRing; 
   return { ring, keys: await fill(ring, keys) }
 }
 
-describe('a ring with copies', () => {
-  test('keeps each record at its owner and the next two nodes', async () => {
+describe('a replicated ring', () => {
+  test('stores each record on its owner and the next two nodes', async () => {
     const { ring, keys } = await filled(6, 30)
     await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('is looked after by its coordinators: at rest no member asks whether they are there', async () => {
+  test('is monitored by its coordinators: when idle, no member probes them', async () => {
     const { ring } = await filled(6, 0)
     await ring.clock.run(40_000)
     const { calls } = ring.network
@@ -63,7 +63,7 @@ describe('a ring with copies', () => {
     expect(since('confirm')).toBeGreaterThanOrEqual(24)
   })
 
-  test('says on how many copies a write was when it was acknowledged', async () => {
+  test('reports how many replicas held a write when it was acknowledged', async () => {
     const { ring } = await filled(5, 0)
     const [node] = inOrder(ring)
     if (node === undefined) throw new Error('no node')
@@ -76,7 +76,7 @@ describe('a ring with copies', () => {
     expect(await put('one')).toBe('1 of 3')
   })
 
-  test('of two nodes keeps two copies of each record', async () => {
+  test('of two nodes keeps two replicas of each record', async () => {
     const { ring, keys } = await filled(2, 10)
     await until(ring, () => keys.every((key) => holders(ring, key) === 2))
     expect(await missing(ring, keys)).toEqual([])
@@ -91,7 +91,7 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('copies the records of a dead coordinator while another member still takes its place', async () => {
+  test('copies the records of a dead coordinator while failover is still in progress', async () => {
     const ring = new MemoryRing({ replicas: COPIES, latencyMs: 50 })
     await ring.start(6)
     await quiet(ring)
@@ -104,7 +104,7 @@ describe('a ring with copies', () => {
     expect(heir.coordinates(ring.hash('key'))).toBe(false)
   })
 
-  test('gives a joiner its range, and drops what lies outside of the views', async () => {
+  test('gives a joining node its range, and drops records outside the views', async () => {
     const { ring, keys } = await filled(4, 60)
     const joiner = ring.make('joiner')
     void joiner.join([(inOrder(ring)[0] as ChordNode).self])
@@ -123,7 +123,7 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('lets a node leave where a round of answers takes a third of the deadline of a call', async () => {
+  test('lets a node leave when a round trip takes a third of the call timeout', async () => {
     const ring = new MemoryRing({ replicas: COPIES, latencyMs: 90 })
     await ring.start(6)
     await quiet(ring)
@@ -134,11 +134,11 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('lets no node leave that may hold the last copy, for the others of its view are dead', async () => {
+  test('keeps a node from leaving if it may hold the last replica because the other members are dead', async () => {
     const { ring, keys } = await filled(6, 20)
     const owner = ownerOf(ring, keys[0] as string)
     const others = [1, 2].map((steps) => after(ring, owner, steps))
-    // Nobody can decide on the next view meanwhile.
+    // The next view cannot be decided meanwhile.
     ring.network.lose = (method) => method === 'prepare' || method === 'push'
     for (const one of others) ring.crash(one)
     const outcome = await ring.finish(owner.leave(1000))
@@ -149,11 +149,11 @@ describe('a ring with copies', () => {
     expect(await missing(ring, [keys[0] as string])).toEqual([])
   })
 
-  test('lets no node leave that alone knows who takes over', async () => {
-    // Records would find their way to who takes over, and so tell of it: there are none.
+  test('keeps a node from leaving if it alone knows who takes over', async () => {
+    // There are no records, because handing them off would reveal the new owner.
     const { ring } = await filled(7, 0)
     const leaver = inOrder(ring)[0] as ChordNode
-    // The others of its view die, and nobody can take their place.
+    // The other members of its view die, and no node can replace them.
     ring.network.lose = (method) => method === 'push' || method === 'branches'
     for (const one of [1, 2].map((steps) => after(ring, leaver, steps))) ring.crash(one)
     await until(ring, () => leaver.views()?.every(({ members }) => members.length === 1) === true)
@@ -167,8 +167,8 @@ describe('a ring with copies', () => {
     expect(views.filter(({ end, lossy }) => lossy && end === leaver.self.id)).toEqual([])
   })
 
-  test('gives no copies to a node that leaves, however long that takes', async () => {
-    // Whoever gives copies to this node does not stand in its own list.
+  test('gives no replicas to a leaving node, however long it takes to leave', async () => {
+    // A node that replicates to this one is not in this one's successor list.
     const ring = new MemoryRing({ replicas: COPIES, successors: 3 })
     await ring.start(8)
     await quiet(ring)
@@ -186,7 +186,7 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('answers within a second, and lets leavers go soon, while nodes die, join and leave', async () => {
+  test('answers within a second, and releases leaving nodes promptly, while nodes die, join and leave', async () => {
     const { ring, keys } = await filled(9, 20)
     const slow: string[] = []
     let isOver = false
@@ -197,7 +197,7 @@ describe('a ring with copies', () => {
         const node = running[i % running.length] as ChordNode
         const key = keys[i % keys.length] as string
         const startedMs = ring.clock.now()
-        // A node that dies answers nobody.
+        // A dying node answers no requests.
         await Promise.race([node.get(key).catch(() => pause(2000)), pause(2000)])
         const tookMs = ring.clock.now() - startedMs
         if (tookMs > 1000 && ring.nodes.get(node.self.id) === node) slow.push(`${key} took ${tookMs} ms`)
@@ -225,7 +225,7 @@ describe('a ring with copies', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('answers while it is asked all the time and a round of answers takes half of the deadline of a call', async () => {
+  test('answers under constant load when a round trip takes half the call timeout', async () => {
     const ring = new MemoryRing({ replicas: COPIES, latencyMs: 125 })
     await ring.start(4)
     await quiet(ring)
@@ -245,7 +245,7 @@ describe('a ring with copies', () => {
     await quiet(ring)
   })
 
-  test('goes on without an owner that hangs, and the owner knows when it is back', async () => {
+  test('continues without a hung owner, which learns of that when it resumes', async () => {
     const { ring, keys } = await filled(5, 40)
     const key = keys[0] as string
     const owner = ownerOf(ring, key)
@@ -259,19 +259,19 @@ describe('a ring with copies', () => {
     expect((await missing(ring, keys)).filter((one) => one !== key)).toEqual([])
   })
 
-  test('finds again what the only node that knew of a view had given to others', async () => {
+  test('recovers the records that the only node to know a view had given to others', async () => {
     const { ring, keys } = await filled(7, 30)
     await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
     const [owner] = inOrder(ring) as [ChordNode]
     ring.network.lose = (method) => method === 'push' || method === 'branches'
     for (const one of [1, 2].map((steps) => after(ring, owner, steps))) ring.crash(one)
     await until(ring, () => owner.views()?.every(({ members }) => members.length === 1) === true)
-    // It has new members from now on, who hold everything, and dies before one of them has heard of that.
+    // It now has new members that hold everything, and dies before any of them learns of that.
     ring.network.lose = (method, to) => method === 'install' && to !== owner.self.address
     await until(ring, () => owner.views()?.some(({ members }) => members.length > 1) === true)
     const begun = ring.events.length
     ring.crash(owner)
-    // What it said with its last breath is on its way, and lost as well.
+    // Its last messages are still in flight, and are lost too.
     await ring.clock.run(10)
     ring.network.lose = () => false
     const isAnew = (): boolean => ring.events.slice(begun).some((one) => one.type === 'view-changed' && one.lossy)
@@ -281,10 +281,10 @@ describe('a ring with copies', () => {
   })
 
   test.each(['neighbours', 'owner'])(
-    'lets nobody go on alone with a view that was replaced, by the word of its %s',
+    'keeps a member from continuing alone with a replaced view, once it has queried its %s',
     async (who) => {
       const { ring } = await filled(12, 0)
-      // So far from the owner of a range a newcomer is told nothing of its views.
+      // A new node this far from the range's owner is not notified of its views.
       const [contact] = inOrder(ring) as [ChordNode]
       const late = ring.make('late')
       void late.join([contact.self])
@@ -310,14 +310,14 @@ describe('a ring with copies', () => {
     }
   )
 
-  test('refuses what it cannot promise: a view that has lost its majority', async () => {
+  test('refuses requests for a view that has lost its majority', async () => {
     const { ring, keys } = await filled(5, 20)
     const key = keys[0] as string
     const owner = ownerOf(ring, key)
     for (const steps of [1, 2]) ring.network.hang(after(ring, owner, steps).self.address)
     const write = owner.put(key, bytes('alone'), 0, 2000)
     await expect(ring.finish(write)).rejects.toThrow(/of 3 copies of \(.*\] are unreachable/)
-    // It tries to change the view without them, which cannot be decided, and says so for as long as that lasts.
+    // It tries to remove them, cannot get a decision, and reports that for as long as it lasts.
     const states = () => owner.views()?.map(({ state }) => state)
     await until(ring, () => states()?.includes('unreachable') === true)
     await ring.clock.run(3000)
@@ -326,7 +326,7 @@ describe('a ring with copies', () => {
     await quiet(ring)
   })
 
-  test('takes 500 writes at once, while its views have just begun', async () => {
+  test('accepts 500 concurrent writes just after its views have started', async () => {
     const ring = new MemoryRing({ replicas: COPIES, latencyMs: 20 })
     await ring.start(8)
     const nodes = inOrder(ring)
@@ -334,7 +334,7 @@ describe('a ring with copies', () => {
     expect(await ring.finish(Promise.all(puts))).toHaveLength(500)
   })
 
-  test('says of copies that all answer, and too late, that they were slow', async () => {
+  test('reports replicas as slow if they all answer too late', async () => {
     const ring = new MemoryRing({ replicas: COPIES, latencyMs: 125 })
     await ring.start(4)
     await quiet(ring)
@@ -342,7 +342,7 @@ describe('a ring with copies', () => {
     await expect(ring.finish(write)).rejects.toThrow(/^copies of \(.*\] did not agree in 200 ms: "key"$/)
   })
 
-  test('has another number of copies from when it is told', async () => {
+  test('applies a new replication factor', async () => {
     const { ring, keys } = await filled(6, 20)
     for (const copies of [5, 2]) {
       for (const node of inOrder(ring)) node.setCopies(copies)

@@ -1,6 +1,7 @@
 /**
- * How a node answers for its ranges, with one copy of each record or several. It puts the parts together and says who hears of
- * what; docs/replication.md has the protocol with its argument.
+ * The root of a node's replication layer, for any replication factor. It creates the components, routes events between
+ * them, and starts and stops coordinators as views change. docs/replication.md describes the protocol and why it is
+ * safe.
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeEvent } from '../../../shared/events'
@@ -34,7 +35,7 @@ import { RequestRouter } from './request-router'
 import { Tombstones } from './tombstones'
 import { coordinatorOf, type ViewMember, NO_PAST, unknownPast, type View } from './view'
 
-/** Nodes behind the members that are told of new views: they know them if all members die at once. */
+/** How many successors beyond the members are notified of new views, in case all members die at once. */
 const AUDIENCE = 2
 
 export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
@@ -48,34 +49,34 @@ export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly transport: Transport
   readonly clock: Clock
   readonly random: Random
-  /** How long a tombstone is kept at least, ms. */
+  /** The minimum lifetime of a tombstone. */
   readonly tombstoneMs: number
-  /** A node that coordinates more views than this merges them. */
+  /** A node that coordinates more views than this merges some of them. */
   readonly maxViews: number
-  /** Throws ChordError `invalid` for a record that may not be taken in. */
+  /** Throws ChordError `invalid` if the record must be rejected. */
   check(record: StoredRecord): void
   emit(event: NodeEvent): void
-  /** A round of maintenance soon. */
+  /** Schedules a maintenance round soon. */
   wake(): void
 }
 
 export class RangeManager {
   readonly #deps: RangeManagerDeps
   readonly replica: Replica
-  readonly #upkeep: ViewReconciler
-  readonly #changer: ViewChange
+  readonly #reconciler: ViewReconciler
+  readonly #viewChange: ViewChange
   readonly #learners: Learners
-  readonly #strays: Orphans
-  readonly #claims: Takeover
-  readonly #retirement: Decommission
+  readonly #orphans: Orphans
+  readonly #takeover: Takeover
+  readonly #decommission: Decommission
   readonly #tombstones: Tombstones
-  readonly #lives: MemberLiveness
-  readonly #silent: Suspects
-  /** Takes ranges from plain nodes. */
+  readonly #liveness: MemberLiveness
+  readonly #suspects: Suspects
+  /** Receives ranges from foreign nodes. */
   readonly foreignImport: ForeignImport
-  /** Answers requests. */
+  /** Serves reads and writes. */
   readonly serving: RequestRouter
-  /** Those of the views that this node coordinates. */
+  /** One for each view that this node coordinates. */
   #coordinators: readonly Coordinator[] = []
   #closed = false
 
@@ -84,19 +85,23 @@ export class RangeManager {
     const { self, peers, storage } = deps
     this.replica = new Replica({
       ...deps,
-      hasSilent: () => silent.probe(),
-      onContact: ({ life }) => lives.spoke(life),
-      probeCoordinator: (view) => lives.probe([coordinatorOf(view)]),
-      onConfirmed: (view) => this.#upkeep.confirmed(view)
+      hasSilent: () => suspects.probe(),
+      onContact: ({ life }) => liveness.spoke(life),
+      probeCoordinator: (view) => liveness.probe([coordinatorOf(view)]),
+      onConfirmed: (view) => this.#reconciler.confirmed(view)
     })
     const replica = this.replica
-    const silent = new Suspects({ ...deps, onViews: (views) => replica.install(views) })
-    const lives = new MemberLiveness({ ...deps, incarnation: replica.incarnation, onDead: () => this.#onMemberDied() })
-    this.#lives = lives
-    this.#silent = silent
+    const suspects = new Suspects({ ...deps, onViews: (views) => replica.install(views) })
+    const liveness = new MemberLiveness({
+      ...deps,
+      incarnation: replica.incarnation,
+      onDead: () => this.#onMemberDied()
+    })
+    this.#liveness = liveness
+    this.#suspects = suspects
     peers.onLife((id, life) => {
-      lives.spoke(life)
-      silent.spoke(id)
+      liveness.spoke(life)
+      suspects.spoke(id)
     })
     const sync = new AntiEntropy({
       ...deps,
@@ -105,127 +110,129 @@ export class RangeManager {
     })
     this.#tombstones = new Tombstones(deps)
     const shared = {
-      ...{ ...deps, self, replica, sync, liveness: lives, tombstones: this.#tombstones },
-      handover: new ForeignExport({ ...deps, replica }),
-      leaves: () => this.#retirement.leaves,
+      ...{ ...deps, self, replica, sync, liveness, tombstones: this.#tombstones },
+      foreignExport: new ForeignExport({ ...deps, replica }),
+      leaves: () => this.#decommission.leaves,
       coordinatorOf: (view: View) => this.#coordinatorOf(view)
     }
-    this.#changer = new ViewChange({ ...shared, silent, audience: () => this.#audience })
+    this.#viewChange = new ViewChange({ ...shared, suspects, audience: () => this.#audience })
     this.#learners = new Learners({ ...shared, self: self.id })
-    this.#strays = new Orphans({ ...deps.lookup, storage, replica, sync, incoming: () => this.foreignImport.incoming })
-    this.#upkeep = new ViewReconciler({
+    this.#orphans = new Orphans({ ...deps.lookup, storage, replica, sync, incoming: () => this.foreignImport.incoming })
+    this.#reconciler = new ViewReconciler({
       ...shared,
-      changer: this.#changer,
+      viewChange: this.#viewChange,
       learners: this.#learners,
       replicas: () => deps.ring.copies,
-      leavesWith: (id) => this.#retirement.isWithIt(id),
+      leavesWith: (id) => this.#decommission.isWithIt(id),
       recheck: () => this.recheck()
     })
-    this.#claims = new Takeover({ ...shared, silent, mayClaim: () => this.#mayClaim })
+    this.#takeover = new Takeover({ ...shared, suspects, mayClaim: () => this.#mayClaim })
     this.serving = new RequestRouter(shared)
     this.foreignImport = new ForeignImport({
       ...shared,
       serving: this.serving,
       audience: () => this.#audience,
-      gaveAll: (party) => this.#upkeep.gave(party)
+      gaveAll: (incarnation) => this.#reconciler.gave(incarnation)
     })
-    this.#retirement = new Decommission({
+    this.#decommission = new Decommission({
       ...shared,
-      upkeep: this.#upkeep,
-      claims: this.#claims,
-      orphans: this.#strays,
+      reconciler: this.#reconciler,
+      takeover: this.#takeover,
+      orphans: this.#orphans,
       serving: this.serving
     })
-    replica.onChange((before) => this.#changed(before))
+    replica.onChange((before) => this.#onReplicaChanged(before))
     storage.onStored((record, past) => {
-      this.serving.coordinatorAt(record.keyId)?.took(record, past)
-      this.#upkeep.onStored(record)
+      this.serving.coordinatorAt(record.keyId)?.replicate(record, past)
+      this.#reconciler.onStored(record)
     })
   }
 
-  /** Neighbours that hear of every view which this node decides. */
+  /** The neighbours that are notified of every view that this node decides. */
   get #audience(): Id[] {
     const { state, copies } = this.#deps.ring
     return [state.pred, ...state.succ.slice(0, copies - 1 + AUDIENCE)]
   }
 
-  /** A leaver does while it holds strays: if its heir is gone, nobody else begins the range before it has said goodbye. */
+  /**
+   * A leaving node may still take over a range while it holds orphans: if its successor has died, no other node will do
+   * so until it has left.
+   */
   get #mayClaim(): boolean {
     const { membership, ring } = this.#deps
-    return this.#retirement.leaves ? ring.isOnRing && !this.#strays.none : membership.takesPart
+    return this.#decommission.leaves ? ring.isOnRing && !this.#orphans.none : membership.takesPart
   }
 
   #coordinatorOf(view: View): Coordinator | undefined {
     return this.#coordinators.find((one) => one.view === view)
   }
 
-  /** First node of a ring, or placed in one with a range of its own. */
+  /** Creates the first view, on the first node of a ring or on a node that is bootstrapped with its own range. */
   start(from: Id, hasDisks = false): void {
     const { self, storage, clock } = this.#deps
     const member: ViewMember = { ...this.replica.incarnation, address: self.address }
-    // A ring that starts again from its disks: the other records come with the other nodes.
+    // If the ring is restarting from disk, the remaining records arrive with the other nodes.
     const past = hasDisks || storage.store.size > 0 ? unknownPast(clock.wall()) : NO_PAST
     this.replica.install([{ start: from, end: self.id, epoch: 1, members: [member], ...past }])
   }
 
-  /** What a round of maintenance does. `calm`: nothing has changed for a while. */
+  /** Runs one maintenance round. `calm` means that nothing has changed for a while. */
   check(calm: boolean): void {
     if (this.#closed) return
-    // A node may get its range before it has its place.
-    this.#tellWhenServing()
-    this.#upkeep.check(calm)
-    this.#claims.check()
-    if (calm) void this.#strays.sendHome()
+    // A node may receive its range before it has finished joining the ring.
+    this.#reportIfServing()
+    this.#reconciler.check(calm)
+    this.#takeover.check()
+    if (calm) void this.#orphans.handOff()
   }
 
-  /** There are signs that a process of this node has ended. */
+  /** Called when there are signs that a process of this peer has exited. */
   mayHaveDied(id: Id): void {
-    if (!this.#closed) this.#upkeep.mayHaveDied(id)
+    if (!this.#closed) this.#reconciler.mayHaveDied(id)
   }
 
-  /** A person says that a node will never answer again: all its lives that are known here count as dead. */
+  /** An operator declares that a node will never answer again. All its known incarnations then count as dead. */
   declareGone(id: Id): void {
     const members = this.replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
-    for (const member of members) this.#lives.declareDead(member)
-    // It may also be waited for as one who might know of views that nobody else has heard of.
-    this.#silent.declareGone(id)
+    for (const member of members) this.#liveness.declareDead(member)
+    // A takeover may also be waiting for it, in case it knows views that no other node does.
+    this.#suspects.declareGone(id)
     this.#onMemberDied()
   }
 
-  /** A member was found dead. */
   #onMemberDied(): void {
     if (this.#closed) return
-    this.#changer.onMemberDied()
+    this.#viewChange.onMemberDied()
     this.recheck()
   }
 
-  /** Tells a new successor of the views here: it needs them if this node dies. */
+  /** Sends this node's views to a new successor, which needs them if this node dies. */
   headChanged(): void {
     const { ring, peers, self } = this.#deps
-    const own = this.replica.state.acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
-    if (own.length > 0 && ring.head !== self.id)
-      peers.send(ring.head, 'install', { views: own.map(({ view }) => view) })
+    const coordinated = this.replica.state.acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
+    if (coordinated.length > 0 && ring.head !== self.id)
+      peers.send(ring.head, 'install', { views: coordinated.map(({ view }) => view) })
   }
 
-  /** Checks views and claims at once: the pointers changed, or a peer is down. */
+  /** Checks views and takeovers immediately, because the ring pointers changed or a peer is down. */
   recheck(): void {
     if (this.#closed) return
-    this.#upkeep.check(false)
-    this.#claims.check()
+    this.#reconciler.check(false)
+    this.#takeover.check()
   }
 
   leave(timeoutMs: number, options: LeaveOptions): Promise<LeaveOutcome> {
-    return this.#retirement.leave(timeoutMs, options)
+    return this.#decommission.leave(timeoutMs, options)
   }
 
-  retire(party: Incarnation): void {
-    this.#upkeep.retire(party)
+  retire(incarnation: Incarnation): void {
+    this.#reconciler.retire(incarnation)
   }
 
-  /** Ends everything: no timer goes on. */
+  /** Stops all work and timers. */
   close(): void {
     this.#closed = true
-    this.#changer.close()
+    this.#viewChange.close()
     this.#learners.close()
     for (const one of this.#coordinators) one.close()
     this.serving.close()
@@ -235,11 +242,11 @@ export class RangeManager {
   views(): RangeView[] {
     return this.replica.state.acceptors
       .filter((acceptor) => this.replica.coordinates(acceptor))
-      .map((acceptor) => this.#shown(acceptor))
+      .map((acceptor) => this.#toRangeView(acceptor))
   }
 
-  #shown({ view, promised }: Acceptor): RangeView {
-    const isReachable = this.#coordinatorOf(view)?.isReachable !== false && !this.#changer.isStuck(view)
+  #toRangeView({ view, promised }: Acceptor): RangeView {
+    const isReachable = this.#coordinatorOf(view)?.isReachable !== false && !this.#viewChange.isStuck(view)
     return {
       start: view.start,
       end: view.end,
@@ -249,80 +256,80 @@ export class RangeManager {
     }
   }
 
-  /** Whether this node coordinates the view of an id, as far as it knows. */
+  /** Whether this node believes that it coordinates the key's view. */
   coordinates(keyId: Id): boolean {
     const acceptor = this.replica.acceptorAt(keyId)
     return acceptor !== undefined && this.replica.coordinates(acceptor)
   }
 
-  /** Whether this node is a member of the view of an id, as far as it knows. */
+  /** Whether this node believes that it is a member of the key's view. */
   holds(keyId: Id): boolean {
     return this.replica.acceptorAt(keyId) !== undefined
   }
 
-  // What changes.
+  // Reactions to changes in the replica's state.
 
-  #changed(before: ReplicaState): void {
+  #onReplicaChanged(before: ReplicaState): void {
     if (this.#closed) return
     const { storage, peers, self, wake, emit, clock } = this.#deps
     const { acceptors } = this.replica.state
     for (const { view } of acceptors) {
       if (before.acceptors.some((one) => one.view === view)) continue
       peers.learn(...view.members)
-      // Nobody is left who knows which writes were replaced before the loss: a retry could undo a later one.
-      if (this.#isLossNews(view, before)) storage.recent.beganAnew(view, clock.now())
+      // No survivor knows which writes were replaced before the loss, so a retry could undo a later write.
+      if (this.#isFirstViewSinceLoss(view, before)) storage.recent.beganAnew(view, clock.now())
       this.#tombstones.begun(
         view,
         before.acceptors.map((one) => one.view)
       )
     }
-    if (this.replica.state.known !== before.known) this.#sendToLost(before)
+    if (this.replica.state.known !== before.known) this.#handOffAfterLoss(before)
     if (
       acceptors.length === before.acceptors.length &&
       acceptors.every((one, i) => isSameAcceptor(one, before.acceptors[i] as Acceptor))
     )
       return
-    const own = acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
+    const coordinated = acceptors.filter((acceptor) => this.replica.coordinates(acceptor))
     for (const one of this.#coordinators) {
-      if (own.some(({ view }) => view === one.view)) continue
+      if (coordinated.some(({ view }) => view === one.view)) continue
       one.close()
       const { start, end, epoch } = one.view
       emit({ type: 'view-ended', node: self.id, start, end, epoch })
     }
-    this.#coordinators = own.map(({ view }) => this.#coordinatorOf(view) ?? this.#begin(view))
-    this.serving.begin(this.#coordinators.filter((_, i) => own[i]?.promised === null))
+    this.#coordinators = coordinated.map(({ view }) => this.#coordinatorOf(view) ?? this.#startCoordinator(view))
+    this.serving.setCoordinators(this.#coordinators.filter((_, i) => coordinated[i]?.promised === null))
     storage.serve(this.#servedFrom(), 'view changed')
-    this.#tellWhenServing()
-    this.serving.changed()
-    // The new coordinator has all records of the range. Copies that stayed here would grow old.
+    this.#reportIfServing()
+    this.serving.onViewsChanged()
+    // The new coordinator has all records in the range. Replicas left here would go stale.
     const gaveAway = before.acceptors.some(
       (one) => this.replica.coordinates(one) && acceptorOf(this.replica.state, one.view) === undefined
     )
-    if (gaveAway && !this.#retirement.leaves) void this.#strays.sendHome()
+    if (gaveAway && !this.#decommission.leaves) void this.#orphans.handOff()
     wake()
   }
 
-  /** A range that began anew lacks the strays that lie here, and reads miss them until they are home. So they do not wait for calm. */
-  #sendToLost(before: ReplicaState): void {
-    const isNews = (view: View): boolean => view.lossy && before.known.every((one) => one.view !== view)
-    if (this.#retirement.leaves || !this.replica.state.known.some(({ view }) => isNews(view))) return
-    // A sending that is under way may still be trying the dead coordinator.
-    void this.#strays.sendHome().then((isDone) => isDone || this.#closed || this.#strays.sendHome())
+  /** After a takeover, reads miss the orphans stored here, so they are handed off without waiting for a calm round. */
+  #handOffAfterLoss(before: ReplicaState): void {
+    const isNewLoss = (view: View): boolean => view.lossy && before.known.every((one) => one.view !== view)
+    if (this.#decommission.leaves || !this.replica.state.known.some(({ view }) => isNewLoss(view))) return
+    // A hand-off already in progress may still be trying the dead coordinator.
+    void this.#orphans.handOff().then((isDone) => isDone || this.#closed || this.#orphans.handOff())
   }
 
-  #tellWhenServing(): void {
+  #reportIfServing(): void {
     const { membership, self } = this.#deps
     if (this.coordinates(self.id) && membership.takesPart) membership.serves()
   }
 
-  /** Whether the range was lost with its members a moment ago, and this node is in a view of it for the first time since. */
-  #isLossNews(view: View, { acceptors }: ReplicaState): boolean {
+  /** Whether the range recently lost its members, and this is the first view of it that this node has joined since. */
+  #isFirstViewSinceLoss(view: View, { acceptors }: ReplicaState): boolean {
     const { lostMs, lossy } = view
     const isRecent = lossy || (lostMs !== 0 && this.#deps.clock.wall() < lostMs + RETRY_MS)
     return isRecent && !acceptors.some((one) => one.view.lostMs === lostMs && overlaps(one.view, view))
   }
 
-  #begin(view: View): Coordinator {
+  #startCoordinator(view: View): Coordinator {
     const { storage, emit, self } = this.#deps
     storage.raiseClock(view.floorMs)
     const coordinator = new Coordinator(view, {
@@ -330,20 +337,20 @@ export class RangeManager {
       incarnation: this.replica.incarnation,
       neighbours: (of) => this.#audience.filter((id) => of.members.every((one) => one.id !== id)),
       isFenced: (of) => (acceptorOf(this.replica.state, of)?.promised ?? null) !== null,
-      onRefused: (of, member, answer) => this.#upkeep.refused(of, member, answer)
+      onRefused: (of, member, answer) => this.#reconciler.refused(of, member, answer)
     })
     const { start, end, epoch, lossy } = view
     emit({ type: 'view-changed', node: self.id, start, end, epoch, members: view.members.map((one) => one.id), lossy })
     return coordinator
   }
 
-  /** Start of the arc that ends at this node and that it coordinates without a gap; null when there is none. */
+  /** The start of the contiguous range that this node coordinates up to its own id; null if there is none. */
   #servedFrom(): Id | null {
     const { self } = this.#deps
-    const own = this.replica.state.acceptors
+    const coordinated = this.replica.state.acceptors
       .filter((acceptor) => this.replica.coordinates(acceptor))
       .map((acceptor) => acceptor.view)
-    return coveredFrom(own, self.id)
+    return coveredFrom(coordinated, self.id)
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * Looks after the views of a node: in each round of maintenance, and when somebody dies or the pointers change, it asks
- * plan-steps.ts what should come next for each of them, and has it done.
+ * The control loop for a node's views. In each maintenance round, and whenever a peer dies or the ring pointers change,
+ * it gets a plan for each view from plan-steps.ts and carries it out. It also schedules anti-entropy between the
+ * members.
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -24,22 +25,22 @@ import type { AntiEntropy } from './anti-entropy'
 import type { Tombstones } from './tombstones'
 import { type ViewMember, textOf, type View, type ViewName } from './view'
 
-/** After a change that failed the next one waits for up to so long, ms: two proposers must not outbid each other for ever. */
+/** Bounds of the random backoff after a failed view change, which stops proposers from duelling forever. */
 const BACKOFF_MS = 60
 const MAX_BACKOFF_MS = 1000
-/** A leaver that did not say again that it leaves has changed its mind after this, ms. */
+/** A node that does not repeat its `retire` message within this time is assumed to be staying. */
 const RETIRING_MS = 1000
-/** How often members that were seen to hold the same are compared again while nothing goes on, ms. */
+/** The interval of anti-entropy for an idle view whose members were last found in sync. */
 const COMPARE_MS = 20_000
 /**
- * How long the other members do without a word of the coordinator until they ask whether it is there, ms: longer than it
- * takes to compare copies anew. Its death shows sooner: its neighbours ask it all along.
+ * How long members go without a message from the coordinator before they probe it; longer than the anti-entropy
+ * interval. Its death is noticed sooner, because its ring neighbours poll it continually.
  */
-const DOUBT_MS = 30_000
-/** How often they ask the coordinator while they leave, a member before them is down, or the arc is theirs by the pointers, ms. */
+const IDLE_PROBE_MS = 30_000
+/** The probe interval while this node is leaving, an earlier member is down, or this node owns the range. */
 const SUSPECT_MS = 100
-/** Notes of so many views may be kept before those of views that are over go. */
-const FORGET_ABOVE = 256
+/** Bookkeeping for ended views is pruned once there are more entries than this. */
+const PRUNE_ABOVE = 256
 
 export interface ViewReconcilerDeps {
   readonly self: NodeRef
@@ -47,9 +48,9 @@ export interface ViewReconcilerDeps {
   readonly ring: Ring
   readonly peers: Peers
   readonly sync: AntiEntropy
-  readonly changer: ViewChange
+  readonly viewChange: ViewChange
   readonly learners: Learners
-  readonly handover: ForeignExport
+  readonly foreignExport: ForeignExport
   readonly liveness: MemberLiveness
   readonly storage: Storage
   readonly tombstones: Tombstones
@@ -58,26 +59,26 @@ export interface ViewReconcilerDeps {
   readonly maxViews: number
   replicas(): number
   leaves(): boolean
-  /** Whether another node leaves together with this one, so that it takes nothing over. */
+  /** Whether another node is leaving together with this one, and so cannot take anything over. */
   leavesWith(id: Id): boolean
   coordinatorOf(view: View): Coordinator | undefined
   /**
-   * Looks after the ranges once more. It wakes no round of maintenance: a view may wait for a silent member for long, and a node
-   * that is never calm sends no strays home.
+   * Checks the ranges again without waking a maintenance round. A view may wait a long time for an unresponsive member,
+   * and a node that is never calm would never hand off its orphans.
    */
   recheck(): void
 }
 
 export class ViewReconciler {
   readonly #deps: ViewReconcilerDeps
-  /** Lives of leavers, and until when their word holds, ms: a leave may be called off. */
+  /** The incarnation ids of leaving nodes, each with an expiry time, because a leave can be cancelled. */
   readonly #retiring = new Map<string, number>()
-  /** When this node asked last whether the coordinator of a view is there, ms. */
-  readonly #doubted = new Map<string, number>()
+  /** When each view's coordinator was last probed or last made contact. */
+  readonly #lastContactMs = new Map<string, number>()
   readonly #failures = new Map<string, { count: number; untilMs: number }>()
-  /** Views whose members were all seen to hold the same, and when that was, ms. */
+  /** When each view's members were last found in sync. */
   readonly #inSyncAtMs = new Map<string, number>()
-  /** Views that are being compared, each with a wall time below all versions that arrived since then, ms. */
+  /** Views with anti-entropy in progress, each with a wall time below all versions stored since it began. */
   readonly #comparing = new Map<string, number>()
   readonly #merges: Merges
 
@@ -86,94 +87,94 @@ export class ViewReconciler {
     this.#merges = new Merges({ ...deps, isSettled: (view) => this.#isSettled(view) })
   }
 
-  // What is known of the members.
+  // Information about members.
 
-  /** There are signs that a process of this node has ended: looks at it in each life that is a member of a view. */
+  /** Probes every incarnation of a peer that is a member of a known view, after signs that its process has exited. */
   mayHaveDied(id: Id): void {
-    const { replica, liveness: lives } = this.#deps
+    const { replica, liveness } = this.#deps
     const members = replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
-    lives.probe(members, true)
+    liveness.probe(members, true)
     this.check(false)
   }
 
-  retire(party: Incarnation): void {
-    this.#deps.liveness.onReply(party, party.life)
-    this.#retiring.set(party.life, this.#deps.clock.now() + RETIRING_MS)
+  retire(incarnation: Incarnation): void {
+    this.#deps.liveness.onReply(incarnation, incarnation.life)
+    this.#retiring.set(incarnation.life, this.#deps.clock.now() + RETIRING_MS)
     this.check(false)
   }
 
-  /** Whether another node is known to leave. */
+  /** Whether another node is known to be leaving. */
   retires(id: Id): boolean {
     const { peers, clock } = this.#deps
     return this.#deps.leavesWith(id) || (this.#retiring.get(peers.incarnationOf(id).life) ?? 0) > clock.now()
   }
 
-  /** A plain node gave all of its range away: it leaves, and must not get it back. It does not say so again. */
-  gave(party: Incarnation): void {
-    this.#retiring.set(party.life, this.#deps.clock.now() + GONE_MS)
+  /** A foreign node gave away its whole range, so it is leaving and must not get it back. It will not repeat that. */
+  gave(incarnation: Incarnation): void {
+    this.#retiring.set(incarnation.life, this.#deps.clock.now() + GONE_MS)
   }
 
-  /** This member confirmed a view to its coordinator: so that one is there, and in that view. */
+  /** This member has confirmed a view, which shows that its coordinator is alive and still in that view. */
   confirmed(view: ViewName): void {
-    this.#doubted.set(textOf(view), this.#deps.clock.now())
+    this.#lastContactMs.set(textOf(view), this.#deps.clock.now())
   }
 
   refused(view: View, member: ViewMember, answer: ViewAnswer): void {
-    const { replica, liveness: lives } = this.#deps
-    lives.onReply(member, answer.life)
+    const { replica, liveness } = this.#deps
+    liveness.onReply(member, answer.life)
     if (answer.newer.length > 0) replica.install(answer.newer)
     if (answer.verdict === 'fenced' || answer.verdict === 'outbid') this.#renew(view)
     else this.check(false)
   }
 
-  /** A record that arrives during a comparison may not be with all members when that ends. */
+  /** A record stored during anti-entropy may not be on all members when that ends. */
   onStored({ version }: StoredRecord): void {
     if (this.#comparing.size === 0) return
     for (const [name, upToMs] of this.#comparing) this.#comparing.set(name, Math.min(upToMs, version.wallMs - 1))
   }
 
-  // What is done for the views.
+  // Actions on views.
 
   check(calm: boolean): void {
     const { acceptors } = this.#deps.replica.state
-    if (this.#inSyncAtMs.size + this.#doubted.size + this.#failures.size > FORGET_ABOVE) this.#forget(acceptors)
-    if (this.#mergesForPlainHeir()) return
-    for (const acceptor of [...acceptors]) this.#look(acceptor, calm)
+    if (this.#inSyncAtMs.size + this.#lastContactMs.size + this.#failures.size > PRUNE_ABOVE) this.#prune(acceptors)
+    if (this.#mergeForForeignRecipient()) return
+    for (const acceptor of [...acceptors]) this.#reconcile(acceptor, calm)
     for (const { view } of this.#deps.replica.state.ending) this.#recoverNextViews(view)
   }
 
   /**
-   * A range goes to a plain node in one view: if this node died between two parts, that one would never serve the second.
-   * Returns whether a merge is under way.
+   * A foreign node must receive a range as a single view: if this node died between two parts, it would never serve the
+   * second. Returns whether a merge is in progress.
    */
-  #mergesForPlainHeir(): boolean {
+  #mergeForForeignRecipient(): boolean {
     const { replica, tombstones, peers, ring } = this.#deps
-    const heir = this.#deps.leaves() ? (this.#successors()[0] ?? ring.head) : ring.state.pred
-    if (replica.state.acceptors.length < 2 || !peers.isForeign(heir)) return false
+    const recipient = this.#deps.leaves() ? (this.#successors()[0] ?? ring.head) : ring.state.pred
+    if (replica.state.acceptors.length < 2 || !peers.isForeign(recipient)) return false
     const isAlone = ({ members }: View): boolean => members.length === 1
     return replica.state.acceptors.some(({ view }) =>
       this.#merges.begin(view, tombstones.forgettableMs(view, Number.POSITIVE_INFINITY), isAlone)
     )
   }
 
-  /** What was noted of views that are over, and of leavers that are gone. */
-  #forget(acceptors: readonly Acceptor[]): void {
+  /** Prunes the entries for ended views and expired leaves. */
+  #prune(acceptors: readonly Acceptor[]): void {
     const now = new Set(acceptors.map(({ view }) => textOf(view)))
-    for (const notes of [this.#inSyncAtMs, this.#doubted, this.#failures])
+    for (const notes of [this.#inSyncAtMs, this.#lastContactMs, this.#failures])
       for (const name of notes.keys()) if (!now.has(name)) notes.delete(name)
     for (const [life, untilMs] of this.#retiring) if (untilMs < this.#deps.clock.now()) this.#retiring.delete(life)
   }
 
-  /** Part of what followed on a view is unknown here. The first member that lives finds it out: the others accepted it. */
+  /** Recovers a view's unknown successors. The first live member proposes, and so learns what the others accepted. */
   #recoverNextViews(view: View): void {
-    const { replica, changer, liveness: lives } = this.#deps
-    lives.probe(view.members.filter((one) => this.#isDown(one)))
+    const { replica, viewChange, liveness } = this.#deps
+    liveness.probe(view.members.filter((one) => this.#isDown(one)))
     const at = view.members.findIndex((one) => one.id === replica.incarnation.id)
-    if (changer.isChanging(view) || this.#backsOff(view)) return
+    if (viewChange.isChanging(view) || this.#backsOff(view)) return
     if (!view.members.slice(0, at).every((one) => this.#isDown(one))) return
     const living = view.members.filter((one) => !this.#isDown(one))
-    const members = enough(view, living, this.#facts(view))
-    // What no newer view covers.
+    const members = enough(view, living, this.#planInput(view))
+    // The parts that no newer view covers.
     const left = unknownAfter(view, replica.state.known)
     void this.#change(
       view,
@@ -181,198 +182,200 @@ export class ViewReconciler {
     )
   }
 
-  #look(acceptor: Acceptor, calm: boolean): void {
+  #reconcile(acceptor: Acceptor, calm: boolean): void {
     const { view } = acceptor
-    const { replica, changer, liveness: lives } = this.#deps
-    // A silent member may be dead: then nobody has to wait for it.
-    lives.probe(view.members.filter((one) => this.#isDown(one)))
-    if (changer.isChanging(view) || this.#backsOff(view)) return
-    // The members before this one may not know that a merge has failed.
+    const { replica, viewChange, liveness } = this.#deps
+    // An unresponsive member may be dead, in which case there is no need to wait for it.
+    liveness.probe(view.members.filter((one) => this.#isDown(one)))
+    if (viewChange.isChanging(view) || this.#backsOff(view)) return
+    // The earlier members may not know that a merge has failed.
     const isUntied = acceptor.promised?.round === TIE_ROUND && tiedTo(acceptor) === undefined
-    if (!replica.coordinates(acceptor) && !isUntied) return this.#lookAtCoordinator(view)
+    if (!replica.coordinates(acceptor) && !isUntied) return this.#monitorCoordinator(view)
     if (acceptor.promised !== null) return this.#renew(view)
-    this.#follow(view)
+    this.#applyPlan(view)
     this.#compare(view, calm)
   }
 
-  /** `down`: members that were found down one after the other, so that the first verdicts may have run out. */
-  #follow(view: View, down: readonly ViewMember[] = []): void {
+  /** Carries out the plan. `down` lists members found down one by one, whose first verdicts may have expired. */
+  #applyPlan(view: View, down: readonly ViewMember[] = []): void {
     const { learners, self } = this.#deps
-    const plan = planOf(view, { ...this.#facts(view), isDown: (one) => down.includes(one) || this.#isDown(one) })
+    const plan = planOf(view, { ...this.#planInput(view), isDown: (one) => down.includes(one) || this.#isDown(one) })
     if (plan.do === 'nothing') return
     const next = plan.do === 'change' ? plan.next : plan.change
     if (plan.do === 'learn') {
       const isTheirs = this.#deps.ring.state.pred === plan.arc.end
       const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
-      // Only the coordinator holds all records, and so can tell which of a learner's were deleted.
+      // Only the coordinator holds all records, so only it can tell which of a learner's records were deleted.
       const epoch = this.#deps.coordinatorOf(view) === undefined ? 0 : view.epoch
       const arc = { ...plan.arc, epoch, forgottenMs: view.forgottenMs }
-      for (const id of plan.who) learners.teach(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
+      for (const id of plan.who) learners.catchUp(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
     if (next !== null) void this.#change(view, next)
   }
 
-  /** A change of this view began and did not end: it cannot go on, so what comes next has to be decided. */
+  /** Replaces a view that an unfinished view change has fenced, since it can never serve again. */
   #renew(view: View): void {
-    const { replica, changer } = this.#deps
+    const { replica, viewChange } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
-    if (acceptor === undefined || changer.isChanging(view) || this.#backsOff(view)) return
+    if (acceptor === undefined || viewChange.isChanging(view) || this.#backsOff(view)) return
     if (this.#merges.isChanging(view)) return
-    // After a merge that failed, the other view has to decide first.
+    // After a failed merge, the other view must decide first.
     const to = tiedTo(acceptor)
     const other = to && acceptorOf(replica.state, to)
     if (other !== undefined) this.#renew(other.view)
-    const facts = this.#facts(view)
-    const plan = planOf(view, facts)
+    const input = this.#planInput(view)
+    const plan = planOf(view, input)
     const living = view.members.filter((one) => !this.#isDown(one))
-    const same = { ...view, epoch: view.epoch + 1, members: enough(view, living, facts) }
+    const same = { ...view, epoch: view.epoch + 1, members: enough(view, living, input) }
     void this.#change(view, plan.do === 'change' ? plan.next : [same])
   }
 
   async #change(view: View, wanted: readonly View[]): Promise<void> {
-    const { changer, random, clock, recheck: lookAgain } = this.#deps
+    const { viewChange, random, clock, recheck } = this.#deps
     const name = textOf(view)
-    if (await changer.change(view, wanted)) {
+    if (await viewChange.change(view, wanted)) {
       this.#failures.delete(name)
       return this.check(false)
     }
     const count = (this.#failures.get(name)?.count ?? 0) + 1
     const pauseMs = Math.min(BACKOFF_MS * 2 ** Math.min(count - 1, 5), MAX_BACKOFF_MS) * random.next()
     this.#failures.set(name, { count, untilMs: clock.now() + pauseMs })
-    clock.deadline(pauseMs, lookAgain)
+    clock.deadline(pauseMs, recheck)
   }
 
   #isSettled(view: View): boolean {
     const isThere = (one: ViewMember): boolean => !this.#isDown(one)
-    return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#facts(view)).do === 'nothing'
+    return !this.#deps.leaves() && view.members.every(isThere) && planOf(view, this.#planInput(view)).do === 'nothing'
   }
 
   #backsOff(view: View): boolean {
     return (this.#failures.get(textOf(view))?.untilMs ?? 0) > this.#deps.clock.now()
   }
 
-  /** Whether a member is down: dead, silent, or last heard of in another life. */
+  /** Whether a member is dead, unresponsive, or was last seen as another incarnation. */
   #isDown(member: ViewMember): boolean {
-    const { peers, replica, liveness: lives } = this.#deps
+    const { peers, replica, liveness } = this.#deps
     if (member.life === replica.incarnation.life) return false
     const { life } = peers.incarnationOf(member.id)
-    return lives.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
+    return liveness.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
   }
 
-  /** Whether another node can take copies. */
-  #isThere(id: Id): boolean {
+  /** Whether another node can take replicas. */
+  #canTakeReplicas(id: Id): boolean {
     const { self, peers, learners } = this.#deps
     return id !== self.id && peers.isKnown(id) && !peers.isDown(id) && !learners.isUnable(id) && !this.retires(id)
   }
 
   #successors(): Id[] {
-    return [...new Set(this.#deps.ring.state.succ)].filter((id) => this.#isThere(id))
+    return [...new Set(this.#deps.ring.state.succ)].filter((id) => this.#canTakeReplicas(id))
   }
 
-  #facts({ end }: View): PlanInput {
-    const { self, ring, peers, learners, liveness: lives, replica, handover } = this.#deps
+  #planInput({ end }: View): PlanInput {
+    const { self, ring, peers, learners, liveness, replica, foreignExport } = this.#deps
     const { pred } = ring.state
     const successors = this.#successors()
-    // Either side may be the one whose range lies beside the view, so a leaver offers it to both in turns.
-    const mayGoBack = this.#isThere(pred) && (!this.#deps.leaves() || handover.refuserOf(end) === successors[0])
+    // Either neighbour may be the one whose range adjoins the view, so a leaving node offers it to each in turn.
+    const mayGoBack =
+      this.#canTakeReplicas(pred) && (!this.#deps.leaves() || foreignExport.refuserOf(end) === successors[0])
     return {
       self: { ...replica.incarnation, address: self.address },
-      predecessor: mayGoBack ? handover.heirOf(end, pred, (id) => this.#isThere(id)) : null,
+      predecessor: mayGoBack ? foreignExport.recipientOf(end, pred, (id) => this.#canTakeReplicas(id)) : null,
       successors,
       replicas: this.#deps.replicas(),
       isForeign: (id) => peers.isForeign(id),
       leaves: this.#deps.leaves(),
       machineOf: (id) => this.#machineOf(id),
       isDown: (member) => this.#isDown(member),
-      isDead: (member) => lives.isDead(member),
+      isDead: (member) => liveness.isDead(member),
       learned: (id, arc) => {
         const known = learners.learned(id, arc)
-        return known !== null && lives.isDead(known) ? null : known
+        return known !== null && liveness.isDead(known) ? null : known
       }
     }
   }
 
-  /** By the life that the node told, or that a view names it in. */
+  /** Derives the machine from the incarnation id that the node reported, or else from one in a known view. */
   #machineOf(id: Id): string | null {
     const { peers, replica } = this.#deps
     if (id === replica.incarnation.id) return machineOf(replica.incarnation.life)
-    const told = machineOf(peers.incarnationOf(id).life)
-    if (told !== null) return told
+    const reported = machineOf(peers.incarnationOf(id).life)
+    if (reported !== null) return reported
     for (const { view } of replica.state.known)
       for (const member of view.members) if (member.id === id) return machineOf(member.life)
     return null
   }
 
-  /** The others look after the coordinator: who it is was decided, and only its silence or death changes that. */
-  #lookAtCoordinator(view: View): void {
+  /** Other members only monitor the coordinator. They replace it only if it is unresponsive or dead. */
+  #monitorCoordinator(view: View): void {
     const { replica, ring, clock } = this.#deps
     const at = view.members.findIndex((one) => one.id === replica.incarnation.id)
     const before = view.members.slice(0, at)
-    if (before.every((one) => this.#isDown(one))) return this.#follow(view)
-    // A leaver may have missed that the view went on without it, and would wait to be let go.
+    if (before.every((one) => this.#isDown(one))) return this.#applyPlan(view)
+    // A leaving node may have missed the view that removed it, and would otherwise keep waiting to be released.
     const hasSigns = this.#deps.leaves() || ring.owns(view.end) || before.some((one) => this.#isDown(one))
     const name = textOf(view)
-    const askedMs = this.#doubted.get(name)
-    const isDue = askedMs === undefined ? hasSigns : clock.now() - askedMs >= (hasSigns ? SUSPECT_MS : DOUBT_MS)
-    if (isDue || askedMs === undefined) this.#doubted.set(name, clock.now())
+    const probedMs = this.#lastContactMs.get(name)
+    const isDue = probedMs === undefined ? hasSigns : clock.now() - probedMs >= (hasSigns ? SUSPECT_MS : IDLE_PROBE_MS)
+    if (isDue || probedMs === undefined) this.#lastContactMs.set(name, clock.now())
     if (!isDue) return
-    void this.#doubt(view, before)
+    void this.#probeEarlierMembers(view, before)
   }
 
-  async #doubt(view: View, before: readonly ViewMember[]): Promise<void> {
-    const { peers, replica, liveness: lives } = this.#deps
+  async #probeEarlierMembers(view: View, before: readonly ViewMember[]): Promise<void> {
+    const { peers, replica, liveness } = this.#deps
     for (const one of before) {
-      if (lives.isDead(one)) continue
+      if (liveness.isDead(one)) continue
       const answer = await peers.callUntilDead(one.id, 'install', { views: [view] }).catch(() => undefined)
       if (answer === undefined) return
       if (answer !== null) {
-        lives.onReply(one, answer.life)
-        if (answer.life === one.life) return this.#unlessMoved(view, one)
-      } else lives.probe([one])
+        liveness.onReply(one, answer.life)
+        if (answer.life === one.life) return this.#fetchViews(view, one)
+      } else liveness.probe([one])
     }
-    if (replica.state.acceptors.some((one) => one.view === view)) this.#follow(view, before)
+    if (replica.state.acceptors.some((one) => one.view === view)) this.#applyPlan(view, before)
   }
 
-  /** A member before this one lives: if it is in another view by now, that one holds. */
-  async #unlessMoved(view: View, member: ViewMember): Promise<void> {
+  /** An earlier member is alive. If it has moved on to a newer view, installs that view. */
+  async #fetchViews(view: View, member: ViewMember): Promise<void> {
     const { peers, replica } = this.#deps
     const answer = await peers.call(member.id, 'viewsOf', { start: view.start, end: view.end }).catch(() => null)
     if (answer !== null) replica.install(answer.views)
   }
 
-  /** Members that hold something else than the coordinator does are brought to hold the same, both ways. */
+  /** Runs anti-entropy in both directions between the coordinator and each member. */
   #compare(view: View, calm: boolean): void {
     const name = textOf(view)
     const coordinator = this.#deps.coordinatorOf(view)
     if (coordinator === undefined || this.#comparing.has(name)) return
-    if (view.members.length === 1) return this.#tidy(view, Number.POSITIVE_INFINITY)
+    if (view.members.length === 1) return this.#collectOrMerge(view, Number.POSITIVE_INFINITY)
     const inSyncAtMs = this.#inSyncAtMs.get(name)
     if (inSyncAtMs !== undefined && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
     this.#comparing.set(name, Number.POSITIVE_INFINITY)
-    void this.#equalize(view, coordinator)
+    void this.#syncMembers(view, coordinator)
       .then(
         (found) => {
           if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
-          // Under steady writes something always differs.
-          if (found !== 'unreached') this.#tidy(view, this.#comparing.get(name) ?? 0)
+          // Do not insist on `same`: under steady writes something always differs.
+          if (found !== 'unreached') this.#collectOrMerge(view, this.#comparing.get(name) ?? 0)
         },
         () => {}
       )
       .finally(() => this.#comparing.delete(name))
   }
 
-  /** All members hold the same old records. So the next view may forget old deletions, or be merged with another. */
-  #tidy(view: View, inSyncUpToMs: number): void {
-    const { replica, changer, tombstones } = this.#deps
+  /** All members hold the same old records, so the next view may collect old tombstones, or merge with a neighbour. */
+  #collectOrMerge(view: View, inSyncUpToMs: number): void {
+    const { replica, viewChange, tombstones } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
-    if (acceptor === undefined || acceptor.promised !== null || changer.isChanging(view) || this.#backsOff(view)) return
+    if (acceptor === undefined || acceptor.promised !== null || viewChange.isChanging(view) || this.#backsOff(view))
+      return
     const forgettableMs = tombstones.forgettableMs(view, inSyncUpToMs)
     const forgottenMs = tombstones.horizon(view, forgettableMs)
     if (forgottenMs !== null) void this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }])
     else this.#merges.consider(view, forgettableMs)
   }
 
-  async #equalize(view: View, coordinator: Coordinator): Promise<'same' | 'repaired' | 'unreached'> {
+  async #syncMembers(view: View, coordinator: Coordinator): Promise<'same' | 'repaired' | 'unreached'> {
     const { sync, peers } = this.#deps
     if ((await coordinator.confirm()) !== 'enough') return 'unreached'
     let found: 'same' | 'repaired' | 'unreached' = 'same'

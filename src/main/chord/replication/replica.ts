@@ -1,6 +1,8 @@
 /**
- * A node as a member of views: it answers coordinators, proposers and whoever compares copies, by the steps of
- * acceptor-steps.ts. It holds one state; everybody else reads it here.
+ * The member side of replication. A replica stores the records that a coordinator sends (`replicate`), confirms that a
+ * view is still current (`confirm`), acts as a Paxos acceptor in view changes (`prepare`, `accept`), and serves
+ * anti-entropy. The rules are pure functions in acceptor-steps.ts; this class holds their state, which other modules
+ * read.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -25,15 +27,15 @@ export interface ReplicaDeps {
   readonly storage: Storage
   readonly peers: Peers
   readonly clock: Clock
-  /** Throws ChordError `invalid` for a record that may not be taken in. */
+  /** Throws ChordError `invalid` if the record must be rejected. */
   check(record: StoredRecord): void
-  /** Whether somebody fell silent who may still come back. */
+  /** Whether any peer is unresponsive but not proven dead. */
   hasSilent(): boolean
-  /** The party spoke. */
-  onContact(party: Incarnation): void
-  /** Finds out whether the coordinator of a view is dead. */
+  /** Called when a message arrives from this incarnation. */
+  onContact(incarnation: Incarnation): void
+  /** Checks whether the view's coordinator is dead. */
   probeCoordinator(view: View): void
-  /** This member has confirmed a view to its coordinator. */
+  /** Called after this member has confirmed a view to its coordinator. */
   onConfirmed(view: ViewName): void
 }
 
@@ -41,10 +43,10 @@ export class Replica {
   readonly incarnation: Incarnation
   readonly #deps: ReplicaDeps
   #state: ReplicaState
-  /** Arcs that somebody compared, or brought records of, since `clearTouched`. */
+  /** Ranges that a peer has compared or pushed records to since `clearTouched`. */
   #touched: Arc[] = []
   #onChange: (before: ReplicaState) => void = () => {}
-  #highestHeardMs = 0
+  #reportedCeilingMs = 0
 
   constructor(deps: ReplicaDeps) {
     this.#deps = deps
@@ -56,22 +58,22 @@ export class Replica {
     return this.#state
   }
 
-  /** No version that this node has heard of has a later wall time, ms. */
+  /** An upper bound on the wall time of every version known to this node. */
   get ceilingMs(): number {
-    return Math.max(this.#highestHeardMs, this.#deps.storage.latestMs)
+    return Math.max(this.#reportedCeilingMs, this.#deps.storage.latestMs)
   }
 
-  /** Another node says that versions were given up to this wall time. */
+  /** Notes that another node may have assigned versions up to this wall time. */
   raiseVersionFloor(untilMs: number): void {
-    this.#highestHeardMs = Math.max(this.#highestHeardMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
+    this.#reportedCeilingMs = Math.max(this.#reportedCeilingMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
   }
 
-  /** `listener` is told after each change of views and promises, with the state before. */
+  /** Calls `listener` with the previous state after each change to views or promises. */
   onChange(listener: (before: ReplicaState) => void): void {
     this.#onChange = listener
   }
 
-  /** orphans.ts calls this before it sends records home. */
+  /** Called by orphans.ts before it hands off records. */
   clearTouched(): void {
     this.#touched = []
   }
@@ -80,38 +82,38 @@ export class Replica {
     if (!this.#touched.some((one) => one.start === arc.start && one.end === arc.end)) this.#touched.push(arc)
   }
 
-  /** Whether a peer compared or pushed records of the arc meanwhile. Then its strays stay: that peer may count on them. */
+  /** Whether a peer has compared or pushed records in the range. It may rely on them, so orphans there must stay. */
   wasTouched(arc: Arc): boolean {
     return this.#touched.some((one) => overlaps(one, arc))
   }
 
-  /** The view of an id that this node is a member of, with what it promised there. */
+  /** This node's acceptor state for the view that covers a key; undefined if it is not a member. */
   acceptorAt(keyId: Id): Acceptor | undefined {
     return this.#state.acceptors.find(({ view }) => inArc(view.start, keyId, view.end))
   }
 
-  /** The newest view of an id that this node has heard of. */
+  /** The newest known view that covers a key, whether or not this node is a member. */
   knownAt(keyId: Id): View | undefined {
     return this.#state.known.find((one) => inArc(one.start, keyId, one.end))?.view
   }
 
-  /** Whether this node, in its present life, coordinates the view. */
+  /** Whether this incarnation of the node is the view's coordinator. */
   coordinates({ view }: Acceptor): boolean {
     return sameIncarnation(coordinatorOf(view), this.incarnation)
   }
 
   install(views: readonly View[]): void {
-    this.#set(member.install(this.#state, views))
+    this.#setState(member.install(this.#state, views))
   }
 
-  // What peers ask. The members choose the next view by Paxos (`prepare`, `accept`). A member that has promised a ballot is
-  // fenced: it refuses `replicate` and `confirm` for the rest of this view.
+  // RPC handlers. A member that has promised a ballot in a view change is fenced: it refuses `replicate` and `confirm`
+  // for the rest of that view, so the old coordinator loses its majority.
 
   replicate({ view, from, ceilingMs, records, replaced }: RequestOf<'replicate'>): ViewAnswer | Promise<ViewAnswer> {
-    this.#check(records, view)
+    this.#validate(records, view)
     const answer = this.#toViewAnswer(this.#support(from, view, ceilingMs))
     if (answer.verdict !== 'granted') return answer
-    this.#keep(from, view, records, replaced)
+    this.#storeRecords(from, view, records, replaced)
     return this.#deps.storage.store.flushed()?.then(() => answer) ?? answer
   }
 
@@ -121,9 +123,10 @@ export class Replica {
     return this.#toViewAnswer(answer)
   }
 
+  /** Grants a coordinator's request if its view is current and this member is not fenced, and stores its ceiling. */
   #support(from: Incarnation, view: ViewName, ceilingMs: number): AcceptorReply {
-    const { onContact: heard, clock } = this.#deps
-    heard(from)
+    const { onContact, clock } = this.#deps
+    onContact(from)
     this.raiseVersionFloor(ceilingMs)
     return this.#apply(member.support(this.#state, from, view, plausibleCeiling(ceilingMs, clock.wall())))
   }
@@ -142,31 +145,31 @@ export class Replica {
 
   onInstall({ views }: RequestOf<'install'>): ResponseOf<'install'> {
     checkViews(views)
-    // Whoever sends a view that is known here may be waiting for its coordinator.
+    // A peer that sends a view already installed here may be waiting for its coordinator.
     for (const view of views) if (member.acceptorOf(this.#state, view) !== undefined) this.#deps.probeCoordinator(view)
     this.install(views)
     return { life: this.incarnation.life }
   }
 
   async push({ from, start, end, records, replaced }: RequestOf<'push'>): Promise<ResponseOf<'push'>> {
-    this.#check(records, { start, end })
+    this.#validate(records, { start, end })
     this.#touch({ start, end })
-    const wanted = records.filter((record) => !this.#passesForDeleted(record, from))
-    this.#keep(from, { start, end }, wanted, replaced)
+    const wanted = records.filter((record) => !this.#isPresumedDeleted(record, from))
+    this.#storeRecords(from, { start, end }, wanted, replaced)
     await this.#deps.storage.store.flushed()
     return { life: this.incarnation.life }
   }
 
-  #check(records: readonly StoredRecord[], { start, end }: Arc): void {
+  #validate(records: readonly StoredRecord[], { start, end }: Arc): void {
     for (const record of records) {
       this.#deps.check(record)
       if (!inArc(start, record.keyId, end))
-        throw new ChordError('invalid', `record is outside of the arc: ${record.keyId}`)
+        throw new ChordError('invalid', `record is outside the range: ${record.keyId}`)
     }
   }
 
-  /** Keeps what is new here. The sender gets a tombstone for each record that was deleted long ago. */
-  #keep(
+  /** Stores the records that are newer. For each one that was deleted long ago, sends a tombstone back. */
+  #storeRecords(
     from: Incarnation,
     { start, end }: Arc,
     records: readonly StoredRecord[],
@@ -175,8 +178,8 @@ export class Replica {
     const { storage, peers, clock } = this.#deps
     const tombstones: StoredRecord[] = []
     for (const record of records) {
-      const kept = storage.keepCopy(record)
-      if (kept !== null && kept !== record) tombstones.push(kept)
+      const stored = storage.keepCopy(record)
+      if (stored !== null && stored !== record) tombstones.push(stored)
     }
     const nowMs = clock.now()
     for (const write of replaced) storage.recent.replaced.add(write, nowMs)
@@ -184,8 +187,8 @@ export class Replica {
     if (tombstones.length > 0) peers.send(from.id, 'push', request)
   }
 
-  /** An old record that a non-member brings and this node lacks is ignored, because its tombstone may have been dropped. */
-  #passesForDeleted(record: StoredRecord, from: Incarnation): boolean {
+  /** An old record from a non-member is ignored if it is missing here, as its tombstone may have been collected. */
+  #isPresumedDeleted(record: StoredRecord, from: Incarnation): boolean {
     const view = this.acceptorAt(record.keyId)?.view
     if (view === undefined || isMember(view, from) || !isForgotten(record, view)) return false
     return this.#deps.storage.store.get(record.keyId, record.key) === undefined
@@ -217,11 +220,11 @@ export class Replica {
   }
 
   #apply({ state, answer }: member.MemberStep): AcceptorReply {
-    this.#set(state)
+    this.#setState(state)
     return answer
   }
 
-  #set(state: ReplicaState): void {
+  #setState(state: ReplicaState): void {
     const before = this.#state
     if (state === before) return
     this.#state = state
@@ -237,6 +240,6 @@ function checkViews(views: readonly View[]): void {
   for (const { members, epoch } of views) {
     const ids = new Set(members.map((one) => one.id))
     if (ids.size > 0 && ids.size === members.length) continue
-    throw new ChordError('invalid', `view has no members, or one twice: epoch ${epoch}`)
+    throw new ChordError('invalid', `view has no members, or a duplicate member: epoch ${epoch}`)
   }
 }

@@ -3,15 +3,15 @@ import { PAGE, replaced } from '../records/dedup-log'
 import { recordWith } from '../test/testing'
 import { ReplicationQueue } from './replication-queue'
 
-test('a record does not go before all that it replaced, however much that is', async () => {
+test('a record is not sent before all the writes that it replaced, however many there are', async () => {
   const sent: [number, number][] = []
-  const kept: string[] = []
+  const replicated: string[] = []
   const outbox = new ReplicationQueue({
     send: (records, past) => {
       sent.push([records.length, past.length])
       return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
     },
-    onReplicated: ({ key }) => kept.push(key),
+    onReplicated: ({ key }) => replicated.push(key),
     isRecent: () => true,
     pause: () => Promise.resolve(),
     soon: (task) => task()
@@ -19,17 +19,17 @@ test('a record does not go before all that it replaced, however much that is', a
   const record = recordWith()
   const past = Array.from({ length: PAGE + 1 }, (_, i) => replaced(record, { wallMs: i, counter: 0, writer: '99' }))
   outbox.add(record, past)
-  while (kept.length === 0) await Promise.resolve()
-  expect({ sent, kept }).toEqual({
+  while (replicated.length === 0) await Promise.resolve()
+  expect({ sent, replicated }).toEqual({
     sent: [
       [0, PAGE],
       [1, 1]
     ],
-    kept: ['k']
+    replicated: ['k']
   })
 })
 
-test('a member that takes nothing for long is kept no writes that nobody asks for again', async () => {
+test('expired replaced writes are dropped from the queue of a member that keeps refusing', async () => {
   let isTaken = false
   let arrived = 0
   const written = 5000
@@ -45,7 +45,7 @@ test('a member that takes nothing for long is kept no writes that nobody asks fo
     onReplicated: () => {},
     isRecent: ({ version }) => version.wallMs >= written - recent,
     pause: () => {
-      // The same key is written again between two tries.
+      // The same key is written again between two attempts.
       const wallMs = ++pauses
       if (wallMs <= written)
         outbox.add(record, [replaced({ ...record, version: { wallMs, counter: 0, writer: '99' } }, null)])

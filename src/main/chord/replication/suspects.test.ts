@@ -17,14 +17,14 @@ const SELF: NodeRef = { id: '10', address: 'self' }
 const NEXT: NodeRef = { id: '20', address: 'next' }
 const OLD: NodeRef = { id: '50', address: 'old' }
 
-/** Somebody who gives the same answer to every question. */
-const says = (answer: unknown): Handler => ({ handle: () => answer as never })
+/** A handler that gives the same reply to every request. */
+const answering = (answer: unknown): Handler => ({ handle: () => answer as never })
 
-/** A node that has heard only of the old address of a silent peer, and a ring that has the peer at `there`. */
+/** A node that knows only a suspect's old address, and a ring that has the suspect at `there`. */
 async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: MemoryNetwork; silent: Suspects }> {
   const clock = new SimClock()
   const network = new MemoryNetwork(clock, 1)
-  network.serve(NEXT.address, says({ owner: there }))
+  network.serve(NEXT.address, answering({ owner: there }))
   network.cutOff(OLD.address)
   const transport = network.transport(SELF)
   const peers = new Peers({ self: SELF, transport, clock, emit: () => {}, timeoutMs: 100 })
@@ -34,30 +34,30 @@ async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: Memo
   const lookup = { self: SELF, ring, peers, clock, routes: () => [], met: () => {} }
   const membership = { silent: [OLD.id] } as unknown as Membership
   const silent = new Suspects({ self: SELF, membership, transport, peers, lookup, clock, onViews: () => {} })
-  // While a peer counts as down, whatever anybody says of its address is believed.
+  // While a peer counts as down, any report of its address is believed.
   peers.check(OLD.id)
   await clock.run(5000, () => peers.isDown(OLD.id))
   return { clock, network, silent }
 }
 
-/** Whether somebody is still waited for when it was asked again and again for a while. */
+/** Whether a suspect remains after repeated probes. */
 async function waits({ clock, silent }: Awaited<ReturnType<typeof waiting>>): Promise<boolean> {
   for (let times = 0; times < 5 && silent.probe(); times++) await clock.run(2000)
   return silent.probe()
 }
 
-test('a silent peer that came back at an address of which this node did not hear is asked there', async () => {
+test('a suspect that restarted at an address unknown to this node is queried there', async () => {
   const there = { id: OLD.id, address: 'new' }
   const setting = await waiting(there)
-  setting.network.serve(there.address, says({ views: [] }))
+  setting.network.serve(there.address, answering({ views: [] }))
   expect(await waits(setting)).toBe(false)
 })
 
-test('a silent peer is waited for where the ring names an address at which nobody listens: that proves nothing', async () => {
+test('a peer stays a suspect if the ring returns an address that refuses connections, which proves nothing', async () => {
   expect(await waits(await waiting({ id: OLD.id, address: 'older' }))).toBe(true)
 })
 
-test('nobody waits for a silent peer that a person declared gone', async () => {
+test('a peer that an operator declared gone is no longer a suspect', async () => {
   const ring = new MemoryRing({ successors: 2 })
   await ring.start(8)
   const [node, lost] = [0, 4].map((at) => inOrder(ring)[at]) as [ChordNode, ChordNode]
@@ -71,7 +71,7 @@ test('nobody waits for a silent peer that a person declared gone', async () => {
   expect(await hasSilent()).toBe(false)
 })
 
-test('a silent peer is waited for though a single connection to it is refused', async () => {
+test('a peer stays a suspect after a single refused connection', async () => {
   const all = await waiting(OLD)
   const transport = all.network.transports.get(SELF.address)
   if (transport === undefined) throw new Error('no transport')

@@ -1,6 +1,6 @@
 /**
- * Silent peers may know of views that nobody else knows. Before a node claims a range that nobody seems to serve, each of them
- * has to answer, or to be dead.
+ * Suspects are peers that are unresponsive but not proven dead. They may know views that no other node does, so each
+ * must answer or be proven dead before this node claims a range that seems unserved.
  */
 import type { Id } from '../../../shared/ids'
 import { probeLiveness } from '../failure-evidence'
@@ -10,7 +10,7 @@ import type { Membership } from '../ring/membership'
 import { type LookupDeps, resolve } from '../routing/lookup'
 import type { View } from './view'
 
-/** A peer that answered, or is dead, is not asked again before this, ms. */
+/** How long to skip a peer that has answered or is dead. */
 const SETTLED_MS = 10_000
 
 export interface SuspectsDeps {
@@ -20,61 +20,61 @@ export interface SuspectsDeps {
   readonly peers: Peers
   readonly lookup: LookupDeps
   readonly clock: Clock
-  /** Views that one of them knows. */
+  /** Receives the views that a suspect reports. */
   onViews(views: readonly View[]): void
 }
 
 export class Suspects {
   readonly #deps: SuspectsDeps
-  /** Until when each of them need not be asked again, ms. */
+  /** The time until which each peer need not be queried again. */
   readonly #settled = new Map<Id, number>()
-  readonly #asking = new Set<Id>()
-  /** Those that a person declared gone, until they speak. */
+  readonly #querying = new Set<Id>()
+  /** Peers that an operator declared gone, until they make contact. */
   readonly #gone = new Set<Id>()
 
   constructor(deps: SuspectsDeps) {
     this.#deps = deps
   }
 
-  /** Somebody knows that the peer will never answer again: nobody waits for that any more. */
+  /** Stops waiting for a peer that an operator knows will never answer. */
   declareGone(id: Id): void {
     this.#gone.add(id)
   }
 
-  /** The peer is there: if it falls silent again it may know something again. */
+  /** The peer is alive, so it becomes a suspect again if it stops answering. */
   spoke(id: Id): void {
     this.#gone.delete(id)
   }
 
-  /** Asks the silent peers for the views that they know. Returns whether there are any, for the caller to come again. */
+  /** Queries the suspects for their views. Returns whether any remain, so that the caller can try again later. */
   probe(): boolean {
     const { membership, clock } = this.#deps
     const open = membership.silent.filter((id) => !this.#gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
-    for (const id of open) void this.#ask(id)
+    for (const id of open) void this.#query(id)
     return open.length > 0
   }
 
-  async #ask(id: Id): Promise<void> {
-    const { peers, transport, clock, self, onViews: heard } = this.#deps
-    if (this.#asking.has(id)) return
-    this.#asking.add(id)
+  async #query(id: Id): Promise<void> {
+    const { peers, transport, clock, self, onViews } = this.#deps
+    if (this.#querying.has(id)) return
+    this.#querying.add(id)
     try {
       const found = await probeLiveness(transport, peers.ref(id), peers.timeoutMs)
       if (found === null) return await this.findElsewhere(id)
-      if (found === 'alive') heard((await peers.call(id, 'viewsOf', { start: self.id, end: self.id })).views)
+      if (found === 'alive') onViews((await peers.call(id, 'viewsOf', { start: self.id, end: self.id })).views)
       for (const [one, untilMs] of this.#settled) if (untilMs <= clock.now()) this.#settled.delete(one)
       this.#settled.set(id, clock.now() + SETTLED_MS)
     } catch {
-      // It is asked again.
+      // The next probe retries.
     } finally {
-      this.#asking.delete(id)
+      this.#querying.delete(id)
     }
   }
 
   /**
-   * The peer may have come back at another address while this node heard only of those before: it would wait for an answer
-   * from there for ever. The ring knows where its nodes are. What it says may be out of date as well, and a refusal there
-   * would prove nothing: so the peer is asked there the next time if it answers there, and else where it was asked before.
+   * Looks the peer up on the ring, in case it has restarted at a new address; this node would otherwise wait on the old
+   * one forever. The lookup may be stale too, and a refused connection there would prove nothing. So the new address is
+   * adopted only if the peer answers there.
    */
   async findElsewhere(id: Id): Promise<void> {
     const { peers, lookup } = this.#deps
@@ -82,7 +82,7 @@ export class Suspects {
     const owner = await resolve(lookup, id, undefined, peers.timeoutMs)
     if (owner.id !== id || owner.address === before.address) return
     const answer = await peers.callAt(owner, 'ping', {}, peers.timeoutMs).catch(() => null)
-    // The old address is dropped, or a verdict that is under way there would turn back to it.
+    // Drop the old address, or a liveness check in flight there would switch back to it.
     if (answer?.node.id === id) peers.markAlive(owner)
     else peers.learnFromRing(before)
   }

@@ -1,10 +1,10 @@
-/** A range begins anew only where nobody serves it. */
+/** A range is taken over only if no node serves it. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import type { ChordNode } from '../node'
 import { type ViewMember, NO_PAST, type View } from './view'
 
-test('a joiner does not claim the range of a leaver whose heir its pointers skip', async () => {
+test('a joining node does not claim the range of a leaving node whose successor its pointers skip', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [before, joiner, leaver, heir, behind] = ['1', '3', '5', '7', '9'].map((digit) =>
     ring.make(`node-${digit}`, digit.repeat(40))
@@ -16,7 +16,7 @@ test('a joiner does not claim the range of a leaver whose heir its pointers skip
   const [left, heirs] = [viewOf(before, leaver), viewOf(leaver, heir)]
   const place = (node: ChordNode, predecessor: ChordNode, successor: ChordNode, views: View[]): void => {
     const beliefs = { predecessor: predecessor.self, successors: [successor.self], others: [], views }
-    // The heir has joined a moment ago, and nobody points to it.
+    // The successor has just joined, and no node points to it yet.
     node.place({ ...beliefs, servedFrom: predecessor.self.id }, node !== heir)
   }
   ring.crash(leaver)

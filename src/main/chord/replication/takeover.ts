@@ -1,6 +1,7 @@
 /**
- * Ranges that nobody is left to serve: all members of the view are proven dead, or nobody around knows any view, and nobody
- * is silent who might. Their owner by the pointers begins a new view of them, and says that what they held may be missing.
+ * Takes over abandoned ranges: either all members of the view are proven dead, or no nearby node knows a view and no
+ * unresponsive peer might. The range's owner according to the ring pointers starts a new view, and marks it `lossy`
+ * because records may be missing.
  */
 import { between, type Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -17,15 +18,15 @@ import type { Suspects } from './suspects'
 import type { Replica } from './replica'
 import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
 
-/** Asked no more often than this, ms. */
+/** The minimum interval between queries. */
 const PAUSE_MS = 100
-/** A view that holds a part of this node's range without it for so long has its members looked at, and told of it, ms. */
-const FOREIGN_MS = 500
-/** For so long a node that knows no view of its range asks only the two beside it, with whom it speaks anyway, ms: most are new. */
+/** If a view without this node covers part of its range for this long, its members are probed and sent the view. */
+const HELD_BY_OTHERS_MS = 500
+/** For this long, a node with no view of its range (usually a new one) queries only its two regular neighbours. */
 const NEAR_MS = 500
-/** A range of which nobody knows a view is claimed after nobody did for so long, ms: news of it may be on its way. */
+/** How long a range must have no known view before it is claimed, since an announcement may be in flight. */
 const UNKNOWN_MS = 3000
-/** So many nodes behind this one are asked before that. */
+/** How many successors are queried before such a claim. */
 const FURTHEST = 64
 
 export interface TakeoverDeps {
@@ -34,110 +35,111 @@ export interface TakeoverDeps {
   readonly ring: Ring
   readonly peers: Peers
   readonly liveness: MemberLiveness
-  readonly silent: Suspects
+  readonly suspects: Suspects
   readonly clock: Clock
-  /** Whether this node begins ranges anew. */
+  /** Whether this node may take over ranges. */
   mayClaim(): boolean
 }
 
 export class Takeover {
   readonly #deps: TakeoverDeps
-  #isAsking = false
-  #askedAtMs = Number.NEGATIVE_INFINITY
+  #isQuerying = false
+  #queriedAtMs = Number.NEGATIVE_INFINITY
   #unknownSinceMs = Number.POSITIVE_INFINITY
-  /** Where this node's range began when it was looked at last. */
+  /** The start of this node's range at the last check. */
   #unknownFrom: Id | null = null
-  #foreignSinceMs = Number.POSITIVE_INFINITY
+  #heldByOthersSinceMs = Number.POSITIVE_INFINITY
 
   constructor(deps: TakeoverDeps) {
     this.#deps = deps
   }
 
-  /** Looks whether part of this node's range is with nobody any more, and takes it. */
+  /** Takes over any part of this node's range that has been abandoned. */
   check(): void {
     const { clock, mayClaim } = this.#deps
     if (!mayClaim()) return
-    this.#lookAtForeign()
-    if (this.#isAsking || clock.now() < this.#askedAtMs + PAUSE_MS) return
+    this.#checkOtherViews()
+    if (this.#isQuerying || clock.now() < this.#queriedAtMs + PAUSE_MS) return
     const isUnknown = this.#unknown().length > 0
-    const { start } = this.#own
-    // The range is another one when the predecessor is: while many nodes join at one place the pointers change quickly.
+    const { start } = this.#ownRange
+    // A new predecessor means a new range. The pointers change quickly while many nodes join at one position.
     const isSame = isUnknown && start === this.#unknownFrom
     this.#unknownSinceMs = isSame ? Math.min(this.#unknownSinceMs, clock.now()) : Number.POSITIVE_INFINITY
     if (isUnknown && !isSame) this.#unknownSinceMs = clock.now()
     this.#unknownFrom = start
     if (!isUnknown && this.#abandoned().length === 0) return
-    this.#isAsking = true
-    this.#askedAtMs = clock.now()
+    this.#isQuerying = true
+    this.#queriedAtMs = clock.now()
     const isNew = clock.now() < this.#unknownSinceMs + NEAR_MS && this.#abandoned().length === 0
-    void (isNew ? this.#askBeside() : this.#ask())
+    void (isNew ? this.#queryNeighbours() : this.#queryAndClaim())
       .catch(() => {})
       .finally(() => {
-        this.#isAsking = false
-        // The pointers may still be changing: looks again a moment later.
+        this.#isQuerying = false
+        // The pointers may still be changing, so check again shortly.
         if (this.#abandoned().length > 0) clock.deadline(PAUSE_MS, () => this.check())
       })
   }
 
-  /** Another coordinator of a part of this range should give it to this node. If it does not, it may be dead: looks at its members. */
-  #lookAtForeign(): void {
-    const { clock, liveness: lives, peers, ring } = this.#deps
-    const foreign = this.#foreign()
-    this.#foreignSinceMs = foreign.length > 0 ? Math.min(this.#foreignSinceMs, clock.now()) : Number.POSITIVE_INFINITY
-    if (clock.now() < this.#foreignSinceMs + FOREIGN_MS) return
-    this.#foreignSinceMs = clock.now()
-    for (const { view } of foreign) {
+  /** Probes the members of views that should have handed part of this node's range over, since they may be dead. */
+  #checkOtherViews(): void {
+    const { clock, liveness, peers, ring } = this.#deps
+    const others = this.#heldByOthers()
+    this.#heldByOthersSinceMs =
+      others.length > 0 ? Math.min(this.#heldByOthersSinceMs, clock.now()) : Number.POSITIVE_INFINITY
+    if (clock.now() < this.#heldByOthersSinceMs + HELD_BY_OTHERS_MS) return
+    this.#heldByOthersSinceMs = clock.now()
+    for (const { view } of others) {
       peers.learn(...view.members.filter(({ id }) => !peers.isKnown(id)))
-      lives.probe(view.members)
+      liveness.probe(view.members)
       for (const { id } of view.members) {
-        // They may still wait for an earlier life of this node, at its old address.
+        // They may still be waiting for an earlier incarnation of this node at its old address.
         peers.send(id, 'notify', ring.introduction)
-        // They may not have heard that they are members.
+        // They may not know that they are members.
         peers.send(id, 'install', { views: [view] })
       }
     }
-    // This node may have missed a newer view, of which it is a member itself: the members of the foreign one know it.
-    const members = foreign.flatMap(({ view }) => view.members.map(({ id }) => id))
-    if (foreign.length > 0) void this.#askBeside(members).catch(() => {})
+    // This node may have missed a newer view that includes it. The members of the older view would know it.
+    const members = others.flatMap(({ view }) => view.members.map(({ id }) => id))
+    if (others.length > 0) void this.#queryNeighbours(members).catch(() => {})
   }
 
-  get #own(): Arc {
+  get #ownRange(): Arc {
     const { ring, self } = this.#deps
     return { start: ring.state.pred, end: self.id }
   }
 
-  /** What of this node's range it knows no view of. */
+  /** The parts of this node's range with no known view. */
   #unknown(): Arc[] {
-    let left: Arc[] = [this.#own]
+    let left: Arc[] = [this.#ownRange]
     for (const one of this.#deps.replica.state.known) left = left.flatMap((arc) => without(arc, one))
     return left
   }
 
-  /** What of this node's range is in views that it is no member of, or no more. */
-  #foreign(): Known[] {
+  /** The parts of this node's range whose views do not, or no longer, include it. */
+  #heldByOthers(): Known[] {
     const { state } = this.#deps.replica
-    const own = this.#own
+    const own = this.#ownRange
     return state.known.filter((one) => overlaps(one, own) && acceptorOf(state, one.view) === undefined)
   }
 
   /**
-   * What of this node's range is in views whose members are all dead; or in a view that this node coordinated until a newer one
-   * took a part of its arc. That happens when the newer one was begun by nodes that did not know of it.
+   * The parts of this node's range whose view has only dead members, or was coordinated by this node until a newer view
+   * took part of it. The latter happens when nodes that did not know this view started the newer one.
    */
   #abandoned(): Known[] {
-    const { liveness: lives, replica } = this.#deps
-    const areDead = ({ members }: View): boolean => members.every((member) => lives.isDead(member))
-    return this.#foreign().filter(
+    const { liveness, replica } = this.#deps
+    const areDead = ({ members }: View): boolean => members.every((member) => liveness.isDead(member))
+    return this.#heldByOthers().filter(
       ({ view }) => areDead(view) || sameIncarnation(coordinatorOf(view), replica.incarnation)
     )
   }
 
-  async #askBeside(more: readonly Id[] = []): Promise<void> {
+  async #queryNeighbours(more: readonly Id[] = []): Promise<void> {
     const { ring, peers, self } = this.#deps
     const ids = new Set([ring.head, ring.state.pred, ...more])
     ids.delete(self.id)
     const answers = await Promise.all(
-      [...ids].map((id) => peers.callUntilDead(id, 'viewsOf', this.#own).catch(() => null))
+      [...ids].map((id) => peers.callUntilDead(id, 'viewsOf', this.#ownRange).catch(() => null))
     )
     for (const answer of answers) if (answer !== null) this.#learn(answer)
   }
@@ -148,67 +150,67 @@ export class Takeover {
     replica.raiseVersionFloor(ceilingMs)
   }
 
-  async #ask(): Promise<void> {
-    const { ring, peers, replica, mayClaim, silent, self, liveness: lives } = this.#deps
-    const { start, end } = this.#own
+  async #queryAndClaim(): Promise<void> {
+    const { ring, peers, replica, mayClaim, suspects, self, liveness } = this.#deps
+    const { start, end } = this.#ownRange
     const around = new Set([...ring.state.succ, ring.state.pred].filter((id) => peers.isKnown(id)))
     around.delete(self.id)
-    // A node that knows no view at all asks for all of them: so it learns who is beside the gap.
-    const asked = replica.state.known.length === 0 ? { start: self.id, end: self.id } : { start, end }
+    // A node that knows no views requests all of them, to learn which nodes border the gap.
+    const queried = replica.state.known.length === 0 ? { start: self.id, end: self.id } : { start, end }
     const answers = await Promise.all(
-      [...around].map((id) => peers.callUntilDead(id, 'viewsOf', asked).catch(() => undefined))
+      [...around].map((id) => peers.callUntilDead(id, 'viewsOf', queried).catch(() => undefined))
     )
     for (const answer of answers) if (answer) this.#learn(answer)
-    // A silent neighbour may know a newer view.
+    // An unresponsive neighbour may know a newer view.
     const isSure = answers.every(
       (answer, i) => answer !== undefined && (answer !== null || isProof(peers.evidenceOf([...around][i] as Id)))
     )
     if (!mayClaim() || !isSure) return
     for (const one of this.#abandoned()) {
-      if (!(await lives.areDead(one.view.members))) continue
-      await this.#askHeirs(one)
+      if (!(await liveness.areDead(one.view.members))) continue
+      await this.#queryNextHolders(one)
       if (!(await this.#isNext()) || !this.#abandoned().includes(one)) continue
-      // A plain node took it over by its own rules, and brings it once it knows this one.
+      // A foreign node has taken over the range by its own rules, and will hand it over once it learns of this node.
       if (answers.some((answer) => answer?.views.some((view) => view.epoch === 0 && overlaps(view, one)))) continue
-      // Only the part in this node's range: the rest would have to be handed from node to node around the ring.
-      for (const arc of common(one, this.#own)) this.#begin(arc, one.view)
+      // Claim only the part in this node's range. The rest would have to be passed from node to node around the ring.
+      for (const arc of common(one, this.#ownRange)) this.#claim(arc, one.view)
     }
-    // A silent peer may be the one that serves the range.
-    if (silent.probe() || answers.some((answer) => answer?.hasSilent === true)) return
+    // An unresponsive peer may be the one that serves the range.
+    if (suspects.probe() || answers.some((answer) => answer?.hasSilent === true)) return
     if (this.#deps.clock.now() < this.#unknownSinceMs + UNKNOWN_MS || !(await this.#isAgreed())) return
-    await this.#askFurther()
-    // Stop if the predecessor changed while they were asked.
-    if (!mayClaim() || silent.probe() || ring.state.pred !== start) return
-    for (const arc of this.#unknown()) this.#begin(arc, null)
+    await this.#querySuccessors()
+    // Stop if the predecessor changed during the queries.
+    if (!mayClaim() || suspects.probe() || ring.state.pred !== start) return
+    for (const arc of this.#unknown()) this.#claim(arc, null)
   }
 
   /**
-   * Whoever holds what lies behind an arc hears of the views that follow there. Mostly that is this node. While many join at
-   * one place it may be another, which the pointers here skip.
+   * Queries the holder of the following range, which is notified of every view of this one. Usually that is this node,
+   * but while many nodes join at one position it may be a node that the local pointers skip.
    */
-  async #askHeirs({ end }: Arc): Promise<void> {
+  async #queryNextHolders({ end }: Arc): Promise<void> {
     const { peers, self } = this.#deps
-    const asked = new Set([self.id])
-    for (let id = this.#holderBehind(end); !asked.has(id); id = this.#holderBehind(end)) {
-      asked.add(id)
+    const queried = new Set([self.id])
+    for (let id = this.#holderAfter(end); !queried.has(id); id = this.#holderAfter(end)) {
+      queried.add(id)
       const answer = await peers.callUntilDead(id, 'viewsOf', { start: self.id, end: self.id }).catch(() => null)
       if (answer !== null) this.#learn(answer)
     }
   }
 
-  /** A living member of the view right behind an id, as far as this node knows. The next node may know where it does not. */
-  #holderBehind(id: Id): Id {
-    const { replica, ring, peers, liveness: lives, self } = this.#deps
+  /** A live member of the known view just after an id. If there is no such view, the successor, which may know one. */
+  #holderAfter(id: Id): Id {
+    const { replica, ring, peers, liveness, self } = this.#deps
     const known = replica.state.known.find(({ start, end }) => start === id || between(start, id, end))
     if (known === undefined) return ring.head
-    const member = known.view.members.find((one) => !lives.isDead(one) && !peers.isDown(one.id))
+    const member = known.view.members.find((one) => !liveness.isDead(one) && !peers.isDown(one.id))
     if (member !== undefined && !peers.isKnown(member.id)) peers.learn(member)
     return member?.id ?? self.id
   }
 
   /**
-   * Whether the node before this one names it as the next one. While many join at one place each of them may take the same
-   * node for its predecessor, and what lies behind that one for its own.
+   * Whether the predecessor names this node as its successor. While many nodes join at one position, each may have the
+   * same predecessor and believe that it owns the range after it.
    */
   async #isNext(): Promise<boolean> {
     const { peers, ring, self } = this.#deps
@@ -220,13 +222,14 @@ export class Takeover {
   }
 
   /**
-   * Neighbours may be as new here as this node. Those who hold what lies beside the gap may know better: they must know of no
-   * silent node, and of none that lives in this node's range, for then its predecessor is not right yet.
+   * The neighbours may be as new as this node, so this also checks with the members of the views that border the gap.
+   * They must know no unresponsive peer, and no live node inside this node's range, which would mean that its
+   * predecessor is wrong.
    */
   async #isAgreed(): Promise<boolean> {
     const { peers, ring, self } = this.#deps
-    const own = this.#own
-    const members = this.#beside()
+    const own = this.#ownRange
+    const members = this.#borderingMembers()
     peers.learn(...members)
     const ids = new Set([ring.state.pred, ...members.map((one) => one.id)])
     ids.delete(self.id)
@@ -240,40 +243,40 @@ export class Takeover {
       peers.callUntilDead(id, 'viewsOf', own),
       peers.callUntilDead(id, 'neighbours', {})
     ])
-    // A peer that is found down by this question counts as silent from now on.
+    // A peer that this query finds down counts as unresponsive from now on.
     if (known === null || around === null) return true
     this.#learn(known)
     const living = [around.node, ...around.successors].filter((one) => one.address !== '' && !peers.isDown(one.id))
     return !known.hasSilent && !living.some((one) => between(own.start, one.id, own.end))
   }
 
-  /** Many may have joined between this node and the last member of a view of its range, who alone knows of that view. */
-  async #askFurther(): Promise<void> {
+  /** Walks the successors, since many nodes may have joined before the last member that knows a view of this range. */
+  async #querySuccessors(): Promise<void> {
     const { peers, ring, self } = this.#deps
-    const asked = new Set([self.id])
-    const ask = async (ref: NodeRef): Promise<void> => {
-      if (ref.address === '' || asked.has(ref.id) || asked.size > FURTHEST || this.#unknown().length === 0) return
-      asked.add(ref.id)
-      this.#learn(await peers.callAt(ref, 'viewsOf', this.#own, peers.timeoutMs))
+    const queried = new Set([self.id])
+    const query = async (ref: NodeRef): Promise<void> => {
+      if (ref.address === '' || queried.has(ref.id) || queried.size > FURTHEST || this.#unknown().length === 0) return
+      queried.add(ref.id)
+      this.#learn(await peers.callAt(ref, 'viewsOf', this.#ownRange, peers.timeoutMs))
       const { successors } = await peers.callAt(ref, 'neighbours', {}, peers.timeoutMs)
-      await Promise.allSettled(successors.map(ask))
+      await Promise.allSettled(successors.map(query))
     }
-    await Promise.allSettled(ring.state.succ.map((id) => ask(peers.ref(id))))
+    await Promise.allSettled(ring.state.succ.map((id) => query(peers.ref(id))))
   }
 
-  /** Members of the views right before and right behind what nobody here knows a view of. */
-  #beside(): ViewMember[] {
+  /** The members of the views on either side of the gaps in the known views. */
+  #borderingMembers(): ViewMember[] {
     const { known } = this.#deps.replica.state
     const [first] = known
     if (first === undefined) return []
     let gaps: Arc[] = [{ start: first.end, end: first.end }]
     for (const one of known) gaps = gaps.flatMap((arc) => without(arc, one))
-    const near = gaps.filter((gap) => overlaps(gap, this.#own))
+    const near = gaps.filter((gap) => overlaps(gap, this.#ownRange))
     const beside = known.filter((one) => near.some((gap) => one.end === gap.start || one.start === gap.end))
     return beside.flatMap(({ view }) => view.members)
   }
 
-  #begin({ start, end }: Arc, before: View | null): void {
+  #claim({ start, end }: Arc, before: View | null): void {
     const { replica, self, ring, peers, clock } = this.#deps
     const known = replica.state.known.map(({ view }) => view)
     const lastEpoch = before?.epoch ?? Math.max(0, ...known.map((one) => one.epoch))

@@ -6,7 +6,7 @@ import type { ChordNode } from '../node'
 
 const KEY = 'the key'
 
-/** A ring of five with three copies of one key: its three members, the owner first. */
+/** A ring of five with three replicas of one key. Returns the three members, owner first. */
 async function membersOf(value: string): Promise<{ ring: MemoryRing; members: [ChordNode, ChordNode, ChordNode] }> {
   const ring = new MemoryRing({ replicas: 3 })
   await ring.start(5)
@@ -21,7 +21,7 @@ async function read(ring: MemoryRing, node: ChordNode, copies: number): Promise<
   return text(outcome.record?.value)
 }
 
-test('one copy is enough to write and to read, may be stale, and gives way to the newest when they meet', async () => {
+test('one replica is enough to write and to read, may be stale, and converges to the newest version', async () => {
   const { ring, members } = await membersOf('older')
   const [owner, second, third] = members
   for (const node of [second, third]) ring.network.hang(node.self.address)
@@ -36,7 +36,7 @@ test('one copy is enough to write and to read, may be stale, and gives way to th
   )
 })
 
-test('two of three copies to write and two to read meet, whichever members are asked', async () => {
+test('writing two of three replicas and reading two overlap, whichever members serve them', async () => {
   const { ring, members } = await membersOf('older')
   const [owner, second, third] = members
   ring.network.hang(owner.self.address)
@@ -46,7 +46,7 @@ test('two of three copies to write and two to read meet, whichever members are a
   expect(await read(ring, third, 2)).toBe('newer')
 })
 
-test('more copies than can be reached are refused, with the reason', async () => {
+test('a request for more replicas than are reachable is refused, with the reason', async () => {
   const { ring, members } = await membersOf('older')
   ring.network.hang(members[2].self.address)
   const write = members[0].put(KEY, bytes('x'), 0, 1000, 'three')
@@ -60,8 +60,8 @@ test('a retry at a member that missed the first write does not replace the newer
     ...{ keyId: ring.hash(KEY), key: KEY, value: bytes(value), expiresAtMs: 0, deleted: false, operation, ageMs },
     consistency: 'one' as const
   })
-  const write = (node: ChordNode, ...asked: Parameters<typeof request>) =>
-    ring.finish(Promise.resolve(node.handle('write', request(...asked), 1000)))
+  const write = (node: ChordNode, ...args: Parameters<typeof request>) =>
+    ring.finish(Promise.resolve(node.handle('write', request(...args), 1000)))
   ring.network.lose = (method, to) => method === 'push' && to === third.self.address
   await write(second, 'op1', 'older', 0)
   ring.network.lose = () => false

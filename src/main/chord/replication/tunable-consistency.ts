@@ -1,7 +1,7 @@
 /**
- * Requests that do not wait for the view: whichever member is asked does them with as many copies as they name, also when
- * the coordinator is out of reach, or the view is over without this member having heard. Versions decide when the copies
- * meet: a read may be stale, and of two writes the older one is lost, acknowledged or not.
+ * Dynamo-style reads and writes. Any member serves the request with the number of replicas that it names, even if the
+ * coordinator is unreachable or the view has ended without this member knowing. Conflicts resolve by last writer wins:
+ * a read may be stale, and the older of two writes is lost even if it was acknowledged.
  */
 import type { Incarnation } from '../incarnation'
 import { compareVersions, isVisible } from '../records/records'
@@ -12,7 +12,7 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { ViewMember, View } from './view'
 
-/** This many replaced writes go with a record, the newest ones. A key that is written all the time has thousands. */
+/** How many of the newest replaced writes travel with a record. A hot key has thousands. */
 const MAX_PAST = 64
 
 export interface TunableConsistencyDeps {
@@ -29,7 +29,7 @@ export class TunableConsistency {
     this.#deps = deps
   }
 
-  /** The newest of `count` copies, the one here among them. */
+  /** Returns the newest of `count` replicas, including the local one. */
   async read(view: View, { keyId, key }: RequestOf<'read'>, count: number, timeoutMs: number): Promise<DataReply> {
     const { storage, peers, clock } = this.#deps
     let newest = storage.store.get(keyId, key)
@@ -37,67 +37,67 @@ export class TunableConsistency {
       const isNewer = newest === undefined || (record && compareVersions(record.version, newest.version) > 0)
       if (record !== undefined && isNewer) newest = record
     }
-    const ask = async ({ id }: ViewMember, leftMs: number): Promise<void> => {
+    const call = async ({ id }: ViewMember, leftMs: number): Promise<void> => {
       const { records } = await peers.call(id, 'fetch', { ids: [keyId], after: null }, leftMs)
       take(records.find((one) => one.key === key))
     }
-    const reached = count === 1 ? 1 : await this.#others(view, count, timeoutMs, ask)
-    if (reached < Math.min(count, view.members.length)) return outOfReach(view, reached)
+    const reached = count === 1 ? 1 : await this.#callOthers(view, count, timeoutMs, call)
+    if (reached < Math.min(count, view.members.length)) return unreachableReply(view, reached)
     return { kind: 'found', record: isVisible(newest, clock.wall()) ? (newest ?? null) : null }
   }
 
-  /** Writes here, and acknowledges when `count` copies hold it; the others get it all the same. */
+  /** Writes locally and sends the record to all members. Acknowledges once `count` replicas hold it. */
   async write(view: View, request: WriteRequest, count: number, timeoutMs: number): Promise<DataReply> {
-    const { storage, peers, incarnation: party } = this.#deps
+    const { storage, peers, incarnation } = this.#deps
     const reply = await storage.write(request, view.partedMs)
     const record = storage.store.get(request.keyId, request.key)
     if (reply.kind !== 'written' || record === undefined) return reply
     const { start, end } = view
-    // A member that missed the writes before this one may get their retries.
+    // A member that missed the earlier writes may receive their retries.
     const replaced: ReplacedWrite[] = []
     for (const write of storage.recent.replaced.past(record.keyId, record)) if (replaced.push(write) === MAX_PAST) break
-    const push = { from: party, start, end, records: [record], replaced }
-    const reached = await this.#others(view, count, timeoutMs, async ({ id }, leftMs) => {
+    const push = { from: incarnation, start, end, records: [record], replaced }
+    const reached = await this.#callOthers(view, count, timeoutMs, async ({ id }, leftMs) => {
       await peers.call(id, 'push', push, leftMs)
     })
     const { length } = view.members
     return reached < Math.min(count, length)
-      ? outOfReach(view, reached)
+      ? unreachableReply(view, reached)
       : { ...reply, copies: reached, members: length }
   }
 
-  /** Asks all other members at once. Resolves when `count` have answered, this one included, or all were tried. */
-  #others(
+  /** Calls all other members in parallel. Resolves once `count` have answered, counting this one, or all calls end. */
+  #callOthers(
     view: View,
     count: number,
     timeoutMs: number,
-    ask: (member: ViewMember, leftMs: number) => Promise<void>
+    call: (member: ViewMember, leftMs: number) => Promise<void>
   ): Promise<number> {
-    const { incarnation: party, peers } = this.#deps
-    const others = view.members.filter((one) => one.id !== party.id)
+    const { incarnation, peers } = this.#deps
+    const others = view.members.filter((one) => one.id !== incarnation.id)
     let reached = 1
     let left = others.length
     return new Promise((resolve) => {
-      const look = (): void => {
+      const check = (): void => {
         if (reached >= count || left === 0) resolve(reached)
       }
       for (const one of others) {
-        const asked = peers.isDown(one.id) ? Promise.reject(new Error('dead')) : ask(one, timeoutMs * WAIT_SHARE)
-        void asked
+        const answered = peers.isDown(one.id) ? Promise.reject(new Error('dead')) : call(one, timeoutMs * WAIT_SHARE)
+        void answered
           .then(
             () => void reached++,
             () => {}
           )
           .then(() => {
             left--
-            look()
+            check()
           })
       }
-      look()
+      check()
     })
   }
 }
 
-function outOfReach({ start, end, members }: View, reached: number): DataReply {
+function unreachableReply({ start, end, members }: View, reached: number): DataReply {
   return { kind: 'unreachable', start, end, reached, copies: members.length }
 }

@@ -26,7 +26,7 @@ const holding = (id: string, ...views: View[]): ReplicaState => install(noViews(
 describe('a member', () => {
   const first = view(1, '579')
 
-  test('supports the coordinator of its view, and nobody else', () => {
+  test('supports only the coordinator of its view', () => {
     const state = holding('7', first)
     expect(support(state, member('5'), first, 40).answer.verdict).toBe('granted')
     expect(support(state, member('5'), first, 40).state.acceptors[0]?.ceilingMs).toBe(40)
@@ -34,24 +34,24 @@ describe('a member', () => {
     expect(support(state, member('9'), first, 40).answer.verdict).toBe('superseded')
   })
 
-  test('can be asked what became of its view, though it hears of that only when part of it was begun anew', () => {
+  test('can report what replaced its view, even if it learns of the view only after part of it was taken over', () => {
     const whole = view(2, '579')
     const anew = view(3, '5', '3')
     const state = holding('5', anew, whole)
     expect(state.acceptors.map((one) => one.view)).toEqual([anew])
     expect(state.ending.map((one) => one.view)).toEqual([whole])
     expect(prepare(state, whole, ballot(1, '7')).answer.verdict).toBe('granted')
-    // Nothing is left to be found out.
+    // Nothing is left to recover.
     expect(install(state, [view(3, '79', '1', '3')]).ending).toEqual([])
   })
 
-  test('supports nobody after a promise, whatever comes of it', () => {
+  test('supports no coordinator after a promise, whatever the outcome', () => {
     const { state, answer } = prepare(holding('7', first), first, ballot(1, '9'))
     expect(answer.verdict).toBe('granted')
     expect(support(state, member('5'), first, 0).answer.verdict).toBe('fenced')
   })
 
-  test('keeps to the higher ballot', () => {
+  test('honours the higher ballot', () => {
     const { state } = prepare(holding('7', first), first, ballot(2, '7'))
     expect(prepare(state, first, ballot(1, '9')).answer).toMatchObject({ verdict: 'outbid', promised: ballot(2, '7') })
     expect(accept(state, first, ballot(1, '9'), [view(2, '9')]).answer.verdict).toBe('outbid')
@@ -72,25 +72,25 @@ describe('a member', () => {
     expect(install(state, [first])).toBe(state)
   })
 
-  test('takes part of a view for all of it: an arc that was split is over', () => {
+  test('ends a whole view when part of it is replaced, as after a split', () => {
     const state = install(holding('7', first), [view(2, '357', '1', '3')])
     expect(state.acceptors.map((one) => one.view.epoch)).toEqual([2])
     expect(support(state, member('5'), first, 0).answer.verdict).toBe('superseded')
   })
 
-  test('knows nothing of a view that means another life', () => {
+  test('ignores a view that lists another incarnation', () => {
     expect(prepare(noViews({ id: '7', life: 'b' }), first, ballot(1, '9')).answer.verdict).toBe('stranger')
     expect(install(noViews({ id: '7', life: 'b' }), [first]).acceptors).toEqual([])
   })
 
-  test('learns of a view by the proposer of the next one', () => {
+  test('learns of a view from the proposer of the next one', () => {
     const { state, answer } = prepare(noViews({ id: '7', life: 'a' }), first, ballot(1, '9'))
     expect(answer.verdict).toBe('granted')
     expect(support(state, member('5'), first, 0).answer.verdict).toBe('fenced')
   })
 })
 
-/** Runs a change on inputs. Returns where it ends, and all that it wanted done. */
+/** Runs a view change on the inputs. Returns its final state and all its effects. */
 function run(change: ViewChangeState, ...inputs: ChangeInput[]): { state: ViewChangeState; effects: ChangeEffect[] } {
   let state = change
   const effects: ChangeEffect[] = []
@@ -116,7 +116,7 @@ const dead = (id: string): ChangeInput => ({ type: 'dead', incarnation: member(i
 describe('a proposer', () => {
   const takeover = begin(view(1, '579'), member('7'), ballot(1, '7'), [view(2, '79')])
 
-  test('takes over in the order of its phases', () => {
+  test('takes over by running its phases in order', () => {
     const one = run(takeover, promise('7', null, 10), promise('9', null, 30))
     expect(one.effects).toEqual([{ do: 'collect', from: member('9') }])
     const two = run(one.state, collected('9'))
@@ -128,7 +128,7 @@ describe('a proposer', () => {
     expect(four.effects.map((effect) => effect.do)).toEqual(['install'])
   })
 
-  test('decides what may have been decided before, of the highest ballot', () => {
+  test('completes the earlier proposal with the highest ballot', () => {
     const [lower, higher] = [[view(2, '5')], [view(2, '9')]]
     const { state } = run(
       takeover,
@@ -139,7 +139,7 @@ describe('a proposer', () => {
     expect(state.next).toEqual(higher)
   })
 
-  test('waits for the coordinator to come to hold everything', () => {
+  test('waits until the new coordinator holds everything', () => {
     const join = begin(view(1, '579'), member('5'), ballot(1, '5'), [
       view(2, '357', '1', '3'),
       view(2, '579', '3', '5')
@@ -149,19 +149,19 @@ describe('a proposer', () => {
     expect(run(one.state, pushed('3')).state.phase).toBe('accepting')
   })
 
-  test('gives up at once when too few of the members to come are left to hold everything', () => {
+  test('gives up immediately when too few new members are left to hold everything', () => {
     const change = begin(view(1, '579'), member('7'), ballot(1, '7'), [view(2, '79')])
     const one = run(change, promise('7'), dead('5'), dead('9'))
     expect(one.state.phase).toBe('pushing')
     expect(run(one.state, { type: 'unreached', to: member('9') }).state.phase).toBe('failed')
   })
 
-  test('of a coordinator collects nothing: it ordered every write', () => {
+  test('collects nothing if it is the coordinator, which ordered every write', () => {
     const change = begin(view(1, '579'), member('5'), ballot(1, '5'), [view(2, '57')])
     expect(run(change, promise('5'), promise('7')).effects.map((effect) => effect.do)).toEqual(['push'])
   })
 
-  test('goes on with all that live when most are proven dead, and says what that may have cost', () => {
+  test('continues with all survivors when a majority is proven dead, and marks the view lossy', () => {
     const one = run(takeover, promise('7'), dead('5'))
     expect(one.state.phase).toBe('preparing')
     const two = run(one.state, dead('9'))
@@ -169,14 +169,14 @@ describe('a proposer', () => {
     expect(two.state.next[0]?.lossy).toBe(true)
   })
 
-  test('says that nothing can be missing while fewer are dead than acknowledge a write', () => {
+  test('does not mark the view lossy while fewer members are dead than a write quorum', () => {
     const change = begin(view(1, '57'), member('7'), ballot(1, '7'), [view(2, '7')])
     const { state } = run(change, promise('7'), dead('5'))
     expect(state.next[0]?.lossy).toBe(false)
   })
 })
 
-test('a quorum is more than half, or everybody who is not proven dead', () => {
+test('a quorum is a majority, or all members that are not proven dead', () => {
   const acceptor = view(1, '579b')
   expect(isQuorum(acceptor, [member('5'), member('7')], [])).toBe(false)
   expect(isQuorum(acceptor, [member('5'), member('7')], [member('9')])).toBe(false)

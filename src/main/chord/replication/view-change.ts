@@ -1,4 +1,4 @@
-/** Does what the steps of a change of view say (view-change-steps.ts): it asks the members, brings records, and tells all. */
+/** Drives a view change (view-change-steps.ts): runs Paxos, transfers records and announces the result. */
 import type { Id } from '../../../shared/ids'
 import { covered } from '../arcs'
 import { ChordError } from '../errors'
@@ -21,21 +21,21 @@ import type { Suspects } from './suspects'
 import type { AntiEntropy } from './anti-entropy'
 import { coordinatorOf, isMember, type ViewMember, nameOf, textOf, type View } from './view'
 
-/** A member that did not answer is asked again after this, ms. */
+/** Delay before retrying a member that did not answer. */
 const RETRY_MS = 40
-/** A change that makes no progress for this long is given up and planned anew: ms, or round trips where these take longer. */
-const PATIENCE_MS = 1500
-const PATIENCE_TRIPS = 3
-/** How long to wait for the neighbours' newer views before deciding without a majority: ms, or two round trips. */
-const AROUND_MS = 300
-/** Rounds remembered, of views whose ballots were outbid. */
+/** A change that stalls for this long, or for this many round trips if longer, is abandoned and replanned. */
+const STALL_TIMEOUT_MS = 1500
+const STALL_ROUND_TRIPS = 3
+/** How long to wait for newer views from neighbours before deciding without a majority; at least two round trips. */
+const DISCOVERY_TIMEOUT_MS = 300
+/** The number of views whose highest ballot round is remembered. */
 const MAX_ROUNDS = 64
 
 export interface ViewChangeDeps extends ViewDiscoveryDeps {
   readonly sync: AntiEntropy
   readonly liveness: MemberLiveness
-  readonly silent: Suspects
-  readonly handover: ForeignExport
+  readonly suspects: Suspects
+  readonly foreignExport: ForeignExport
   readonly clock: Clock
 }
 
@@ -43,7 +43,7 @@ export class ViewChange {
   readonly #deps: ViewChangeDeps
   readonly #running = new Map<string, Run>()
   readonly #rounds = new Map<string, number>()
-  /** Views whose last change came to nothing, for too few members answered. */
+  /** Views whose last change failed because too few members answered. */
   readonly #stuck = new Set<string>()
   #closed = false
 
@@ -55,12 +55,12 @@ export class ViewChange {
     return this.#running.has(textOf(view))
   }
 
-  /** Whether too few members of a view answer to decide on the next one. */
+  /** Whether too few members of a view answer to choose the next one. */
   isStuck(view: View): boolean {
     return this.#stuck.has(textOf(view))
   }
 
-  /** Changes a view to `wanted`, or finishes what another proposer began. Resolves to whether it was decided. */
+  /** Proposes `wanted` as the next views, or completes an earlier proposal. Resolves to whether one was chosen. */
   async change(view: View, wanted: readonly View[]): Promise<boolean> {
     const name = textOf(view)
     if (this.#closed || this.#running.has(name)) return false
@@ -70,7 +70,7 @@ export class ViewChange {
     const run = new Run(this.#deps, view, { round, proposer: replica.incarnation.id }, wanted)
     this.#running.set(name, run)
     try {
-      const isDecided = await run.go()
+      const isDecided = await run.start()
       this.#stuck.delete(name)
       if (run.isUnanswered) this.#stuck.add(name)
       return isDecided
@@ -86,7 +86,7 @@ export class ViewChange {
     this.#stuck.delete(name)
   }
 
-  /** A member turned out to be dead. */
+  /** Called when a member is proven dead. */
   onMemberDied(): void {
     for (const run of this.#running.values()) run.checkDeadMembers()
   }
@@ -97,51 +97,52 @@ export class ViewChange {
   }
 }
 
+/** One attempt at a view change, with one ballot. */
 class Run {
   readonly #deps: ViewChangeDeps
   readonly #view: View
   readonly #ballot: Ballot
-  /** Each of its answers counts as progress. */
+  /** Every reply that it receives counts as progress. */
   readonly #sync: AntiEntropy
   #state: ViewChangeState
-  #over: (decided: boolean) => void = () => {}
-  readonly #end: Promise<boolean>
-  #cancelPatience: () => void = () => {}
+  #resolve: (decided: boolean) => void = () => {}
+  readonly #result: Promise<boolean>
+  #cancelTimeout: () => void = () => {}
   #isOver = false
-  /** The view to come that a plain node has taken. */
-  #given: View | null = null
-  /** Whether the neighbours were asked for newer views. */
-  #around: 'unasked' | 'asked' | 'answered' = 'unasked'
+  /** The next view, once a foreign node has accepted its range. */
+  #exported: View | null = null
+  /** The state of the query to the neighbours for newer views. */
+  #discovery: 'idle' | 'running' | 'done' = 'idle'
   outbidBy = 0
-  /** It was given up while members still had to answer. */
+  /** Whether the attempt timed out while waiting for members. */
   isUnanswered = false
 
   constructor(deps: ViewChangeDeps, view: View, ballot: Ballot, wanted: readonly View[]) {
     this.#deps = deps
     this.#view = view
     this.#ballot = ballot
-    this.#sync = deps.sync.watched(() => this.#keepPatience())
+    this.#sync = deps.sync.watched(() => this.#resetTimeout())
     this.#state = begin(view, deps.replica.incarnation, ballot, wanted, Math.floor(deps.clock.wall()))
-    this.#end = new Promise((resolve) => {
-      this.#over = resolve
+    this.#result = new Promise((resolve) => {
+      this.#resolve = resolve
     })
   }
 
-  async go(): Promise<boolean> {
+  async start(): Promise<boolean> {
     const { replica } = this.#deps
     const acceptor = anyAcceptorOf(replica.state, this.#view)
     if (acceptor !== undefined && tiedTo(acceptor) !== undefined) {
-      // The merge may have happened without this node's knowing.
+      // The merge may have completed without this node learning of it.
       await this.#discoverViews()
       return false
     }
-    this.#keepPatience()
+    this.#resetTimeout()
     const own = replica.prepare({ view: this.#view, ballot: this.#ballot })
-    if (!this.#take(own.answer)) return false
+    if (!this.#checkGranted(own.answer)) return false
     this.#apply({ type: 'promised', from: replica.incarnation, accepted: own.accepted, ceilingMs: own.ceilingMs })
     this.checkDeadMembers()
     for (const one of this.#others) void this.#prepare(one)
-    return this.#end
+    return this.#result
   }
 
   get #others(): ViewMember[] {
@@ -154,49 +155,49 @@ class Run {
 
   checkDeadMembers(): void {
     const dead = this.#others.filter((one) => this.#deps.liveness.isDead(one))
-    // Those who are left decide without a majority then, and may have missed what the dead decided before.
-    if (lacksMajority(this.#view, dead) && this.#around !== 'answered') return void this.#askAround()
+    // The survivors will decide without a majority, so they may have missed an earlier decision by the dead members.
+    if (lacksMajority(this.#view, dead) && this.#discovery !== 'done') return void this.#discoverBeforeDeciding()
     for (const one of dead) this.#apply({ type: 'dead', incarnation: one })
   }
 
-  async #askAround(): Promise<void> {
-    if (this.#around !== 'unasked') return
-    this.#around = 'asked'
-    this.#keepPatience()
+  async #discoverBeforeDeciding(): Promise<void> {
+    if (this.#discovery !== 'idle') return
+    this.#discovery = 'running'
+    this.#resetTimeout()
     await this.#discoverViews()
-    this.#around = 'answered'
+    this.#discovery = 'done'
     if (anyAcceptorOf(this.#deps.replica.state, this.#view) === undefined) this.#finish(false)
     else this.checkDeadMembers()
   }
 
   #discoverViews(): Promise<unknown> {
     const { clock, peers } = this.#deps
-    return withTimeout(clock, discoverViews(this.#deps, this.#view), Math.max(AROUND_MS, 2 * peers.answerMs))
+    return withTimeout(clock, discoverViews(this.#deps, this.#view), Math.max(DISCOVERY_TIMEOUT_MS, 2 * peers.answerMs))
   }
 
-  #keepPatience(): void {
-    this.#cancelPatience()
+  #resetTimeout(): void {
+    this.#cancelTimeout()
     const { clock, peers } = this.#deps
-    const ms = Math.max(PATIENCE_MS, PATIENCE_TRIPS * peers.answerMs)
-    if (!this.#isOver) this.#cancelPatience = clock.deadline(ms, () => this.#giveUp())
+    const ms = Math.max(STALL_TIMEOUT_MS, STALL_ROUND_TRIPS * peers.answerMs)
+    if (!this.#isOver) this.#cancelTimeout = clock.deadline(ms, () => this.#giveUp())
   }
 
   #giveUp(): void {
     this.isUnanswered = true
-    // Too few answered. A member may wrongly count as dead, so the dead are probed again.
-    const { liveness: lives, silent } = this.#deps
-    void lives.areDead(this.#others)
-    // Or a member has started again at another address, too far from here for its neighbours to tell.
-    for (const one of this.#others) if (!lives.isDead(one)) silent.findElsewhere(one.id).catch(() => {})
+    // Too few members answered. One may be wrongly marked dead, so probe the dead again.
+    const { liveness, suspects } = this.#deps
+    void liveness.areDead(this.#others)
+    // Or a member has restarted at another address, too far away on the ring for its neighbours to report it.
+    for (const one of this.#others) if (!liveness.isDead(one)) suspects.findElsewhere(one.id).catch(() => {})
     this.#finish(false)
   }
 
   #finish(decided: boolean): void {
     if (this.#isOver) return
     this.#isOver = true
-    this.#cancelPatience()
+    this.#cancelTimeout()
     this.#state = step(this.#state, { type: 'failed' }).state
-    this.#over(decided)
+    this.#resolve(decided)
   }
 
   #apply(input: ChangeInput): void {
@@ -205,7 +206,7 @@ class Run {
     const { state, effects } = step(before, input)
     this.#state = state
     if (state.phase === 'failed') return this.#finish(false)
-    if (state !== before) this.#keepPatience()
+    if (state !== before) this.#resetTimeout()
     for (const effect of effects) this.#perform(effect)
   }
 
@@ -222,8 +223,8 @@ class Run {
     }
   }
 
-  /** Whether an answer is a yes; what else it says ends this change. */
-  #take(answer: ViewAnswer): boolean {
+  /** Returns whether the request was granted. Any refusal except `stranger` ends this attempt. */
+  #checkGranted(answer: ViewAnswer): boolean {
     if (answer.verdict === 'granted') return true
     if (answer.promised !== null) this.outbidBy = Math.max(this.outbidBy, answer.promised.round)
     if (answer.newer.length > 0) this.#deps.replica.install(answer.newer)
@@ -234,30 +235,30 @@ class Run {
   async #prepare(member: ViewMember): Promise<void> {
     const { replica } = this.#deps
     const request = { view: this.#view, from: replica.incarnation, ballot: this.#ballot }
-    const reply = await this.#ask(member, 'prepare', request, () => this.#state.phase === 'preparing')
-    if (reply === null || this.#isOver || !this.#take(reply.answer)) return
+    const reply = await this.#callUntilAnswered(member, 'prepare', request, () => this.#state.phase === 'preparing')
+    if (reply === null || this.#isOver || !this.#checkGranted(reply.answer)) return
     const { accepted, ceilingMs } = reply
     this.#apply({ type: 'promised', from: member, accepted, ceilingMs })
   }
 
-  /** Asks until there is an answer, the member is proven dead, or nobody waits for it any more. */
-  async #ask<M extends 'prepare' | 'accept'>(
+  /** Retries a call until the member answers, is proven dead, or the reply is no longer needed. */
+  async #callUntilAnswered<M extends 'prepare' | 'accept'>(
     member: ViewMember,
     method: M,
     request: RequestOf<M>,
     isWanted: () => boolean
   ): Promise<ResponseOf<M> | null> {
-    const { peers, liveness: lives } = this.#deps
-    while (isWanted() && !this.#isOver && !lives.isDead(member)) {
+    const { peers, liveness } = this.#deps
+    while (isWanted() && !this.#isOver && !liveness.isDead(member)) {
       try {
         const reply: ResponseOf<M> = await peers.call(member.id, method, request)
-        lives.onReply(member, 'answer' in reply ? reply.answer.life : (reply as ViewAnswer).life)
+        liveness.onReply(member, 'answer' in reply ? reply.answer.life : (reply as ViewAnswer).life)
         return reply
       } catch (cause) {
         const error = ChordError.from(cause)
         if (error.code === 'cancelled' || error.code === 'internal') return null
         await peers.suspect(member.id, error)
-        lives.probe([member])
+        liveness.probe([member])
         await pause(this.#deps.clock, RETRY_MS)
       }
     }
@@ -265,20 +266,20 @@ class Run {
   }
 
   async #collect(from: Id): Promise<void> {
-    const { peers, liveness: lives } = this.#deps
+    const { peers, liveness } = this.#deps
     const member = this.#memberOf(from)
-    // A pull that fails again and again makes no progress, whatever answers it gets.
+    // Replies during a retried pull do not count as progress, or a pull that keeps failing would never time out.
     for (let sync = this.#sync; !this.#isOver && this.#state.phase === 'preparing'; sync = this.#deps.sync) {
       try {
         await sync.pull(from, this.#view)
-        // If it restarted during the pull, the pull does not count.
-        lives.onReply(member, (await peers.call(from, 'ping', {})).life)
-        if (lives.isDead(member)) return this.checkDeadMembers()
+        // The pull does not count if the member restarted during it.
+        liveness.onReply(member, (await peers.call(from, 'ping', {})).life)
+        if (liveness.isDead(member)) return this.checkDeadMembers()
         return this.#apply({ type: 'collected', from: member })
       } catch (cause) {
         await peers.suspect(from, ChordError.from(cause))
-        if (lives.isDead(member)) return
-        lives.probe([member])
+        if (liveness.isDead(member)) return
+        liveness.probe([member])
         await pause(this.#deps.clock, RETRY_MS)
       }
     }
@@ -288,18 +289,18 @@ class Run {
     return this.#view.members.find((one) => one.id === id) as ViewMember
   }
 
-  /** Who finishes another's merge has collected the second arc only. So it must bury nothing that it lacks. */
+  /** A proposer that completes another's merge has only the second range, so a missing record implies no deletion. */
   #asHeld(view: View): View {
     return this.#state.best === null || covered(view, [this.#view]) ? view : { ...view, forgottenMs: 0 }
   }
 
   async #push(to: ViewMember): Promise<void> {
-    const { peers, liveness: lives } = this.#deps
+    const { peers, liveness } = this.#deps
     try {
       for (const view of this.#state.next) if (isMember(view, to)) await this.#sync.push(to.id, this.#asHeld(view))
       const { life } = await peers.call(to.id, 'ping', {})
-      lives.onReply(to, life)
-      // If it restarted during the push, the push does not count.
+      liveness.onReply(to, life)
+      // The push does not count if the member restarted during it.
       const hasAll = life === to.life && (!peers.isForeign(to.id) || (await this.#handOver(to)))
       return this.#apply({ type: hasAll ? 'pushed' : 'unreached', to })
     } catch (cause) {
@@ -308,24 +309,24 @@ class Run {
     }
   }
 
-  /** The answer of a plain node is the decision, so nobody else may have a say, and the change waits for it without end. */
+  /** A foreign node's reply is the decision, so this node must be the only member, and waits without a timeout. */
   async #handOver(to: ViewMember): Promise<boolean> {
     const view = this.#state.next.find((one) => isMember(one, to))
     if (view === undefined || this.#others.length > 0) return false
-    this.#cancelPatience()
-    if (await this.#deps.handover.give(to, view, () => !this.#isOver)) this.#given = view
-    return this.#given !== null
+    this.#cancelTimeout()
+    if (await this.#deps.foreignExport.give(to, view, () => !this.#isOver)) this.#exported = view
+    return this.#exported !== null
   }
 
   #accept(next: readonly View[]): void {
     const { replica } = this.#deps
     const request = { view: nameOf(this.#view), from: replica.incarnation, ballot: this.#ballot, next }
-    if (!this.#take(replica.accept(request))) return
+    if (!this.#checkGranted(replica.accept(request))) return
     this.#apply({ type: 'accepted', from: replica.incarnation })
     for (const one of this.#others) {
       const isWanted = (): boolean => this.#state.phase === 'accepting'
-      void this.#ask(one, 'accept', request, isWanted).then((answer) => {
-        if (answer !== null && !this.#isOver && this.#take(answer)) this.#apply({ type: 'accepted', from: one })
+      void this.#callUntilAnswered(one, 'accept', request, isWanted).then((answer) => {
+        if (answer !== null && !this.#isOver && this.#checkGranted(answer)) this.#apply({ type: 'accepted', from: one })
       })
     }
   }
@@ -333,13 +334,13 @@ class Run {
   #install(next: readonly View[]): void {
     const { replica, peers, audience } = this.#deps
     replica.install(next)
-    if (this.#given !== null) this.#deps.handover.drop(this.#given)
-    // Who coordinates has to hear of it; the others do when they are asked for their support.
+    if (this.#exported !== null) this.#deps.foreignExport.drop(this.#exported)
+    // The new coordinators must get the message. Other members can catch up when a coordinator first calls them.
     const coordinators = new Set(next.map((view) => coordinatorOf(view).id))
     const members = [...this.#view.members, ...next.flatMap((view) => view.members)]
-    const told = new Set([...members.map((one) => one.id), ...audience()])
-    told.delete(replica.incarnation.id)
-    for (const id of told) {
+    const recipients = new Set([...members.map((one) => one.id), ...audience()])
+    recipients.delete(replica.incarnation.id)
+    for (const id of recipients) {
       if (!coordinators.has(id)) peers.send(id, 'install', { views: next })
       else void peers.callUntilDead(id, 'install', { views: next }).catch(() => null)
     }

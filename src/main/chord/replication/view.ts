@@ -1,84 +1,92 @@
 /**
- * Views: who holds the records of an arc, and who of them answers (docs/replication.md). At each place of the circle the
- * views follow each other by epoch, and the old one decides on the next. Two views of one epoch overlap only if living
- * members were taken for dead; `outranks` in acceptor-steps.ts then picks one.
+ * A view is a replica configuration, as in Viewstamped Replication: the nodes that store one range (arc) of the key
+ * ring. The members of a view choose its successor by Paxos, so the views of a key form a sequence with rising epochs.
+ * Two views with the same epoch overlap only if live members were wrongly declared dead; `outranks` in
+ * acceptor-steps.ts then breaks the tie. See docs/replication.md.
  */
 import type { Arc } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 
-/** A node in one of its lives, and where it is. A node that starts again is another member. */
+/** One incarnation of a node, with its address. A restarted node has a new `life` and is a different member. */
 export interface ViewMember extends Incarnation {
   readonly address: string
 }
 
-/** Names a view: the arc (start, end], and an epoch that starts at 1 and grows with each view there. */
+/** Identifies a view by its key range (start, end] and its epoch, which starts at 1 and rises with each view change. */
 export interface ViewName extends Arc {
   readonly epoch: number
 }
 
-/** Who holds the records of an arc from one decision to the next. Never changed in place. */
+/** The replica set of a range between two view changes. Immutable. */
 export interface View extends ViewName {
-  /** Nobody twice; the first one coordinates: it alone orders writes. */
+  /** Distinct nodes. The first is the coordinator (the primary), which alone orders writes. */
   readonly members: readonly ViewMember[]
-  /** Every version given in this view has a later wall time: whatever was written before is older. */
+  /** The floor: every version assigned in this view has a later wall time, so it outranks all earlier writes. */
   readonly floorMs: number
-  /** It began when so many members of the one before were dead that acknowledged writes may be missing. */
+  /** Whether so many members of the previous view died that acknowledged writes may be missing from this one. */
   readonly lossy: boolean
-  /** Tombstones up to this wall time are dropped. A record this old that the coordinator lacks counts as deleted. */
+  /**
+   * The tombstone horizon: tombstones up to this wall time have been garbage-collected. A record this old that the
+   * coordinator lacks is therefore treated as deleted.
+   */
   readonly forgottenMs: number
-  /** When this view or an earlier one last began `lossy`, ms; 0 for never. Retries from before that are in doubt. */
+  /** When the range last got a `lossy` view; 0 for never. Retries of earlier writes have an unknown outcome. */
   readonly lostMs: number
   /**
-   * When a view before this one last ended without a majority of its members, ms; 0 for never. Those members may be back with
-   * their disks, or live behind a firewall with views of their own, so deletions are remembered for longer.
+   * When an earlier view last ended without a majority of its members; 0 for never. Those members may return with their
+   * disks, or run their own views behind a partition, so tombstones are retained for longer.
    */
   readonly partedMs: number
 }
 
 /**
- * A majority stores a ceiling of a view's versions, and the next view begins above it: so a write that stays at the coordinator
- * unacknowledged cannot outrank a later one. The ceiling is this many ms ahead of the clock.
+ * How far the ceiling runs ahead of the clock. The ceiling is an upper bound on the wall times of a view's versions. A
+ * majority stores it, and the next view's floor is at least as high, so an unacknowledged write that stayed on the old
+ * coordinator cannot outrank a later write.
  */
 export const CEILING_LEAD_MS = 2000
 
-/** What a view says of those before it where there were none. */
+/** The history fields of a view that has no predecessor. */
 export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, partedMs: 0 } as const
 
 /**
- * What a view says of those before it where nobody is left to ask. Disks may bring their records back: these must neither
- * outrank new writes, nor pass for deleted.
+ * The history fields of a view whose predecessors left no member to query. Their records may still return from disks,
+ * and must neither outrank new writes nor be treated as deleted.
  */
 export function unknownPast(wallMs: number, knownCeilingMs = 0): Omit<View, keyof ViewName | 'members'> {
   const floorMs = Math.max(Math.floor(wallMs) + CEILING_LEAD_MS, knownCeilingMs)
   return { ...NO_PAST, floorMs, lostMs: floorMs, partedMs: floorMs }
 }
 
-/** The epoch of a view after a plain node's, which counts none. The clock lies above those that nobody here has heard of. */
+/**
+ * The epoch for a range received from a foreign node (a node of another program), which does not count epochs. The wall
+ * time exceeds any epoch that this node has missed.
+ */
 export function epochAfterForeign(wallMs: number, known: readonly ViewName[]): number {
   return Math.max(Math.floor(wallMs), ...known.map(({ epoch }) => epoch + 1))
 }
 
-/** The member that orders writes and answers. */
+/** The member that orders writes and answers requests. */
 export function coordinatorOf(view: View): ViewMember {
   return view.members[0] as ViewMember
 }
 
-/** Whether the node, in this life, is one of the members. */
-export function isMember(view: View, party: Incarnation): boolean {
-  return view.members.some((one) => sameIncarnation(one, party))
+/** Whether this incarnation of a node belongs to the view. */
+export function isMember(view: View, incarnation: Incarnation): boolean {
+  return view.members.some((one) => sameIncarnation(one, incarnation))
 }
 
-/** Whether two names mean one view. */
+/** Whether two names identify the same view. */
 export function sameView(a: ViewName, b: ViewName): boolean {
   return a.start === b.start && a.end === b.end && a.epoch === b.epoch
 }
 
-/** A view without its members, as messages name it. */
+/** The range and epoch of a view, which identify it in messages. */
 export function nameOf({ start, end, epoch }: ViewName): ViewName {
   return { start, end, epoch }
 }
 
-/** `start-end@epoch`, for maps and messages. */
+/** Formats a view as `start-end@epoch`, for map keys and messages. */
 export function textOf({ start, end, epoch }: ViewName): string {
   return `${start}-${end}@${epoch}`
 }

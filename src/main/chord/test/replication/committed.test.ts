@@ -1,16 +1,16 @@
-/** What is read, and what is acknowledged: only what a majority of the view holds, whatever gets lost. */
+/** Only records on a majority of the view are read or acknowledged, whichever messages are lost. */
 import { bytes, inOrder, until } from '../ring-keys'
 import { KEY, setting } from '../three-copies'
 import { expect, test } from 'vitest'
 
-test('a write that is acknowledged is held by somebody, though its coordinator died while the view changed', async () => {
+test('an acknowledged write survives although its coordinator died during a view change', async () => {
   const all = await setting()
   const { ring, c, p, m, client, heldAt } = all
-  // 1. C stores the write; its messages to the members are lost, and what P asks it.
+  // 1. C stores the write. Its messages to the members are lost, and so are P's requests to it.
   let isSilent = true
   let isFetching = false
   all.lose = ({ from, to, method }) => {
-    // 2. P takes C for silent and asks for promises: that arrives.
+    // 2. P suspects C and sends `prepare`, which arrives.
     if (from === p && to === c && method === 'prepare') isSilent = false
     if (from === p && to === c && method === 'fetch') isFetching = true
     return (isSilent && from === p && to === c) || (from === c && method === 'replicate')
@@ -18,11 +18,11 @@ test('a write that is acknowledged is held by somebody, though its coordinator d
   const put = client.put(KEY, bytes('new'), 0)
   put.catch(() => {})
   await until(ring, () => heldAt(c) === 'new')
-  // 3. C has promised, and dies before P has what it holds.
+  // 3. C has promised, and dies before P has collected its records.
   await until(ring, () => isFetching)
   expect([heldAt(p), heldAt(m)]).toEqual(['old', 'old'])
   ring.crash(c)
-  // 4. The client's node tries again by itself.
+  // 4. The client's node retries automatically.
   const { copies } = await ring.finish(put)
   const holders = inOrder(ring).filter((one) => heldAt(one) === 'new').length
   expect({ acknowledgedOn: copies, holders, read: await all.read(client) }).toMatchObject({ read: 'new' })
@@ -33,21 +33,21 @@ test.each([
   ['lives', 2],
   ['dies', 2]
 ])(
-  'a write is read that C acknowledged when it ended its view, and C %s; pushes that failed: %i',
+  'a write that C acknowledged as it ended its view is read when C %s; pushes that failed: %i',
   async (fate, failures) => {
     const all = await setting()
     const { ring, c, p, m, client, reader, heldAt } = all
-    // P does not reach C, takes it for silent, and proposes {P, M}. It accepts that itself, and nobody else hears of that.
+    // P cannot reach C, suspects it, and proposes {P, M}. Only P accepts that proposal.
     let hasAccepted = false
     all.lose = ({ from, to, method }) => {
       if (from === p && method === 'accept') hasAccepted = true
       if ((from === p && (to === c || method === 'accept')) || (from === client && to === c)) return true
-      // Later C proposes anew, and P answers it before M does.
+      // Later C proposes again, and P answers before M does.
       return from === c && to === m && method === 'prepare'
     }
     client.get(KEY, 1000).catch(() => {})
     await until(ring, () => hasAccepted)
-    // C brings the members to come what it holds: once that fails.
+    // C pushes its records to the new members, which fails once.
     const failed = new Set<unknown>()
     all.breaks = ({ from, to, method }) => {
       if (from !== c || method !== 'branches' || failed.has(to) || (to === m && failures === 1)) return false
@@ -64,17 +64,17 @@ test.each([
   }
 )
 
-test('what was read once is read again, though the coordinator that answered has died', async () => {
+test('a value that was read once is read again after the coordinator that served it has died', async () => {
   const all = await setting()
   const { ring, c, p, m, client, heldAt } = all
-  // P takes C for silent. Its question for a promise arrives, and what it fetches; what C asks others does not, nor "accept".
+  // P suspects C. Its `prepare` and `fetch` arrive, but C's requests and `accept` do not.
   let isSilent = true
   all.lose = ({ from, to, method }) => {
     if (from === p && to === c && method === 'prepare') isSilent = false
     if (from === p && to === c) return isSilent || method === 'accept'
     return from === c && (method === 'replicate' || method === 'prepare')
   }
-  // What P fetches from C arrives when M has been brought what P held.
+  // P's fetch from C completes after P's records have been pushed to M.
   all.delayMs = ({ from, to, method }) => (from === p && to === c && method === 'fetch' ? 25 : 0)
   // C stores a write that reaches no member, and its client gives up.
   client.put(KEY, bytes('new'), 0, 900).catch(() => {})
@@ -88,7 +88,7 @@ test('what was read once is read again, though the coordinator that answered has
   expect({ first, heldByM, second }).toMatchObject({ second: first })
 })
 
-test('a write to all copies is on as many as it says', async () => {
+test('a write to all replicas is on as many as it reports', async () => {
   const all = await setting(5, 3)
   const { ring, c, p, m, heldAt } = all
   ring.network.hang(m.self.address)

@@ -66,7 +66,7 @@ test.each<[string, 'owner' | 'third', readonly number[], boolean]>([
   }
 )
 
-test('what a disk brings back after its view was lost was not deleted, however late it comes', async () => {
+test('a record that returns from disk after its view was lost is not treated as deleted, however late it comes', async () => {
   const ring = new MemoryRing({ replicas: 3, tombstoneMs: TOMBSTONE_MS })
   await ring.start(8)
   await rest(ring, 3)
@@ -79,7 +79,7 @@ test('what a disk brings back after its view was lost was not deleted, however l
   const disk = ring.stores.get(owner.self.id)
   for (const one of [0, 1, 2].map((steps) => after(ring, owner, steps))) ring.crash(one)
   await rest(ring, 3)
-  // Another key of the range is deleted, and time goes by in which deletions are forgotten.
+  // Another key in the range is deleted, and enough time passes for tombstones to be collected.
   await ring.finish(client.put(other, bytes('x'), 0, 60_000))
   await ring.finish(client.delete(other))
   await ring.clock.run(10 * TOMBSTONE_MS)
@@ -112,13 +112,13 @@ test.each(SIDES)(
     const isApart = (address: string): boolean => side.some(({ self }) => self.address === address)
     const clients = [side[0], inOrder(ring).find((node) => !side.includes(node))] as ChordNode[]
     const [writer, deleter] = (writesApart ? clients : clients.reverse()) as [ChordNode, ChordNode]
-    // The views are older than the week for which parted members are waited.
+    // The views are older than the week for which absent members are awaited.
     ring.clock.wall = () => 1_700_000_000_000 + ring.clock.now() + 30 * 24 * 3_600_000
     await ring.clock.run(30_000)
     ring.network.refuses = (from, to) => isApart(from) !== isApart(to)
     await ring.clock.run(20_000)
     await ring.finish(writer.put(KEY, bytes('kept'), 0))
-    // Each deletion that is forgotten raises the epoch, so the line of the deleter wins.
+    // Each collected tombstone raises the epoch, so the deleting side's views win.
     for (let i = 0; i < 8; i++) {
       await ring.finish(deleter.delete(other))
       await ring.clock.run(5 * TOMBSTONE_MS)
@@ -130,7 +130,7 @@ test.each(SIDES)(
   }
 )
 
-test('an old copy of a deleted key goes soon, though a view beside it waits for a silent node', async () => {
+test('an old replica of a deleted key is removed promptly, although an adjacent view waits for an unresponsive node', async () => {
   const ring = new MemoryRing({ replicas: 2, tombstoneMs: TOMBSTONE_MS })
   await ring.start(8)
   await rest(ring, 2)
@@ -143,7 +143,7 @@ test('an old copy of a deleted key goes soon, though a view beside it waits for 
   await ring.finish(client.put(KEY, bytes('old'), 0, 5000, 'all'))
   ring.network.cutOff(silent.self.address)
   await ring.clock.run(10_000)
-  // From now on the joiner and the owner keep the key, and what the holder has of it is out of date.
+  // From now on the joining node and the owner store the key, and the holder's replica is stale.
   const joiner = ring.make('joiner', ring.hash(KEY))
   void joiner.join([client.self])
   await until(ring, () => joiner.views()?.some(({ members }) => members.length === 2) === true)
@@ -154,7 +154,7 @@ test('an old copy of a deleted key goes soon, though a view beside it waits for 
   expect(held()).toBe(undefined)
 })
 
-test('a node that gave a range away does not take what a slow learner has of it for deleted', async () => {
+test("a node that gave a range away does not treat a slow learner's records as deleted", async () => {
   const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
   const [giver] = (await ring.start(1)) as [ChordNode]
   const keys = await fill(ring, 200)
@@ -200,7 +200,7 @@ test.each([1, 3])(
   }
 )
 
-test('a learner of a takeover becomes no member while it holds a deleted key', async () => {
+test('a learner during failover does not become a member while it holds a deleted key', async () => {
   const ring = new MemoryRing({ replicas: 3, tombstoneMs: TOMBSTONE_MS, latencyMs: 5 })
   await ring.start(6)
   await rest(ring, 3)
@@ -212,7 +212,7 @@ test('a learner of a takeover becomes no member while it holds a deleted key', a
   await ring.finish(client.delete(KEY))
   await ring.clock.run(4 * TOMBSTONE_MS)
   const store = ring.stores.get(learner.self.id) as Store
-  // As a disk brings it back.
+  // As if restored from disk.
   store.set(old)
   ring.network.delayOf = (_, to) => (to === learner.self.address ? 60 : 5)
   ring.crash(owner)
@@ -221,7 +221,7 @@ test('a learner of a takeover becomes no member while it holds a deleted key', a
   expect(store.get(old.keyId, KEY)?.deleted).not.toBe(false)
 })
 
-test('an old tombstone from a disk condemns no keys of nodes that come a moment later', async () => {
+test('an old tombstone from disk does not delete the keys of nodes that join a moment later', async () => {
   const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
   await ring.start(2)
   const keys = await fill(ring, 40)
@@ -231,7 +231,7 @@ test('an old tombstone from a disk condemns no keys of nodes that come a moment 
   const disks = nodes.map(({ self }) => ring.stores.get(self.id))
   for (const node of nodes) ring.crash(node)
   await ring.clock.run(2 * TOMBSTONE_MS)
-  // It has no disk, and leaves nearly all of the circle to the first that joins.
+  // It has no disk, and gives nearly the whole ring to the first node that joins.
   const first = ring.make('in memory', addToId(ring.space, deleter.self.id, 1n))
   first.bootstrap()
   for (const [i, { self }] of nodes.entries()) {
@@ -241,7 +241,7 @@ test('an old tombstone from a disk condemns no keys of nodes that come a moment 
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('the first node of a ring that starts again waits for the keys of the others, however late they come', async () => {
+test("the first node of a restarting ring waits for the other nodes' keys, however late they come", async () => {
   const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
   await ring.start(2)
   const keys = await fill(ring, 40)
@@ -258,7 +258,7 @@ test('the first node of a ring that starts again waits for the keys of the other
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('what a node forgot while it was a ring of its own says nothing of the ring that it joins', async () => {
+test("a node's tombstone horizon from its own ring does not apply to the ring that it joins", async () => {
   const ring = new MemoryRing({ tombstoneMs: TOMBSTONE_MS })
   const [contact] = (await ring.start(2)) as [ChordNode]
   const keys = await fill(ring, 40)

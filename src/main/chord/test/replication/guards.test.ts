@@ -1,4 +1,4 @@
-/** What a coordinator does not say while it cannot know: each test is for one guard of its own (scripts/mutants/replicas.mjs). */
+/** The coordinator's safety guards, one test each (scripts/mutants/replicas.mjs). */
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../memory-ring'
 import { after, bytes, ownerOf, text, until } from '../ring-keys'
@@ -15,7 +15,7 @@ interface Setting {
   readonly view: View
 }
 
-/** A ring at rest whose key says `old` on all three copies. */
+/** An idle ring whose key is `old` on all three replicas. */
 async function setting(): Promise<Setting> {
   const ring = new MemoryRing({ replicas: 3, latencyMs: LATENCY_MS })
   await ring.start(5)
@@ -33,7 +33,7 @@ async function setting(): Promise<Setting> {
 const heldAt = (ring: MemoryRing, { self }: ChordNode): string | undefined =>
   text(ring.stores.get(self.id)?.get(ring.hash(KEY), KEY)?.value)
 
-/** Members promise the second of them the next view. */
+/** Members promise a ballot to the second member. */
 function fence(members: readonly ChordNode[], { view, others }: Setting): void {
   const [proposer] = others as [ChordNode]
   const from = { id: proposer.self.id, life: proposer.life }
@@ -42,7 +42,7 @@ function fence(members: readonly ChordNode[], { view, others }: Setting): void {
   }
 }
 
-test('a write that no majority holds yet is read by nobody', async () => {
+test('a write that no majority holds yet cannot be read', async () => {
   const { ring, owner } = await setting()
   ring.network.lose = (method) => method === 'replicate'
   owner.put(KEY, bytes('new'), 0, 300).catch(() => {})
@@ -57,13 +57,13 @@ test('a write that no majority holds yet is read by nobody', async () => {
   expect(found).toBe('no answer')
 })
 
-test('a record that comes home is not taken in by the word of members that have promised the next view since', async () => {
+test('an orphan is not accepted on the acknowledgement of members that have since been fenced', async () => {
   const all = await setting()
   const { ring, owner, others } = all
   const [second, third] = others as [ChordNode, ChordNode]
   ring.network.lose = (method, to) => method === 'replicate' && to === third.self.address
   owner.put(KEY, bytes('new'), 0, 2000).catch(() => {})
-  // The second one has it, and its answer is on its way.
+  // The second member has the record, and its reply is in flight.
   await until(ring, () => heldAt(ring, second) === 'new')
   fence(others, all)
   const record = ring.stores.get(owner.self.id)?.get(ring.hash(KEY), KEY)
@@ -80,7 +80,7 @@ test('a coordinator that promised the next view acknowledges nothing in this one
   const all = await setting()
   const { ring, owner } = all
   fence([owner], all)
-  // Nobody goes on with the change.
+  // No proposer continues the view change.
   ring.network.lose = (method) => method === 'prepare' || method === 'accept'
   const written = owner.put(KEY, bytes('new'), 0, 300).then(
     () => 'acknowledged',

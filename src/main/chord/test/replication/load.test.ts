@@ -1,4 +1,4 @@
-/** Steady writes, large values and slow networks keep nothing from getting done. */
+/** Replication makes progress under steady writes, large values and slow networks. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../memory-ring'
 import { bytes, inOrder, keysOf, ownerOf } from '../ring-keys'
@@ -7,7 +7,7 @@ import type { ChordNode } from '../../node'
 import { PAGE } from '../../records/dedup-log'
 import { pause } from '../../timers'
 
-/** Writes these keys in turns, `count` of them every 100 ms, without waiting for answers. */
+/** Writes these keys in rotation, `count` every 100 ms, without waiting for replies. */
 async function flood(ring: MemoryRing, at: ChordNode, keys: string[], count: number, ms: number, isDone = () => false) {
   for (let next = 0, leftMs = ms; leftMs > 0 && !isDone(); leftMs -= 100) {
     for (let i = 0; i < count; i++) at.put(keys[next++ % keys.length] as string, bytes('x'), 0).catch(() => {})
@@ -15,7 +15,7 @@ async function flood(ring: MemoryRing, at: ChordNode, keys: string[], count: num
   }
 }
 
-test('a write gets its turn beside a key that fills every message', async () => {
+test('a write is not starved by a key that fills every message', async () => {
   const { ring, c, client } = await setting()
   const [cold, hot] = keysOf(ring, c, 2) as [string, string]
   const value = new Uint8Array(256 * 1024)
@@ -28,7 +28,7 @@ test('a write gets its turn beside a key that fills every message', async () => 
   expect(await ring.finish(client.put(cold, bytes('x'), 0))).toMatchObject({ copies: 2 })
 })
 
-test('a joiner gets its range though each half of the split takes seconds to teach', async () => {
+test('a joining node gets its range although each half of the split takes seconds to copy', async () => {
   const ring = new MemoryRing({ replicas: 3, latencyMs: 50 })
   const make = (id: string): ChordNode => ring.make(id, id.padEnd(40, '0'))
   const owner = make('80')
@@ -42,7 +42,7 @@ test('a joiner gets its range though each half of the split takes seconds to tea
   expect(joiner.coordinates(joiner.self.id)).toBe(true)
 })
 
-test('a dead coordinator is replaced where a message takes 400 ms', async () => {
+test('a dead coordinator is replaced when a message takes 400 ms', async () => {
   const { ring, c, p } = await setting()
   for (const node of inOrder(ring)) node.setRpcTimeout(2000)
   ring.network.latencyMs = 400
@@ -51,7 +51,7 @@ test('a dead coordinator is replaced where a message takes 400 ms', async () => 
   expect(await ring.clock.run(60_000, () => p.coordinates(ring.hash(KEY)))).toBe(true)
 })
 
-test('a change of view is not given up while pages of replaced writes arrive', async () => {
+test('a view change does not time out while pages of replaced writes arrive', async () => {
   const all = await setting()
   const { ring, c, m } = all
   await flood(ring, c, keysOf(ring, c, 100), PAGE / 2, 1000)
@@ -66,13 +66,13 @@ test('a change of view is not given up while pages of replaced writes arrive', a
   expect(prepares).toBe(1)
 })
 
-test('a write to two copies is taken after its key was written more often than one message tells', async () => {
+test('a write to two replicas succeeds after its key was rewritten more often than one message can carry', async () => {
   const { ring, c } = await setting()
   await flood(ring, c, [KEY], PAGE / 10, 1100)
   expect(await ring.finish(c.put(KEY, bytes('two'), 0, 5000, 'two'))).toMatchObject({ copies: 2 })
 })
 
-test('tombstones go while their range is written steadily', async () => {
+test('tombstones are collected while their range is written steadily', async () => {
   const ring = new MemoryRing({ replicas: 3, tombstoneMs: 10_000, latencyMs: 20 })
   await ring.start(4)
   await ring.clock.run(5000)

@@ -1,4 +1,4 @@
-/** Merges beside learners, forgotten deletions and missed views. */
+/** Merges combined with learners, collected tombstones and missed views. */
 import { afterEach, expect, test, vi } from 'vitest'
 import { inArc } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
@@ -44,7 +44,7 @@ function intercept(node: ChordNode, around: Around): void {
     around(method, request, async () => handle(method, request, ...rest)) as never
 }
 
-test('who finishes a merge does not bury records of the first arc that it lacks', async () => {
+test('a proposer that completes a merge does not delete records of the first range that it lacks', async () => {
   const checks = vi.spyOn(RangeManager.prototype, 'check')
   const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'], 5000)
   const keys = await fill(ring, 40)
@@ -72,7 +72,7 @@ test('who finishes a merge does not bury records of the first arc that it lacks'
       const reply = await answer()
       if (method !== 'push') return reply
       hasLearned = true
-      // A calm round: it is no member yet, and sends home what it has just learned.
+      // A calm round: it is not a member yet, and hands off the records that it has just received.
       const ranges = (checks.mock.contexts as RangeManager[]).find(({ replica }) => replica.incarnation.id === id('90'))
       ranges?.check(true)
       await pause(ring.clock, 300)
@@ -95,7 +95,7 @@ test('who finishes a merge does not bury records of the first arc that it lacks'
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('a tied view goes on when its last member has missed the other view', async () => {
+test('a tied view recovers when its last member has missed the other view', async () => {
   const { ring, c, next } = await fourViews(2, ['01'])
   const key = keyIn(ring, '01', '11')
   await ring.finish(c.put(key, bytes(`value of ${key}`), 0))
@@ -118,7 +118,7 @@ test('a tied view goes on when its last member has missed the other view', async
   expect(await missing(ring, [key])).toEqual([])
 })
 
-test('a deletion that is forgotten for a merge holds after all nodes have started again', async () => {
+test('a deletion whose tombstone was collected for a merge holds after all nodes restart', async () => {
   const { ring, c } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
   const [x, y] = [keyIn(ring, '01', '18'), keyIn(ring, '18', '28')]
   const held = (key: string) => ring.stores.get(c.self.id)?.get(ring.hash(key), key)
@@ -127,7 +127,7 @@ test('a deletion that is forgotten for a merge holds after all nodes have starte
   const disk = ring.stores.get(id('c0')) as Store
   ring.crash(ring.nodes.get(id('c0')) as ChordNode)
   await ring.clock.run(35_000)
-  // From now on the view of x is looked through shortly before that of y.
+  // From now on the view of x is scanned shortly before that of y.
   await ring.leave(await joined(ring, '18'))
   await ring.clock.run(8000)
   await ring.finish(c.delete(x))

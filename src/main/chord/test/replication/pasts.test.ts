@@ -1,6 +1,6 @@
 /**
- * Which writes are in the past of what is held, and which were left behind, where nodes did different things with the same
- * ones: a retry is applied where it was left behind, and only there.
+ * Deduplication when nodes applied the same writes differently. A retry is applied if its write was abandoned, and not
+ * if the current record descends from it.
  */
 import { after, bytes, until } from '../ring-keys'
 import { KEY, type Setting, setting } from '../three-copies'
@@ -8,31 +8,31 @@ import type { DataReply } from '../../messages'
 import type { ChordNode } from '../../node'
 import { expect, test } from 'vitest'
 
-/** Asks a node for a write of the value by which it is known as well. */
-async function ask({ ring }: Setting, node: ChordNode, value: string, ageMs = 0): Promise<DataReply> {
+/** Sends a node a write whose value is also its operation id. */
+async function sendWrite({ ring }: Setting, node: ChordNode, value: string, ageMs = 0): Promise<DataReply> {
   const write = { keyId: ring.hash(KEY), key: KEY, value: bytes(value), expiresAtMs: 0, deleted: false }
   return node.handle('write', { ...write, operation: value, ageMs, consistency: 'quorum' }, 5000)
 }
 
-/** C takes a write that it cannot bring to a majority. */
+/** C stores a write that it cannot replicate to a majority. */
 async function atCAlone(all: Setting, value: string): Promise<void> {
-  ask(all, all.c, value).catch(() => {})
+  sendWrite(all, all.c, value).catch(() => {})
   await until(all.ring, () => all.heldAt(all.c) === value)
 }
 
 /**
- * The others give C up and go on without it, while it hears nothing of that and takes writes all the same. `isOver` waits until
- * P has its place, `comesBack` lets C hear of the others and bring home what it has.
+ * The other members remove C, which does not learn of that and keeps storing writes. `isOver` waits until P has
+ * replaced it. `comesBack` reconnects C and lets it hand off its records.
  */
 async function givenUp() {
   const all = await setting()
   const { ring, c, p } = all
-  await ring.finish(ask(all, c, 'one'))
+  await ring.finish(sendWrite(all, c, 'one'))
   let isSupported = false
   all.lose = ({ from, to, method }) =>
     to === c || (from === c && (method === 'replicate' || (method === 'confirm' && !isSupported)))
   const isOver = async (): Promise<void> => {
-    // Who was supported may give versions for two seconds more.
+    // The old coordinator may assign versions for two more seconds.
     await ring.clock.run(1500)
     isSupported = true
     c.get(KEY).catch(() => {})
@@ -48,37 +48,37 @@ async function givenUp() {
   return { all, isOver, comesBack }
 }
 
-test('a write that was replaced is not applied again, whatever a node that was given up did with the same writes', async () => {
+test('a replaced write is not applied again, whatever a removed node did with the same writes', async () => {
   const { all, isOver, comesBack } = await givenUp()
   const { ring, c, p } = all
-  // "two" comes to both, and each has another write after it.
+  // "two" reaches both, and each has another write after it.
   await atCAlone(all, 'two')
   await atCAlone(all, 'nobody heard of it')
   await isOver()
-  for (const value of ['two', 'three']) await ring.finish(ask(all, p, value))
+  for (const value of ['two', 'three']) await ring.finish(sendWrite(all, p, value))
   await comesBack()
-  await ring.finish(ask(all, c, 'one', 3000))
+  await ring.finish(sendWrite(all, c, 'one', 3000))
   expect(await all.read(all.reader)).toBe('three')
 })
 
-test('a write that only a node took that was given up is not taken for done, though what came after it there is', async () => {
+test('a write that only a removed node stored does not count as applied, although its next write there does', async () => {
   const { all, isOver, comesBack } = await givenUp()
   const { ring, c, p } = all
   await isOver()
-  for (const value of ['two', 'three']) await ring.finish(ask(all, p, value))
+  for (const value of ['two', 'three']) await ring.finish(sendWrite(all, p, value))
   await atCAlone(all, 'four')
-  // "two" was sent to C as well, and comes late.
+  // "two" was also sent to C, and arrives late.
   await atCAlone(all, 'two')
   await comesBack()
-  await ring.finish(ask(all, c, 'four', 3000))
+  await ring.finish(sendWrite(all, c, 'four', 3000))
   expect(await all.read(all.reader)).toBe('four')
 })
 
-test('a write is not applied again where what replaced it was taken in from a member that had it alone', async () => {
+test('a write is not applied again if its replacement was collected from the only member that had it', async () => {
   const all = await setting(5, 8, 5)
   const { ring, c, p, m, heldAt } = all
-  await ring.finish(ask(all, c, 'one'))
-  // Of the other members M alone hears of "two", and P does not hear what M promises.
+  await ring.finish(sendWrite(all, c, 'one'))
+  // Of the other members only M receives "two", and M's promise does not reach P.
   all.lose = ({ from, to, method }) => (from === c && to !== m) || (from === p && to === m && method === 'prepare')
   await atCAlone(all, 'two')
   await until(ring, () => heldAt(m) === 'two')
@@ -87,16 +87,16 @@ test('a write is not applied again where what replaced it was taken in from a me
   all.lose = () => false
   const before = heldAt(p)
   await until(ring, () => heldAt(p) === 'two')
-  await ring.finish(ask(all, p, 'one', 3000))
+  await ring.finish(sendWrite(all, p, 'one', 3000))
   expect([before, await all.read(p)]).toEqual(['one', 'two'])
 })
 
-test('a write is not applied again where what replaced it came from a proposer that died on the way', async () => {
+test('a write is not applied again if its replacement came from a proposer that died midway', async () => {
   const all = await setting(5, 10, 7)
   const { ring, c, p, m, heldAt } = all
   const [q, r, s] = [3, 4, 5].map((steps) => after(ring, c, steps)) as [ChordNode, ChordNode, ChordNode]
-  await ring.finish(ask(all, c, 'one'))
-  // M alone hears of "two", and is one of the four who promise P the next view.
+  await ring.finish(sendWrite(all, c, 'one'))
+  // Only M receives "two", and is one of the four members that promise P's ballot.
   all.lose = ({ from, to, method }) =>
     (from === c && to !== m) || (from === p && (to === r || to === s) && method === 'prepare')
   await atCAlone(all, 'two')
@@ -104,10 +104,10 @@ test('a write is not applied again where what replaced it came from a proposer t
   ring.crash(c)
   await until(ring, () => heldAt(q) === 'two')
   ring.crash(p)
-  // From now on nobody hears of M, and the others decide.
+  // From now on M is cut off, and the others decide.
   all.lose = ({ from, to }) => from === m || to === m
   await until(ring, () => q.coordinates(ring.hash(KEY)))
   const before = heldAt(q)
-  await ring.finish(ask(all, q, 'one', 3000))
+  await ring.finish(sendWrite(all, q, 'one', 3000))
   expect([before, await all.read(q)]).toEqual(['two', 'two'])
 })

@@ -1,4 +1,4 @@
-/** A write that is asked for again is applied once, however much was written meanwhile. */
+/** A retried write is applied once, however much was written in between. */
 import { clockwiseFrom } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../ring-keys'
@@ -24,7 +24,7 @@ test('a write that was replaced is not applied again when it is retried at the n
   await ring.finish(second.put(KEY, bytes('old'), 0))
   const other = Array.from({ length: 1000 }, (_, i) => `other-${i}`).find((key) => ownerOf(ring, key) === c) as string
 
-  // Something else is on its way to the members when both writes come: only the newer one is sent after it.
+  // Another message to the members is in flight when both writes arrive, so only the newer one is sent after it.
   const read1 = reader.get(KEY)
   await ring.clock.run(30)
   const one = first.put(KEY, bytes('one'), 0)
@@ -34,7 +34,7 @@ test('a write that was replaced is not applied again when it is retried at the n
   await ring.clock.run(5)
   const two = second.put(KEY, bytes('two'), 0)
   await until(ring, () => heldAt(c) === 'two')
-  // The answer to the first one is lost.
+  // The reply to the first write is lost.
   ring.network.hang(first.self.address)
   const seen = [text((await ring.finish(read1)).record?.value)]
   await ring.finish(Promise.all([two, busy]))
@@ -43,11 +43,11 @@ test('a write that was replaced is not applied again when it is retried at the n
   ring.network.resume(first.self.address)
   await ring.finish(one)
   seen.push(await read())
-  // "one" was there before "two", and no third write was made.
+  // "one" preceded "two", and there was no third write.
   expect(seen).toEqual(['one', 'two', 'two'])
 })
 
-/** "two" took the place of "one", whose client heard nothing of that: `retried` lets it ask again, and says what was read in all. */
+/** "two" has replaced "one", whose client got no reply. `retried` lets it retry, and returns all values read. */
 async function replaced() {
   const all = await setting()
   const { ring, c, client, reader, heldAt } = all
@@ -81,7 +81,7 @@ test('a write that was replaced is not applied again when its retry comes within
 
 test('a write that was replaced is not applied again at a node that joined meanwhile, though 1000 others were written', async () => {
   const { ring, c, reader, retried } = await replaced()
-  // All of them lie in the part of the range that the joiner gets.
+  // All of them lie in the part of the range that the joining node gets.
   const keyId = ring.hash(KEY)
   const [{ start } = { start: '' }] = (c.views() ?? []).filter(({ end }) => end === c.self.id)
   const others = Array.from({ length: 200_000 }, (_, i) => `other-${i}`)
@@ -98,7 +98,7 @@ test('a write that was replaced is not applied again at a node that joined meanw
 test.each([
   ['at the same coordinator', false],
   ['at the next one', true]
-])('a delete that is asked for again %s says truthfully whether the key was there', async (_where, dies) => {
+])('a delete that is retried %s reports correctly whether the key existed', async (_where, dies) => {
   const { ring, c, client } = await setting()
   const answers: boolean[] = []
   for (const key of [KEY, 'never written']) {
@@ -119,10 +119,10 @@ test.each([
   expect(answers).toEqual([true, true, false, false])
 })
 
-test('a write that was replaced is not applied again where only another member knows of it', async () => {
+test('a write that was replaced is not applied again if only another member knows of it', async () => {
   const all = await setting()
   const { ring, c, p, client, reader, read } = all
-  // P hears of neither write; C and M hold both.
+  // P receives neither write; C and M hold both.
   all.lose = ({ from, to, method }) => from === c && to === p && method === 'replicate'
   const one = { keyId: ring.hash(KEY), key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false }
   const request = { ...one, operation: 'one', ageMs: 0, consistency: 'quorum' as const }
@@ -136,19 +136,19 @@ test('a write that was replaced is not applied again where only another member k
 })
 
 test.each([
-  ['where what replaced it came home', false],
-  ['at the next coordinator after what replaced it came home', true]
-])('a write is not applied again %s from a node that the others had given up', async (_where, dies) => {
+  ['after its replacement was handed off', false],
+  ['at the next coordinator after its replacement was handed off', true]
+])('a write is not applied again %s from a node that the others had removed', async (_where, dies) => {
   const all = await setting()
   const { ring, c, reader, heldAt, read } = all
   const one: RequestOf<'write'> = {
     ...{ keyId: ring.hash(KEY), key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false },
     ...{ operation: 'one', ageMs: 0, consistency: 'all' }
   }
-  const ask = (node: ChordNode, ageMs: number) =>
+  const send = (node: ChordNode, ageMs: number) =>
     ring.finish(Promise.resolve(node.handle('write', { ...one, ageMs }, 5000)))
-  await ask(c, 0)
-  // Nobody but c hears of "two", neither from c nor by another try.
+  await send(c, 0)
+  // Only c receives "two"; it is neither replicated nor retried.
   all.lose = ({ method }) => method === 'replicate'
   reader.put(KEY, bytes('two'), 0).catch(() => {})
   await until(ring, () => heldAt(c) === 'two')
@@ -157,7 +157,7 @@ test.each([
   const next = after(ring, c)
   await until(ring, () => next.views()?.some(({ end }) => end === c.self.id) === true)
   expect(heldAt(next)).toBe('one')
-  // It brings home what it holds before anybody asks it for that.
+  // It hands off its records before any node requests them.
   all.lose = ({ from, to }) => from === reader || to === c
   ring.network.resume(c.self.address)
   await until(ring, () => heldAt(next) === 'two')
@@ -165,17 +165,17 @@ test.each([
   const last = dies ? after(ring, next) : next
   if (dies) ring.crash(next)
   await until(ring, () => last.coordinates(ring.hash(KEY)))
-  await ask(last, 3000)
+  await send(last, 3000)
   expect(await read(last)).toBe('two')
 })
 
 test.each([
   ['though one member of their view lives', 1],
   ['however long it waits for the members of the next view', 3]
-])('a retry is in doubt where those who knew of the write have died, %s', async (_, copies) => {
+])('a retry is in doubt if the nodes that knew of the write have died, %s', async (_, copies) => {
   const all = await setting()
   const { ring, c, p, m, client, heldAt } = all
-  // M hears of neither write.
+  // M receives neither write.
   all.lose = ({ from, to, method }) => from === c && to === m && ['replicate', 'branches', 'push'].includes(method)
   const one = { keyId: ring.hash(KEY), key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false }
   const request = { ...one, operation: 'one', ageMs: 0, consistency: 'quorum' as const }
@@ -200,7 +200,7 @@ test.each([
   const { ring, c, reader, heldAt, read } = all
   const client = after(ring, c, 5)
   const keyId = ring.hash(KEY)
-  // After its first attempt the client gets no connection for a while, so it knows that the others did nothing.
+  // After its first attempt the client cannot connect for a while, so it knows that later attempts had no effect.
   const transport = ring.network.transports.get(client.self.address) as Transport
   const call = transport.call.bind(transport)
   let isCut = false
@@ -221,7 +221,7 @@ test.each([
   await ring.finish(reader.put(KEY, bytes('two'), 0, 5000, 'all'))
   for (const dead of [joiner, c]) ring.crash(dead)
   await until(ring, () => inOrder(ring).some((node) => node.coordinates(keyId)))
-  // The one member that is left knows of both writes, and goes as well.
+  // The only remaining member knows of both writes, and goes as well.
   const last = inOrder(ring).filter((node) => heldAt(node) !== undefined)
   for (const dead of last) ring.crash(dead)
   await until(ring, () => inOrder(ring).some((node) => node.coordinates(keyId)))
@@ -252,7 +252,7 @@ test('a retry is in doubt at a node that joined after the range was lost', async
 
 test.each([
   ['coordinates the view again', true],
-  ['brings it home as a stray', false]
+  ['hands it off as an orphan', false]
 ])(
   'a write is not applied again after a newer one came back from the disk of a node that %s',
   async (_how, isOwner) => {
@@ -263,10 +263,10 @@ test.each([
       ...{ keyId, key: KEY, value: bytes('one'), expiresAtMs: 0, deleted: false },
       ...{ operation: 'one', ageMs: 0, consistency: 'all' }
     }
-    const ask = (node: ChordNode, ageMs: number) =>
+    const send = (node: ChordNode, ageMs: number) =>
       ring.finish(Promise.resolve(node.handle('write', { ...one, ageMs }, 5000)))
-    await ask(c, 0)
-    // "two" is on the disk of c alone. That it replaced "one" goes with the memory of c.
+    await send(c, 0)
+    // "two" is only on the disk of c. The fact that it replaced "one" is lost with the memory of c.
     all.lose = ({ from }) => from === c
     c.put(KEY, bytes('two'), 0).catch(() => {})
     await until(ring, () => heldAt(c) === 'two')
@@ -280,12 +280,12 @@ test.each([
     const owner = isOwner ? back : p
     await until(ring, () => owner.coordinates(keyId) && heldAt(owner) === 'two')
     expect(await read(reader)).toBe('two')
-    await ask(owner, 3000)
+    await send(owner, 3000)
     expect(await read(reader)).toBe('two')
   }
 )
 
-test('an acknowledgement that comes late counts, though no lookup succeeds any more', async () => {
+test('a late acknowledgement counts, even if lookups no longer succeed', async () => {
   const all = await setting()
   const { ring, c, client } = all
   all.delayMs = ({ from, method }) => (from === client && method === 'write' ? 800 : 0)

@@ -1,4 +1,4 @@
-/** What is closed keeps no timers: nobody waits for a node that stopped, and it wakes nobody. */
+/** A stopped node leaves no timers and no waiting callers behind. */
 import { expect, test } from 'vitest'
 import { bytes, inOrder } from '../ring-keys'
 import { MemoryRing } from '../memory-ring'
@@ -11,12 +11,12 @@ test.each([
   ['at rest', 0, false],
   ['while clients ask', 20, false],
   ['while clients ask those who are cut off', 20, true]
-])('nodes that stop %s are still soon', async (_when, requests, isCut) => {
+])('nodes that stop %s soon go idle', async (_when, requests, isCut) => {
   const { ring, c, p, client } = await setting()
   await ring.clock.run(3000)
   if (isCut) for (const one of [c, p]) ring.network.hang(one.self.address)
-  const asked = Array.from({ length: requests }, () => [client.put(KEY, bytes('x'), 0), client.get(KEY)]).flat()
-  const outcomes = Promise.allSettled(asked)
+  const calls = Array.from({ length: requests }, () => [client.put(KEY, bytes('x'), 0), client.get(KEY)]).flat()
+  const outcomes = Promise.allSettled(calls)
   await ring.clock.run(isCut ? 1000 : 7)
   for (const one of inOrder(ring)) ring.crash(one)
   await ring.clock.run(PAUSE_MS)
@@ -26,7 +26,7 @@ test.each([
   expect(await outcomes).toHaveLength(2 * requests)
 })
 
-test('a founder that stops before its first round is still', async () => {
+test('a first node that stops before its first round goes idle', async () => {
   const ring = new MemoryRing()
   const node = ring.make('founder')
   const { self } = node

@@ -1,4 +1,4 @@
-/** Versions only grow, whatever the clocks say and whoever dies: what was written later wins. */
+/** Versions only increase, whatever the clocks show and whichever node dies, so the later write wins. */
 import { expect, test } from 'vitest'
 import { inArc } from '../../../../shared/ids'
 import type { MemoryRing } from '../memory-ring'
@@ -14,7 +14,7 @@ function setClock(ring: MemoryRing, aheadMs: number): void {
   ring.clock.wall = () => 1_700_000_000_000 + ring.clock.now() + aheadMs
 }
 
-test('a clock that was ahead keeps nobody from writing once it is right, and all have started again', async () => {
+test('a clock that was ahead blocks no writes once it is corrected and all nodes have restarted', async () => {
   const { ring, client } = await setting()
   setClock(ring, HOUR_MS)
   await ring.finish(client.put(KEY, bytes('ahead'), 0, 5000, 'all'))
@@ -33,7 +33,7 @@ test('a clock that was ahead keeps nobody from writing once it is right, and all
   expect(await read()).toBeUndefined()
 })
 
-test('what is written right after a ring started again wins over what the disks of later nodes hold', async () => {
+test('a write just after a ring restarts wins over the records on the disks of later nodes', async () => {
   const { ring, c, client } = await setting()
   const old = await ring.finish(client.put(KEY, bytes('old'), 0, 5000, 'all'))
   const disk = ring.stores.get(c.self.id)
@@ -48,7 +48,7 @@ test('what is written right after a ring started again wins over what the disks 
   expect(text((await ring.finish(first.get(KEY))).record?.value)).toBe('new')
 })
 
-test('versions do not run further ahead with each change of a view', async () => {
+test('versions do not run further ahead with each view change', async () => {
   const { ring, client } = await setting()
   const aheadMs = async (): Promise<number> => {
     const { version } = await ring.finish(client.put(KEY, bytes('x'), 0))
@@ -67,11 +67,11 @@ test.each([
   [HOUR_MS, 'always'],
   [HOUR_MS, 'since its last change']
 ])(
-  'what was written after a view was lost wins over what its members bring back, whose clocks were %i ms ahead %s',
+  'a write after a view was lost wins over the records of its returning members, whose clocks were %i ms ahead %s',
   async (wasAheadMs, since) => {
     const { ring, client, read } = await setting(5, 9)
     if (since === 'always') setClock(ring, wasAheadMs)
-    // Each joiner at this place is one more change of its view.
+    // Each node that joins at this position causes another view change.
     for (let joins = 0; joins < 5; joins++) {
       const joiner = ring.make(`joiner-${joins}`, `${ring.hash(KEY).slice(0, -1)}${joins + 1}`)
       void joiner.join([client.self])
@@ -97,7 +97,7 @@ test.each([
   }
 )
 
-test('a range whose members are all dead is taken by its owners, and does not wander', async () => {
+test('a range whose members are all dead is taken over by its owners, and does not move on', async () => {
   const { ring, client } = await setting(5, 16)
   const owner = ownerOf(ring, KEY)
   const members = [0, 1, 2].map((steps) => after(ring, owner, steps))
@@ -116,7 +116,7 @@ test('a range whose members are all dead is taken by its owners, and does not wa
   expect(text((await ring.finish(client.get(KEY))).record?.value)).toBe('again')
 })
 
-test('a write that was left behind never wins over a later one, though its key is from a clock that was ahead', async () => {
+test('an abandoned write never wins over a later one, even if a fast clock wrote its key', async () => {
   const all = await setting()
   const { ring, c, p, client, read } = all
   setClock(ring, HOUR_MS)
@@ -131,7 +131,7 @@ test('a write that was left behind never wins over a later one, though its key i
     ChordNode
   ]
   await until(ring, () => c2.views()?.some(({ end, members }) => end === c2.self.id && members.length === 3) === true)
-  // Nobody else hears of these.
+  // No other node receives these.
   ring.network.lose = (method) => method === 'replicate'
   for (let i = 0; i < 5; i++) void c2.put(KEY, bytes('left behind'), 0, 300).catch(() => {})
   await ring.clock.run(50)
@@ -145,7 +145,7 @@ test('a write that was left behind never wins over a later one, though its key i
   expect(await read(client2)).toBe('later')
 })
 
-test('a coordinator whose clock is a week ahead keeps nobody from writing once it is dead', async () => {
+test('a coordinator whose clock is a week ahead blocks no writes once it is dead', async () => {
   const { ring, c, p, m, client } = await setting()
   const [view] = (await p.handle('viewsOf', { start: c.self.id, end: c.self.id }, 500)).views.filter(
     ({ end }) => end === c.self.id
@@ -158,7 +158,7 @@ test('a coordinator whose clock is a week ahead keeps nobody from writing once i
   expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ copies: 2 })
 })
 
-test('a version stays below the ceiling though the process stands still in the middle of the write', async () => {
+test('a version stays below the ceiling even if the process pauses in the middle of the write', async () => {
   const { ring, c, client } = await setting()
   await ring.finish(client.put(KEY, bytes('raises the ceiling'), 0))
   const store = ring.stores.get(c.self.id) as Store

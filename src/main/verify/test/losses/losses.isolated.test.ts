@@ -6,7 +6,7 @@ afterEach(() => {
   vi.resetModules()
 })
 
-/** Plays the schedule on a core of its own, with the rule or without it. */
+/** Runs the schedule on freshly loaded modules, with or without the rule. */
 async function play({ without, schedule }: Loss, hasRule: boolean): Promise<string | null> {
   vi.resetModules()
   const files = Object.entries(without).map(([file, change]) => ({ path: `../../../chord/${file}`, change }))

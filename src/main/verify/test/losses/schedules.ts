@@ -1,6 +1,6 @@
 /**
- * The ten ways to lose an acknowledged write, each as something that happens to a ring in memory with three copies. A schedule
- * resolves to what was lost, in words, or null.
+ * Fault schedules for the ten ways to lose an acknowledged write, on an in-memory ring with three replicas. A schedule
+ * resolves to a description of the loss, or to null.
  */
 import type { Version } from '../../../chord/messages'
 import type { ChordNode } from '../../../chord/node'
@@ -13,10 +13,10 @@ const KEY = 'key'
 const COPIES = 3
 const SOON_MS = 600
 const HOUR_MS = 3_600_000
-/** How long the rings of these schedules keep tombstones at least, ms. */
+/** The minimum lifetime of a tombstone in these rings. */
 export const TOMBSTONE_MS = 10_000
 
-/** The owner of the key, the two that hold its copies, and one that is asked by clients. */
+/** The key's owner, its two other replicas, and a node that takes client requests. */
 interface Cast {
   readonly owner: ChordNode
   readonly second: ChordNode
@@ -24,7 +24,7 @@ interface Cast {
   readonly client: ChordNode
 }
 
-/** Runs until every range is served with all its copies. */
+/** Runs until every range is served and fully replicated. */
 async function rest(ring: MemoryRing): Promise<void> {
   await ring.settle()
   const copies = Math.min(COPIES, ring.nodes.size)
@@ -35,7 +35,7 @@ async function rest(ring: MemoryRing): Promise<void> {
   )
 }
 
-/** A ring at rest whose key says `old`. */
+/** An idle ring whose key is `old`. */
 async function begin(ring: MemoryRing, nodes = 6): Promise<Cast> {
   await ring.start(nodes)
   await rest(ring)
@@ -59,7 +59,7 @@ async function write(ring: MemoryRing, by: ChordNode, value: string, timeoutMs?:
   return ring.finish(written)
 }
 
-/** What a client reads; null for nothing, undefined when there is no answer. */
+/** The value that a client reads; null if the key is missing, undefined if there is no reply. */
 async function read(ring: MemoryRing, by: ChordNode, timeoutMs?: number): Promise<string | null | undefined> {
   const found = by.get(KEY, timeoutMs).then(
     ({ record }) => text(record?.value) ?? null,
@@ -71,12 +71,12 @@ async function read(ring: MemoryRing, by: ChordNode, timeoutMs?: number): Promis
 const held = (ring: MemoryRing, at: ChordNode): string | undefined =>
   text(ring.stores.get(at.self.id)?.get(ring.hash(KEY), KEY)?.value)
 
-/** No answer is no loss. */
+/** A read without a reply does not count as a loss. */
 function lost(found: string | null | undefined, wanted: string | null): string | null {
   return found === wanted || found === undefined ? null : `${found ?? 'nothing'} was read for ${wanted ?? 'nothing'}`
 }
 
-/** Nobody hears of the write but its owner, which dies. */
+/** Only the owner receives the write, and then dies. */
 export const diesBeforeItSpreads: Schedule = async (ring) => {
   const { owner, client } = await begin(ring)
   ring.network.lose = (method) => method === 'replicate'
@@ -86,7 +86,9 @@ export const diesBeforeItSpreads: Schedule = async (ring) => {
   return isAcknowledged ? lost(await read(ring, client), 'new') : null
 }
 
-/** A node joins, and a write comes after its copies were made. What would bring it there gets lost for a while. */
+/**
+ * A write arrives after a joining node has copied the range. The messages that would deliver it are lost for a while.
+ */
 export const writtenBehindACopy: Schedule = async (ring) => {
   const { owner } = await begin(ring)
   const joiner = ring.make('joiner', ring.hash(KEY))
@@ -104,7 +106,7 @@ export const writtenBehindACopy: Schedule = async (ring) => {
   return lost(found, 'new') ?? lost(await read(ring, joiner), 'new')
 }
 
-/** All that hold a key leave at once. */
+/** All replicas of a key leave at once. */
 export const allHoldersLeave: Schedule = async (ring) => {
   const { owner, second, third, client } = await begin(ring, 7)
   const leaves = [owner, second, third].map(async (node) => {
@@ -115,11 +117,11 @@ export const allHoldersLeave: Schedule = async (ring) => {
   return lost(await read(ring, client), 'old')
 }
 
-/** Nothing reaches the owner any more, another one takes its place, and the old one is asked. */
+/** The owner becomes unreachable and is replaced, and then gets a read. */
 export const twoOwners: Schedule = async (ring) => {
   const { owner, client } = await begin(ring)
   ring.network.lose = (_method, to) => to === owner.self.address
-  if (!(await write(ring, client, 'new', 20_000))) throw new Error('nobody took the place of the owner')
+  if (!(await write(ring, client, 'new', 20_000))) throw new Error('no node replaced the owner')
   return lost(await read(ring, owner, SOON_MS), 'new')
 }
 
@@ -134,7 +136,7 @@ export const clockGoesBack: Schedule = async (ring) => {
   return lost(await read(ring, client), 'new')
 }
 
-/** The key is deleted while one of the copies is out of reach. Then that one is back, and the owner dies. */
+/** The key is deleted while one replica is unreachable. Then that replica returns, and the owner dies. */
 export const deletedBehindOne: Schedule = async (ring) => {
   const { owner, third, client } = await begin(ring)
   ring.network.hang(third.self.address)
@@ -145,10 +147,10 @@ export const deletedBehindOne: Schedule = async (ring) => {
   return lost(await read(ring, client), null)
 }
 
-/** Long enough that what is deleted is forgotten. */
+/** Long enough for tombstones to be collected. */
 const LONG_MS = 4 * TOMBSTONE_MS
 
-/** A node dies with its disk, the key is deleted, and nobody remembers that when the node starts again with its disk. */
+/** A node dies, the key is deleted, and the tombstone is collected before the node restarts from its disk. */
 export const deletedBehindADisk: Schedule = async (ring) => {
   const { third, client } = await begin(ring)
   const disk = ring.stores.get(third.self.id)
@@ -163,7 +165,7 @@ export const deletedBehindADisk: Schedule = async (ring) => {
   return lost(await read(ring, client), null)
 }
 
-/** As before; but all others start again as well, and the one whose disk has the key is the first. */
+/** As above, but all other nodes restart too, and the one whose disk has the key starts first. */
 export const allStartAgain: Schedule = async (ring) => {
   const { third, client } = await begin(ring)
   const disks = new Map(ring.stores)
@@ -181,7 +183,7 @@ export const allStartAgain: Schedule = async (ring) => {
   return lost(await read(ring, again.at(-1) as ChordNode), null)
 }
 
-/** One member does not hear of the deletion for long, and is the last one that lives in the end. */
+/** One member misses the deletion for a long time, and ends up as the only survivor. */
 export const deletedBehindAMember: Schedule = async (ring) => {
   const { owner, second, third, client } = await begin(ring)
   ring.network.lose = (method, to) => method === 'replicate' && to === third.self.address
@@ -194,8 +196,8 @@ export const deletedBehindAMember: Schedule = async (ring) => {
   return lost(await read(ring, client), null)
 }
 
-/** A member that was cut off acknowledged a write alone; joiners take its place before it is back. */
-export const placesSlide: Schedule = async (ring) => {
+/** A cut-off member acknowledges a write alone, and joining nodes replace it before it returns. */
+export const replicasShift: Schedule = async (ring) => {
   const { owner, third, client } = await begin(ring)
   ring.network.hang(third.self.address)
   await ring.finish(third.put(KEY, bytes('new'), 0, SOON_MS, 'one'))
@@ -214,7 +216,7 @@ export const placesSlide: Schedule = async (ring) => {
   return lost(await read(ring, client), 'new')
 }
 
-/** What brought an older write to the copies arrives once more, and the owner dies. */
+/** The message that replicated an older write is delivered again, and the owner dies. */
 export const lateMessage: Schedule = async (ring) => {
   const { owner, second, third, client } = await begin(ring)
   const keyId = ring.hash(KEY)
@@ -222,7 +224,7 @@ export const lateMessage: Schedule = async (ring) => {
   await write(ring, client, 'new')
   await until(ring, () => [second, third].every((one) => held(ring, one) === 'new'))
   const arc = owner.views()?.find((view) => view.end === owner.self.id)
-  if (record === undefined || arc === undefined) throw new Error('the ring did not begin as it should')
+  if (record === undefined || arc === undefined) throw new Error('the ring did not start as expected')
   const from = { id: owner.self.id, life: owner.life }
   for (const member of [second, third]) {
     const { start, end } = arc
@@ -235,7 +237,10 @@ export const lateMessage: Schedule = async (ring) => {
   return lost(await read(ring, client), 'new')
 }
 
-/** A write is with the owner and one more, which starts again empty. Then the third one is back and the owner is cut off. */
+/**
+ * The owner and one member hold a write, and that member restarts empty. Then the third returns and the owner is cut
+ * off.
+ */
 export const startsAgainEmpty: Schedule = async (ring) => {
   const { owner, second, third, client } = await begin(ring)
   ring.network.hang(third.self.address)
@@ -251,7 +256,7 @@ export const startsAgainEmpty: Schedule = async (ring) => {
   return lost(found, 'new')
 }
 
-/** A client did not hear that its write was done, and tries again when somebody else has written and the owner is dead. */
+/** A client misses its acknowledgement, and retries after another client has written and the owner has died. */
 export const retried: Schedule = async (ring) => {
   const { owner, client } = await begin(ring)
   const keyId = ring.hash(KEY)
@@ -266,14 +271,14 @@ export const retried: Schedule = async (ring) => {
     consistency: 'quorum' as const
   }
   const versions: (Version | null)[] = []
-  const ask = async (at: ChordNode, ageMs: number): Promise<void> => {
+  const send = async (at: ChordNode, ageMs: number): Promise<void> => {
     const reply = await ring.finish(Promise.resolve(at.handle('write', { ...request, ageMs }, SOON_MS)))
     versions.push(reply.kind === 'written' ? reply.version : null)
   }
-  await ask(owner, 0)
+  await send(owner, 0)
   await write(ring, client, 'new')
   ring.crash(owner)
   await rest(ring)
-  await ask(ownerOf(ring, KEY), SOON_MS)
+  await send(ownerOf(ring, KEY), SOON_MS)
   return lost(await read(ring, client), 'new')
 }

@@ -1,6 +1,6 @@
 /**
- * The ten ways to lose an acknowledged write, each with the rule that prevents it and what the core is without that rule. The
- * test plays every schedule twice: with the rule nothing is lost, without it something is.
+ * Ten ways to lose an acknowledged write, each with the rule that prevents it and a mutation that removes the rule. The
+ * test runs every schedule twice: with the rule nothing is lost, and without it something is.
  */
 import type * as Steps from '../../../chord/replication/view-change-steps'
 import type { Coordinator, CoordinatorDeps } from '../../../chord/replication/coordinator'
@@ -16,16 +16,16 @@ import type { DedupLog } from '../../../chord/records/dedup-log'
 import type { Storage } from '../../../chord/records/storage'
 import * as schedules from './schedules'
 
-/** What a module exports. */
+/** A module's exports. */
 type Exports = Record<string, unknown>
 
 export interface Loss {
   readonly name: string
-  /** How a write gets lost. */
+  /** How the write is lost. */
   readonly how: string
-  /** What prevents it. */
+  /** The rule that prevents it. */
   readonly rule: string
-  /** What takes the place of the exports of files below `src/main/chord` when the rule is taken out. */
+  /** Replacements for the exports of files under `src/main/chord`, which remove the rule. */
   readonly without: Readonly<Record<string, (original: Exports) => Exports>>
   readonly schedule: schedules.Schedule
 }
@@ -41,8 +41,8 @@ export const LOSSES: readonly Loss[] = [
       'replication/coordinator': (original) => {
         const { prototype } = original.Coordinator as typeof Coordinator
         const { awaitCopies } = prototype
-        prototype.awaitCopies = function alone(this: Coordinator, ...asked): Promise<CommitOutcome> {
-          void awaitCopies.apply(this, asked)
+        prototype.awaitCopies = function alone(this: Coordinator, ...args): Promise<CommitOutcome> {
+          void awaitCopies.apply(this, args)
           return Promise.resolve('enough')
         }
         return original
@@ -52,7 +52,7 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L2',
-    how: 'a write reaches the old owner after the range was copied to a joiner',
+    how: 'a write reaches the old owner after the range was copied to a joining node',
     rule: 'a view is accepted only when its coordinator and a majority hold everything',
     without: {
       'replication/view-change-steps': (original) => {
@@ -73,7 +73,7 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L3',
-    how: 'a leaver is gone before others hold what it held',
+    how: 'a leaving node is gone before other nodes hold its records',
     rule: 'a node leaves when no view needs it any more',
     without: {
       'replication/decommission': (original) => {
@@ -99,7 +99,7 @@ export const LOSSES: readonly Loss[] = [
   {
     name: 'L4',
     how: 'two nodes both believe that they own the key',
-    rule: 'a coordinator answers when a majority has confirmed its view since the question came',
+    rule: 'a coordinator answers when a majority has confirmed its view since the request arrived',
     without: {
       'replication/coordinator': (original) => {
         class Sure extends (original.Coordinator as typeof Coordinator) {
@@ -133,8 +133,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L6a',
-    how: 'a deleted key comes back after its tombstone went',
-    rule: 'a view says up to when deletions are forgotten: what is as old and unknown does not come back',
+    how: 'a deleted key comes back after its tombstone was removed',
+    rule: 'a view records its tombstone horizon, and an unknown record older than that is rejected',
     without: {
       'replication/tombstones': (original) => ({ ...original, isForgotten: () => false }),
       'records/storage': (original) => {
@@ -146,8 +146,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L6d',
-    how: 'all nodes start again, one of them with a copy of what was deleted and forgotten',
-    rule: 'a store remembers up to when deletions are forgotten, as long as it has its records',
+    how: 'all nodes restart, one with a replica of a deleted key whose tombstone was removed',
+    rule: 'a store saves the tombstone horizon for as long as it has its records',
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
@@ -163,8 +163,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L6b',
-    how: 'a tombstone goes that a member does not hold',
-    rule: 'deletions are forgotten when all members hold the same',
+    how: 'a tombstone is removed before every member holds it',
+    rule: 'tombstones are removed only when all members are in sync',
     without: {
       'replication/anti-entropy': (original) => {
         ;(original.AntiEntropy as typeof AntiEntropy).prototype.differing = () => Promise.resolve([])
@@ -175,8 +175,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L6c',
-    how: 'a deleted key comes back from a copy that was away',
-    rule: 'a deletion is a record with a version, kept and copied like any other',
+    how: 'a deleted key comes back from a replica that was away',
+    rule: 'a deletion is a record with a version, stored and replicated like any other',
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
@@ -187,9 +187,9 @@ export const LOSSES: readonly Loss[] = [
           return reply
         }
         prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
-          const kept = keepCopy.call(this, record)
+          const stored = keepCopy.call(this, record)
           if (record.deleted) this.store.delete(record.keyId, record.key)
-          return kept
+          return stored
         }
         return original
       }
@@ -198,8 +198,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L7',
-    how: 'replica sets slide after joins, and an old replica drops what no new one holds',
-    rule: 'records outside of the views of a node go home before they are dropped',
+    how: 'replica sets shift after joins, and an old replica drops what no new one holds',
+    rule: 'an orphan is handed off to its coordinator before it is dropped',
     without: {
       'replication/orphans': (original) => {
         class Careless extends (original.Orphans as typeof Orphans) {
@@ -210,7 +210,7 @@ export const LOSSES: readonly Loss[] = [
             this.#deps = deps
           }
 
-          override sendHome(): Promise<boolean> {
+          override handOff(): Promise<boolean> {
             const { storage, replica, self } = this.#deps
             for (const record of [...storage.store.range(self.id, self.id)])
               if (replica.acceptorAt(record.keyId) === undefined) storage.drop(record, 'handed-off')
@@ -220,20 +220,20 @@ export const LOSSES: readonly Loss[] = [
         return { ...original, Orphans: Careless }
       }
     },
-    schedule: schedules.placesSlide
+    schedule: schedules.replicasShift
   },
   {
     name: 'L8',
-    how: 'a message that comes late overwrites newer data',
+    how: 'a delayed message overwrites newer data',
     rule: 'a record is never replaced by an older one',
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
         const { keepCopy } = prototype
         prototype.keepCopy = function asItComes(this: Storage, record): ReturnType<Storage['keepCopy']> {
-          const kept = keepCopy.call(this, record)
+          const stored = keepCopy.call(this, record)
           this.store.set(record)
-          return kept
+          return stored
         }
         return original
       }
@@ -242,8 +242,8 @@ export const LOSSES: readonly Loss[] = [
   },
   {
     name: 'L9',
-    how: 'a node starts again empty and still counts in a quorum',
-    rule: 'a member is a node in one of its lives',
+    how: 'a node restarts empty and still counts in a quorum',
+    rule: 'a member is one incarnation of a node',
     without: {
       incarnation: (original) => ({ ...original, sameIncarnation: (a: Incarnation, b: Incarnation) => a.id === b.id }),
       'replication/member-liveness': (original) => {
@@ -256,7 +256,7 @@ export const LOSSES: readonly Loss[] = [
   {
     name: 'L10',
     how: "a client's retry is applied twice",
-    rule: 'writes that were replaced in the last moments are remembered, and go with the records',
+    rule: 'recently replaced writes are remembered, and travel with the records',
     without: {
       'records/dedup-log': (original) => {
         ;(original.DedupLog as typeof DedupLog).prototype.find = () => undefined
