@@ -1,16 +1,20 @@
-/** Small texts by name that outlive a node's process. */
+/** Small named strings that survive a node's restart. */
 import type { DurableState } from '../ports'
 
-/** In memory, and wherever `keep` puts them as well. */
+/** Holds the strings in memory, and passes each write on to `persist`. */
 export class MemoryDurableState implements DurableState {
   readonly disk: string
   readonly #texts: Map<string, string>
-  readonly #keep: DurableState['write']
+  readonly #persist: DurableState['write']
 
-  constructor(disk: string, texts: ReadonlyMap<string, string> = new Map(), keep: DurableState['write'] = () => null) {
+  constructor(
+    disk: string,
+    texts: ReadonlyMap<string, string> = new Map(),
+    persist: DurableState['write'] = () => null
+  ) {
     this.disk = disk
     this.#texts = new Map(texts)
-    this.#keep = keep
+    this.#persist = persist
   }
 
   read(name: string): string | null {
@@ -19,6 +23,6 @@ export class MemoryDurableState implements DurableState {
 
   write(name: string, text: string): Promise<void> | null {
     this.#texts.set(name, text)
-    return this.#keep(name, text)
+    return this.#persist(name, text)
   }
 }

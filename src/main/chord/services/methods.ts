@@ -1,4 +1,4 @@
-/** What nodes say to each other for the services that they run; the wire form stands in proto/services.proto. */
+/** The RPCs of all services. proto/services.proto defines the wire format. */
 import type { ServiceName } from '../../../shared/services'
 import type { KademliaMethods } from './kademlia/messages'
 import type { RaftMethods } from './raft/messages'
@@ -7,7 +7,7 @@ import type { TimeMethods } from './time/messages'
 export type ServiceMethods = TimeMethods & KademliaMethods & RaftMethods
 export type ServiceMethod = keyof ServiceMethods
 
-/** Which service answers to a method. */
+/** The service that handles each method. */
 export const SERVICE_OF = {
   time: 'time',
   findClosest: 'kademlia',

@@ -1,4 +1,4 @@
-/** The services that a node can run: how each is made, and what an observer of all nodes watches of it. */
+/** The services that a node can run, each with its factory and its invariant checker. */
 import type { ServiceName } from '../../../shared/services'
 import { Kademlia } from './kademlia/kademlia'
 import { KademliaInvariants } from './kademlia/invariants'
@@ -9,15 +9,15 @@ import type { ServiceContext, Service, InvariantChecker } from './service'
 import { TimeService } from './time/time-service'
 import { TimeInvariants } from './time/invariants'
 
-// Each service knows the types of its own messages, orders and state; whoever hosts it passes them on unread.
+// Each service knows the types of its own messages, commands and state. The node passes them through opaquely.
 export type AnyServiceContext = ServiceContext<ServiceMethods, never>
 export type AnyService = Service<ServiceMethods, object, never, Record<string, unknown>>
 
 export const MAKE = {
-  time: (seat) => new TimeService(seat as never) as unknown as AnyService,
-  kademlia: (seat) => new Kademlia(seat as never) as unknown as AnyService,
-  raft: (seat) => new RaftGroup(seat as never) as unknown as AnyService
-} satisfies { [S in ServiceName]: (seat: AnyServiceContext) => AnyService }
+  time: (context) => new TimeService(context as never) as unknown as AnyService,
+  kademlia: (context) => new Kademlia(context as never) as unknown as AnyService,
+  raft: (context) => new RaftGroup(context as never) as unknown as AnyService
+} satisfies { [S in ServiceName]: (context: AnyServiceContext) => AnyService }
 
 export const WATCHES = {
   time: () => new TimeInvariants(),

@@ -1,6 +1,6 @@
 /**
- * What a protocol beside the ring is to a node, and what the node gives to it (ARCHITECTURE.md, "How to add a service"). A node
- * makes a service at the first order or message that is for it.
+ * The interface between a node and a service, which is a protocol that runs alongside Chord (ARCHITECTURE.md, "How to
+ * add a service"). A node creates a service on the first command or message for it.
  */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -8,28 +8,28 @@ import type { EventFields } from '../../../shared/services/words'
 import type { DisciplinedClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 
-/** Request and response of each method. */
+/** The request and response types of each method. */
 export type MethodTable<M> = { [K in keyof M]: { request: object; response: object } }
 
-/** What outlives a crash, as JSON. `disk` names where it lies: with an empty one a node is somebody else to its service. */
+/** JSON state that survives a crash. `disk` identifies the storage: after a wipe, the node is new to the service. */
 export interface DurableSlot<S> {
   readonly disk: string
   read(): S | null
-  /** To be awaited before any answer that rests on it; null when it is kept already. */
+  /** Await this before any reply that depends on the state. Returns null if it is already durable. */
   write(state: S): Promise<void> | null
 }
 
-/** What the node gives to a service. Its calls pass faults, messages in hand, record and traces, as all others do. */
+/** What the node provides to a service. Like all calls, its calls can be faulted, held, recorded and traced. */
 export interface ServiceContext<M extends MethodTable<M>, S> {
   readonly self: NodeRef
   readonly clock: DisciplinedClock
   readonly random: Random
-  /** Where ids are. */
+  /** The id space of the ring. */
   readonly space: IdSpace
-  /** The id of a key. */
+  /** Hashes a key to its id. */
   hash(text: string): Id
   readonly durable: DurableSlot<S>
-  /** Whom the node knows and believes to live: neighbours and fingers. */
+  /** The neighbours and fingers that the node believes to be alive. */
   peers(): readonly NodeRef[]
   /** Rejects with ChordError. */
   call<K extends keyof M>(
@@ -38,45 +38,45 @@ export interface ServiceContext<M extends MethodTable<M>, S> {
     request: M[K]['request'],
     timeoutMs: number
   ): Promise<M[K]['response']>
-  /** Lets what comes after an answer belong to what the node is about now: `const goOn = keep()`, later `goOn(() => …)`. */
+  /** Captures the trace context, to restore it after an `await`: `const resume = keep()`, then `resume(() => …)`. */
   keep(): <T>(work: () => T) => T
-  /** Something happened that belongs into the log; the view is another one too. */
+  /** Emits an event to the log. This implies `changed`. */
   emit(what: string, facts: EventFields): void
-  /** The view is another one. */
+  /** Signals that the result of `view` has changed. */
   changed(): void
 }
 
-/** V: what observers see. O: what people, files and programs order, with nodes by their addresses. A: the answer. */
+/** V is the status that observers see, O a command (with nodes resolved to addresses), and A the command's result. */
 export interface Service<M extends MethodTable<M>, V, O, A> {
   readonly answers: {
     [K in keyof M]: (request: M[K]['request'], timeoutMs: number) => Promise<M[K]['response']> | M[K]['response']
   }
-  /** Null while there is nothing to see. */
+  /** Null while there is nothing to show. */
   view(): V | null
-  /** Throws ChordError. */
+  /** Runs a command. Throws ChordError. */
   order(order: O, timeoutMs: number): Promise<A> | A
-  /** Stops at once: no timer fires any more. */
+  /** Stops immediately and cancels all timers. */
   halt(): void
 }
 
-/** What an observer of all nodes sees: names of predicates that are broken, with the nodes that break them. */
+/** Checks a service's invariants across all nodes, and returns the violated predicates with the nodes involved. */
 export interface InvariantChecker<V> {
-  /** A node told this. */
+  /** Called for each event that a node emits. */
   onEvent(node: Id, what: string, facts: EventFields): readonly BrokenPredicate[]
-  /** All nodes that run the service look like this. */
+  /** Called with the current status of every node that runs the service. */
   check(views: ReadonlyMap<Id, V>, truth: GroundTruth): readonly BrokenPredicate[]
 }
 
-/** What an observer knows and no node does. */
+/** Global knowledge that the checker has and nodes do not. */
 export interface GroundTruth {
   live(): readonly Id[]
-  /** How far the clock of a node would be ahead without corrections, ms. */
+  /** How far ahead a node's clock would be without corrections, in ms. */
   clockErrorMs(node: Id): number
 }
 
 export interface BrokenPredicate {
   readonly predicate: string
   readonly nodes: readonly Id[]
-  /** It may be so for a while; broken is what lasts. */
+  /** Whether a transient violation is allowed, so that only a lasting one counts. */
   readonly heals?: boolean
 }

@@ -1,4 +1,4 @@
-/** The services of one node: each is made when somebody orders something of it or says something to it, or goes on after a crash. */
+/** The services of one node. Each is created on its first command or message, or resumed after a crash. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { type OrderAnswer, type ServiceName, type ServiceOrder, SERVICES } from '../../../shared/services'
@@ -21,7 +21,7 @@ export interface ServicesDeps {
   readonly durableState: DurableState
   readonly peers: Peers
   emit(event: NodeEvent): void
-  /** What the services show is not what it was. */
+  /** Called when the status of a service changes. */
   changed(): void
 }
 
@@ -34,12 +34,12 @@ export class Services {
     this.#deps = deps
   }
 
-  /** Goes on with what a crash cut short. */
+  /** Restarts the services that have saved state. */
   resume(): void {
     for (const name of SERVICES) if (this.#deps.durableState.read(name) !== null) this.#of(name)
   }
 
-  /** What a peer is told. */
+  /** Handles a peer's request. */
   answer<M extends ServiceMethod>(
     method: M,
     request: RequestOf<M>,
@@ -49,7 +49,7 @@ export class Services {
     return answer(request as never, timeoutMs) as ResponseOf<M>
   }
 
-  /** Throws ChordError. */
+  /** Runs a command. Throws ChordError. */
   async order({ service, order }: ServiceOrder, timeoutMs: number): Promise<OrderAnswer> {
     return this.#of(service).order(order as never, timeoutMs)
   }
@@ -73,16 +73,16 @@ export class Services {
     if (this.#isHalted) throw new ChordError('unavailable', `node stopped: ${this.#deps.self.id}`)
     let service = this.#running.get(name)
     if (service === undefined) {
-      service = MAKE[name](this.#seat(name))
+      service = MAKE[name](this.#contextOf(name))
       this.#running.set(name, service)
     }
     return service
   }
 
-  #seat(service: ServiceName): AnyServiceContext {
-    const { self, clock, random, space, hash, durableState: cells, peers, emit, changed } = this.#deps
-    /** What a service remembers of a node outlives its address; the ring knows where its nodes are. */
-    const placed = (to: NodeRef): NodeRef => (peers.isKnown(to.id) ? peers.ref(to.id) : to)
+  #contextOf(service: ServiceName): AnyServiceContext {
+    const { self, clock, random, space, hash, durableState, peers, emit, changed } = this.#deps
+    /** An address that a service remembers may be stale, so the ring's current address takes precedence. */
+    const current = (to: NodeRef): NodeRef => (peers.isKnown(to.id) ? peers.ref(to.id) : to)
     return {
       self,
       clock,
@@ -90,15 +90,15 @@ export class Services {
       space,
       hash,
       durable: {
-        disk: cells.disk,
-        read: () => JSON.parse(cells.read(service) ?? 'null') as never,
-        write: (state) => cells.write(service, JSON.stringify(state))
+        disk: durableState.disk,
+        read: () => JSON.parse(durableState.read(service) ?? 'null') as never,
+        write: (state) => durableState.write(service, JSON.stringify(state))
       },
       peers: () => peers.known().filter(({ id }) => !peers.isDown(id)),
-      // What a service does of its own accord is maintenance.
+      // Calls that a service makes on its own initiative are traced as maintenance.
       call: (to, method, request, timeoutMs) =>
         peers.callAt(
-          placed(to),
+          current(to),
           method,
           request,
           timeoutMs,

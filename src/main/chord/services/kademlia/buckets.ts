@@ -1,40 +1,40 @@
 /**
- * Whom a node knows, in buckets: one for each number of first bits that a contact shares with the node, so that it knows a few
- * nodes of each distance and most of those that are near (Maymounkov and Mazières, §2.2). Whoever has been there for long
- * will be there for longer: a full bucket keeps those who answer.
+ * Kademlia's routing table (Maymounkov and Mazières, §2.2). There is one k-bucket for each length of prefix shared with
+ * this node, so it knows a few nodes at every distance and most of the close ones. Long-lived nodes tend to stay up, so
+ * a full bucket retains the contacts that still answer.
  */
 import type { Id, IdSpace } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { Random } from '../../ports'
 import { idSharing, nearestTo, sharedBits } from './xor'
 
-/** Nodes of a bucket at most, and nodes that a search finds: k. */
+/** k, the capacity of a bucket and the number of nodes that a lookup finds. */
 export const BUCKET_SIZE = 4
 
 export interface Bucket {
-  /** Whoever was heard of longest ago comes first. */
+  /** Least recently seen first. */
   readonly contacts: readonly NodeRef[]
-  /** Comes in when a contact goes; null for nobody. */
+  /** The replacement for the next contact to be evicted; null for none. */
   readonly newcomer: NodeRef | null
 }
 
 const EMPTY: Bucket = { contacts: [], newcomer: null }
 
-/** A node asked or answered. It waits outside of a full bucket: the oldest contact is to be asked first. */
+/** A node sent a request or a reply. If the bucket is full, it waits until a contact fails to answer. */
 export function withContact({ contacts, newcomer }: Bucket, node: NodeRef, size: number): Bucket {
   const others = contacts.filter(({ id }) => id !== node.id)
-  const hasRoom = others.length < size
-  return hasRoom ? { contacts: [...others, node], newcomer } : { contacts, newcomer: node }
+  const hasSpace = others.length < size
+  return hasSpace ? { contacts: [...others, node], newcomer } : { contacts, newcomer: node }
 }
 
-/** Somebody named a node: it is asked before those who were heard. */
+/** Adds a node known only second-hand. It goes first, so that it is probed before the contacts seen directly. */
 export function named(bucket: Bucket, node: NodeRef, size: number): Bucket {
   const { contacts } = bucket
   if (contacts.length >= size || contacts.some(({ id }) => id === node.id)) return bucket
   return { ...bucket, contacts: [node, ...contacts] }
 }
 
-/** A node did not answer. */
+/** Evicts a node that did not answer. */
 export function missed({ contacts, newcomer }: Bucket, node: Id): Bucket {
   const left = contacts.filter(({ id }) => id !== node)
   const waiting = newcomer?.id === node ? null : newcomer
@@ -42,7 +42,7 @@ export function missed({ contacts, newcomer }: Bucket, node: Id): Bucket {
   return { contacts: [...left, waiting], newcomer: null }
 }
 
-/** The steps that can be wrong: mutants have others. */
+/** The steps that mutation tests replace. */
 export const TABLE_STEPS = { withContact, named, missed, nearestTo }
 export type TableSteps = typeof TABLE_STEPS
 
@@ -50,11 +50,16 @@ export class Table {
   readonly #self: Id
   readonly #steps: TableSteps
   readonly #size: number
-  /** Hears who came into a bucket and who went. */
-  readonly #onChange: (came: readonly Id[], went: readonly Id[]) => void
+  /** Called with the contacts added to and removed from a bucket. */
+  readonly #onChange: (added: readonly Id[], removed: readonly Id[]) => void
   readonly #buckets: Bucket[] = []
 
-  constructor(self: Id, size: number, steps: TableSteps, onChange: (came: readonly Id[], went: readonly Id[]) => void) {
+  constructor(
+    self: Id,
+    size: number,
+    steps: TableSteps,
+    onChange: (added: readonly Id[], removed: readonly Id[]) => void
+  ) {
     this.#self = self
     this.#size = size
     this.#steps = steps
@@ -73,7 +78,7 @@ export class Table {
     this.#change(node, (bucket) => this.#steps.missed(bucket, node))
   }
 
-  /** The nearest contacts of an id, as many as a bucket holds. */
+  /** The k contacts closest to an id. */
   nearest(id: Id): NodeRef[] {
     const bits = sharedBits(this.#self, id)
     const order = this.#steps.nearestTo(id)
@@ -83,22 +88,25 @@ export class Table {
       nearest.push(...contacts.sort((a, b) => order(a.id, b.id)))
     }
     add(bits, bits + 1)
-    // Whoever shares more bits with this node than the id does is as near to the id as this node is.
+    // Contacts that share a longer prefix with this node than the id does are as close to the id as this node is.
     if (nearest.length < this.#size) add(bits + 1, this.#buckets.length)
     for (let i = bits - 1; i >= 0 && nearest.length < this.#size; i--) add(i, i + 1)
     return nearest.slice(0, this.#size)
   }
 
-  /** The contacts of each bucket that has some, with the number of bits that they share with this node. */
+  /** The non-empty buckets, each with the length of the prefix that its contacts share with this node. */
   buckets(): { bits: number; nodes: Id[] }[] {
     const rows = this.#buckets.map(({ contacts }, bits) => ({ bits, nodes: contacts.map(({ id }) => id) }))
     return rows.filter(({ nodes }) => nodes.length > 0)
   }
 
-  /** A question for each bucket, down to the first one behind all contacts: whether its oldest contact lives, and whom that one knows there. */
+  /**
+   * One refresh request per bucket, up to one past the last bucket used. It probes the oldest contact, and asks it for
+   * nodes in that bucket.
+   */
   questions(random: Random, space: IdSpace): { to: NodeRef; id: Id }[] {
     const most = 4 * this.#self.length
-    // The first digit may have bits that no id sets: whoever is asked for such an id refuses.
+    // The first hex digit may have bits outside the id space, and a peer refuses an id that sets them.
     const first = most - space.bits
     const count = Math.min(this.#buckets.length + 1, most) - first
     return Array.from({ length: Math.max(0, count) }, (_, i) => {
@@ -116,13 +124,13 @@ export class Table {
     const after = step(before)
     while (this.#buckets.length < bits) this.#buckets.push(EMPTY)
     this.#buckets[bits] = after
-    const came = without(after, before)
-    const went = without(before, after)
-    if (came.length + went.length > 0) this.#onChange(came, went)
+    const added = without(after, before)
+    const removed = without(before, after)
+    if (added.length + removed.length > 0) this.#onChange(added, removed)
   }
 }
 
-/** The contacts of one bucket that the other one does not have. */
+/** The contacts of one bucket that are not in the other. */
 function without({ contacts }: Bucket, other: Bucket): Id[] {
   return contacts.filter(({ id }) => !other.contacts.some((one) => one.id === id)).map(({ id }) => id)
 }

@@ -1,6 +1,6 @@
 /**
- * What an observer of all nodes holds Kademlia to. B1: each contact is in the bucket of the bits that it shares, and no bucket
- * has too many. B2: no contact goes that answers. B3: a search finds the nearest nodes, where all buckets are full.
+ * Kademlia's invariants. B1: each contact is in the bucket for its shared prefix, and no bucket is over capacity. B2: a
+ * responsive contact is never evicted. B3: if all buckets are full, a lookup finds the closest nodes.
  */
 import type { Id } from '../../../../shared/ids'
 import type { KademliaView } from '../../../../shared/services/kademlia'
@@ -9,7 +9,7 @@ import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { BUCKET_SIZE } from './buckets'
 import { nearestTo, sharedBits } from './xor'
 
-/** A search, with the nodes that there were when it began. */
+/** A finished lookup, with the nodes that were alive when it began. */
 interface Search {
   readonly node: Id
   readonly id: Id
@@ -20,10 +20,10 @@ interface Search {
 type Views = ReadonlyMap<Id, KademliaView>
 
 export class KademliaInvariants implements InvariantChecker<KademliaView> {
-  /** As somebody looked last. */
+  /** The state at the last check. */
   #views: Views = new Map()
   #live: readonly Id[] = []
-  /** Searches that began when all buckets were full. */
+  /** Lookups that began while all buckets were full. */
   readonly #begun = new Map<string, readonly Id[]>()
   #ended: Search[] = []
   readonly #wrong = new Set<Id>()
@@ -52,7 +52,7 @@ export class KademliaInvariants implements InvariantChecker<KademliaView> {
     const live = [...truth.live()].sort()
     this.#views = views
     if (live.join() !== this.#live.join()) this.#live = live
-    // Who came or went meanwhile may have been found or not.
+    // Skip lookups during which a node joined or left, since either result is valid.
     const judged = this.#ended.filter(({ among }) => among === this.#live)
     this.#ended = []
     for (const { node, id, nearest } of judged) if (nearest.join() !== nearestOf(live, id).join()) this.#wrong.add(node)
@@ -63,7 +63,7 @@ export class KademliaInvariants implements InvariantChecker<KademliaView> {
     ]
   }
 
-  /** Whether each bucket of each node holds as many nodes as it can, or all that there are. */
+  /** Whether every bucket of every node is full, or holds all the nodes that belong in it. */
   get isSettled(): boolean {
     return this.#live.every((node) => {
       const buckets = this.#views.get(node)?.buckets
@@ -79,7 +79,7 @@ export class KademliaInvariants implements InvariantChecker<KademliaView> {
   }
 }
 
-/** The nodes nearest to an id, by sorting all of them. */
+/** The nodes closest to an id, by brute force. */
 export function nearestOf(ids: readonly Id[], id: Id): Id[] {
   return [...ids].sort(nearestTo(id)).slice(0, BUCKET_SIZE)
 }

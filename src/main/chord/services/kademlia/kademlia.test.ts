@@ -9,7 +9,7 @@ import { hashId } from '../../../rpc/wire/hash'
 const idOf = (text: string): Id => hashId(SPACE_160, text)
 const idsOf = (count: number, name = 'node'): Id[] => Array.from({ length: count }, (_, i) => idOf(`${name} ${i}`))
 
-/** By arithmetic of its own: the four ids with the smallest XOR. */
+/** The four ids with the smallest XOR distance, computed independently. */
 function nearest(ids: readonly Id[], target: Id): Id[] {
   const far = (id: Id): bigint => BigInt(`0x${id}`) ^ BigInt(`0x${target}`)
   return [...ids].sort((a, b) => (far(a) < far(b) ? -1 : 1)).slice(0, 4)
@@ -25,7 +25,7 @@ async function ringOf(ids: readonly Id[]): Promise<KademliaRing> {
 describe('distances', () => {
   const [a, b, target] = [idOf('a'), idOf('b'), idOf('target')]
 
-  test('are those of numbers', () => {
+  test('match numeric XOR', () => {
     const number = (id: Id): bigint => BigInt(`0x${id}`)
     expect(number(xor(a, b))).toBe(number(a) ^ number(b))
     expect(Math.sign(nearestTo(target)(a, b))).toBe(
@@ -34,14 +34,14 @@ describe('distances', () => {
     expect(nearestTo(target)(a, a)).toBe(0)
   })
 
-  test('an id that shares so many bits is found for each number of them', () => {
+  test('an id can be generated for every shared prefix length', () => {
     const random = new SimRandom('bits')
     for (let bits = 0; bits < 160; bits++) expect(sharedBits(a, idSharing(a, bits, random))).toBe(bits)
     expect(sharedBits(a, a)).toBe(160)
   })
 })
 
-test('buckets ask for ids of the ring alone, however many bits those have', () => {
+test('bucket refreshes use only ids in the id space, whatever its size', () => {
   for (const bits of [1, 6, 8, 13, 160]) {
     const space = idSpace(bits)
     const random = new SimRandom(`ring of ${bits}`)
@@ -49,14 +49,14 @@ test('buckets ask for ids of the ring alone, however many bits those have', () =
     const table = new Table(self, BUCKET_SIZE, TABLE_STEPS, () => {})
     expect(table.questions(random, space)).toEqual([])
     for (let bit = 0; bit < bits; bit++) table.named({ id: toId(space, 1n << BigInt(bit)), address: 'n' })
-    const asked = table.questions(random, space).map(({ id }) => id)
-    expect(asked.filter((id) => !isId(space, id))).toEqual([])
-    expect(asked.map((id) => sharedBits(self, id))).toEqual(asked.map((_, i) => 4 * self.length - bits + i))
-    expect(asked).toHaveLength(bits)
+    const queried = table.questions(random, space).map(({ id }) => id)
+    expect(queried.filter((id) => !isId(space, id))).toEqual([])
+    expect(queried.map((id) => sharedBits(self, id))).toEqual(queried.map((_, i) => 4 * self.length - bits + i))
+    expect(queried).toHaveLength(bits)
   }
 })
 
-describe('a search', () => {
+describe('a lookup', () => {
   test.each([1, 2, 4, 5, 24, 200])('finds the nearest of %i nodes', async (count) => {
     const ring = await ringOf(idsOf(count))
     for (let i = 0; i < 100; i++) {
@@ -86,7 +86,7 @@ describe('a search', () => {
     expect([...ring.broken]).toEqual([])
   })
 
-  test('asks three at a time, and says in which round and who named whom', async () => {
+  test('queries three nodes at a time, and reports the round and the source of each', async () => {
     const ring = await ringOf(idsOf(64))
     const from = ring.ids[0] as Id
     const { questions } = await ring.find(from, idOf('key'))
@@ -97,14 +97,14 @@ describe('a search', () => {
     }
   })
 
-  test('does not wait for nodes that are silent', async () => {
+  test('does not wait for unresponsive nodes', async () => {
     const ring = await ringOf(idsOf(64))
     const target = idOf('key')
     const [first, second, ...others] = nearest(ring.ids, target)
     for (const node of [first, second]) ring.network.hang(`node ${node}`)
     const from = ring.ids.find((id) => !nearest(ring.ids, target).includes(id)) as Id
     const { nearest: found, questions, tookMs } = await ring.find(from, target)
-    // Twice, since each of them may have been asked at another time.
+    // Twice, since each of them may have been queried at a different time.
     expect(tookMs).toBeLessThan(70)
     expect(
       questions
@@ -116,22 +116,22 @@ describe('a search', () => {
     expect(found).toHaveLength(4)
   })
 
-  test('fails when nobody answers, and says who was asked', async () => {
+  test('fails when no node answers, and lists the nodes queried', async () => {
     const ring = await ringOf(idsOf(8))
     const [from = '', ...others] = ring.ids
     for (const node of others) ring.network.hang(`node ${node}`)
-    await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^nobody answers: [0-9a-f]{40}/)
+    await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^no node answers: [0-9a-f]{40}/)
   })
 
-  test('fails also when its node has dropped all contacts, which were cut off', async () => {
+  test('also fails when its node has evicted all its contacts, which were unreachable', async () => {
     const ring = await ringOf(idsOf(8))
     const from = ring.ids[0] as Id
     ring.network.hang(`node ${from}`)
     await ring.clock.run(40_000)
-    await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^nobody answers: [0-9a-f]{40}/)
+    await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^no node answers: [0-9a-f]{40}/)
   })
 
-  test('finds a node again that missed one question', async () => {
+  test('finds a node again that missed one request', async () => {
     const ring = await ringOf(idsOf(64))
     const target = idOf('key')
     const wanted = nearest(ring.ids, target)

@@ -1,6 +1,6 @@
 /**
- * Kademlia beside the ring: each node keeps contacts by XOR in buckets, and finds the nearest nodes of an id by asking several at
- * a time. Records stay with the ring.
+ * Kademlia routing alongside Chord. Each node keeps k-buckets by XOR distance, and finds the nodes closest to an id
+ * with parallel queries. It stores no records; those stay on the Chord ring.
  */
 import { type Id, isId } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
@@ -19,50 +19,50 @@ import { xor } from './xor'
 
 export const KADEMLIA_STEPS = { ...TABLE_STEPS, ...QUERY_STEPS }
 
-/** Between two rounds of questions when nothing has changed for long, ms of protocol time. */
+/** The interval between bucket refreshes when nothing has changed for a while, in protocol time. */
 const PERIOD_MS = 10_000
-/** The first search waits for so many rounds at most, until the buckets are full. */
+/** The first lookup waits at most this many refresh rounds for the buckets to fill. */
 const FIRST_ROUNDS = 10
-/** An answer that takes longer does not come, ms. */
+/** The timeout of a request. */
 const ANSWER_MS = 2000
-/** Others are asked in the place of whoever takes longer than this, where answers are quick, ms. */
+/** On a fast network, a lookup queries another node when a reply takes longer than this. */
 const SLOW_MS = 30
-/** Who did not answer is not taken in again on hearsay for so long, ms. */
+/** How long second-hand reports of a node are ignored after it failed to answer. */
 const DOWN_MS = 60_000
-/** Changes of buckets are told together, ms. */
-const TELL_MS = 50
+/** Bucket changes within this interval are emitted as one event. */
+const EMIT_DELAY_MS = 50
 
 export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<'kademlia'>, SearchView> {
   readonly answers = {
     findClosest: ({ id, node }: KademliaMethods['findClosest']['request']): { nodes: NodeRef[] } => {
       const nodes = this.#table.nearest(id)
-      this.#heard(node)
+      this.#onContact(node)
       return { nodes }
     }
   }
-  readonly #seat: ServiceContext<KademliaMethods, never>
+  readonly #context: ServiceContext<KademliaMethods, never>
   readonly #steps: typeof KADEMLIA_STEPS
   readonly #table: Table
   readonly #rounds: Maintenance
-  readonly #patience = new AdaptiveTimeout(SLOW_MS)
-  /** Who did not answer, and when. */
+  readonly #timeout = new AdaptiveTimeout(SLOW_MS)
+  /** The nodes that failed to answer, and when. */
   readonly #down = new Map<Id, number>()
-  /** Of the buckets since that was told last. */
-  #news = { in: new Set<Id>(), out: new Set<Id>(), down: new Set<Id>() }
-  #cancelTelling: Cancel | null = null
+  /** The bucket changes since the last event. */
+  #pending = { in: new Set<Id>(), out: new Set<Id>(), down: new Set<Id>() }
+  #cancelEmit: Cancel | null = null
   #changes = 0
-  /** Rounds that the first search waits for, while they bring changes. */
+  /** The refresh rounds that the first lookup still waits for, as long as they change the buckets. */
   #roundsToSettle = FIRST_ROUNDS
   #isSettled = false
   #isHalted = false
   #last: SearchView | null = null
 
-  constructor(seat: ServiceContext<KademliaMethods, never>, steps = KADEMLIA_STEPS) {
-    this.#seat = seat
+  constructor(context: ServiceContext<KademliaMethods, never>, steps = KADEMLIA_STEPS) {
+    this.#context = context
     this.#steps = steps
-    this.#table = new Table(seat.self.id, BUCKET_SIZE, steps, (came, went) => this.#changed(came, went))
-    this.#rounds = new Maintenance(seat.clock, seat.random, PERIOD_MS, () => this.#round())
-    this.#learn(seat.peers())
+    this.#table = new Table(context.self.id, BUCKET_SIZE, steps, (added, removed) => this.#changed(added, removed))
+    this.#rounds = new Maintenance(context.clock, context.random, PERIOD_MS, () => this.#round())
+    this.#learn(context.peers())
     this.#rounds.start()
   }
 
@@ -72,31 +72,31 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     return { settled: this.#isSettled, contacts, buckets, search: this.#last }
   }
 
-  /** Finds the nodes nearest to a key or an id. */
+  /** Finds the nodes closest to a key or an id. */
   async order({ key, id: given }: OrderOf<'kademlia'>, timeoutMs: number): Promise<SearchView> {
-    const { clock, hash, keep, space, emit: tell } = this.#seat
+    const { clock, hash, keep, space, emit } = this.#context
     const id = given ?? hash(key ?? '')
     if (!isId(space, id)) throw new ChordError('invalid', `not an id of ${space.bits} bits: ${id}`)
-    const goOn = keep()
+    const resume = keep()
     const untilMs = clock.now() + timeoutMs
-    const find = (ms: number): Promise<Query> => this.#find(id, ms, (node) => goOn(() => this.#ask(node, id)))
+    const find = (ms: number): Promise<Query> => this.#find(id, ms, (node) => resume(() => this.#query(node, id)))
     if (this.#roundsToSettle > 0) {
       const settleMs = untilMs - (3 / 4) * timeoutMs
       while (this.#roundsToSettle > 0 && clock.now() < settleMs) await this.#rounds.step()
-      // The first questions make others fill their buckets too, which takes longer than any search afterwards.
+      // The first requests make other nodes fill their buckets too, which takes longer than any later lookup.
       await find(timeoutMs / 4)
     }
-    tell('search', { id })
+    emit('search', { id })
     const startedMs = clock.now()
     const query = await find(untilMs - clock.now())
     const { questions } = query
-    // A node that has dropped all its contacts asks nobody, and is not alone.
-    const asked =
+    // A node that has evicted all its contacts sends no requests, but that does not mean that it is alone.
+    const queried =
       questions.length > 0
         ? questions.map(({ node }) => node.id)
         : [...this.#down.keys()].filter((one) => this.#isDown(one))
-    if (asked.length > 0 && !questions.some(({ answer }) => answer === 'answered'))
-      throw new ChordError('unavailable', `nobody answers: ${asked.join(', ')}`)
+    if (queried.length > 0 && !questions.some(({ answer }) => answer === 'answered'))
+      throw new ChordError('unavailable', `no node answers: ${queried.join(', ')}`)
     const nearest = found(query)
     const missed = questions.filter(({ answer }) => answer !== 'answered' && answer !== 'open')
     this.#last = {
@@ -105,7 +105,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
       questions: questions.map(questionView),
       tookMs: clock.now() - startedMs
     }
-    tell('found', { id, nearest, asked: questions.length, missed: missed.map(({ node }) => node.id) })
+    emit('found', { id, nearest, asked: questions.length, missed: missed.map(({ node }) => node.id) })
     return this.#last
   }
 
@@ -113,47 +113,50 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     this.#isHalted = true
     this.#roundsToSettle = 0
     this.#rounds.stop()
-    this.#cancelTelling?.()
+    this.#cancelEmit?.()
   }
 
-  async #find(id: Id, timeoutMs: number, ask: (node: NodeRef) => Promise<Ended>): Promise<Query> {
-    const { clock, self } = this.#seat
+  async #find(id: Id, timeoutMs: number, call: (node: NodeRef) => Promise<Ended>): Promise<Query> {
+    const { clock, self } = this.#context
     const begun = this.#steps.begin(self, this.#table.nearest(id), BUCKET_SIZE, this.#steps.nearestTo(id))
-    const query = await search(begun, timeoutMs, { clock, steps: this.#steps, query: ask, slowMs: () => this.#slowMs })
+    const query = await search(begun, timeoutMs, { clock, steps: this.#steps, query: call, slowMs: () => this.#slowMs })
     if (this.#isHalted) throw new ChordError('cancelled', `node stopped: ${self.id}`)
     return query
   }
 
-  /** Asks one contact of each bucket. The next round comes soon where this one brought changes, and never at once: all nodes begin together. */
+  /**
+   * Refreshes each bucket with one request. If that changes anything, the next round comes soon, but never immediately,
+   * because all nodes start together.
+   */
   async #round(): Promise<false> {
-    const { clock, random, space, peers } = this.#seat
+    const { clock, random, space, peers } = this.#context
     const before = this.#changes
     this.#learn(peers())
-    const asked = this.#table.questions(random, space).map(({ to, id }) => this.#ask(to, id))
+    const queried = this.#table.questions(random, space).map(({ to, id }) => this.#query(to, id))
     await new Promise<void>((resolve) => {
-      // Nobody waits for the dead.
+      // Do not wait for dead nodes.
       const cancel = clock.deadline(this.#slowMs, resolve)
-      void Promise.all(asked).then(() => {
+      void Promise.all(queried).then(() => {
         cancel()
         resolve()
       })
     })
     const hasChanged = before !== this.#changes
     this.#roundsToSettle = hasChanged ? Math.max(0, this.#roundsToSettle - 1) : 0
-    if (this.#isSettled === hasChanged) this.#seat.changed()
+    if (this.#isSettled === hasChanged) this.#context.changed()
     this.#isSettled = !hasChanged
     return false
   }
 
-  async #ask(node: NodeRef, id: Id): Promise<Ended> {
-    const { clock, self } = this.#seat
+  async #query(node: NodeRef, id: Id): Promise<Ended> {
+    const { clock, self } = this.#context
     const startedMs = clock.now()
     const tookMs = (): number => clock.now() - startedMs
     try {
-      const { nodes } = await this.#seat.call(node, 'findClosest', { id, node: self }, ANSWER_MS)
-      this.#patience.answered(tookMs())
-      this.#heard(node)
-      // A search asks also those who missed a question before: they may be the nearest.
+      const { nodes } = await this.#context.call(node, 'findClosest', { id, node: self }, ANSWER_MS)
+      this.#timeout.answered(tookMs())
+      this.#onContact(node)
+      // A lookup also queries nodes that missed an earlier request, because they may be the closest.
       const named = nodes.slice(0, BUCKET_SIZE)
       this.#learn(named)
       return { answer: 'answered', tookMs: tookMs(), nodes: named }
@@ -164,48 +167,48 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     }
   }
 
-  /** How long hardly any answer takes. On a busy machine that is long for all: those who live must not be passed over. */
+  /** A latency that few replies exceed. It rises on a busy machine, so that live nodes are not skipped. */
   get #slowMs(): number {
-    return Math.max(this.#patience.timeoutMs, this.#patience.answerMs)
+    return Math.max(this.#timeout.timeoutMs, this.#timeout.answerMs)
   }
 
-  #heard(node: NodeRef): void {
+  #onContact(node: NodeRef): void {
     this.#down.delete(node.id)
     if (node.address !== '') this.#table.onContact(node)
   }
 
   #missed(node: Id): void {
-    const nowMs = this.#seat.clock.now()
+    const nowMs = this.#context.clock.now()
     for (const [id, atMs] of this.#down) if (atMs + DOWN_MS <= nowMs) this.#down.delete(id)
     this.#down.set(node, nowMs)
-    this.#news.down.add(node)
+    this.#pending.down.add(node)
     this.#table.missed(node)
   }
 
   #isDown(node: Id): boolean {
-    return this.#seat.clock.now() < (this.#down.get(node) ?? Number.NEGATIVE_INFINITY) + DOWN_MS
+    return this.#context.clock.now() < (this.#down.get(node) ?? Number.NEGATIVE_INFINITY) + DOWN_MS
   }
 
   #learn(nodes: readonly NodeRef[]): void {
     for (const node of nodes) if (node.address !== '' && !this.#isDown(node.id)) this.#table.named(node)
   }
 
-  #changed(came: readonly Id[], went: readonly Id[]): void {
+  #changed(added: readonly Id[], removed: readonly Id[]): void {
     this.#changes++
     this.#rounds.shortenPauses()
-    for (const node of came) if (!this.#news.out.delete(node)) this.#news.in.add(node)
-    for (const node of went) if (!this.#news.in.delete(node)) this.#news.out.add(node)
-    // An observer must know at once that the buckets are no longer full.
-    if (went.length > 0) this.#tell()
-    else this.#cancelTelling ??= this.#seat.clock.deadline(TELL_MS, () => this.#tell())
+    for (const node of added) if (!this.#pending.out.delete(node)) this.#pending.in.add(node)
+    for (const node of removed) if (!this.#pending.in.delete(node)) this.#pending.out.add(node)
+    // The invariant checker must learn immediately that the buckets are no longer full.
+    if (removed.length > 0) this.#emitChanges()
+    else this.#cancelEmit ??= this.#context.clock.deadline(EMIT_DELAY_MS, () => this.#emitChanges())
   }
 
-  #tell(): void {
-    const { in: came, out, down } = this.#news
-    this.#news = { in: new Set(), out: new Set(), down: new Set() }
-    this.#cancelTelling?.()
-    this.#cancelTelling = null
-    if (came.size + out.size > 0) this.#seat.emit('contacts', { in: [...came], out: [...out], down: [...down] })
+  #emitChanges(): void {
+    const { in: added, out, down } = this.#pending
+    this.#pending = { in: new Set(), out: new Set(), down: new Set() }
+    this.#cancelEmit?.()
+    this.#cancelEmit = null
+    if (added.size + out.size > 0) this.#context.emit('contacts', { in: [...added], out: [...out], down: [...down] })
   }
 }
 

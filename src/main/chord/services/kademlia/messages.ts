@@ -1,8 +1,8 @@
-/** What nodes ask each other for Kademlia. */
+/** Kademlia's messages. */
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 
 export interface KademliaMethods {
-  /** Whom do you know that is near this id, by XOR? `node` asks. */
+  /** FIND_NODE: returns the contacts closest to `id` by XOR distance. `node` is the caller. */
   findClosest: { request: { id: Id; node: NodeRef }; response: { nodes: NodeRef[] } }
 }

@@ -1,62 +1,62 @@
 /**
- * A search by XOR as plain data: whom to ask next, and when it is over (Maymounkov and Mazières, §2.3). Three questions are under
- * way at a time, to the nearest nodes that were seen, until the nearest of them have answered.
+ * Kademlia's iterative node lookup as pure functions (Maymounkov and Mazières, §2.3). It keeps three requests in flight
+ * to the closest nodes seen so far, until the k closest have answered.
  */
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 
-/** Questions under way at a time: α. */
+/** α, the number of requests in flight. */
 export const AT_A_TIME = 3
-/** No search asks more, whatever it is told. */
-const MAX_QUESTIONS = 64
+/** The limit on requests per lookup, whatever the replies contain. */
+const MAX_REQUESTS = 64
 
 export interface PendingRpc {
   readonly node: NodeRef
-  /** Who named the node; whoever searches, for its own contacts. */
+  /** The node that returned this one, or the initiator for its own contacts. */
   readonly namedBy: Id
-  /** One more than that of the answers that came before. */
+  /** One more than the highest round answered before this request was sent. */
   readonly round: number
-  /** `slow`: no answer yet, and the search goes on as if there came none. */
+  /** `slow` means no reply yet, and the lookup proceeds as if none will come. */
   readonly answer: 'open' | 'slow' | 'answered' | 'refused' | 'late' | 'gone'
   readonly tookMs: number | null
-  /** Whom it named. */
+  /** The nodes in its reply. */
   readonly named: readonly Id[]
 }
 
 export interface Query {
   readonly self: Id
-  /** How many nodes are looked for. */
+  /** The number of nodes to find. */
   readonly size: number
   readonly order: (a: Id, b: Id) => number
-  /** Everybody who was named, the nearest first. */
+  /** All nodes seen so far, closest first. */
   readonly seen: readonly { readonly node: NodeRef; readonly namedBy: Id }[]
-  /** In the order in which they were asked. */
+  /** The requests, in the order sent. */
   readonly questions: readonly PendingRpc[]
 }
 
-/** Whoever searches may be one of the nearest itself: it has answered with its own contacts. */
+/** Starts a lookup. The initiator may be among the closest, and counts as having answered with its own contacts. */
 export function begin(self: NodeRef, contacts: readonly NodeRef[], size: number, order: Query['order']): Query {
   const query: Query = { self: self.id, size, order, seen: [{ node: self, namedBy: self.id }], questions: [] }
   return see(query, self.id, contacts)
 }
 
-/** The question to ask now; null while there is none. */
+/** The next request to send; null if there is none for now. */
 export function next(query: Query): PendingRpc | null {
   const { questions, size } = query
   const open = questions.filter(({ answer }) => answer === 'open')
-  if (open.length >= AT_A_TIME || questions.length >= MAX_QUESTIONS) return null
+  if (open.length >= AT_A_TIME || questions.length >= MAX_REQUESTS) return null
   const promising = query.seen.filter(({ node }) => !isPassedOver(query, node.id)).slice(0, size)
   const one = promising.find(({ node }) => stateOf(query, node.id) === 'unasked')
   if (one === undefined) return null
-  const round = 1 + Math.max(0, ...questions.map((question) => (question.answer === 'answered' ? question.round : 0)))
+  const round = 1 + Math.max(0, ...questions.map((request) => (request.answer === 'answered' ? request.round : 0)))
   return { ...one, round, answer: 'open', tookMs: null, named: [] }
 }
 
-export function withPending(query: Query, question: PendingRpc): Query {
-  return { ...query, questions: [...query.questions, question] }
+export function withPending(query: Query, request: PendingRpc): Query {
+  return { ...query, questions: [...query.questions, request] }
 }
 
-/** What came of a question, and whom the node named. */
+/** Records the outcome of a request and the nodes that it returned. */
 export function ended(
   query: Query,
   node: Id,
@@ -68,27 +68,27 @@ export function ended(
   return see({ ...query, questions }, node, nodes)
 }
 
-/** The time is up: whoever has not answered is late. */
+/** Marks all outstanding requests as late when the lookup times out. */
 export function expired(query: Query): Query {
   const isOpen = ({ answer }: PendingRpc): boolean => answer === 'open' || answer === 'slow'
   return { ...query, questions: query.questions.map((one) => (isOpen(one) ? { ...one, answer: 'late' } : one)) }
 }
 
-/** Whether the nearest have answered. Others than them are waited for only while there are too few. */
+/** Whether the k closest nodes have answered. Slow nodes are awaited only while there are fewer than k. */
 export function isOver(query: Query): boolean {
   const { seen, size, questions } = query
   const promising = seen.filter(({ node }) => !isPassedOver(query, node.id)).slice(0, size)
   const hasAll = promising.every(({ node }) => stateOf(query, node.id) === 'answered')
   if (hasAll && promising.length === size) return true
   const isWaiting = questions.some(({ answer }) => answer === 'open' || answer === 'slow')
-  return !isWaiting && (hasAll || questions.length >= MAX_QUESTIONS)
+  return !isWaiting && (hasAll || questions.length >= MAX_REQUESTS)
 }
 
-/** The steps that can be wrong: mutants have others. */
+/** The steps that mutation tests replace. */
 export const QUERY_STEPS = { begin, next, ended, isOver }
 export type QuerySteps = typeof QUERY_STEPS
 
-/** The nearest nodes that answered. */
+/** The closest nodes that answered. */
 export function found(query: Query): Id[] {
   const answered = query.seen.filter(({ node }) => stateOf(query, node.id) === 'answered')
   return answered.slice(0, query.size).map(({ node }) => node.id)

@@ -1,10 +1,10 @@
-/** Asks for what a query wants to know, over the network and real time. */
+/** Drives a lookup (query.ts) with real calls and timers. */
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { Clock } from '../../ports'
 import { withPending, expired, type Query, type QuerySteps, type PendingRpc } from './query'
 
-/** What came of a question. */
+/** The outcome of one request. */
 export type Ended = Pick<PendingRpc, 'answer' | 'tookMs'> & { readonly nodes: readonly NodeRef[] }
 
 export interface SearchDeps {
@@ -12,15 +12,15 @@ export interface SearchDeps {
   readonly steps: QuerySteps
   /** Never rejects. */
   query(node: NodeRef): Promise<Ended>
-  /** How long an answer may take before others are asked in its place, ms. */
+  /** How long to wait for a reply before querying another node instead. */
   slowMs(): number
 }
 
-/** Resolves to the query when it is over, or as far as it came in time. */
+/** Resolves to the finished lookup, or to its state at the timeout. */
 export function search(
   begun: Query,
   timeoutMs: number,
-  { clock, steps, query: ask, slowMs }: SearchDeps
+  { clock, steps, query: call, slowMs }: SearchDeps
 ): Promise<Query> {
   let query = begun
   return new Promise((resolve) => {
@@ -32,16 +32,16 @@ export function search(
     const end = (node: Id, { answer, tookMs, nodes }: Ended): void => {
       if (isEnded) return
       query = steps.ended(query, node, { answer, tookMs }, nodes)
-      goOn()
+      advance()
     }
     const begin = ({ node }: PendingRpc): void => {
       const isSlow = clock.deadline(slowMs(), () => end(node.id, { answer: 'slow', tookMs: null, nodes: [] }))
-      void ask(node).then((ended) => {
+      void call(node).then((ended) => {
         isSlow()
         end(node.id, ended)
       })
     }
-    const goOn = (): void => {
+    const advance = (): void => {
       for (let one = steps.next(query); one !== null; one = steps.next(query)) {
         query = withPending(query, one)
         begin(one)
@@ -51,6 +51,6 @@ export function search(
       cancel()
       resolve(query)
     }
-    goOn()
+    advance()
   })
 }

@@ -1,17 +1,17 @@
 /**
- * Nearness by XOR (Maymounkov and Mazières, "Kademlia", 2002): two ids are the nearer the more first bits they share, and the
- * way from one to the other is as long as the way back.
+ * The XOR metric (Maymounkov and Mazières, "Kademlia", 2002). The longer the prefix that two ids share, the closer they
+ * are, and the distance is symmetric.
  */
 import type { Id } from '../../../../shared/ids'
 import type { Random } from '../../ports'
 
-/** The digit at `i` as a number. */
+/** The value of the hex digit at `i`. */
 function digit(id: Id, i: number): number {
   const code = id.charCodeAt(i)
   return code < 58 ? code - 48 : code - 87
 }
 
-/** First bits that two ids have in common; all of them when they are equal. */
+/** The length in bits of the common prefix of two ids; their full length if they are equal. */
 export function sharedBits(a: Id, b: Id): number {
   for (let i = 0; i < a.length; i++) {
     if (a[i] !== b[i]) return 4 * i + Math.clz32(digit(a, i) ^ digit(b, i)) - 28
@@ -19,12 +19,12 @@ export function sharedBits(a: Id, b: Id): number {
   return 4 * a.length
 }
 
-/** The distance of two ids. */
+/** The distance between two ids. */
 export function xor(a: Id, b: Id): Id {
   return Array.from(a, (_, i) => (digit(a, i) ^ digit(b, i)).toString(16)).join('')
 }
 
-/** Order of ids, the nearest to `target` first. */
+/** A comparator that sorts ids by their distance to `target`, closest first. */
 export function nearestTo(target: Id): (a: Id, b: Id) => number {
   return (a, b) => {
     for (let i = 0; i < a.length; i++) {
@@ -34,7 +34,7 @@ export function nearestTo(target: Id): (a: Id, b: Id) => number {
   }
 }
 
-/** A random id that shares `bits` first bits with `id`, and not the next one. */
+/** A random id that shares a prefix of exactly `bits` bits with `id`. */
 export function idSharing(id: Id, bits: number, random: Random): Id {
   const at = bits >> 2
   const flipped = 8 >> (bits & 3)

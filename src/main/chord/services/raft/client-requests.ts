@@ -1,4 +1,4 @@
-/** What somebody wants of a group: the leader does it, and every other member passes it on to the leader. */
+/** Client requests to a Raft group. The leader executes them, and any other member forwards them to the leader. */
 import type { NodeRef } from '../../../../shared/model'
 import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import { ChordError, Unsent } from '../../errors'
@@ -12,17 +12,17 @@ import type { ForwardedRequest, RaftMethods, ClientRequest, ClientReply } from '
 import { found, type RegistryEntry } from './state-machine'
 import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 
-/** Whoever's leader does not answer looks so often whether there is another one, ms. */
-const LOOK_MS = 100
+/** How often to check for a new leader while the current one does not answer. */
+const LEADER_POLL_MS = 100
 
-/** The name by which the log knows an order that comes again. */
-type Named = Pick<ForwardedRequest, 'operation' | 'since'>
+/** Identifies a request in the log, so that a duplicate is recognized. */
+type RequestId = Pick<ForwardedRequest, 'operation' | 'since'>
 
-/** An order that no message carries, and that cannot come twice. */
-const UNNAMED: Named = { operation: '', since: 0 }
+/** For a request that is never sent in a message, and so cannot be duplicated. */
+const NO_ID: RequestId = { operation: '', since: 0 }
 
-/** A change of members takes several entries. Each has a name of its own, so that a retry goes on where the order stopped. */
-function stepOf({ operation, since }: Named, step: string): Named {
+/** Each entry of a membership change has its own id, so that a retry resumes where the request stopped. */
+function stepOf({ operation, since }: RequestId, step: string): RequestId {
   return { operation: operation === '' ? '' : `${operation} ${step}`, since }
 }
 
@@ -33,8 +33,8 @@ export class ClientRequests {
     this.#driver = driver
   }
 
-  /** Does it here or at the leader, as soon as there is one. */
-  async fulfil(wish: ClientRequest, timeoutMs: number): Promise<ClientReply> {
+  /** Executes a request locally or on the leader, as soon as there is one. */
+  async fulfil(command: ClientRequest, timeoutMs: number): Promise<ClientReply> {
     const { clock, random } = this.#driver.context
     const endMs = clock.now() + timeoutMs
     const operation = newName(random)
@@ -42,26 +42,26 @@ export class ClientRequests {
     let isHalfDone = false
     for (let leftMs = timeoutMs; leftMs > 0; leftMs = endMs - clock.now()) {
       const raft = this.#member()
-      // Without a leader it may know of old entries alone: it was away.
+      // A member without a leader may have been away, so its commit index may be stale.
       if (raft.leader !== '') since ??= this.#driver.committed
-      const request = { group: raft.group, wish, operation, since: since ?? 0 }
+      const request = { group: raft.group, wish: command, operation, since: since ?? 0 }
       try {
         if (raft.role === 'leader') return await this.answer(request, leftMs)
         const leader = membersOf(raft.log).find((one) => one.cell === raft.leader)
         if (leader !== undefined) return await this.#driver.context.call(leader, 'raftAsk', request, leftMs)
       } catch (cause) {
-        const isUndone = cause instanceof Unsent || ChordError.from(cause).code === 'refused' || wish.kind === 'get'
-        if (!isUndone) throw doubtful(cause)
-        // A change of members takes several entries, and only the last one was refused.
-        isHalfDone ||= !(cause instanceof Unsent) && (wish.kind === 'add' || wish.kind === 'remove')
+        const isUndone = cause instanceof Unsent || ChordError.from(cause).code === 'refused' || command.kind === 'get'
+        if (!isUndone) throw withUnknownOutcome(cause)
+        // A membership change takes several entries, and only the last one was refused.
+        isHalfDone ||= !(cause instanceof Unsent) && (command.kind === 'add' || command.kind === 'remove')
       }
-      await this.#driver.until((now) => (now.role === 'leader' && raft.role !== 'leader' ? true : null), LOOK_MS)
+      await this.#driver.until((now) => (now.role === 'leader' && raft.role !== 'leader' ? true : null), LEADER_POLL_MS)
     }
     const outcome = isHalfDone ? 'it may still take effect' : 'nothing was done'
     throw new ChordError('timeout', `the group has had no leader for ${timeoutMs} ms: ${outcome}`)
   }
 
-  /** As the leader. Throws ChordError `refused` where nothing was done, for another one may lead. */
+  /** Executes a request as the leader. Throws ChordError `refused` if it did nothing because another may lead. */
   async answer(request: ForwardedRequest, timeoutMs: number): Promise<ClientReply> {
     const { wish } = request
     const ms = timeoutMs * WAIT_SHARE
@@ -87,45 +87,45 @@ export class ClientRequests {
 
   #leader(): Raft {
     const raft = this.#member()
-    if (raft.role !== 'leader') throw new ChordError('refused', 'this member does not lead')
+    if (raft.role !== 'leader') throw new ChordError('refused', 'this member is not the leader')
     return raft
   }
 
-  /** Writes an entry, unless the log has one for the same order: then that is the answer. No log has two, for each is a leader's. */
-  #write(entry: RegistryEntry, order: Named, ms: number): Promise<ClientReply> {
+  /** Appends an entry, or awaits the existing one for this request. Only leaders append, so no log has two. */
+  #write(entry: RegistryEntry, requestId: RequestId, ms: number): Promise<ClientReply> {
     const raft = this.#leader()
-    const at = this.#writtenAt(order)
+    const at = this.#writtenAt(requestId)
     if (at > 0) return this.#commits(raft, at, ms)
-    if (entry.kind === 'set') this.#checkRoom(entry.name)
-    const next = propose(raft, entry, order.operation)
+    if (entry.kind === 'set') this.#checkCapacity(entry.name)
+    const next = propose(raft, entry, requestId.operation)
     return this.#commits(next, lastIndex(next.log), ms)
   }
 
-  /** The entry that bears this name; 0 for none. */
-  #writtenAt({ operation, since }: Named): number {
+  /** The index of the entry with this id; 0 for none. */
+  #writtenAt({ operation, since }: RequestId): number {
     const at = fulfilledAt(this.#leader().log, operation, since)
-    if (at === null) throw new ChordError('timeout', 'the group may have done it, too long ago to remember')
+    if (at === null) throw new ChordError('timeout', 'the request is too old to tell whether it was applied')
     return at
   }
 
-  #checkRoom(name: string): void {
+  #checkCapacity(name: string): void {
     const { log, commit } = this.#leader()
-    // Entries that are not committed yet will take room, too.
+    // Uncommitted entries count towards the limit too.
     const items = commit === lastIndex(log) ? this.#driver.registry() : baseAt(log, lastIndex(log)).registry
     if (items.length >= MAX_SETTINGS && !items.some((one) => one.name === name))
       throw new ChordError('full', `the group has ${MAX_SETTINGS} names already: delete one first`)
   }
 
-  /** Takes a state with this entry, and waits until that is committed. */
+  /** Adopts a state that contains the entry, and waits until the entry is committed. */
   async #commits(raft: Raft, index: number, ms: number): Promise<ClientReply> {
-    // An earlier leader may have written it.
+    // An earlier leader may have appended it.
     const written = { cell: raft.cell, term: termAt(raft.log, index) ?? raft.log.base.term }
     const isOver = this.#driver.until((now) => fateOf(now, written, index), ms)
     this.#driver.take(raft)
     const fate = await isOver
-    if (fate === 'replaced') throw new ChordError('refused', 'another leader came first: nothing was done')
-    // To do it again would do it twice, and undo what came in between.
-    if (fate === 'unknown') throw new ChordError('timeout', 'the log in which it was is gone')
+    if (fate === 'replaced') throw new ChordError('refused', 'another leader overwrote the entry: nothing was done')
+    // A retry could apply the request twice, and undo later writes.
+    if (fate === 'unknown') throw new ChordError('timeout', 'the log that held the entry was replaced')
     if (fate === null) throw new ChordError('timeout', this.#whyNot(ms))
     await this.#driver.whenSaved()
     return { index, found: [] }
@@ -133,60 +133,60 @@ export class ClientRequests {
 
   #whyNot(ms: number): string {
     const members = membersOf(this.#member().log).filter((one) => !one.isLearner).length
-    return `no majority of the ${members} members had it within ${Math.round(ms)} ms`
+    return `no majority of the ${members} members stored it within ${Math.round(ms)} ms`
   }
 
   /**
-   * What the registry has at a moment after the question came: a majority has confirmed since that nobody else leads, and this
-   * leader has committed an entry of its own, without which it may not know of all that are committed.
+   * A linearizable read (read index). After the request arrives, a majority must confirm that this member is still the
+   * leader. The leader must also have committed an entry in its term, or it might not know of all committed entries.
    */
   async #read(name: string, ms: number): Promise<ClientReply> {
-    const asked = question(this.#leader())
+    const checking = question(this.#leader())
     const isAnswered = this.#driver.until((now) => {
-      if (now.role !== 'leader' || now.term !== asked.term) return false
-      return isSettled(now) && confirmedRound(now) >= asked.round ? true : null
+      if (now.role !== 'leader' || now.term !== checking.term) return false
+      return isSettled(now) && confirmedRound(now) >= checking.round ? true : null
     }, ms)
-    this.#driver.take(asked)
+    this.#driver.take(checking)
     const isLeader = await isAnswered
-    if (isLeader !== true) throw new ChordError('refused', 'no majority says that this member still leads')
+    if (isLeader !== true) throw new ChordError('refused', 'no majority confirmed that this member is still the leader')
     const result = { index: this.#member().commit, found: found(this.#driver.registry(), name) }
     await this.#driver.whenSaved()
     return result
   }
 
-  /** As learners first, who get the log; then one after the other gets a vote. */
-  async #add(nodes: readonly NodeRef[], order: Named, ms: number): Promise<ClientReply> {
-    const at = this.#writtenAt(order)
-    if (at > 0) return this.#promote(nodes, at, order, ms)
+  /** Adds the nodes as learners, then promotes them one at a time once they have the log. */
+  async #add(nodes: readonly NodeRef[], requestId: RequestId, ms: number): Promise<ClientReply> {
+    const at = this.#writtenAt(requestId)
+    if (at > 0) return this.#promote(nodes, at, requestId, ms)
     const endMs = this.#driver.context.clock.now() + ms
     const { group, log } = this.#leader()
     const members = membersOf(log)
     checkSize(eachOnce([...members, ...nodes]))
     const invited = await this.invite(nodes, group, ms)
     const leftMs = (): number => endMs - this.#driver.context.clock.now()
-    // With an emptied disk a node is another member: what it was goes first.
+    // A node with a wiped disk is a new member, so remove its old identity first.
     const gone = members.filter((one) => invited.some(({ id, cell }) => id === one.id && cell !== one.cell))
-    if (gone.length > 0) await this.#remove(gone, order, leftMs())
-    return this.admit(invited, leftMs(), order)
+    if (gone.length > 0) await this.#remove(gone, requestId, leftMs())
+    return this.admit(invited, leftMs(), requestId)
   }
 
-  /** The nodes as learners, with the cells that they will keep. A node forgets its old log for that, so all are asked first. */
+  /** Invites nodes as learners, and gets their cells. Accepting discards a node's old log, so a trial comes first. */
   async invite(nodes: readonly NodeRef[], group: string, ms: number): Promise<RaftMember[]> {
     const { clock } = this.#driver.context
     const endMs = clock.now() + ms
-    const askAll = (isTrial: boolean): Promise<RaftMember[]> =>
+    const inviteAll = (isTrial: boolean): Promise<RaftMember[]> =>
       Promise.all(nodes.map((node) => this.#invite(node, { group, isTrial }, endMs - clock.now())))
-    await askAll(true)
-    return askAll(false)
+    await inviteAll(true)
+    return inviteAll(false)
   }
 
   async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<RaftMember> {
-    const { context: seat } = this.#driver
+    const { context } = this.#driver
     const refusal = (why: string): ChordError =>
       new ChordError('invalid', `${node.id.slice(0, 4)} cannot become a member: ${why}`)
-    // One lost message must not end an order for which others have forgotten their logs.
-    const answer = await insist(seat.clock, ms, (leftMs) =>
-      seat.call(node, 'raftInvite', request, leftMs).catch((cause) => {
+    // One lost message must not abort a request for which other nodes have already discarded their logs.
+    const answer = await insist(context.clock, ms, (leftMs) =>
+      context.call(node, 'raftInvite', request, leftMs).catch((cause) => {
         const { code, message } = ChordError.from(cause)
         if (code === 'timeout') return null
         throw refusal(code === 'unavailable' ? 'it does not answer' : message)
@@ -196,30 +196,30 @@ export class ClientRequests {
     return { ...node, cell: answer.cell, isLearner: true }
   }
 
-  /** Takes invited nodes in; one that is a member already stays what it is, at the address that it has now. */
-  async admit(learners: readonly RaftMember[], ms: number, order = UNNAMED): Promise<ClientReply> {
+  /** Adds invited nodes. An existing member keeps its role, and only its address is updated. */
+  async admit(learners: readonly RaftMember[], ms: number, requestId = NO_ID): Promise<ClientReply> {
     const { clock } = this.#driver.context
     const endMs = clock.now() + ms
-    const { index } = await this.#change(order, ms, (members) => {
+    const { index } = await this.#change(requestId, ms, (members) => {
       const moved = (one: RaftMember): RaftMember => ({
         ...one,
         address: learners.find(({ cell }) => cell === one.cell)?.address ?? one.address
       })
       return checkSize(eachOnce([...members.map(moved), ...learners]))
     })
-    return this.#promote(learners, index, order, endMs - clock.now())
+    return this.#promote(learners, index, requestId, endMs - clock.now())
   }
 
-  /** Gives a vote to each node that the entry at `index` took in, once it has the log. */
-  async #promote(nodes: readonly NodeRef[], index: number, order: Named, ms: number): Promise<ClientReply> {
+  /** Promotes each node that the entry at `index` added, once it has caught up. */
+  async #promote(nodes: readonly NodeRef[], index: number, requestId: RequestId, ms: number): Promise<ClientReply> {
     const endMs = this.#driver.context.clock.now() + ms
     const leftMs = (): number => endMs - this.#driver.context.clock.now()
     let last: ClientReply = { index, found: [] }
     for (const { id } of nodes) {
       const isReady = ({ role, others }: Raft): true | null =>
         role !== 'leader' || others.every((one) => one.member.id !== id || one.match >= last.index) || null
-      const step = stepOf(order, `vote ${id}`)
-      // A voter without the log is one more that a majority waits for.
+      const step = stepOf(requestId, `vote ${id}`)
+      // A voter that lacks the log would stall the majority.
       if (this.#writtenAt(step) === 0 && (await this.#driver.until(isReady, leftMs())) === null)
         throw new ChordError(
           'invalid',
@@ -231,17 +231,17 @@ export class ClientRequests {
     return last
   }
 
-  /** The leader goes last. */
-  async #remove(nodes: readonly NodeRef[], order: Named, ms: number): Promise<ClientReply> {
+  /** Removes the nodes one at a time, the leader last. */
+  async #remove(nodes: readonly NodeRef[], requestId: RequestId, ms: number): Promise<ClientReply> {
     const { self, clock } = this.#driver.context
     const endMs = clock.now() + ms
     const ids = nodes.map((one) => one.id).sort((a, b) => Number(a === self.id) - Number(b === self.id))
     let last: ClientReply = { index: this.#leader().commit, found: [] }
     for (const id of ids) {
-      last = await this.#change(stepOf(order, `remove ${id}`), endMs - clock.now(), (members) => {
+      last = await this.#change(stepOf(requestId, `remove ${id}`), endMs - clock.now(), (members) => {
         const rest = members.filter((one) => one.id !== id)
         const name = id.slice(0, 4)
-        if (rest.length === members.length) throw new ChordError('invalid', `${name} is no member of this group`)
+        if (rest.length === members.length) throw new ChordError('invalid', `${name} is not a member of this group`)
         // Learners alone could never elect a leader.
         if (rest.length > 0 && rest.every((one) => one.isLearner))
           throw new ChordError('invalid', `${name} has the only vote: add the others again, or remove them first`)
@@ -251,9 +251,9 @@ export class ClientRequests {
     return last
   }
 
-  /** Changes the members by one entry, unless the log has the entry of this name. */
+  /** Appends one membership change, unless the log already has an entry with this id. */
   async #change(
-    step: Named,
+    step: RequestId,
     ms: number,
     to: (members: readonly RaftMember[]) => readonly RaftMember[]
   ): Promise<ClientReply> {
@@ -269,15 +269,15 @@ export class ClientRequests {
 
 function checkSize<T>(members: T[]): T[] {
   if (members.length <= MAX_GROUP) return members
-  throw new ChordError('invalid', `a group has ${MAX_GROUP} members at most, not ${members.length}`)
+  throw new ChordError('invalid', `a group has at most ${MAX_GROUP} members, not ${members.length}`)
 }
 
-/** Of nodes with the same id the first. */
+/** Removes duplicates by id, keeping the first. */
 export function eachOnce<T extends NodeRef>(nodes: readonly T[]): T[] {
   return nodes.filter((one, i) => nodes.findIndex(({ id }) => id === one.id) === i)
 }
 
-/** Nobody else has this name. */
+/** A random id that is unique in practice. */
 export function newName(random: Random): string {
   const digits = (): string =>
     Math.floor(random.next() * 0x1000000)
@@ -286,8 +286,8 @@ export function newName(random: Random): string {
   return digits() + digits()
 }
 
-/** It was asked for, and nobody knows whether it happened; or why it did not. */
-function doubtful(cause: unknown): ChordError {
+/** Marks an error whose outcome is unknown as "may still take effect". Other errors pass through. */
+function withUnknownOutcome(cause: unknown): ChordError {
   const error = ChordError.from(cause)
   const isOpen = error.code === 'unavailable' || error.code === 'cancelled' || error.code === 'timeout'
   return isOpen ? new ChordError('timeout', `${error.message}: it may still take effect`) : error

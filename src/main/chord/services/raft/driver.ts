@@ -1,6 +1,6 @@
 /**
- * Takes the steps of a member at their time: waits for a leader, asks for votes, brings the log to others. What a step changed is
- * kept before anybody hears of it. Waits pass by protocol time: while the lab is paused nobody stands for election.
+ * Drives a member's pure Raft steps with timers and calls: election timeouts, vote requests and log replication. State
+ * is saved before any message reveals it. Timers run on protocol time, so no election starts while the lab is paused.
  */
 import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
@@ -16,31 +16,28 @@ import { isSeen, eventsBetween } from './status'
 
 export type RaftContext = ServiceContext<RaftMethods, PersistentState>
 
-/** A leader says so at least this often, ms. */
+/** The heartbeat interval. */
 const BEAT_MS = 250
-/**
- * After so many beats without a word of a leader there may be none. They are counted one by one: when all nodes of a process stand
- * still for a while, no more than one of them passes.
- */
+/** The election timeout, in heartbeats. They are timed one by one, so a process pause uses up only one of them. */
 const MISSED_BEATS = 4
-/** No answer is waited for longer, ms: whoever leads is silent meanwhile, should the question be lost. */
-const MOST_ANSWER_MS = 1_500
-/** An answer that does not come doubles the time that the next one has, up to so many times. */
-const MOST_PATIENCE = 4
-/** What each answer that comes leaves of that. */
-const CALMER = 0.9
+/** The upper bound on the call timeout. If a request is lost, the leader sends that member nothing for this long. */
+const MAX_CALL_TIMEOUT_MS = 1_500
+/** Each timeout doubles the next call's timeout, up to this factor. */
+const MAX_BACKOFF = 4
+/** Each reply multiplies that factor by this. */
+const BACKOFF_DECAY = 0.9
 /**
- * Then each member waits for a time of its own, so that one of them stands first. Shorter than the waits that all nodes of a
- * host end together (host/system-clock.ts).
+ * The maximum random delay after an election timeout, so that one member campaigns first. It is shorter than the waits
+ * that a host coalesces across its nodes (host/system-clock.ts).
  */
-const OWN_WAIT_MS = 155
-/** A group that had no leader for so long may be over, ms: an election takes a second or two. */
+const JITTER_MS = 155
+/** A group with no leader for this long may be defunct. An election takes a second or two. */
 const OVER_MS = 10_000
-/** Committed entries that a log has at most, and how many it keeps for members that are a little behind. */
+/** The most committed entries that a log holds, and how many survive compaction for slightly lagging followers. */
 const MAX_LOG = 256
-const KEPT_ENTRIES = 64
+const RETAINED_ENTRIES = 64
 
-/** The step by which a leader commits: a mutant has another one. */
+/** The step in which a leader commits. A mutation test replaces it. */
 export const RAFT_STEPS = { countAppend }
 export type RaftSteps = typeof RAFT_STEPS
 
@@ -50,37 +47,37 @@ export class Driver {
   readonly #onSeen: () => void
   #raft: Raft | null
   #registry: { readonly index: number; readonly items: Registry } = { index: 0, items: [] }
-  /** What is being written now; null when all is kept. */
+  /** The disk write in flight; null if there is none. */
   #writing: Promise<void> | null = null
-  #isUnkept = false
-  /** The last entry that is kept. */
-  #keptIndex: number
+  #isUnsaved = false
+  /** The index of the last saved entry. */
+  #savedIndex: number
   #shown: Raft | null
   #isHalted = false
-  /** The last entry that a leader has called committed. */
-  #told = 0
-  /** The term of an election that somebody ordered. */
+  /** The highest commit index that a leader has announced. */
+  #leaderCommit = 0
+  /** The term of an election that a user forced. */
   #forcedTerm = 0
   #isOver = false
   #cancelOver: Cancel = () => {}
   #cancelWait: Cancel = () => {}
   #cancelBeat: Cancel = () => {}
-  /** Members that have yet to answer, with the term. */
-  readonly #asked = new Set<string>()
+  /** The term and cell of each member with a request in flight. */
+  readonly #inFlight = new Set<string>()
   readonly #waiting = new Set<(raft: Raft) => void>()
-  readonly #patience = new AdaptiveTimeout(BEAT_MS)
-  #morePatience = 1
+  readonly #timeout = new AdaptiveTimeout(BEAT_MS)
+  #backoff = 1
 
-  /** `onSeen` hears of every change that observers see. */
-  constructor(seat: RaftContext, steps: RaftSteps, onSeen: () => void) {
-    this.context = seat
+  /** `onSeen` is called on every change that is visible to observers. */
+  constructor(context: RaftContext, steps: RaftSteps, onSeen: () => void) {
+    this.context = context
     this.#steps = steps
     this.#onSeen = onSeen
-    const kept = seat.durable.read()
-    this.#raft = kept === null ? null : restart({ ...kept, log: restoreLog(kept.log) })
-    this.#keptIndex = kept === null ? 0 : lastIndex(kept.log)
+    const saved = context.durable.read()
+    this.#raft = saved === null ? null : restart({ ...saved, log: restoreLog(saved.log) })
+    this.#savedIndex = saved === null ? 0 : lastIndex(saved.log)
     this.#shown = this.#raft
-    if (kept === null) return
+    if (saved === null) return
     this.wait()
     this.#awaitLeader()
   }
@@ -95,22 +92,22 @@ export class Driver {
     return this.#shown
   }
 
-  /** The last entry that it knows to be committed, which its log may not have yet. */
+  /** The highest index known to be committed. The local log may not have that entry yet. */
   get committed(): number {
-    return Math.max(this.#raft?.commit ?? 0, this.#told)
+    return Math.max(this.#raft?.commit ?? 0, this.#leaderCommit)
   }
 
-  /** A leader says that the entries up to this one are committed. */
+  /** Notes a commit index that a leader has announced. */
   advanceCommit(index: number): void {
-    this.#told = Math.max(this.#told, index)
+    this.#leaderCommit = Math.max(this.#leaderCommit, index)
   }
 
-  /** Whether it has had no leader for so long that its group may be over. */
+  /** Whether there has been no leader for so long that the group may be defunct. */
   get isOver(): boolean {
     return this.#isOver
   }
 
-  /** Begins to count the time without a leader, or ends that. */
+  /** Starts or cancels the timer for `isOver`. */
   #awaitLeader(): void {
     this.#cancelOver()
     this.#isOver = false
@@ -118,7 +115,7 @@ export class Driver {
       this.#cancelOver = this.context.clock.schedule(OVER_MS, () => (this.#isOver = true))
   }
 
-  /** What the committed entries come to. */
+  /** The state machine with all committed entries applied. */
   registry(): Registry {
     if (this.#raft === null) return []
     const { log, commit } = this.#raft
@@ -130,49 +127,50 @@ export class Driver {
     return items
   }
 
-  /** Begins anew in another group. */
+  /** Starts afresh in another group. */
   enter(raft: Raft): void {
     this.#registry = { index: 0, items: [] }
-    this.#told = this.#keptIndex = 0
+    this.#leaderCommit = this.#savedIndex = 0
     this.take(raft)
   }
 
-  /** Goes on from what a step came to. */
+  /** Adopts the state that a step returned, and performs the side effects of the transition. */
   take(next: Raft): void {
     const before = this.#raft
     if (this.#isHalted || next === before) return
     const { log } = next
-    if (next.commit - log.base.index > MAX_LOG) return this.take(compact(next, next.commit - KEPT_ENTRIES))
+    if (next.commit - log.base.index > MAX_LOG) return this.take(compact(next, next.commit - RETAINED_ENTRIES))
     this.#raft = next
     if (before?.isLed !== next.isLed || before.group !== next.group) this.#awaitLeader()
     if (before?.term !== next.term || before.vote !== next.vote || before.log !== log || before.cell !== next.cell)
-      this.#keep(next)
+      this.#save(next)
     this.#show()
     const isNew = before?.role !== next.role || before.term !== next.term || before.vote !== next.vote
     if (isNew) this.wait()
-    // Asked again, it gives no more time: two that each have some for them would ask for ever.
+    // A repeated pre-vote must not reset the timer, or two members with partial support could retry forever.
     if (next.tried !== '' && next.tried !== before?.tried) this.wait(true)
     if (isNew && next.role === 'leader') this.#beat(next.term)
-    if (isNew && next.role === 'candidate') this.#askForVotes(next)
+    if (isNew && next.role === 'candidate') this.#requestVotes(next)
     if (next.role === 'leader' && (before?.log !== log || before.commit !== next.commit || before.round !== next.round))
-      this.#bringAll()
-    for (const look of this.#waiting) look(next)
+      this.#replicateToAll()
+    for (const check of this.#waiting) check(next)
     if (isSeen(before, next)) this.#onSeen()
   }
 
-  /** The only voter of a group commits an entry at once. A crash can still take it, so observers hear of that when it is kept. */
+  /** A sole voter commits at once, but a crash could still lose the entry, so observers see it only once saved. */
   #show(): void {
     const [before, raft] = [this.#shown, this.#raft]
     if (this.#isHalted || raft === null) return
-    const shown = raft.role === 'leader' && raft.commit > this.#keptIndex ? { ...raft, commit: this.#keptIndex } : raft
+    const shown =
+      raft.role === 'leader' && raft.commit > this.#savedIndex ? { ...raft, commit: this.#savedIndex } : raft
     this.#shown = shown
     for (const [what, facts] of eventsBetween(before, shown)) this.context.emit(what, facts)
     if (isSeen(before, shown)) this.context.changed()
   }
 
-  /** What `look` finds as soon as it is not null; null after so many ms. */
-  until<T>(look: (raft: Raft) => T | null, ms: number): Promise<T | null> {
-    const now = this.#raft === null ? null : look(this.#raft)
+  /** Resolves to the first non-null result of `check`, or to null after `ms`. */
+  until<T>(check: (raft: Raft) => T | null, ms: number): Promise<T | null> {
+    const now = this.#raft === null ? null : check(this.#raft)
     if (now !== null) return Promise.resolve(now)
     return new Promise((resolve) => {
       const end = (result: T | null): void => {
@@ -181,7 +179,7 @@ export class Driver {
         resolve(result)
       }
       const again = (raft: Raft): void => {
-        const result = look(raft)
+        const result = check(raft)
         if (result !== null) end(result)
       }
       const cancel = this.context.clock.deadline(Math.max(0, ms), () => end(null))
@@ -189,30 +187,30 @@ export class Driver {
     })
   }
 
-  /** To be awaited before anybody hears of what was taken; null when it is kept. Rejects with ChordError. */
+  /** Await this before revealing the current state. Returns null if it is already saved. Rejects with ChordError. */
   whenSaved(): Promise<void> | null {
-    if (this.#isUnkept && this.#raft !== null) this.#keep(this.#raft)
+    if (this.#isUnsaved && this.#raft !== null) this.#save(this.#raft)
     return this.#writing
   }
 
-  /** Begins to wait for a sign of a leader, or for the end of an election: its own, or that of somebody who has `begun` one. */
+  /** Restarts the timer for a heartbeat, or for the end of an election: its own, or one that a peer has `begun`. */
   wait(begun = false): void {
     const isElection = begun || this.#raft?.role === 'asking' || this.#raft?.role === 'candidate'
-    // To whom stood still itself the last answer seems to have taken as long.
+    // After a process pause, the last reply appears to have taken as long as the pause.
     const most = (ms: number): number => Math.min(ms, MISSED_BEATS * BEAT_MS)
     if (isElection) this.#waitFor(1, this.#answerMs)
-    else this.#waitFor(MISSED_BEATS, Math.max(BEAT_MS, most(this.#patience.answerMs)))
+    else this.#waitFor(MISSED_BEATS, Math.max(BEAT_MS, most(this.#timeout.answerMs)))
   }
 
   #waitFor(beats: number, beatMs: number): void {
     this.#cancelWait()
     this.#cancelWait = this.context.clock.schedule(beatMs, () => {
       if (beats > 1) this.#waitFor(beats - 1, beatMs)
-      else this.#doubt()
+      else this.#onElectionTimeout()
     })
   }
 
-  #doubt(): void {
+  #onElectionTimeout(): void {
     const { clock, random } = this.context
     const isLeader = this.#raft?.role === 'leader'
     this.#step(doubt)
@@ -221,23 +219,23 @@ export class Driver {
       return
     }
     this.#cancelWait()
-    this.#cancelWait = clock.schedule(random.next() * OWN_WAIT_MS, () => this.#ask())
+    this.#cancelWait = clock.schedule(random.next() * JITTER_MS, () => this.#preVote())
   }
 
-  /** Asks who would vote for it, once more where not enough have answered. */
-  #ask(): void {
+  /** Starts a pre-vote, or repeats it if too few members answered. */
+  #preVote(): void {
     this.#step(startPreVote)
     if (this.#raft?.role !== 'asking') return
-    this.#askForVotes(this.#raft)
+    this.#requestVotes(this.#raft)
     this.wait()
   }
 
-  /** How long an answer may take, ms. */
+  /** The current call timeout. */
   get #answerMs(): number {
-    return Math.min(MOST_ANSWER_MS, this.#patience.timeoutMs * this.#morePatience)
+    return Math.min(MAX_CALL_TIMEOUT_MS, this.#timeout.timeoutMs * this.#backoff)
   }
 
-  /** Stands for election, whoever leads. */
+  /** Starts an election even if there is a leader. */
   force(): void {
     this.#forcedTerm = (this.#raft?.term ?? 0) + 1
     this.#step(stand)
@@ -254,16 +252,16 @@ export class Driver {
     if (this.#raft !== null) this.take(step(this.#raft))
   }
 
-  #keep({ group, cell, term, vote, log }: Raft): void {
+  #save({ group, cell, term, vote, log }: Raft): void {
     const written = this.context.durable.write({ group, cell, term, vote, log })
-    this.#isUnkept = false
-    if (written === null) this.#keptIndex = lastIndex(log)
-    const end = (isUnkept: boolean): void => {
-      if (!isUnkept && this.#raft?.cell === cell) this.#keptIndex = lastIndex(log)
+    this.#isUnsaved = false
+    if (written === null) this.#savedIndex = lastIndex(log)
+    const end = (isUnsaved: boolean): void => {
+      if (!isUnsaved && this.#raft?.cell === cell) this.#savedIndex = lastIndex(log)
       this.#show()
       if (this.#writing !== writing) return
       this.#writing = null
-      this.#isUnkept = isUnkept
+      this.#isUnsaved = isUnsaved
     }
     const writing =
       written?.then(
@@ -277,7 +275,7 @@ export class Driver {
     this.#writing = writing
   }
 
-  #askForVotes(raft: Raft): void {
+  #requestVotes(raft: Raft): void {
     for (const member of votersOf(raft)) {
       if (member.cell === raft.cell) continue
       const isForced = raft.role === 'candidate' && raft.term === this.#forcedTerm
@@ -292,20 +290,20 @@ export class Driver {
     this.#cancelBeat()
     this.#cancelBeat = this.context.clock.schedule(BEAT_MS, () => {
       if (this.#raft?.role !== 'leader' || this.#raft.term !== term) return
-      this.#bringAll()
+      this.#replicateToAll()
       this.#beat(term)
     })
   }
 
-  #bringAll(): void {
-    for (const { member } of this.#raft?.others ?? []) void this.#bring(member)
+  #replicateToAll(): void {
+    for (const { member } of this.#raft?.others ?? []) void this.#replicateTo(member)
   }
 
-  /** One message at a time, until the member has heard all. Where no answer comes the next beat tries again. */
-  async #bring(member: RaftMember): Promise<void> {
+  /** Sends one message at a time until the member is up to date. If a call fails, the next heartbeat retries. */
+  async #replicateTo(member: RaftMember): Promise<void> {
     const name = `${this.#raft?.term} ${member.cell}`
-    if (this.#asked.has(name)) return
-    this.#asked.add(name)
+    if (this.#inFlight.has(name)) return
+    this.#inFlight.add(name)
     for (let sent: LeaderMessage | null = null; ;) {
       const raft = this.#raft
       const progress = raft?.others.find((one) => one.member.cell === member.cell)
@@ -321,7 +319,7 @@ export class Driver {
       this.#step((now) => this.#steps.countAppend(now, message, answer))
       sent = message
     }
-    this.#asked.delete(name)
+    this.#inFlight.delete(name)
   }
 
   #send(to: RaftMember, message: LeaderMessage, timeoutMs: number): Promise<AppendAnswer> {
@@ -330,20 +328,20 @@ export class Driver {
       : this.context.call(to, message.method, message.request, 4 * timeoutMs)
   }
 
-  /** The answer of a call that leaves when all is kept; null where none came. */
+  /** Makes a call once the state is saved. Resolves to null if there is no reply. */
   async #call<T>(call: (timeoutMs: number) => Promise<T>): Promise<T | null> {
     try {
-      const kept = this.whenSaved()
-      if (kept !== null) await kept
+      const saved = this.whenSaved()
+      if (saved !== null) await saved
       if (this.#isHalted) return null
       const startedMs = this.context.clock.now()
       const answer = await call(this.#answerMs)
-      this.#patience.answered(this.context.clock.now() - startedMs)
-      this.#morePatience = Math.max(1, CALMER * this.#morePatience)
+      this.#timeout.answered(this.context.clock.now() - startedMs)
+      this.#backoff = Math.max(1, BACKOFF_DECAY * this.#backoff)
       return answer
     } catch (cause) {
       const isLate = ChordError.from(cause).code === 'timeout'
-      if (isLate) this.#morePatience = Math.min(MOST_PATIENCE, 2 * this.#morePatience)
+      if (isLate) this.#backoff = Math.min(MAX_BACKOFF, 2 * this.#backoff)
       return null
     }
   }

@@ -1,4 +1,4 @@
-/** The leader's count of how long services stay: it ends them by entries. A new leader counts anew, so none goes too early. */
+/** The leader's TTL timers, which append delete entries. A new leader restarts them, so nothing expires early. */
 import type { Cancel } from '../../ports'
 import type { Driver } from './driver'
 import { propose } from './log-steps'
@@ -6,14 +6,14 @@ import type { Item } from './state-machine'
 
 export class Expiry {
   readonly #driver: Driver
-  /** What is counted, by the entry that set it. */
+  /** The running timers, by the index of the entry that set the item. */
   readonly #ends = new Map<number, Cancel>()
 
   constructor(driver: Driver) {
     this.#driver = driver
   }
 
-  /** Counts what the registry has, and nothing else. */
+  /** Starts and cancels timers to match the registry. */
   follow(): void {
     const isLeader = this.#driver.raft?.role === 'leader'
     const items = isLeader ? this.#driver.registry().filter((one) => one.ttlMs > 0) : []

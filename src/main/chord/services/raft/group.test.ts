@@ -8,9 +8,9 @@ import type { ClientRequest } from './messages'
 
 const QUIET = { latencyMs: 1, loss: 0, duplicates: 0, writeMs: 0 }
 
-/** Orders something of a node: what it answers, or the sentence with which it does not; null until then. */
-function asked(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000): { is: RaftAnswer | string | null } {
-  const answer: ReturnType<typeof asked> = { is: null }
+/** Sends a command to a node. `is` becomes its result or error message, and is null until then. */
+function submit(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000): { is: RaftAnswer | string | null } {
+  const answer: ReturnType<typeof submit> = { is: null }
   void world.nodes[at]?.service?.order(what, timeoutMs).then(
     (found) => (answer.is = found),
     (cause) => (answer.is = ChordError.from(cause).message)
@@ -18,9 +18,9 @@ function asked(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000
   return answer
 }
 
-/** The same, once there is an answer. */
+/** Like `submit`, but waits for the result. */
 async function order(world: RaftWorld, at: number, what: GroupOrder, timeoutMs = 5_000): Promise<RaftAnswer | string> {
-  const answer = asked(world, at, what, timeoutMs)
+  const answer = submit(world, at, what, timeoutMs)
   await world.clock.run(timeoutMs + 1_000, () => answer.is !== null)
   return answer.is ?? 'no answer'
 }
@@ -36,7 +36,7 @@ async function formed(size: number, nodes = size, latencyMs = 1): Promise<RaftWo
 
 const view = (world: RaftWorld, at: number) => world.nodes[at]?.service?.view()
 
-test('nodes form a group, and any of them takes and answers settings', async () => {
+test('nodes form a group, and any member serves reads and writes', async () => {
   const world = await formed(5)
   expect(view(world, 0)).toMatchObject({ role: 'leader', term: 1 })
   expect(await order(world, 3, { do: 'set', name: 'config/colour', value: 'red' })).toMatchObject({ found: [] })
@@ -47,7 +47,7 @@ test('nodes form a group, and any of them takes and answers settings', async () 
   expect(await order(world, 2, { do: 'get', name: 'config/' })).toMatchObject({ found: [] })
 })
 
-test('a group of an even number says what that costs', async () => {
+test('a group of even size reports what that costs', async () => {
   const world = new RaftWorld('even', 4, QUIET)
   const nodes = world.nodes.slice(1).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes })).toMatchObject({
@@ -55,7 +55,7 @@ test('a group of an even number says what that costs', async () => {
   })
 })
 
-test('no group is formed with a node that is gone or in another one', async () => {
+test('a group cannot be formed with a node that is down or in another group', async () => {
   const world = await formed(3, 6)
   const refs = world.nodes.map((one) => one.ref)
   world.crash(world.nodes[5] as SimNode)
@@ -67,7 +67,7 @@ test('no group is formed with a node that is gone or in another one', async () =
   expect(view(world, 3)).toBeNull()
 })
 
-test('the others elect another leader when theirs crashes, and it follows when it is back', async () => {
+test('the others elect a new leader when theirs crashes, and it returns as a follower', async () => {
   const world = await formed(5)
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
   world.crash(world.nodes[0] as SimNode)
@@ -82,7 +82,7 @@ test('a set without a majority fails in time, and says that it may still take ef
   const world = await formed(3)
   world.apart = new Set([world.nodes[0]!.ref.id])
   expect(await order(world, 0, { do: 'set', name: 'config/x', value: '1' }, 900)).toBe(
-    'no majority of the 3 members had it within 720 ms: it may still take effect'
+    'no majority of the 3 members stored it within 720 ms: it may still take effect'
   )
   await world.clock.run(2_000)
   expect(await order(world, 0, { do: 'set', name: 'config/x', value: '2' }, 900)).toBe(
@@ -90,7 +90,7 @@ test('a set without a majority fails in time, and says that it may still take ef
   )
 })
 
-test('a service goes when nobody names it anew, whoever leads; a setting stays', async () => {
+test('a service expires unless renewed, across leader changes; a setting stays', async () => {
   const world = await formed(3)
   await order(world, 0, { do: 'set', name: 'service/web', value: 'n1', ttlMs: 5_000 })
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
@@ -104,7 +104,7 @@ test('a service goes when nobody names it anew, whoever leads; a setting stays',
   expect(await order(world, 2, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: '1' }] })
 })
 
-test('members come and go, the leader too; whoever has gone knows it', async () => {
+test('members are added and removed, including the leader, and a removed member knows it', async () => {
   const world = await formed(3, 5)
   const refs = world.nodes.map((one) => one.ref)
   await order(world, 2, { do: 'add', nodes: refs.slice(3) })
@@ -112,10 +112,10 @@ test('members come and go, the leader too; whoever has gone knows it', async () 
   await order(world, 2, { do: 'remove', nodes: [refs[0]!, refs[1]!] })
   expect(await world.clock.run(3_000, () => world.leader() !== undefined)).toBe(true)
   expect([0, 1, 2, 3, 4].map((at) => view(world, at)?.members.length)).toEqual([undefined, undefined, 3, 3, 3])
-  expect(await order(world, 2, { do: 'remove', nodes: [refs[0]!] })).toBe('0000 is no member of this group')
+  expect(await order(world, 2, { do: 'remove', nodes: [refs[0]!] })).toBe('0000 is not a member of this group')
 })
 
-test('a member that was removed while it was down hears of that when it is back', async () => {
+test('a member that was removed while it was down learns of that when it returns', async () => {
   const world = await formed(3)
   await world.clock.run(500, () => view(world, 2)?.role === 'follower')
   const node = world.nodes[2] as SimNode
@@ -128,7 +128,7 @@ test('a member that was removed while it was down hears of that when it is back'
   expect(view(world, 0)).toMatchObject({ role: 'leader', term: 1 })
 })
 
-test('a member back with an emptied disk is nobody in the group until it is added anew', async () => {
+test('a member that returns with a wiped disk is not in the group until it is added again', async () => {
   const world = await formed(3)
   const node = world.nodes[2] as SimNode
   world.crash(node)
@@ -141,12 +141,12 @@ test('a member back with an emptied disk is nobody in the group until it is adde
   expect(view(world, 2)).toMatchObject({ role: 'follower', members: { length: 3 } })
 })
 
-test('a set whose entry went with the log is not done again, for that would undo what came after it', async () => {
+test('a set whose entry was lost with the log is not retried, because that could undo later writes', async () => {
   const world = await formed(3)
   const before = view(world, 0)?.last ?? 0
-  const answer = asked(world, 0, { do: 'set', name: 'config/x', value: 'old' })
+  const answer = submit(world, 0, { do: 'set', name: 'config/x', value: 'old' })
   await world.clock.run(100, () => [1, 2].some((at) => (view(world, at)?.last ?? 0) > before))
-  // The entry is on a majority, and the old leader never hears of it.
+  // The entry is on a majority, and the old leader never learns of that.
   world.apart = new Set([world.nodes[0]!.ref.id])
   await world.clock.run(3_000, () => [1, 2].some((at) => view(world, at)?.role === 'leader'))
   const leader = view(world, 1)?.role === 'leader' ? 1 : 2
@@ -158,9 +158,14 @@ test('a set whose entry went with the log is not done again, for that would undo
   expect(answer.is).toContain('it may still take effect')
 })
 
-/** One request, which comes to a node whenever the result is called. */
-function repeatable(world: RaftWorld, wish: ClientRequest): (at: number) => Promise<unknown> {
-  const request = { group: view(world, 0)?.group ?? '', wish, operation: 'one', since: view(world, 0)?.commit ?? 0 }
+/** Creates one request. Each call of the returned function delivers it to a node. */
+function repeatable(world: RaftWorld, clientRequest: ClientRequest): (at: number) => Promise<unknown> {
+  const request = {
+    group: view(world, 0)?.group ?? '',
+    wish: clientRequest,
+    operation: 'one',
+    since: view(world, 0)?.commit ?? 0
+  }
   return async (at) => {
     let answer: unknown = null
     void Promise.resolve(world.nodes[at]?.service?.answers.raftAsk(request, 1_000)).then(
@@ -188,7 +193,7 @@ test.each([
   expect(view(world, 0)?.members).toHaveLength(size)
 })
 
-test('a request that comes twice is done once, also when its entry is compacted and another one leads', async () => {
+test('a duplicated request is applied once, even after compaction and a leader change', async () => {
   const world = await formed(3)
   const comes = repeatable(world, { kind: 'set', name: 'config/x', value: 'old', ttlMs: 0 })
   const first = await comes(0)
@@ -200,28 +205,28 @@ test('a request that comes twice is done once, also when its entry is compacted 
   expect(await comes(1)).toEqual(first)
   expect(await order(world, 2, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: 'new' }] })
 
-  // The memory has a bound, behind which nobody can tell.
-  const sets = Array.from({ length: 550 }, (_, i) => asked(world, 1, { do: 'set', name: 'config/x', value: `${i}` }))
+  // The deduplication history is bounded, so the outcome of older requests is unknown.
+  const sets = Array.from({ length: 550 }, (_, i) => submit(world, 1, { do: 'set', name: 'config/x', value: `${i}` }))
   await world.clock.run(5_000, () => sets.every(({ is }) => is !== null))
   await order(world, 1, { do: 'compact' })
-  expect(await comes(1)).toBe('the group may have done it, too long ago to remember')
+  expect(await comes(1)).toBe('the request is too old to tell whether it was applied')
   expect(await order(world, 2, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: '549' }] })
 })
 
-test('a member that was away for long takes orders as soon as it is back', async () => {
+test('a member that was away for a long time accepts commands as soon as it returns', async () => {
   const world = await formed(3, 3, 80)
   const node = world.nodes[2] as SimNode
   world.crash(node)
-  const sets = Array.from({ length: 1_000 }, (_, i) => asked(world, 0, { do: 'set', name: 'config/x', value: `${i}` }))
+  const sets = Array.from({ length: 1_000 }, (_, i) => submit(world, 0, { do: 'set', name: 'config/x', value: `${i}` }))
   await world.clock.run(5_000, () => sets.every(({ is }) => is !== null))
-  // A new leader does not know what the member lacks, which hears of it long before it has the log.
+  // A new leader does not know what the member lacks, so the member learns of the leader long before it has the log.
   await order(world, 1, { do: 'time-out' })
   await world.clock.run(2_000, () => world.leader() === world.nodes[1])
   world.start(node)
   expect(await order(world, 2, { do: 'set', name: 'config/x', value: 'new' })).toMatchObject({ found: [] })
 })
 
-test('a member goes on from what it kept when entries did not name their orders', async () => {
+test('a member resumes from saved state whose entries have no request ids', async () => {
   const world = await formed(3)
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
   for (const node of world.nodes) {
@@ -235,10 +240,10 @@ test('a member goes on from what it kept when entries did not name their orders'
   expect(await order(world, 1, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: '1' }] })
 })
 
-test('a newcomer that crashes before it has the log gets no vote', async () => {
+test('a new member that crashes before it has the log gets no vote', async () => {
   const world = await formed(3, 4)
   const newcomer = world.nodes[3] as SimNode
-  const answer = asked(world, 0, { do: 'add', nodes: [newcomer.ref] }, 2_000)
+  const answer = submit(world, 0, { do: 'add', nodes: [newcomer.ref] }, 2_000)
   await world.clock.run(100, () => view(world, 0)?.members.length === 4)
   world.crash(newcomer)
   await world.clock.run(3_000, () => answer.is !== null)
@@ -249,7 +254,7 @@ test('a newcomer that crashes before it has the log gets no vote', async () => {
   expect(view(world, 0)?.members.at(-1)).toEqual({ id: '3333', isLearner: false })
 })
 
-test('members go into another group once theirs is over, and not between two leaders', async () => {
+test('members can join another group once theirs is defunct, but not between two leaders', async () => {
   const world = await formed(3, 5)
   const refs = world.nodes.map((one) => one.ref)
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
@@ -266,7 +271,7 @@ test('members go into another group once theirs is over, and not between two lea
   expect(await order(world, 3, { do: 'form', nodes: [refs[2]!, refs[4]!] })).toMatchObject({ found: [] })
 })
 
-test('a group that has no leader because the lab is paused is not over', async () => {
+test('a group that has no leader because the lab is paused is not defunct', async () => {
   const world = await formed(3, 4)
   const members = world.nodes.slice(0, 3)
   for (const node of members) world.crash(node)
@@ -278,7 +283,7 @@ test('a group that has no leader because the lab is paused is not over', async (
   expect(await order(world, 3, { do: 'form', nodes })).toMatch(/in another group/)
 })
 
-test('a node that an order names twice becomes one voter', async () => {
+test('a node that a command lists twice becomes one voter', async () => {
   const world = await formed(3, 4)
   const { ref } = world.nodes[3] as SimNode
   await order(world, 0, { do: 'add', nodes: [ref, ref] })
@@ -291,14 +296,14 @@ test('the only voter shows an entry as committed when its disk has it, and not b
   await order(world, 0, { do: 'form', nodes })
   await order(world, 0, { do: 'remove', nodes })
   const commit = view(world, 0)?.commit ?? 0
-  asked(world, 0, { do: 'set', name: 'config/x', value: '1' })
+  submit(world, 0, { do: 'set', name: 'config/x', value: '1' })
   await world.clock.run(10)
   expect(view(world, 0)).toMatchObject({ commit, last: commit + 1 })
   await world.clock.run(50)
   expect(view(world, 0)).toMatchObject({ commit: commit + 1 })
 })
 
-test('a form that fails leaves the logs of a group that is only waiting', async () => {
+test('a failed form preserves the logs of a group that is only waiting', async () => {
   const world = await formed(3, 5)
   const [first, second, third, founder, gone] = world.nodes as [SimNode, SimNode, SimNode, SimNode, SimNode]
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
@@ -311,7 +316,7 @@ test('a form that fails leaves the logs of a group that is only waiting', async 
   expect(await order(world, 0, { do: 'get', name: 'config/x' })).toMatchObject({ found: [{ value: '1' }] })
 })
 
-test('a member that is back at another address is reached there once it is added again', async () => {
+test('a member that returns at another address is reached there once it is added again', async () => {
   const world = await formed(3)
   const moved = world.nodes[2] as SimNode
   world.crash(moved)
@@ -320,22 +325,22 @@ test('a member that is back at another address is reached there once it is added
   expect(await order(world, 0, { do: 'add', nodes: [moved.ref] })).toMatchObject({ found: [] })
 })
 
-test('orders at the same time do not pass the limits of members and names', async () => {
+test('concurrent commands do not exceed the limits on members and names', async () => {
   const world = await formed(6, 8)
-  const adds = world.nodes.slice(6).map(({ ref }) => asked(world, 0, { do: 'add', nodes: [ref] }))
+  const adds = world.nodes.slice(6).map(({ ref }) => submit(world, 0, { do: 'add', nodes: [ref] }))
   await world.clock.run(6_000, () => adds.every(({ is }) => is !== null))
   expect(view(world, 0)?.members).toHaveLength(MAX_GROUP)
   const names = Array.from({ length: MAX_SETTINGS + 1 }, (_, i) => `config/${i}`)
-  const sets = names.map((name) => asked(world, 0, { do: 'set', name, value: '' }))
+  const sets = names.map((name) => submit(world, 0, { do: 'set', name, value: '' }))
   await world.clock.run(6_000, () => sets.every(({ is }) => is !== null))
   expect(sets.map(({ is }) => is).filter((is) => typeof is === 'string')).toEqual([
     expect.stringContaining('names already')
   ])
 })
 
-test('an add that stops half way does not say that nothing was done', async () => {
+test('an add that stops halfway does not report that nothing was done', async () => {
   const world = await formed(3, 4)
-  const answer = asked(world, 0, { do: 'add', nodes: [(world.nodes[3] as SimNode).ref] })
+  const answer = submit(world, 0, { do: 'add', nodes: [(world.nodes[3] as SimNode).ref] })
   await world.clock.run(100, () => view(world, 0)?.members.length === 4)
   world.crash(world.nodes[3] as SimNode)
   await world.clock.run(100)

@@ -1,4 +1,4 @@
-/** A node as a member of a group that keeps one log by Raft. */
+/** The Raft service: handles the RPCs and user commands of one member of a Raft group. */
 import { MAX_GROUP, MIN_GROUP } from '../../../../shared/limits'
 import type { NodeRef } from '../../../../shared/model'
 import type { PlacedOrder } from '../../../../shared/services'
@@ -18,22 +18,22 @@ import { eachOnce, newName, ClientRequests } from './client-requests'
 export type GroupOrder = PlacedOrder<RaftOrder>
 
 export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, RaftAnswer> {
-  readonly #seat: RaftContext
+  readonly #context: RaftContext
   readonly #driver: Driver
-  readonly #wishes: ClientRequests
+  readonly #requests: ClientRequests
   readonly #expiry: Expiry
 
-  constructor(seat: RaftContext, steps = RAFT_STEPS) {
-    this.#seat = seat
-    this.#driver = new Driver(seat, steps, () => this.#expiry.follow())
-    this.#wishes = new ClientRequests(this.#driver)
+  constructor(context: RaftContext, steps = RAFT_STEPS) {
+    this.#context = context
+    this.#driver = new Driver(context, steps, () => this.#expiry.follow())
+    this.#requests = new ClientRequests(this.#driver)
     this.#expiry = new Expiry(this.#driver)
   }
 
   readonly answers: Service<RaftMethods, RaftView, GroupOrder, RaftAnswer>['answers'] = {
     raftVote: (request) => this.#answer(request, answerVote),
-    raftAppend: (request) => this.#answer(request, answerAppend, () => this.#hear(request.commit)),
-    raftSnapshot: (request) => this.#answer(request, answerSnapshot, () => this.#hear(request.base.index)),
+    raftAppend: (request) => this.#answer(request, answerAppend, () => this.#onLeaderContact(request.commit)),
+    raftSnapshot: (request) => this.#answer(request, answerSnapshot, () => this.#onLeaderContact(request.base.index)),
     raftInvite: async ({ group, isTrial }) => {
       if (isTrial) {
         this.#checkFree(group)
@@ -45,7 +45,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     },
     raftAsk: (request, timeoutMs) => {
       this.#in(request.group)
-      return this.#wishes.answer(request, timeoutMs)
+      return this.#requests.answer(request, timeoutMs)
     }
   }
 
@@ -54,7 +54,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   }
 
   async order(order: GroupOrder, timeoutMs: number): Promise<RaftAnswer> {
-    const { index, found } = await this.#fulfil(order, timeoutMs)
+    const { index, found } = await this.#execute(order, timeoutMs)
     const items = found.map(({ name, value }) => ({ name, value }))
     const isChange = order.do === 'form' || order.do === 'add' || order.do === 'remove'
     const members = this.#driver.raft === null ? 0 : membersOf(this.#driver.raft.log).length
@@ -66,7 +66,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     this.#expiry.halt()
   }
 
-  #fulfil(order: GroupOrder, timeoutMs: number): Promise<ClientReply> | ClientReply {
+  #execute(order: GroupOrder, timeoutMs: number): Promise<ClientReply> | ClientReply {
     switch (order.do) {
       case 'form':
         return this.#form(order.nodes, timeoutMs)
@@ -78,38 +78,38 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
         this.#driver.force()
         return { index: this.#member().commit, found: [] }
       default:
-        return this.#wishes.fulfil(wishOf(order), timeoutMs)
+        return this.#requests.fulfil(requestOf(order), timeoutMs)
     }
   }
 
-  /** A group begins with one member, which leads it; the others join it. */
+  /** A group starts with this node as its only member and leader. The others are then added. */
   async #form(nodes: readonly NodeRef[], timeoutMs: number): Promise<ClientReply> {
-    const others = eachOnce([this.#seat.self, ...nodes]).slice(1)
+    const others = eachOnce([this.#context.self, ...nodes]).slice(1)
     const size = others.length + 1
     if (size < MIN_GROUP || size > MAX_GROUP)
       throw new ChordError('invalid', `a group has ${MIN_GROUP} to ${MAX_GROUP} members, not ${size}`)
     this.#checkFree('')
-    const endMs = this.#seat.clock.now() + timeoutMs
-    const group = newName(this.#seat.random)
-    const learners = await this.#wishes.invite(others, group, timeoutMs)
-    this.#enter(group, [this.#seat.self])
+    const endMs = this.#context.clock.now() + timeoutMs
+    const group = newName(this.#context.random)
+    const learners = await this.#requests.invite(others, group, timeoutMs)
+    this.#enter(group, [this.#context.self])
     this.#driver.force()
-    return this.#wishes.admit(learners, endMs - this.#seat.clock.now())
+    return this.#requests.admit(learners, endMs - this.#context.clock.now())
   }
 
-  /** Keeps a cell for a group: the one that there is, or a new one with these members. */
+  /** Returns the existing state for this group, or creates one with a new cell and these members. */
   #enter(group: string, members: readonly NodeRef[]): Raft {
     const { raft } = this.#driver
     if (raft?.group === group) return raft
     this.#checkFree(group)
-    const cell = `${this.#seat.durable.disk}.${newName(this.#seat.random)}`
+    const cell = `${this.#context.durable.disk}.${newName(this.#context.random)}`
     const base = { ...EMPTY_LOG.base, members: members.map((one) => ({ ...one, cell, isLearner: false })) }
     const next = restart({ group, cell, term: 0, vote: '', log: { ...EMPTY_LOG, base } })
     this.#driver.enter(next)
     return next
   }
 
-  /** Whoever goes into another group forgets the log of the one before, which others may need. */
+  /** Joining another group discards the current group's log, which its members may still need. */
   #checkFree(group: string): void {
     const { raft, isOver } = this.#driver
     if (raft !== null && raft.group !== group && !isOver && viewOf(raft) !== null)
@@ -124,12 +124,12 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
 
   #in(group: string): Raft {
     const { raft } = this.#driver
-    if (raft?.group !== group) throw new ChordError('refused', 'this node is in no such group')
+    if (raft?.group !== group) throw new ChordError('refused', 'this node is not in that group')
     return raft
   }
 
-  /** A leader said something, and that the entries up to `commit` are committed. */
-  #hear(commit: number): void {
+  /** Handles a message from a leader whose commit index is `commit`. */
+  #onLeaderContact(commit: number): void {
     this.#driver.advanceCommit(commit)
     if (this.#driver.raft?.isLed === true) this.#driver.wait()
   }
@@ -140,15 +140,16 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     then = (): void => {}
   ): A | Promise<A> {
     const { raft, answer } = step(this.#in(request.group), request)
-    if (answer === null) throw new ChordError('refused', 'this node keeps another cell: it is another member')
+    if (answer === null)
+      throw new ChordError('refused', 'message is for another member: this node has different saved state')
     this.#driver.take(raft)
     then()
-    const kept = this.#driver.whenSaved()
-    return kept === null ? answer : kept.then(() => answer)
+    const saved = this.#driver.whenSaved()
+    return saved === null ? answer : saved.then(() => answer)
   }
 }
 
-function wishOf(order: Exclude<GroupOrder, { do: 'form' | 'compact' | 'time-out' }>): ClientRequest {
+function requestOf(order: Exclude<GroupOrder, { do: 'form' | 'compact' | 'time-out' }>): ClientRequest {
   switch (order.do) {
     case 'set':
       return { kind: 'set', name: order.name, value: order.value, ttlMs: order.ttlMs ?? 0 }

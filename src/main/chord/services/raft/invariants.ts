@@ -1,19 +1,19 @@
 /**
- * What a group promises, as an observer of all its members can judge it (Ongaro and Ousterhout, "In Search of an Understandable
- * Consensus Algorithm", 2014, figure 3): R1 one leader a term; R2 a leader only appends; R3 logs that agree on an entry agree on all
- * before it; R4 a leader has all that was committed before its term; R5 nobody commits another entry at the same place.
+ * Raft's safety properties, checked across all members (Ongaro and Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm", 2014, figure 3): R1 Election Safety, R2 Leader Append-Only, R3 Log Matching, R4 Leader
+ * Completeness and R5 State Machine Safety.
  */
 import type { Id } from '../../../../shared/ids'
 import type { RaftEntryView, RaftView } from '../../../../shared/services/raft'
 import type { EventFields } from '../../../../shared/services/words'
 import type { BrokenPredicate, InvariantChecker } from '../service'
 
-/** An entry that was committed, and the first term in which it was seen to be: not always its own. */
+/** A committed entry, with the earliest term in which it was seen committed. That may be later than its own term. */
 export interface Committed extends RaftEntryView {
   readonly inTerm: number
 }
 
-/** What has to be remembered: who led, by term, and what was committed. Never changed in place. */
+/** The checker's memory: the leader of each term, and the committed entries. Immutable. */
 export interface RaftHistory {
   readonly leaders: Readonly<Record<number, Id>>
   readonly committed: readonly Committed[]
@@ -23,14 +23,14 @@ export const NO_HISTORY: RaftHistory = { leaders: {}, committed: [] }
 
 type Views = ReadonlyMap<Id, RaftView>
 
-/** The history with what these views show of it. */
+/** Adds the leaders and committed entries in these views to the history. */
 export function remember({ leaders, committed }: RaftHistory, views: Views): RaftHistory {
   let [led, done] = [leaders, committed]
   for (const [id, { role, term, commit, entries }] of views) {
     if (role === 'leader' && led[term] === undefined) led = { ...led, [term]: id }
     for (const entry of entries) {
       if (entry.index > commit) break
-      // Mostly they follow each other without a gap, which spares the search.
+      // Entries are usually contiguous, which avoids the search.
       const guess = entry.index - (done[0]?.index ?? 0)
       const known = done[guess]?.index === entry.index ? guess : done.findIndex((one) => one.index === entry.index)
       if (known < 0) done = [...done, { ...entry, inTerm: term }]
@@ -41,7 +41,7 @@ export function remember({ leaders, committed }: RaftHistory, views: Views): Raf
   return led === leaders && done === committed ? { leaders, committed } : { leaders: led, committed: done }
 }
 
-/** What these views break, where the history has taken them in and `before` has those of a moment ago. */
+/** The properties that these views violate. The history must include them; `before` holds the previous views. */
 export function brokenBy({ leaders, committed }: RaftHistory, views: Views, before: Views): BrokenPredicate[] {
   const broken: BrokenPredicate[] = []
   const found = (predicate: string, ...nodes: Id[]): void => void broken.push({ predicate, nodes })
@@ -64,7 +64,7 @@ export function brokenBy({ leaders, committed }: RaftHistory, views: Views, befo
   return broken
 }
 
-/** Judges what nodes tell and what they look like, as both come; each group by itself. */
+/** Checks events and statuses as they arrive, separately for each group. */
 export class RaftInvariants implements InvariantChecker<RaftView> {
   readonly #histories = new Map<string, RaftHistory>()
   #before: Views = new Map()
@@ -82,7 +82,7 @@ export class RaftInvariants implements InvariantChecker<RaftView> {
     const broken = [...groups].flatMap((group) => {
       const members = new Map([...views].filter(([, one]) => one.group === group))
       const { leaders, committed } = remember(this.#histories.get(group) ?? NO_HISTORY, members)
-      // What no view shows any more says nothing.
+      // Entries that no view still shows can no longer be compared.
       const first = Math.min(...[...members.values()].map(({ entries }) => entries[0]?.index ?? Infinity))
       const history = { leaders, committed: committed.filter((one) => one.index >= first) }
       this.#histories.set(group, history)
@@ -107,7 +107,7 @@ function isContinued(old: RaftView, { entries, last }: RaftView): boolean {
   })
 }
 
-/** From the last entry on which both agree, all before it are the same. */
+/** Whether the logs are identical up to the last entry on which their terms agree. */
 function isMatching(a: readonly RaftEntryView[], b: readonly RaftEntryView[]): boolean {
   let agree = false
   for (let i = a.length - 1; i >= 0; i--) {

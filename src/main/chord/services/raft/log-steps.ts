@@ -1,24 +1,24 @@
-/** How a leader brings its log to the others, as pure steps. */
+/** Log replication and membership changes as pure functions. */
 import type { Answered } from './election-steps'
 import { append, baseAt, changedAt, type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { merge, rebased, termAt } from './log'
 import type { AppendAnswer, AppendRequest, SnapshotRequest } from './messages'
 import { committed, follow, isSettled, type Progress, type Raft, votersOf } from './state'
 
-/** Entries in one message at most, to whom is known to have those before; others get them one by one. */
+/** The limit on entries per message. A follower whose match index is unknown is probed with one entry at a time. */
 const MAX_ENTRIES = 64
 
-/** A leader takes an entry into its log, which may fulfil an order. */
+/** Appends an entry to the leader's log, with the id of its client request, if any. */
 export function propose(raft: Raft, content: Content, operation = ''): Raft {
   return committed({ ...raft, log: append(raft.log, { term: raft.term, content, operation }) })
 }
 
-/** Whether the members may be changed now: one change after the other, and none before the leader has committed one of its own entries. */
+/** Membership changes run one at a time, and only after the leader has committed an entry in its term. */
 export function mayChange(raft: Raft): boolean {
   return raft.role === 'leader' && isSettled(raft) && changedAt(raft.log) <= raft.commit
 }
 
-/** Changes the members: at most one voter comes or goes, so that any two majorities meet. */
+/** Proposes a membership change. At most one voter is added or removed, so old and new majorities overlap. */
 export function change(raft: Raft, members: readonly RaftMember[], operation = ''): Raft {
   const voters = members.filter((one) => !one.isLearner)
   const has = (some: readonly RaftMember[], one: RaftMember): boolean => some.some((other) => other.cell === one.cell)
@@ -29,7 +29,7 @@ export function change(raft: Raft, members: readonly RaftMember[], operation = '
   const others = members
     .filter((one) => one.cell !== raft.cell && !raft.others.some(({ member }) => member.cell === one.cell))
     .map((member) => ({ member, match: 0, next, round: 0, isActive: true }))
-  // A member may have another address from now on.
+  // A member's address may have changed.
   const known = raft.others.map((one) => ({
     ...one,
     member: members.find(({ cell }) => cell === one.member.cell) ?? one.member
@@ -37,18 +37,18 @@ export function change(raft: Raft, members: readonly RaftMember[], operation = '
   return propose({ ...raft, others: [...known, ...others] }, { kind: 'members', members }, operation)
 }
 
-/** A leader wants to know whether it still leads: `confirmedRound` tells. */
+/** Starts a leadership check for a read (read index). `confirmedRound` reports when a majority has acknowledged it. */
 export function question(raft: Raft): Raft {
   return { ...raft, round: raft.round + 1 }
 }
 
-/** Forgets entries that are committed, but for what they came to. */
+/** Replaces the committed entries up to `index` with a snapshot. */
 export function compact(raft: Raft, index = raft.commit): Raft {
   if (index > raft.commit || index <= raft.log.base.index) return raft
   return { ...raft, log: rebased(raft.log, baseAt(raft.log, index)) }
 }
 
-/** What a leader says to another member next. */
+/** The leader's next message to a member. */
 export type LeaderMessage =
   | { readonly method: 'raftAppend'; readonly request: AppendRequest }
   | { readonly method: 'raftSnapshot'; readonly request: SnapshotRequest }
@@ -64,13 +64,13 @@ export function messageTo(raft: Raft, { member, match, next }: Progress): Leader
   return { method: 'raftAppend', request: { ...envelope, previousIndex, previousTerm, entries, commit } }
 }
 
-/** Whether a member has yet to hear something that `sent`, the last message to it, did not say. */
+/** Whether a member needs more than the last message sent to it contained. */
 export function isBehind(raft: Raft, { next }: Progress, { request }: LeaderMessage): boolean {
-  const isTold = 'commit' in request && request.commit === raft.commit && request.round === raft.round
-  return !isTold || next <= lastIndex(raft.log)
+  const wasSent = 'commit' in request && request.commit === raft.commit && request.round === raft.round
+  return !wasSent || next <= lastIndex(raft.log)
 }
 
-/** Takes in what the leader's log has behind an entry that both have, and no more of what it has committed than that. */
+/** Handles AppendEntries. The commit index advances no further than the entries that this request shows to match. */
 export function answerAppend(before: Raft, request: AppendRequest): Answered<AppendAnswer> {
   if (request.to !== before.cell) return { raft: before, answer: null }
   if (request.term < before.term) return { raft: before, answer: refused(before, 0) }
@@ -83,7 +83,7 @@ export function answerAppend(before: Raft, request: AppendRequest): Answered<App
   return { raft: { ...raft, log, commit }, answer: taken(raft) }
 }
 
-/** Takes a base in place of entries that the leader has no more. */
+/** Handles InstallSnapshot, which the leader sends in place of entries that it has compacted. */
 export function answerSnapshot(before: Raft, request: SnapshotRequest): Answered<AppendAnswer> {
   if (request.to !== before.cell) return { raft: before, answer: null }
   if (request.term < before.term) return { raft: before, answer: refused(before, 0) }
@@ -93,11 +93,11 @@ export function answerSnapshot(before: Raft, request: SnapshotRequest): Answered
   return { raft: { ...raft, log: rebased(raft.log, base), commit: base.index }, answer: taken(raft) }
 }
 
-/** What a leader learns from the answer to entries, or to a base. */
+/** Updates the leader from a reply to AppendEntries or InstallSnapshot. */
 export function countAppend(raft: Raft, { request }: LeaderMessage, answer: AppendAnswer): Raft {
   if (answer.term > raft.term) return follow(raft, answer.term)
   if (raft.role !== 'leader' || request.term !== raft.term) return raft
-  const heard = (one: Progress): Progress => {
+  const updated = (one: Progress): Progress => {
     if (one.member.cell !== request.to) return one
     const round = Math.max(one.round, request.round)
     const came = 'base' in request ? request.base.index : request.previousIndex + request.entries.length
@@ -107,17 +107,17 @@ export function countAppend(raft: Raft, { request }: LeaderMessage, answer: Appe
       : Math.max(match, commonBefore(raft, answer.hintIndex + 1, answer.hintTerm)) + 1
     return { ...one, match, next, round, isActive: true }
   }
-  return committed(withoutLeft({ ...raft, others: raft.others.map(heard) }, request))
+  return committed(withoutLeft({ ...raft, others: raft.others.map(updated) }, request))
 }
 
-/** Whoever is no member any more is told so, and then nothing. */
+/** Stops replicating to a removed member once it has been sent the commit of its removal. */
 function withoutLeft(raft: Raft, request: LeaderMessage['request']): Raft {
-  const isTold = 'commit' in request && request.commit >= changedAt(raft.log)
+  const wasSent = 'commit' in request && request.commit >= changedAt(raft.log)
   const isMember = membersOf(raft.log).some((one) => one.cell === request.to)
-  return isMember || !isTold ? raft : dismissed(raft, request.to)
+  return isMember || !wasSent ? raft : dismissed(raft, request.to)
 }
 
-/** A leader says nothing more to a member. */
+/** Stops replicating to a member. */
 export function dismissed(raft: Raft, cell: string): Raft {
   return { ...raft, others: raft.others.filter((one) => one.member.cell !== cell) }
 }
@@ -131,8 +131,8 @@ function refused({ term, log }: Raft, hintIndex: number): AppendAnswer {
 }
 
 /**
- * The last entry before `index` that may be the same in a log that has `term` there: none of a later term is. So both sides skip
- * whole terms, and need a message for each that they differ in at most.
+ * The last entry before `index` that could match a log with `term` at that position; no entry of a later term can. Both
+ * sides skip whole terms this way, so they need at most one message per conflicting term.
  */
 function commonBefore({ log }: Raft, index: number, term: number): number {
   let at = Math.min(index - 1, lastIndex(log))

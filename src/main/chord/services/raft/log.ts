@@ -1,40 +1,40 @@
-/** The log of a group: entries in one order, and what those that it no longer has came to. Never changed in place. */
+/** The Raft log: a snapshot (`base`) of the compacted prefix, followed by entries. Immutable. */
 import type { NodeRef } from '../../../../shared/model'
 import { applied, type Registry, type RegistryEntry } from './state-machine'
 
-/** A node as a member. `cell` names what it keeps: with an emptied disk a node is somebody else. A learner has the log and no vote. */
+/** A member, identified by its `cell`, so a wiped disk makes a new member. A learner gets the log but has no vote. */
 export interface RaftMember extends NodeRef {
   readonly cell: string
   readonly isLearner: boolean
 }
 
 export type Content =
-  /** The first entry of a leader: with it all that came before is committed. */
+  /** `begin` is a new leader's no-op entry. Committing it commits all earlier entries. */
   { readonly kind: 'begin' } | { readonly kind: 'members'; readonly members: readonly RaftMember[] } | RegistryEntry
 
 export interface Entry {
   readonly term: number
   readonly content: Content
-  /** Names the order that it fulfils; empty where nobody asked for it, or did not name what they asked for. */
+  /** The id of the client request, for deduplication; empty if there was no request or it had no id. */
   readonly operation: string
 }
 
-/** The base remembers the orders of so many entries. */
+/** A snapshot retains the request ids of this many entries. */
 const REMEMBERED = 512
 
-/** All entries up to `index`, in short. */
+/** A snapshot of all entries up to `index`. */
 export interface Base {
   readonly index: number
   readonly term: number
   readonly members: readonly RaftMember[]
   readonly registry: Registry
-  /** The orders that the last entries up to here fulfil, one an entry: a message may come twice, and late. */
+  /** The request ids of the snapshot's last entries, one each, because a message may be duplicated or delayed. */
   readonly operations: readonly string[]
 }
 
 export interface Log {
   readonly base: Base
-  /** Those behind the base. */
+  /** The entries after the snapshot. */
   readonly entries: readonly Entry[]
 }
 
@@ -48,7 +48,7 @@ export function entryAt({ base, entries }: Log, index: number): Entry | undefine
   return entries[index - base.index - 1]
 }
 
-/** Null for an entry that the log does not have, or no longer. */
+/** Null if the entry is missing or has been compacted. */
 export function termAt(log: Log, index: number): number | null {
   return index === log.base.index ? log.base.term : (entryAt(log, index)?.term ?? null)
 }
@@ -57,21 +57,21 @@ export function lastTerm(log: Log): number {
   return log.entries.at(-1)?.term ?? log.base.term
 }
 
-/** Where the members were last changed; 0 when that is within the base. */
+/** The index of the last membership change; 0 if it is in the snapshot. */
 export function changedAt({ base, entries }: Log): number {
   for (let i = entries.length - 1; i >= 0; i--) if (entries[i]?.content.kind === 'members') return base.index + i + 1
   return 0
 }
 
-/** The members by the last entry that names them, committed or not. */
+/** The latest configuration in the log, committed or not. */
 export function membersOf(log: Log): readonly RaftMember[] {
   const content = entryAt(log, changedAt(log))?.content
   return content?.kind === 'members' ? content.members : log.base.members
 }
 
 /**
- * The entry that fulfils an order; 0 for none. Null where it may be one that the log has forgotten: whoever asks knew that the
- * entries up to `since` are of other orders.
+ * The index of a request's entry; 0 if there is none, and null if its id may have been compacted away. The caller knows
+ * that the entries up to `since` belong to other requests.
  */
 export function fulfilledAt({ base, entries }: Log, operation: string, since: number): number | null {
   if (operation === '') return 0
@@ -88,19 +88,22 @@ export function append(log: Log, entry: Entry): Log {
 }
 
 /**
- * The log with `entries` behind `previous`, which it has. Only an entry that differs ends what follows it: a request that comes
- * late brings less than is there already.
+ * Merges `entries` into the log after index `previous`, which it must have. Only a conflicting entry truncates the log,
+ * because a delayed request may carry fewer entries than the log already has.
  */
 export function merge(log: Log, previous: number, entries: readonly Entry[]): Log {
-  const news = entries.findIndex(({ term }, i) => {
+  const firstNew = entries.findIndex(({ term }, i) => {
     const index = previous + i + 1
     return index > log.base.index && termAt(log, index) !== term
   })
-  if (news < 0) return log
-  return { ...log, entries: [...log.entries.slice(0, previous + news - log.base.index), ...entries.slice(news)] }
+  if (firstNew < 0) return log
+  return {
+    ...log,
+    entries: [...log.entries.slice(0, previous + firstNew - log.base.index), ...entries.slice(firstNew)]
+  }
 }
 
-/** The base that all entries up to a committed one come to. */
+/** The snapshot at a committed index. */
 export function baseAt(log: Log, index: number): Base {
   const { base } = log
   const entries = log.entries.slice(0, index - base.index)
@@ -116,13 +119,13 @@ export function baseAt(log: Log, index: number): Base {
   }
 }
 
-/** A log as it was kept, if need be by a program whose entries did not name their orders. */
+/** Restores a saved log, including one from an older release whose entries had no request ids. */
 export function restoreLog({ base, entries }: Log): Log {
   const unnamed = { operation: '' }
   return { base: { ...EMPTY_LOG.base, ...base }, entries: entries.map((one) => ({ ...unnamed, ...one })) }
 }
 
-/** The log with this base: what it has behind the same entry stays, and nothing of another history. */
+/** Installs a snapshot. Later entries are retained only if the log matches the snapshot's last entry. */
 export function rebased(log: Log, base: Base): Log {
   const isSame = termAt(log, base.index) === base.term
   return { base, entries: isSame ? log.entries.slice(base.index - log.base.index) : [] }

@@ -1,4 +1,4 @@
-/** What members of a group say to each other. `from` and `to` are cells: whoever keeps another one is not meant. */
+/** Raft's messages. `from` and `to` are cells (see `PersistentState`); a node refuses messages for another cell. */
 import type { NodeRef } from '../../../../shared/model'
 import type { Base, Entry } from './log'
 import type { Item } from './state-machine'
@@ -11,9 +11,9 @@ interface Envelope {
 }
 
 export interface VoteRequest extends Envelope {
-  /** Only asks whether the vote would be given: a member that cannot win disturbs nobody. */
+  /** A pre-vote only asks whether the vote would be granted, so a member that cannot win disrupts nothing. */
   readonly isTrial: boolean
-  /** Somebody wants this election: whoever hears a leader votes all the same. */
+  /** A user forced this election, so members vote even if they have a current leader. */
   readonly isForced: boolean
   readonly lastIndex: number
   readonly lastTerm: number
@@ -22,18 +22,18 @@ export interface VoteRequest extends Envelope {
 export interface VoteAnswer {
   readonly term: number
   readonly isGranted: boolean
-  /** Whoever asks is no member any more. */
+  /** Whether the candidate has been removed from the group. */
   readonly isOut: boolean
 }
 
 export interface AppendRequest extends Envelope {
-  /** The entry before the first of `entries`. */
+  /** The index of the entry just before `entries`. */
   readonly previousIndex: number
   readonly previousTerm: number
   readonly entries: readonly Entry[]
-  /** The last entry that the leader knows to be committed. */
+  /** The leader's commit index. */
   readonly commit: number
-  /** Numbers the leader's questions whether it still leads. */
+  /** The sequence number of the leader's leadership check, for reads. */
   readonly round: number
 }
 
@@ -42,16 +42,16 @@ export interface SnapshotRequest extends Envelope {
   readonly round: number
 }
 
-/** The answer to entries, and to a base in place of them. */
+/** The reply to AppendEntries and InstallSnapshot. */
 export interface AppendAnswer {
   readonly term: number
   readonly isTaken: boolean
-  /** Where the leader may look for the last entry that both have; of no meaning when all was taken. */
+  /** After a rejection, where the leader should look for the last common entry; otherwise meaningless. */
   readonly hintIndex: number
   readonly hintTerm: number
 }
 
-/** What a member asks of its leader for somebody. */
+/** A client's request, which only the leader can execute. */
 export type ClientRequest =
   | { readonly kind: 'get'; readonly name: string }
   | { readonly kind: 'set'; readonly name: string; readonly value: string; readonly ttlMs: number }
@@ -59,18 +59,18 @@ export type ClientRequest =
   | { readonly kind: 'add'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'remove'; readonly nodes: readonly NodeRef[] }
 
-/** A wish as it travels. The message may come twice, and late: it is fulfilled once all the same. */
+/** A client request (`wish`) forwarded to the leader. It takes effect once, even if duplicated or delayed. */
 export interface ForwardedRequest {
   readonly group: string
   readonly wish: ClientRequest
-  /** Names the order, and no other one; made by the node that got it. */
+  /** A unique id for the request, created by the node that received it from the client. */
   readonly operation: string
-  /** The last entry that this node knew to be committed then: what fulfils the order comes behind it. */
+  /** That node's commit index at the time. The request's entry can only come after it. */
   readonly since: number
 }
 
 export interface ClientReply {
-  /** The entry that fulfils it, or with which the answer was read. */
+  /** The index of the request's entry, or the commit index at which the read was served. */
   readonly index: number
   readonly found: readonly Item[]
 }
@@ -79,7 +79,7 @@ export interface RaftMethods {
   raftVote: { request: VoteRequest; response: VoteAnswer }
   raftAppend: { request: AppendRequest; response: AppendAnswer }
   raftSnapshot: { request: SnapshotRequest; response: AppendAnswer }
-  /** Asks a node to become a member; it says which cell it keeps for the group. A trial only asks whether it would. */
+  /** Invites a node to the group, and returns its cell. With `isTrial`, only checks whether it would accept. */
   raftInvite: { request: { readonly group: string; readonly isTrial: boolean }; response: { readonly cell: string } }
   raftAsk: { request: ForwardedRequest; response: ClientReply }
 }

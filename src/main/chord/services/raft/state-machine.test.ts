@@ -4,7 +4,7 @@ import { applied, found, type Registry } from './state-machine'
 const set = (registry: Registry, name: string, index: number): Registry =>
   applied(registry, { kind: 'set', name, value: `${index}`, ttlMs: 0 }, index)
 
-test('names stand in order, each with its last value', () => {
+test('names are sorted, each with its last value', () => {
   const registry = ['service/b', 'config/x', 'service/a', 'config/x'].reduce(
     (all, name, i) => set(all, name, i + 1),
     [] as Registry
@@ -14,7 +14,7 @@ test('names stand in order, each with its last value', () => {
   expect(found(registry, 'service/a')).toHaveLength(1)
 })
 
-test('what was set anew outlives the end of what was there before', () => {
+test('a renewed item survives the expiry of its previous value', () => {
   const registry = set(set([], 'service/a', 1), 'service/a', 2)
   expect(applied(registry, { kind: 'delete', name: 'service/a', setAt: 1 }, 3)).toEqual(registry)
   expect(applied(registry, { kind: 'delete', name: 'service/a', setAt: 2 }, 3)).toEqual([])

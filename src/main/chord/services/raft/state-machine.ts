@@ -1,26 +1,27 @@
 /**
- * What a group keeps by its log: settings under `config/`, and services under `service/`, which are gone when nobody names them
- * anew. Each member applies the same entries and has the same: nothing here looks at a clock.
+ * The replicated state machine: settings under `config/`, and service registrations under `service/`, which expire
+ * unless renewed. It is deterministic and never reads a clock, so members that apply the same entries have the same
+ * state.
  */
 
-/** A name with its value. `setAt` is the entry that set it. */
+/** A name and its value. `setAt` is the index of the entry that set it. */
 export interface Item {
   readonly name: string
   readonly value: string
-  /** How long it stays unless it is set anew, ms; 0 for ever. The leader counts, and ends it by an entry. */
+  /** The time to live unless it is set again; 0 for no expiry. The leader times it and appends a delete entry. */
   readonly ttlMs: number
   readonly setAt: number
 }
 
-/** In order of names. */
+/** Sorted by name. */
 export type Registry = readonly Item[]
 
 export type RegistryEntry =
   | { readonly kind: 'set'; readonly name: string; readonly value: string; readonly ttlMs: number }
-  /** `setAt`: only what that entry set, for it may have been set anew meanwhile; 0 for whatever is there. */
+  /** Deletes the item only if the entry at `setAt` set it, since it may have been renewed; 0 always deletes. */
   | { readonly kind: 'delete'; readonly name: string; readonly setAt: number }
 
-/** The registry after the entry at `index`. Entries of other kinds leave it as it is. */
+/** Applies the entry at `index`. Entries of other kinds leave the registry unchanged. */
 export function applied(registry: Registry, entry: RegistryEntry | { readonly kind: string }, index: number): Registry {
   if (!isRegistryEntry(entry)) return registry
   const { name } = entry
@@ -32,7 +33,7 @@ export function applied(registry: Registry, entry: RegistryEntry | { readonly ki
   return [...registry.slice(0, at), item, ...registry.slice(registry[at]?.name === name ? at + 1 : at)]
 }
 
-/** The item of this name; for a name that ends in a slash, all whose names begin so. */
+/** The item with this name or, if the name ends in a slash, all items with that prefix. */
 export function found(registry: Registry, name: string): Registry {
   return registry.filter((one) => (name.endsWith('/') ? one.name.startsWith(name) : one.name === name))
 }

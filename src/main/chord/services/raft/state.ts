@@ -1,52 +1,52 @@
-/** What a member of a group knows, as plain data, and what follows from it (Ongaro, "Consensus: Bridging Theory and Practice", 2014). */
+/** The state of a Raft member, and pure functions over it (Ongaro, "Consensus: Bridging Theory and Practice", 2014). */
 import { majorityOf } from '../../../../shared/consistency'
 import { changedAt, lastIndex, lastTerm, type Log, type RaftMember, membersOf, termAt } from './log'
 
-/** What must outlive a crash. */
+/** The state that must survive a crash. It is saved as JSON. */
 export interface PersistentState {
   readonly group: string
-  /** Names what is kept here, and with it the member; drawn anew wherever nothing is kept. */
+  /** The cell is a member's identity: a random id for this saved state. A node that loses the state gets a new cell. */
   readonly cell: string
   readonly term: number
-  /** The cell that got this member's vote in this term; empty for none. */
+  /** The cell that this member voted for in this term; empty for none. */
   readonly vote: string
   readonly log: Log
 }
 
-/** What a leader knows of another member. */
+/** The leader's replication progress for another member. */
 export interface Progress {
   readonly member: RaftMember
-  /** The last entry that both are known to have. */
+  /** The index of the last entry known to be in both logs. */
   readonly match: number
-  /** The entry that it gets next. */
+  /** The index of the next entry to send. */
   readonly next: number
-  /** The last question whether this one leads that it has answered. */
+  /** The last leadership check that the member has acknowledged. */
   readonly round: number
-  /** Has answered since the quorum was last checked. */
+  /** Whether the member has replied since the last quorum check. */
   readonly isActive: boolean
 }
 
 export interface Raft extends PersistentState {
-  /** `asking`: whether it would be elected. */
+  /** `asking` is the pre-candidate role, during a pre-vote. */
   readonly role: 'follower' | 'asking' | 'candidate' | 'leader'
-  /** The leader's cell; empty for none that is known. */
+  /** The leader's cell; empty if unknown. */
   readonly leader: string
-  /** Heard the leader not long ago, or leads: votes for nobody else. */
+  /** Whether this member leads or has recently heard from the leader. If so, it refuses to vote. */
   readonly isLed: boolean
-  /** Heard that it is no member any more; it sleeps until a leader says otherwise. */
+  /** Whether it has learned of its removal. It then stays idle until a leader contacts it. */
   readonly isOut: boolean
-  /** Whom it let try not long ago; empty for nobody. */
+  /** The cell to which it recently granted a pre-vote; empty for none. */
   readonly tried: string
-  /** The last entry that is known to be committed. */
+  /** The commit index. */
   readonly commit: number
-  /** Who would vote, or voted, for this one. */
+  /** The cells that granted this member their pre-vote or vote. */
   readonly granted: readonly string[]
-  /** Of a leader: all others that are to have the log. */
+  /** On a leader, the progress of every other member that receives the log. */
   readonly others: readonly Progress[]
   readonly round: number
 }
 
-/** A member that starts with what it has kept. */
+/** The state of a member that starts from its persistent state. */
 export function restart({ group, cell, term, vote, log }: PersistentState): Raft {
   const quiet = {
     role: 'follower',
@@ -61,7 +61,7 @@ export function restart({ group, cell, term, vote, log }: PersistentState): Raft
   return { group, cell, term, vote, log, commit: log.base.index, ...quiet }
 }
 
-/** Follows in this term, which is its own or a later one. */
+/** Becomes a follower in `term`, which is the current term or a later one. */
 export function follow(raft: Raft, term: number, leader = ''): Raft {
   const vote = term > raft.term ? '' : raft.vote
   return {
@@ -87,8 +87,8 @@ export function isVoter(raft: Raft): boolean {
 }
 
 /**
- * Whether it may be elected. One that a change leaves out still may until that is committed: the others may need what only its
- * log has.
+ * Whether the member may campaign. A removed voter still may until its removal is committed, because the others may
+ * need entries that only its log has.
  */
 export function mayStand(raft: Raft): boolean {
   const { log, cell, commit } = raft
@@ -103,30 +103,31 @@ export function isMajority(raft: Raft, cells: readonly string[]): boolean {
   return voters.filter((one) => cells.includes(one.cell)).length >= majorityOf(voters.length)
 }
 
-/** The highest number that a majority has reached, by what a leader knows of each member; `own` is that of the leader. */
+/** The highest value that a majority has reached, by the leader's progress table. `own` is the leader's value. */
 function reachedBy(raft: Raft, own: number, of: (one: Progress) => number): number {
   const numbers = votersOf(raft).map(({ cell }) => {
     if (cell === raft.cell) return own
     const other = raft.others.find((one) => one.member.cell === cell)
     return other === undefined ? 0 : of(other)
   })
-  // A group that has no members left needs nobody.
+  // A group with no members left needs no quorum.
   return numbers.sort((a, b) => b - a)[majorityOf(numbers.length) - 1] ?? own
 }
 
-/** The last question whether this one leads that a majority has answered. */
+/** The last leadership check that a majority has acknowledged. */
 export function confirmedRound(raft: Raft): number {
   return reachedBy(raft, raft.round, (one) => one.round)
 }
 
-/** Whether an entry of the leader's own term is committed: then it knows of every entry that is. */
+/** Whether the leader has committed an entry in its own term, and so knows of every committed entry. */
 export function isSettled(raft: Raft): boolean {
   return termAt(raft.log, raft.commit) === raft.term
 }
 
 /**
- * A leader commits what a majority has, of its own term alone: an older entry on a majority may yet be overwritten (figure 8 of
- * the paper), and is committed with the first new one. One that is no member any more leads until that is committed.
+ * Advances the leader's commit index. Only an entry of its own term commits by majority: an older one may still be
+ * overwritten (figure 8 of the paper), and commits with the first new entry. A removed leader steps down once its
+ * removal is committed.
  */
 export function committed(raft: Raft): Raft {
   if (raft.role !== 'leader') return raft
@@ -138,8 +139,8 @@ export function committed(raft: Raft): Raft {
 }
 
 /**
- * What became of an entry that this one wrote as a leader; null while that is open. Where another leader's base took the place of
- * the log, or the node is in another group by now, nobody here can tell.
+ * The outcome of an entry that this member appended as leader; null while undecided. It is `unknown` if another
+ * leader's snapshot has replaced the log, or the node has joined another group.
  */
 export function fateOf(
   { cell, log, commit }: Raft,
@@ -149,12 +150,12 @@ export function fateOf(
   if (cell !== written.cell) return 'unknown'
   if (commit < index) return null
   const term = termAt(log, Math.max(index, log.base.index)) ?? 0
-  // A base of the same term has all that its leader wrote before.
+  // A snapshot from the same term contains everything that its leader appended earlier.
   if (term === written.term) return 'committed'
   return index < log.base.index && term > written.term ? 'unknown' : 'replaced'
 }
 
-/** Whether a log that ends so has all that this one may have committed. */
+/** The election restriction: whether a log with this last index and term is at least as up to date as this one. */
 export function isUpToDate({ log }: Raft, index: number, term: number): boolean {
   return term > lastTerm(log) || (term === lastTerm(log) && index >= lastIndex(log))
 }

@@ -1,20 +1,20 @@
-/** What observers get to see of a member, and what it tells. */
+/** The status and the events that a Raft member exposes to observers. */
 import type { Id } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
 import type { EventFields } from '../../../../shared/services/words'
 import { type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 
-/** Entries in a view: the end of the log. */
+/** How many entries from the end of the log a status shows. */
 const SHOWN = 16
-/** A value that is longer is cut there, as the log shows it. */
+/** Longer values are truncated when an entry is shown. */
 const SHOWN_CHARS = 40
 
-/** Null for a node that is no member, or none any more. */
+/** Null for a node that is not, or is no longer, a member. */
 export function viewOf(raft: Raft, shown = SHOWN): RaftView | null {
   const members = membersOf(raft.log)
   const isMember = members.some((one) => one.cell === raft.cell) && !raft.isOut
-  // A leader that goes leads until that is committed.
+  // A leader that removes itself keeps leading until the removal is committed.
   if (!isMember && raft.role === 'follower') return null
   const { group, role, term, log, commit, granted } = raft
   const first = Math.max(log.base.index, lastIndex(log) - shown)
@@ -33,30 +33,31 @@ export function viewOf(raft: Raft, shown = SHOWN): RaftView | null {
   }
 }
 
-/** Whether observers see a difference. */
+/** Whether the change is visible to observers. */
 export function isSeen(before: Raft | null, { role, term, vote, leader, commit, log, granted, isOut }: Raft): boolean {
   if (before === null || before.role !== role || before.term !== term || before.vote !== vote) return true
   if (before.leader !== leader || before.commit !== commit || before.log !== log) return true
   return before.granted !== granted || before.isOut !== isOut
 }
 
-/** What happened between two states that belongs into the log of the run; what all members come to is told by the leader. */
+/** The events to log for a state transition. Only the leader reports commits, which are the same on all members. */
 export function eventsBetween(before: Raft | null, after: Raft): [what: string, facts: EventFields][] {
   const { group, role, term, vote, log, commit } = after
   const members = membersOf(log)
-  const news: [string, EventFields][] = []
-  if (role !== before?.role && (role === 'leader' || role === 'candidate')) news.push(['role', { group, role, term }])
+  const events: [string, EventFields][] = []
+  if (role !== before?.role && (role === 'leader' || role === 'candidate')) events.push(['role', { group, role, term }])
   if (vote !== '' && vote !== after.cell && (vote !== before?.vote || term !== before.term))
-    news.push(['vote', { term, for: idOf(members, vote) ?? '' }])
-  if (role !== 'leader') return news
+    events.push(['vote', { term, for: idOf(members, vote) ?? '' }])
+  if (role !== 'leader') return events
   for (let index = (before?.commit ?? 0) + 1; index <= commit; index++) {
     const entry = entryAt(log, index)
-    // That a leader begins is told already.
+    // The `role` event already reports a new leader.
     if (entry === undefined || entry.content.kind === 'begin') continue
-    news.push(['commit', { index, term: entry.term, text: textOf(entry.content) }])
-    if (entry.content.kind === 'members') news.push(['members', { members: entry.content.members.map(({ id }) => id) }])
+    events.push(['commit', { index, term: entry.term, text: textOf(entry.content) }])
+    if (entry.content.kind === 'members')
+      events.push(['members', { members: entry.content.members.map(({ id }) => id) }])
   }
-  return news
+  return events
 }
 
 function idOf(members: readonly RaftMember[], cell: string): Id | null {

@@ -1,10 +1,10 @@
-/** T1: the clock of a node is off by no more than the node says. */
+/** Invariant T1: a node's clock error is within the bound that the node reports. */
 import type { Id } from '../../../../shared/ids'
 import { aheadMs, type TimeView } from '../../../../shared/services/time'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { DRIFT, GRAIN_MS } from './samples'
 
-/** Views are so old at most when somebody looks, ms. */
+/** The maximum age of a node's status when it is checked. */
 const STALE_MS = 2000
 
 export class TimeInvariants implements InvariantChecker<TimeView> {
@@ -17,7 +17,7 @@ export class TimeInvariants implements InvariantChecker<TimeView> {
     const isOff = ([id, view]: [Id, TimeView]): boolean =>
       view.withinMs !== null && Math.abs(aheadMs(id, views, truth.clockErrorMs)) > view.withinMs + slackMs
     const nodes = [...views].filter(isOff).map(([id]) => id)
-    // A clock that somebody turns is off until it is compared again.
+    // A clock that has just been skewed is wrong until its next comparison.
     return nodes.length === 0 ? [] : [{ predicate: 'T1', nodes, heals: true }]
   }
 }

@@ -1,14 +1,14 @@
-/** What nodes say to each other of their clocks. */
+/** The messages of clock synchronization. */
 import type { Id } from '../../../../shared/ids'
 
-/** What a node says of its clock, ms since 1970. */
+/** A node's clock reading, in ms since 1970. */
 export interface Reading {
-  /** When the question came, and when the answer went, by its clock without corrections. */
+  /** When the request arrived and when the reply left, by the uncorrected clock. */
   receivedMs: number
   sentMs: number
-  /** The clock as the node uses it, when the answer went. */
+  /** The corrected clock when the reply left. */
   shownMs: number
-  /** Whose clock it follows itself; empty for nobody's. */
+  /** The node whose clock this one follows; empty for none. */
   follows: Id
 }
 

@@ -1,27 +1,27 @@
 /**
- * What a node learns of another one's clock by asking it. Four times are known of a question: when it went and came there, when
- * the answer went and came here. Half of the way is guessed, so the result is wrong by half of the way at most: the quicker the
- * answer, the better (Cristian 1989; Mills, RFC 5905).
+ * Estimates another node's clock offset from the four timestamps of a request and its reply. The estimate assumes equal
+ * delays in both directions, so its error is at most half the round-trip delay: the faster the reply, the better
+ * (Cristian 1989; Mills, RFC 5905).
  */
 import type { Reading } from './messages'
 
-/** Answers that are kept of each node: the quickest of them counts. */
-const KEPT = 8
-/** Clocks tick in whole ms. */
+/** The number of samples retained per node. The fastest one is used. */
+const MAX_SAMPLES = 8
+/** The resolution of the clocks. */
 export const GRAIN_MS = 1
-/** Two clocks drift apart by less than this share of the time that passes: ten times what a quartz does. */
+/** An upper bound on the drift rate between two clocks: ten times that of a quartz oscillator. */
 export const DRIFT = 1 / 1000
 
-/** How far another clock is ahead of this one. */
+/** How far another clock is ahead of the local one. */
 export interface OffsetSample {
   readonly aheadMs: number
-  /** It is wrong by so much at most. */
+  /** The error bound. */
   readonly withinMs: number
-  /** When it was taken, on this node's monotonic clock. */
+  /** When the sample was taken, by the local monotonic clock. */
   readonly atMs: number
 }
 
-/** One question as the asking node saw it: by its wall clock without corrections, and on its monotonic clock, ms. */
+/** The caller's timing of one request: by its uncorrected wall clock, and by its monotonic clock. */
 export interface TimeProbe {
   readonly sentMs: number
   readonly gotMs: number
@@ -29,44 +29,45 @@ export interface TimeProbe {
   readonly tookMs: number
 }
 
-/** What one answer says: of the clock as it runs by itself, or as its node uses it (`isShown`). */
-export function sampleOf(question: TimeProbe, reading: Reading, isShown: boolean): OffsetSample {
-  const { sentMs, gotMs, atMs, tookMs } = question
+/** The offset that one reply gives, against the peer's uncorrected clock or, with `isShown`, its corrected one. */
+export function sampleOf(probe: TimeProbe, reading: Reading, isShown: boolean): OffsetSample {
+  const { sentMs, gotMs, atMs, tookMs } = probe
   const { receivedMs, sentMs: answeredMs, shownMs } = reading
   const correctedMs = isShown ? shownMs - answeredMs : 0
   const aheadMs = (receivedMs - sentMs + (answeredMs - gotMs)) / 2 + correctedMs
-  const wayMs = Math.max(0, tookMs - (answeredMs - receivedMs))
-  return { aheadMs, withinMs: wayMs / 2 + GRAIN_MS, atMs }
+  const delayMs = Math.max(0, tookMs - (answeredMs - receivedMs))
+  return { aheadMs, withinMs: delayMs / 2 + GRAIN_MS, atMs }
 }
 
-/** By how much a sample may be wrong later on. */
+/** A sample's error bound at a later time, allowing for drift. */
 export function withinAt({ withinMs, atMs }: OffsetSample, nowMs: number): number {
   return withinMs + (nowMs - atMs) * DRIFT
 }
 
-/** The samples to keep. Those that the new one contradicts were taken before somebody turned one of the two clocks. */
+/** Adds a sample. Older samples that contradict it are dropped, because one of the two clocks has since been skewed. */
 export function withSample(before: readonly OffsetSample[], sample: OffsetSample): readonly OffsetSample[] {
   const agrees = (old: OffsetSample): boolean =>
     Math.abs(old.aheadMs - sample.aheadMs) <= withinAt(old, sample.atMs) + sample.withinMs
-  return [...before.filter(agrees), sample].slice(-KEPT)
+  return [...before.filter(agrees), sample].slice(-MAX_SAMPLES)
 }
 
-/** The one that says most now; undefined when there is none. */
+/** The sample with the smallest error bound now; undefined if there is none. */
 export function quickest(samples: readonly OffsetSample[], nowMs: number): OffsetSample | undefined {
   let best: OffsetSample | undefined
   for (const one of samples) if (best === undefined || withinAt(one, nowMs) < withinAt(best, nowMs)) best = one
   return best
 }
 
-/** What a node is to correct: by how much its clock lags behind what it keeps to, and within which error. */
+/** The correction to apply: how far the reference is ahead of the local clock, with its error bound. */
 export interface Goal {
   readonly aheadMs: number
   readonly withinMs: number
 }
 
 /**
- * The mean of this clock and of others, each as it runs by itself, so that all come to the same (Lundelius and Lynch 1984): two
- * of n clocks are apart by u(1 − 1/n) at most afterwards, where ways take longer than one another by u at most.
+ * The mean of this clock and the others, all uncorrected, so that every node computes the same target (Lundelius and
+ * Lynch 1984). Afterwards any two of n clocks differ by at most u(1 − 1/n), where u is the uncertainty in message
+ * delay.
  */
 export function meanOf(samples: readonly OffsetSample[], nowMs: number): Goal {
   const count = samples.length + 1

@@ -1,4 +1,4 @@
-/** Keeps the clock of a node near that of another one, or near the mean of many: asks them every second, and corrects by the quickest answers. */
+/** Synchronizes a node's clock with another, or with the mean of several, from the fastest of its periodic probes. */
 import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { OrderAnswer, OrderOf, PlacedOrder } from '../../../../shared/services'
@@ -9,56 +9,56 @@ import type { ServiceContext, Service } from '../service'
 import type { Reading, TimeMethods } from './messages'
 import { type Goal, meanOf, quickest, type OffsetSample, sampleOf, withinAt, withSample } from './samples'
 
-type TimeOrder = PlacedOrder<OrderOf<'time'>>
+type TimeCommand = PlacedOrder<OrderOf<'time'>>
 
-/** Whom a node compares its clock with. It goes on after a crash. */
+/** The nodes to synchronize with. It is saved, so synchronization resumes after a crash. */
 export interface Task {
   readonly does: 'follow' | 'agree'
   readonly nodes: readonly NodeRef[]
 }
 
-/** The steps that can be wrong: mutants have others. */
+/** The steps that mutation tests replace. */
 export const TIME_STEPS = { sampleOf, withSample, quickest, meanOf, withinAt }
 export type TimeSteps = typeof TIME_STEPS
 
-/** Between two comparisons, ms. */
+/** The polling interval. */
 const PERIOD_MS = 1000
-/** Questions at the beginning, one after the other: one of them will be quick. */
-const FIRST_QUESTIONS = 4
-/** How long an answer may take, ms. */
+/** The number of back-to-back probes at the start, so that one is likely to be fast. */
+const FIRST_PROBES = 4
+/** The timeout of a probe. */
 const ANSWER_MS = 1000
 
-export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, OrderAnswer> {
-  readonly answers = { time: (): Reading => this.#reading(this.#seat.clock.uncorrectedWall()) }
-  readonly #seat: ServiceContext<TimeMethods, Task | null>
+export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, OrderAnswer> {
+  readonly answers = { time: (): Reading => this.#reading(this.#context.clock.uncorrectedWall()) }
+  readonly #context: ServiceContext<TimeMethods, Task | null>
   readonly #steps: TimeSteps
   readonly #samples = new Map<Id, readonly OffsetSample[]>()
   #task: Task | null
   #goal: (Goal & { readonly atMs: number }) | null = null
   #cancel: Cancel = () => {}
 
-  constructor(seat: ServiceContext<TimeMethods, Task | null>, steps = TIME_STEPS) {
-    this.#seat = seat
+  constructor(context: ServiceContext<TimeMethods, Task | null>, steps = TIME_STEPS) {
+    this.#context = context
     this.#steps = steps
-    this.#task = seat.durable.read()
+    this.#task = context.durable.read()
     if (this.#task !== null) this.#wait()
   }
 
   view(): TimeView | null {
     const task = this.#task
-    const { clock } = this.#seat
+    const { clock } = this.#context
     const { steeredMs } = clock
     if (task === null && steeredMs === 0) return null
     const { does, nodes } = task ?? { does: 'nothing' as const, nodes: [] }
     const goal = task === null ? null : this.#goal
     const agoMs = goal === null ? 0 : clock.now() - goal.atMs
-    // What is still to be corrected is known to be wrong.
+    // The correction that is still to be slewed is a known error.
     const leftMs = Math.abs(clock.goalMs - steeredMs)
     const withinMs = goal === null ? null : this.#steps.withinAt(goal, clock.now()) + leftMs
     return { does, nodes: nodes.map(({ id }) => id), withinMs, agoMs, steeredMs }
   }
 
-  async order(order: TimeOrder): Promise<OrderAnswer> {
+  async order(order: TimeCommand): Promise<OrderAnswer> {
     if (order.do === 'follow' || order.do === 'agree') await this.#begin(order)
     else if (order.do === 'compare') await this.#compare()
     else await this.#set(null)
@@ -70,48 +70,48 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
     this.#cancel()
   }
 
-  async #begin({ do: does, nodes: named }: TimeOrder & { do: Task['does'] }): Promise<void> {
-    const { id } = this.#seat.self
+  async #begin({ do: does, nodes: named }: TimeCommand & { do: Task['does'] }): Promise<void> {
+    const { id } = this.#context.self
     const nodes = named.filter((one) => one.id !== id)
     if (nodes.length === 0) throw new ChordError('invalid', `a clock cannot be compared with itself: ${id}`)
-    const found = await Promise.all(nodes.map((one) => this.#ask(one, does)))
+    const found = await Promise.all(nodes.map((one) => this.#probe(one, does)))
     const missing = nodes.find((_, i) => found[i] === null)
     if (missing !== undefined) throw new ChordError('unavailable', `clock does not answer: ${missing.id}`)
-    // Clocks that follow each other in a circle keep to nobody, and add up their errors.
+    // Clocks that follow each other in a cycle have no reference, and their errors accumulate.
     const followed = found[0]?.follows ?? ''
     if (does === 'follow' && followed !== '')
-      throw new ChordError('invalid', `clock follows another one itself: ${nodes[0]?.id} follows ${followed}`)
+      throw new ChordError('invalid', `clock already follows another: ${nodes[0]?.id} follows ${followed}`)
     this.#samples.clear()
     await this.#set({ does, nodes })
-    for (let i = 0; i < FIRST_QUESTIONS; i++) await this.#compare()
+    for (let i = 0; i < FIRST_PROBES; i++) await this.#compare()
   }
 
   async #set(task: Task | null): Promise<void> {
-    await this.#seat.durable.write(task)
+    await this.#context.durable.write(task)
     this.#task = task
     this.#goal = null
-    this.#seat.emit(task?.does ?? 'stop', { nodes: task?.nodes.map(({ id }) => id) ?? [] })
+    this.#context.emit(task?.does ?? 'stop', { nodes: task?.nodes.map(({ id }) => id) ?? [] })
     this.#wait()
   }
 
   #wait(): void {
     this.#cancel()
     if (this.#task === null) return
-    this.#cancel = this.#seat.clock.schedule(PERIOD_MS, () => {
+    this.#cancel = this.#context.clock.schedule(PERIOD_MS, () => {
       void this.#compare().finally(() => this.#wait())
     })
   }
 
   async #compare(): Promise<void> {
     const task = this.#task
-    if (task === null) throw new ChordError('refused', `clock is compared with no other: ${this.#seat.self.id}`)
-    await Promise.all(task.nodes.map((node) => this.#ask(node, task.does)))
-    // Another order may have come meanwhile.
+    if (task === null) throw new ChordError('refused', `clock has no reference: ${this.#context.self.id}`)
+    await Promise.all(task.nodes.map((node) => this.#probe(node, task.does)))
+    // Another command may have arrived meanwhile.
     if (task === this.#task) this.#correct(task)
   }
 
   #correct({ does, nodes }: Task): void {
-    const { clock } = this.#seat
+    const { clock } = this.#context
     const nowMs = clock.now()
     const { quickest: best, meanOf: mean } = this.#steps
     const samples = nodes.flatMap(({ id }) => best(this.#samples.get(id) ?? [], nowMs) ?? [])
@@ -120,21 +120,21 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
       const goal = does === 'follow' ? first : { ...mean(samples, nowMs), atMs: nowMs }
       this.#goal = goal
       const beforeMs = clock.steeredMs
-      if (clock.steer(goal.aheadMs)) this.#seat.emit('step', { byMs: goal.aheadMs - beforeMs })
+      if (clock.steer(goal.aheadMs)) this.#context.emit('step', { byMs: goal.aheadMs - beforeMs })
     }
-    this.#seat.changed()
+    this.#context.changed()
   }
 
-  /** Asks a node for its clock; null when it does not answer. */
-  async #ask(node: NodeRef, does: Task['does']): Promise<Reading | null> {
-    const { clock } = this.#seat
+  /** Reads a node's clock and records a sample. Resolves to null if the node does not answer. */
+  async #probe(node: NodeRef, does: Task['does']): Promise<Reading | null> {
+    const { clock } = this.#context
     const [sentMs, atMs] = [clock.uncorrectedWall(), clock.now()]
     try {
-      const reading = await this.#seat.call(node, 'time', {}, ANSWER_MS)
-      const question = { sentMs, gotMs: clock.uncorrectedWall(), atMs, tookMs: clock.now() - atMs }
-      // Somebody turned the clock while it asked.
-      if (Math.abs(question.gotMs - sentMs - question.tookMs) > 2) return reading
-      const sample = this.#steps.sampleOf(question, reading, does === 'follow')
+      const reading = await this.#context.call(node, 'time', {}, ANSWER_MS)
+      const probe = { sentMs, gotMs: clock.uncorrectedWall(), atMs, tookMs: clock.now() - atMs }
+      // The local clock was skewed during the call.
+      if (Math.abs(probe.gotMs - sentMs - probe.tookMs) > 2) return reading
+      const sample = this.#steps.sampleOf(probe, reading, does === 'follow')
       this.#samples.set(node.id, this.#steps.withSample(this.#samples.get(node.id) ?? [], sample))
       return reading
     } catch {
@@ -143,7 +143,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeOrder, Or
   }
 
   #reading(receivedMs: number): Reading {
-    const { clock } = this.#seat
+    const { clock } = this.#context
     const task = this.#task
     const follows = task?.does === 'follow' ? (task.nodes[0]?.id ?? '') : ''
     const { floor } = Math

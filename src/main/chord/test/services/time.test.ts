@@ -36,25 +36,36 @@ async function ringOf(count: number, ...faults: ((nodes: readonly ChordNode[]) =
   return { ring, nodes: nodes as [ChordNode, ChordNode, ChordNode, ...ChordNode[]], order, views, offMs, broken }
 }
 
-describe('one answer', () => {
-  const way = fc.double({ min: 0, max: 500, noNaN: true })
+describe('one sample', () => {
+  const delay = fc.double({ min: 0, max: 500, noNaN: true })
 
-  test('is wrong by half of the way at most, and by half of what one way takes longer than the other', () => {
+  test('is off by half the delay asymmetry, and by at most half the round trip', () => {
     fc.assert(
-      fc.property(way, way, way, fc.double({ min: -1e9, max: 1e9, noNaN: true }), (there, inside, back, ahead) => {
-        const question: TimeProbe = { sentMs: 0, atMs: 0, gotMs: there + inside + back, tookMs: there + inside + back }
-        const reading = { receivedMs: there + ahead, sentMs: there + inside + ahead, shownMs: 0, follows: '' }
-        const sample = sampleOf(question, reading, false)
-        expect(Math.abs(sample.aheadMs - ahead)).toBeLessThanOrEqual(sample.withinMs)
-        expect(sample.withinMs).toBeCloseTo((there + back) / 2 + GRAIN_MS, 3)
-        expect(sample.aheadMs - ahead).toBeCloseTo((there - back) / 2, 3)
-      })
+      fc.property(
+        delay,
+        delay,
+        delay,
+        fc.double({ min: -1e9, max: 1e9, noNaN: true }),
+        (there, inside, back, ahead) => {
+          const question: TimeProbe = {
+            sentMs: 0,
+            atMs: 0,
+            gotMs: there + inside + back,
+            tookMs: there + inside + back
+          }
+          const reading = { receivedMs: there + ahead, sentMs: there + inside + ahead, shownMs: 0, follows: '' }
+          const sample = sampleOf(question, reading, false)
+          expect(Math.abs(sample.aheadMs - ahead)).toBeLessThanOrEqual(sample.withinMs)
+          expect(sample.withinMs).toBeCloseTo((there + back) / 2 + GRAIN_MS, 3)
+          expect(sample.aheadMs - ahead).toBeCloseTo((there - back) / 2, 3)
+        }
+      )
     )
   })
 })
 
 describe('a clock that follows another one', () => {
-  test('is put right at once where it is far off, and by and by where it is near, never backwards', async () => {
+  test('is stepped if it is far off, and slewed if it is close, never backwards', async () => {
     const { ring, nodes, order, offMs, broken } = await ringOf(3, ([a]) => turned(a!.self.id, 90_000))
     const [far, near, right] = nodes
     ring.faults.set([
@@ -68,7 +79,7 @@ describe('a clock that follows another one', () => {
     expect(broken()).toEqual([])
   })
 
-  test('settles at half of what one way takes longer than the other', async () => {
+  test('settles at half the delay asymmetry', async () => {
     const { ring, nodes, order, offMs, views } = await ringOf(3)
     const [one, other] = nodes
     ring.network.delayOf = (from, to) => (from === one.self.address && to === other.self.address ? 40.1 : 0.1)
@@ -78,7 +89,7 @@ describe('a clock that follows another one', () => {
     expect(views().get(one.self.id)?.withinMs).toBeGreaterThan(20)
   })
 
-  test('goes on after a crash', async () => {
+  test('resumes after a crash', async () => {
     const { ring, nodes, order } = await ringOf(4)
     const [one, other] = nodes
     await order(one, { do: 'follow', nodes: [other.self] })
@@ -90,7 +101,7 @@ describe('a clock that follows another one', () => {
     expect(again.services?.time?.withinMs).toBeLessThan(5)
   })
 
-  test('keeps to a clock whose node came back at another address', async () => {
+  test('keeps following a node that restarted at another address', async () => {
     const { ring, nodes, order } = await ringOf(4)
     const [one, other, third] = nodes
     await order(one, { do: 'follow', nodes: [other.self] })
@@ -100,23 +111,23 @@ describe('a clock that follows another one', () => {
     expect(one.services?.time?.agoMs).toBeLessThan(3_000)
   })
 
-  test('notices within some seconds that somebody turned one of the two', async () => {
+  test('notices within seconds that one of the two clocks was skewed', async () => {
     const { ring, nodes, order, broken, offMs } = await ringOf(3, ([, b]) => turned(b!.self.id, 0))
     const [one, other] = nodes
     await order(one, { do: 'follow', nodes: [other.self] })
     ring.faults.set([{ fault: 'later', what: turned(one.self.id, 3000), flap: null }])
     await ring.clock.run(3000)
-    // Without the fault in the picture: what is left is what the clock was corrected by.
+    // With the fault excluded, what remains is the clock's correction.
     expect(offMs(one)).toBeCloseTo(-3000, -1)
     expect(broken()).toMatchObject([{ predicate: 'T1' }])
   })
 
-  test('refuses itself, who does not answer, and who follows it', async () => {
+  test('refuses to follow itself, an unresponsive node, or its own follower', async () => {
     const { ring, nodes, order } = await ringOf(3)
     const [one, other, third] = nodes
     await expect(order(one, { do: 'follow', nodes: [one.self] })).rejects.toThrow('compared with itself')
     await order(one, { do: 'follow', nodes: [other.self] })
-    // In a circle each would add its error to that of the others.
+    // In a cycle, each would add its error to that of the others.
     await expect(order(third, { do: 'follow', nodes: [one.self] })).rejects.toThrow(`follows ${other.self.id}`)
     await expect(order(other, { do: 'follow', nodes: [one.self] })).rejects.toThrow(`follows ${other.self.id}`)
     ring.crash(third)
@@ -124,11 +135,11 @@ describe('a clock that follows another one', () => {
       `clock does not answer: ${third.self.id}`
     )
     expect(one.services?.time).toMatchObject({ does: 'follow', nodes: [other.self.id] })
-    await expect(order(third === other ? one : other, { do: 'compare' })).rejects.toThrow('compared with no other')
+    await expect(order(third === other ? one : other, { do: 'compare' })).rejects.toThrow('clock has no reference')
   })
 })
 
-/** How far the clocks of some nodes are apart at most once they have agreed, where ways take 1 ms and up to `u` more. */
+/** The largest difference between clocks that have agreed, when message delays range from 1 ms to 1 + `u`. */
 async function apartMs(count: number, u: number, seed: number): Promise<number> {
   const ring = new MemoryRing({ latencyMs: 1 })
   await ring.start(count)
@@ -145,7 +156,7 @@ async function apartMs(count: number, u: number, seed: number): Promise<number> 
   return Math.max(...shown) - Math.min(...shown)
 }
 
-test('clocks that agree are apart by u (1 − 1/n) at most', async () => {
+test('clocks that agree differ by at most u (1 − 1/n)', async () => {
   for (const [seed, count] of [2, 3, 5, 8].entries()) {
     const u = 40
     expect(await apartMs(count, u, seed)).toBeLessThanOrEqual(u * (1 - 1 / count) + 2 * GRAIN_MS)

@@ -1,4 +1,4 @@
-/** Situations of the data-driven tests of etcd-io/raft (testdata/NAME.txt), retold with our steps. */
+/** Scenarios from the data-driven tests of etcd-io/raft (testdata/NAME.txt), adapted to our steps. */
 import { expect, test } from 'vitest'
 import { answerVote, startPreVote, countVote, doubt, voteRequest } from '../../../services/raft/election-steps'
 import { membersOf } from '../../../services/raft/log'
@@ -22,13 +22,13 @@ test('a new leader overwrites what differs, and brings every log of figure 7 to 
   members.set('1', { ...members.get('1'), term: 7 })
 
   expect(members.elect('1', '234567')).toMatchObject({ role: 'leader', term: 8, granted: ['1', '2', '3', '6'] })
-  // What is refused, one entry that both may have, all others, and that they are committed.
+  // A rejection, a probe with one entry, the remaining entries, and the commit index.
   expect(members.stabilize('1', '234567')).toBeLessThanOrEqual(6 * 4)
   for (const id of '1234567') expect(members.terms(id)).toBe('11144556668')
   expect(members.get('7').commit).toBe(11)
 })
 
-test('a learner votes when it is asked, for it may be one no more (campaign_learner_must_vote)', () => {
+test('a learner votes when asked, because it may have been promoted (campaign_learner_must_vote)', () => {
   const members = new Members('12', '3')
   members.elect('1', '2')
   members.stabilize('1', '23')
@@ -44,7 +44,7 @@ test('a learner votes when it is asked, for it may be one no more (campaign_lear
   expect(members.get('2').commit).toBe(3)
 })
 
-test('a leader that no majority answers leads no more; until then nobody votes for another one (checkquorum)', () => {
+test('a leader that no majority answers steps down; until then no member votes for another (checkquorum)', () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -57,7 +57,7 @@ test('a leader that no majority answers leads no more; until then nobody votes f
   expect(members.campaign('2', '1')).toMatchObject({ role: 'leader', term: 2 })
 })
 
-test('a member that is behind disturbs nobody; one that is not is elected (prevote)', () => {
+test('a member that is behind disrupts nothing; one that is up to date is elected (prevote)', () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -70,7 +70,7 @@ test('a member that is behind disturbs nobody; one that is not is elected (prevo
   expect(members.campaign('2', '13')).toMatchObject({ role: 'leader', term: 2 })
 })
 
-test('of two members that try at once one gives way, and no term is lost', () => {
+test('of two concurrent pre-candidates one yields, and no term is wasted', () => {
   const members = new Members('12345')
   for (const id of '23') members.set(id, startPreVote(members.get(id)))
   const isGranted = (from: string, to: string): boolean | undefined => {
@@ -87,7 +87,7 @@ test('of two members that try at once one gives way, and no term is lost', () =>
   expect(isGranted('3', '4')).toBe(false)
 })
 
-test('a learner gets the log by a base where it begins later, and then a vote (confchange_v1_add_single)', () => {
+test('a learner gets a snapshot if the log is compacted, and then a vote (confchange_v1_add_single)', () => {
   const members = new Members('1', '')
   members.set('2', { ...new Members('2').get('2'), log: logOf([], []) })
   members.elect('1', '')
@@ -99,13 +99,13 @@ test('a learner gets the log by a base where it begins later, and then a vote (c
   expect(members.bring('1', '2').method).toBe('raftSnapshot')
   members.stabilize('1', '2')
   members.change('1', () => [memberOf('1'), memberOf('2')])
-  // Now it takes both.
+  // Now a majority needs both.
   expect(members.get('1').commit).toBe(2)
   members.stabilize('1', '2')
   expect(members.get('2')).toMatchObject({ commit: 3, log: { base: { index: 1 } } })
 })
 
-test('a leader that goes leads until that is committed, without a vote of its own (confchange_v1_remove_leader_stepdown)', () => {
+test('a removed leader leads, without a vote, until its removal is committed (confchange_v1_remove_leader_stepdown)', () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -120,7 +120,7 @@ test('a leader that goes leads until that is committed, without a vote of its ow
   expect(members.elect('1', '23')).toMatchObject({ role: 'follower', term: 1 })
 })
 
-test('a leader that leaves the last other one behind is elected once more to say so', () => {
+test('a removed leader is elected once more to tell the only remaining member', () => {
   const members = new Members('12')
   members.elect('1', '2')
   members.stabilize('1', '2')
@@ -147,7 +147,7 @@ test('members are changed one at a time, and not before the leader has committed
   expect(members.terms('1')).toBe('11')
 })
 
-test('a member that missed a commit hears of it with the next message, though its answers were lost (lagging_commit)', () => {
+test('a member that missed a commit learns of it from the next message, although its replies were lost (lagging_commit)', () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -160,7 +160,7 @@ test('a member that missed a commit hears of it with the next message, though it
   expect(members.get('3').commit).toBe(3)
 })
 
-test('a member behind the base of the leader gets that base (slow_follower_after_compaction)', () => {
+test("a member that is behind the leader's snapshot receives it (slow_follower_after_compaction)", () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -186,7 +186,7 @@ test('an entry is committed in a later term than its own while an older leader l
   expect(members.terms('3')).toBe('13')
 })
 
-test('a member that was taken in again pays no heed to a late word that it is out', () => {
+test('a member that was added back ignores a delayed notice of its removal', () => {
   const members = new Members('123')
   members.elect('1', '23')
   members.stabilize('1', '23')
@@ -204,7 +204,7 @@ test('a member that was taken in again pays no heed to a late word that it is ou
   expect(countVote(members.get('3'), request, answer!)).toBe(members.get('3'))
 })
 
-test('nobody answers for another cell', () => {
+test('a member does not answer for another cell', () => {
   const members = new Members('123')
   members.set('2', { ...members.get('2'), cell: '2 after its disk was emptied' })
   expect(members.elect('1', '2').role).toBe('candidate')

@@ -1,4 +1,4 @@
-/** Members that talk when a test lets them: the pure steps, and a message at a time. */
+/** Raft members that run the pure steps and exchange one message at a time, under a test's control. */
 import { answerVote, startPreVote, countVote, stand, voteRequest } from '../../../services/raft/election-steps'
 import { type Content, EMPTY_LOG, type Log, type RaftMember, membersOf } from '../../../services/raft/log'
 import {
@@ -47,7 +47,7 @@ export class Members {
       .join('')
   }
 
-  /** `id` asks whether it would win, and if so stands. Only `voters` hear of it. */
+  /** `id` runs a pre-vote, and campaigns if it succeeds. Only `voters` receive the requests. */
   campaign(id: string, voters: string): Raft {
     this.set(id, startPreVote(this.get(id)))
     if (this.get(id).role === 'asking') this.#vote(id, voters, false)
@@ -55,7 +55,7 @@ export class Members {
     return this.get(id)
   }
 
-  /** `id` stands because somebody wants it to. */
+  /** `id` starts a forced election. */
   elect(id: string, voters: string): Raft {
     this.set(id, stand(this.get(id)))
     this.#vote(id, voters, true)
@@ -70,7 +70,7 @@ export class Members {
     this.set(id, change(this.get(id), to(membersOf(this.get(id).log))))
   }
 
-  /** One message from a leader to another member, and its answer where that is not lost. */
+  /** Delivers one message from a leader to a member, and the reply unless it is lost. */
   bring(from: string, to: string, isAnswerLost = false): LeaderMessage {
     const leader = this.get(from)
     const progress = leader.others.find(({ member }) => member.cell === to)
@@ -85,36 +85,36 @@ export class Members {
     return message
   }
 
-  /** Brings a leader's log to these members until they know all. Returns how many messages that took. */
+  /** Replicates a leader's log until these members are up to date. Returns the number of messages. */
   stabilize(from: string, others: string): number {
     let messages = 0
     for (let isOpen = true; isOpen;) {
       isOpen = false
       for (const to of others) {
-        if (!this.#hasNews(from, to)) continue
+        if (!this.#needsMessage(from, to)) continue
         isOpen = true
         messages++
         const sent = this.bring(from, to)
-        this.#told.set(`${from}${to}`, sent)
+        this.#lastSent.set(`${from}${to}`, sent)
       }
     }
     return messages
   }
 
-  readonly #told = new Map<string, LeaderMessage>()
+  readonly #lastSent = new Map<string, LeaderMessage>()
 
-  #hasNews(from: string, to: string): boolean {
+  #needsMessage(from: string, to: string): boolean {
     const leader = this.get(from)
     const progress = leader.others.find(({ member }) => member.cell === to)
-    const sent = this.#told.get(`${from}${to}`)
+    const sent = this.#lastSent.get(`${from}${to}`)
     if (leader.role !== 'leader' || progress === undefined) return false
     return sent === undefined || sent.request.term !== leader.term || isBehind(leader, progress, sent)
   }
 
   #vote(id: string, voters: string, isForced: boolean): void {
-    const asked = this.get(id)
+    const candidate = this.get(id)
     for (const voter of voters) {
-      const request = voteRequest(asked, voter, isForced)
+      const request = voteRequest(candidate, voter, isForced)
       const { raft, answer } = answerVote(this.get(voter), request)
       this.set(voter, raft)
       if (answer !== null) this.set(id, countVote(this.get(id), request, answer))
