@@ -29,7 +29,7 @@ async function formed(size: number, nodes = size, latencyMs = 1): Promise<RaftWo
   const world = new RaftWorld('group', nodes, { ...QUIET, latencyMs })
   const others = world.nodes.slice(1, size).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes: others })).toMatchObject({
-    note: expect.stringContaining('decide')
+    note: expect.stringContaining('A majority is')
   })
   return world
 }
@@ -51,7 +51,7 @@ test('a group of even size reports what that costs', async () => {
   const world = new RaftWorld('even', 4, QUIET)
   const nodes = world.nodes.slice(1).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes })).toMatchObject({
-    note: '3 of 4 decide: it works on when 1 is gone, as 3 do, which need one answer less.'
+    note: 'A majority is 3 of 4, so the group survives 1 failure, as would 3 with a smaller majority.'
   })
 })
 
