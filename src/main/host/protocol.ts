@@ -135,71 +135,57 @@ export interface Others {
   shown?: RingCredentials | undefined
 }
 
-/** Request and response of everything that a host does. */
-export interface HostOps {
-  /** `process`: in a process of its own. */
+/**
+ * The request and response of every host operation. Those marked "Public" are released: a node's process serves them to
+ * observers (observer/commands.ts), so their names and JSON fields must not change.
+ */
+export interface HostOps extends NodeOps, KeyOps, DiskOps, ControlOps, PoolOps {}
+
+/** Operations that start, stop and inspect nodes. */
+interface NodeOps {
+  /** `process`: run the node in its own process. */
   add: { request: { id: Id | null; port: number; process?: boolean }; response: { node: NodeView } }
-  /** Live nodes of this ring in other hosts: whom the first node of this one joins by. `ports` of dead ones stay theirs. */
-  others: { request: Others; response: Record<string, never> }
-  /** Tells every change of every copy from now on, the copies of now first, for an index of the ring over `threads` threads. */
-  feed: { request: { threads: number }; response: Record<string, never> }
-  /** What happened until now has been told when it answers, with the time. */
-  sync: { request: Record<string, never>; response: { atMs: number } }
-  /** What the next run is to know of nodes in other threads. */
-  note: { request: { nodes: ManifestNode[] }; response: Record<string, never> }
-  /** `nodes`: those that serve. All of them, or none, come up but for those whose folder cannot be used. */
+  /** Starts all nodes or none, except those whose folder is unusable. `nodes`: the ones that now serve. */
   start: {
     request: { count: number; ids: (Id | null)[]; ports?: number[]; machines?: Machines | undefined }
     response: { nodes: Id[]; troubles?: FolderError[] }
   }
-  /** A step of a ring that the nodes of several threads begin together: `founders` have their servers, then they serve. */
-  found: { request: BootstrapStep; response: { founders: ViewMember[] } }
-  /** Finds the ring that the node at the address is on, and observes it. `settings`: with what its nodes show of theirs. */
-  attach: {
-    request: { address: string; token: string; tls?: TlsMaterial | undefined }
-    response: { nodes: NodeView[]; settings: LabSettings }
-  }
-  /** The nodes of the run before, and their ring, as far as they are kept; `problem`: what was wrong with that. */
-  session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
-  /** The live keys in folders of nodes that are down, which are named by their ids; null where nobody can say. */
-  kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
+  /** Public. */
   crash: { request: { node: Id }; response: { node: NodeView; keysLost: number } }
-  /** All of them in one turn of the event loop. */
+  /** Crashes all the nodes in one tick of the event loop. */
   crashMany: { request: { nodes: Id[] }; response: { keysLost: number } }
-  /** Live keys that nobody but these nodes holds. */
-  stake: { request: { nodes: Id[] }; response: { keys: number } }
   /**
-   * With `unfinished` the node stays and serves as before: it holds keys that nobody took, and may not abandon them. `together`:
-   * nodes that leave at the same time, and take nothing over.
+   * Public. With `unfinished`, the node stays and keeps serving: it holds keys that no peer took and may not abandon
+   * them. `together`: nodes that leave at the same time and so take nothing over.
    */
   leave: {
     request: { node: Id; abandonKeys: boolean; together?: Id[] }
     response: { node: NodeView; keysHandedOver: number; unfinished?: UnfinishedLeave }
   }
   restart: { request: { node: Id }; response: { node: NodeView } }
+  /** Public. */
   hang: { request: { node: Id }; response: { node: NodeView } }
+  /** Public. */
   resume: { request: { node: Id }; response: { node: NodeView } }
-  /** Tells all nodes that this one will never answer again. */
+  /** Public. Informs all nodes that this one will never answer again. */
   declareGone: { request: { node: Id }; response: Record<string, never> }
-  /** Takes a dead node off the list; what it keeps on disk is there as before. */
+  /** Removes a dead node from the list. Its data stays on disk. */
   forget: { request: { node: Id }; response: Record<string, never> }
-  /**
-   * The next run knows nothing of these nodes, which are off the list. `erase`: what they keep on disk goes with them. `left` says
-   * which records stay there, and where.
-   */
-  unlist: { request: { nodes: Id[]; erase: boolean }; response: { left: string[] } }
-  /**
-   * One ring takes the place of another on disk, whose nodes have stopped: the new one begins, and in the `end` the old one goes,
-   * or is back with `undo`. Whoever starts next after a crash finds one of them whole.
-   */
-  replace: { request: { step: 'begin' | 'undo' | 'end' }; response: Record<string, never> }
-  /** Nodes of before, which are down. `ended`: why the host is gone that knew the keys until now. */
+  /** Lists earlier nodes as down. `ended`: why the host that indexed their keys is gone. */
   recall: { request: { nodes: DeadNode[]; ended?: string | undefined }; response: Record<string, never> }
-  /** What every node believes now, without waiting for a batch. */
+  /** Public. The current state of every node, without waiting for a batch. */
   views: { request: Record<string, never>; response: { nodes: NodeView[] } }
-  /** `use`: what the process of the node costs, where it has one of its own that answers. */
+  /** Public. `use`: the resource usage of the node's process, if it has its own and that responds. */
   rpcs: { request: { node: Id }; response: { rows: RpcRow[]; use?: ProcessUse } }
+  /** Public. Makes the node ping another one, through any faults between them. */
+  ping: { request: { node: Id; to: NodeRef; timeoutMs: number }; response: PingView }
+  /** Public. Sends a command to one of the services that a node runs beside Chord. */
+  order: { request: { node: Id; order: ServiceOrder }; response: { answer: OrderAnswer } }
+}
 
+/** Operations that read and write keys, or query the key index. */
+interface KeyOps {
+  /** Public. */
   request: {
     request: {
       from: Id | null
@@ -208,51 +194,101 @@ export interface HostOps {
       id: Id | null
       value: Bytes | null
       ttlMs: number
-      /** How many copies it has to do with; left out, a majority. */
+      /** How many replicas must respond; a majority by default. */
       consistency?: Consistency | undefined
-      /** The number of its trace; one of the host's own when it is left out. */
+      /** The trace id; the host assigns one by default. */
       trace?: number | undefined
     }
     response: RequestResult
   }
-  /** Puts many keys as a task whose progress comes in batches; answers when the task has ended. */
+  /** Public. Puts many keys as a task that reports its progress in batches. Returns when the task has ended. */
   bulk: { request: BulkRequest; response: { task: TaskView } }
+  /** Public. */
   cancel: { request: { task: string }; response: Record<string, never> }
-  /** Puts or gets random keys of fixed size as fast as they go, for measurements. */
-  workload: { request: WorkloadRequest; response: WorkloadResult }
-  /** Measures round trips over the links between random pairs of the running nodes, one at a time; the median, µs. */
-  ringLink: { request: { count: number }; response: { oneUs: number } }
+  /** Public. */
   keys: { request: KeyQuery; response: KeyPage }
+  /** Public. */
   losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
+  /** Public. */
   records: { request: { past?: PastTime }; response: { records: SnapshotRecord[] } }
-  /** Who held which copy in a stretch of time. */
+  /** Public. Which node held which replica during a span of time. */
   keyStretch: { request: SpanQuery; response: KeySpan }
-  /** One key: its newest record, who holds it, and the last changes of its copies until then. */
+  /** Public. One key: its newest record, its holders, and the last changes to its replicas up to that time. */
   keyHistory: { request: { key: string; past: PastTime; limit: number }; response: KeyHistoryView }
+  /** Counts the live keys that only these nodes hold. */
+  stake: { request: { nodes: Id[] }; response: { keys: number } }
+  /** For benchmarks: puts or gets keys with values of a fixed size as fast as possible. */
+  workload: { request: WorkloadRequest; response: WorkloadResult }
+  /** For benchmarks: the median round trip between random pairs of running nodes, measured one at a time, in µs. */
+  ringLink: { request: { count: number }; response: { oneUs: number } }
+}
 
+/** Operations on the data folder. */
+interface DiskOps {
+  /** The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. */
+  session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
+  /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
+  kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
+  /**
+   * Removes forgotten nodes from the manifest. `erase`: also delete their data. `left`: which records stay on disk, and
+   * where.
+   */
+  unlist: { request: { nodes: Id[]; erase: boolean }; response: { left: string[] } }
+  /**
+   * Replaces the ring on disk, whose nodes have stopped. After `begin`, `end` deletes the old ring and `undo` restores
+   * it. After a crash, the next run finds one of the two intact.
+   */
+  replace: { request: { step: 'begin' | 'undo' | 'end' }; response: Record<string, never> }
+}
+
+/** Operations that control the whole ring: clock, faults and settings. */
+interface ControlOps {
+  /** Public. */
   clock: { request: ClockView; response: Record<string, never> }
+  /** Public. */
   step: { request: Record<string, never>; response: { nodes: number } }
-  /** Makes these the faults that are on, and these the messages that somebody waits for. */
+  /** Public. Replaces the active faults and the message watches. */
   faults: { request: FaultsRequest; response: Record<string, never> }
-  /** Decides over held messages, in this order; over all when none is named. */
+  /** Public. Applies a decision to these held messages in order, or to all of them if `held` is null. */
   decide: { request: { held: string[] | null; decision: Decision; ms: number }; response: { decided: number } }
+  /** Public. */
   measured: { request: { sinceMs: number }; response: { atMs: number; cells: LinkView[] } }
-  /** The node asks another one whether it is there, through whatever is on between them. */
-  ping: { request: { node: Id; to: NodeRef; timeoutMs: number }; response: PingView }
-  /** Asks a node for something that a protocol beside the ring does. */
-  order: { request: { node: Id; order: ServiceOrder }; response: { answer: OrderAnswer } }
-  /** Nodes of Torus ask a node for its HTTP port. */
+  /** Sets the HTTP ports that nodes report to Torus nodes. */
   httpPorts: { request: HttpPorts; response: Record<string, never> }
   /**
-   * The nodes, those to come included, keep to these settings from now on; length and bits of the ring stay. `isKept` false:
-   * the number of copies stays as well, for a plain node is on the ring.
+   * Public. Applies settings to current and future nodes, except the successor list length and the id width. `isKept`
+   * is false if the replica count stays unchanged too, because a foreign node is on the ring.
    */
   settings: { request: { settings: LabSettings }; response: { isKept: boolean } }
   /**
-   * Stops every node and takes all off the list; `settings` are those of the nodes to come. What they keep on disk is there as
-   * before; with `inMemory` it waits for another reset, and the nodes to come keep nothing there.
+   * Stops all nodes and empties the list; `settings` apply to future nodes. Data stays on disk. With `inMemory`, future
+   * nodes do not use the data folder until the next reset.
    */
   reset: { request: { settings: LabSettings; inMemory?: boolean }; response: Record<string, never> }
+}
+
+/** Operations that join several hosts into one ring (pool/). */
+interface PoolOps {
+  /** Discovers and observes the ring of the node at `address`. `settings` include those inferred from its nodes. */
+  attach: {
+    request: { address: string; token: string; tls?: TlsMaterial | undefined }
+    response: { nodes: NodeView[]; settings: LabSettings }
+  }
+  /**
+   * Sets the ring's live nodes in other hosts, which this host's first node joins through. `ports` of dead ones stay
+   * reserved.
+   */
+  others: { request: Others; response: Record<string, never> }
+  /**
+   * One step of a static bootstrap across threads. `founders`: the nodes that have a server or, at the end, that serve.
+   */
+  found: { request: BootstrapStep; response: { founders: ViewMember[] } }
+  /** Public. Reports all current replicas and then every change to them, for an index that spans `threads` threads. */
+  feed: { request: { threads: number }; response: Record<string, never> }
+  /** Public. Flushes everything that has happened so far and returns the time. */
+  sync: { request: Record<string, never>; response: { atMs: number } }
+  /** Records nodes of other threads in the manifest. */
+  note: { request: { nodes: ManifestNode[] }; response: Record<string, never> }
 }
 
 /** All threads have done one step before any does the next: whoever is asked has to have its place. */

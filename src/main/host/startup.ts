@@ -1,7 +1,7 @@
 /**
- * How many nodes come at once. A ring that begins with several is founded by all of them together (chord/ring/static-bootstrap.ts):
- * first all have their servers, then all have their places, then each one asks its successor and serves. Threads that share
- * a ring take each of these steps together. Whoever comes later joins, many of them in waves.
+ * Starts many nodes at once. A new ring of several nodes uses a static bootstrap (chord/ring/static-bootstrap.ts): all
+ * nodes bind their servers, then all get their pointers, then each checks with its successor and serves. Threads that
+ * share a ring take these steps in lockstep. Later nodes join normally, in waves.
  */
 import type { Id } from '../../shared/ids'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
@@ -18,20 +18,25 @@ import type { Reporter } from './reporter'
 import type { NodeTable } from './node-table'
 import type { EndTurn, CommandQueues } from './command-queue'
 
-/** Nodes that join at once, at most: more would only wait for each other's answers, until they take each other for dead. */
+/**
+ * The maximum number of concurrent joins. More nodes would wait for each other's replies until they suspected each
+ * other.
+ */
 const WAVE = 64
-/** Servers bound at once. */
+/** How many servers are bound concurrently. */
 const BINDS_AT_ONCE = 32
-/** Founders of one thread that ask their successors at once: each opens connections, and more would wait for each other. */
+/**
+ * How many founders per thread check their successors concurrently. Each opens connections, so more would only queue.
+ */
 const VERIFIED_AT_ONCE = 4
-/** While they come, founders wait so many times as long for an answer: the processor has all of them to bring up. */
+/** Multiplies the founders' RPC timeout during the bootstrap, when the CPU is busy starting all of them. */
 const PATIENCE = 5
 
-/** A node with a server and a row, whose turn lasts until it has come up. */
+/** A node that has a server and an entry. Its queue stays locked until it is up. */
 export interface StartingNode {
   row: NodeEntry
   endTurn: EndTurn
-  /** Where its records are: whether this start made it, and what was wrong there. */
+  /** Whether this start created the node's folder, and the errors found in it. */
   folder: { isNew: boolean; troubles: FolderError[] }
 }
 
@@ -39,26 +44,26 @@ export interface StartupDeps {
   roster: NodeTable
   factory: NodeFactory
   reporter: Reporter
-  /** Waits for a reset under way. */
+  /** Waits for any reset in progress. */
   begin(): Promise<CommandQueues>
-  /** Whether the ring of these turns has been reset. */
+  /** Whether the ring that these queues belong to has been reset. */
   isOver(turns: CommandQueues): boolean
   prepare(turns: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode>
-  /** Resolves when the node serves; `come` gets it onto the ring, where it does not join by whoever is there. */
+  /** Resolves when the node serves. `enter` replaces the normal join. */
   bringUp(row: NodeEntry, come?: (node: ChordNode) => Promise<void>): Promise<void>
   undo(coming: StartingNode): void
 }
 
-/** Whether a ring that begins with so many nodes is founded by all of them together. */
-export function isFoundedTogether(count: number): boolean {
+/** Whether a new ring of this size uses the static bootstrap. */
+export function usesStaticBootstrap(count: number): boolean {
   return count > 1
 }
 
 export class Startup {
   readonly #deps: StartupDeps
-  /** Threads that bring up nodes of one ring beside this one, itself included. */
+  /** How many threads start nodes of this ring, including this one. */
   threads = 1
-  /** Founders that have a server, and wait for the others. */
+  /** Founders that have a server and are waiting for the others. */
   #founders: { turns: CommandQueues; coming: StartingNode[] } | null = null
 
   constructor(deps: StartupDeps) {
@@ -66,8 +71,8 @@ export class Startup {
   }
 
   /**
-   * Starts nodes at once; `ids` are those of the first of them, and so are `ports`, where they are free. Resolves when all
-   * that came up serve.
+   * Starts `count` nodes. The first ones get `ids`, and `ports` if those are free. Resolves when every node that came
+   * up is serving.
    */
   async start(request: HostRequest<'start'>): Promise<HostResponse<'start'>> {
     const { count } = request
@@ -76,9 +81,9 @@ export class Startup {
     const troubles: FolderError[] = []
     const up = await this.#telling(turns, count, async (came) => {
       const coming = await this.#prepareAll(turns, request, troubles)
-      // Whoever has records from before is no founder: they may be newer than those of its neighbours.
+      // A node with saved records cannot be a founder: they may be newer than its neighbours' records.
       const isFirst = roster.contacts(null).length === 0 && factory.data === null
-      if (!isFirst || !isFoundedTogether(count)) return this.#join(turns, coming, came)
+      if (!isFirst || !usesStaticBootstrap(count)) return this.#join(turns, coming, came)
       this.#founders = { turns, coming }
       this.#place(this.#refsOf(coming))
       return this.#verify(came)
@@ -89,7 +94,10 @@ export class Startup {
     return { nodes: up, ...(troubles.length === 0 ? {} : { troubles }) }
   }
 
-  /** One step of founding a ring together with other threads. Returns the founders with their servers, then those that serve. */
+  /**
+   * Runs one step of a bootstrap across threads. `bind` returns the founders that have a server, `verify` those that
+   * serve.
+   */
   async found(request: BootstrapStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const turns = await this.#deps.begin()
@@ -111,7 +119,7 @@ export class Startup {
     return this.#refsOf(coming.filter(({ row }) => up.has(row.id)))
   }
 
-  /** Tells how far the start has come while `work` goes on, which says so of each node. */
+  /** Reports the progress of the start. `work` calls back for each node that comes up. */
   async #telling(turns: CommandQueues, count: number, work: (came: () => void) => Promise<Id[]>): Promise<Id[]> {
     const { reporter, isOver } = this.#deps
     let up = 0
@@ -132,8 +140,8 @@ export class Startup {
     const order = spread(coming)
     const first = roster.contacts(null).length === 0 ? order.shift() : undefined
     if (first !== undefined) await comes(first)
-    // In waves that double the ring: each joiner of a wave has a gap of its own, and its neighbours' lists change once
-    // for all of the wave, which takes half the messages of a steady trickle.
+    // Each wave doubles the ring: every joining node has its own gap, and its neighbours' lists change once per wave.
+    // This takes half as many messages as a steady trickle.
     while (order.length > 0 && !isOver(turns)) {
       const wave = Math.min(roster.liveIds().length + 1, Math.ceil(WAVE / this.threads))
       await Promise.all(order.splice(0, wave).map(comes))
@@ -152,7 +160,7 @@ export class Startup {
         up.push(row.id)
         came()
       },
-      // The row of the node says what was wrong with it.
+      // The node's entry holds the error.
       () => undefined
     )
     endTurn()
@@ -164,7 +172,7 @@ export class Startup {
     )
   }
 
-  /** Gives each founder that is here its place among all of them. */
+  /** Gives each local founder its pointers in the ring of all founders. */
   #place(founders: readonly ViewMember[]): void {
     const { space, settings } = this.#deps.factory
     const { successors, replicas = 1 } = settings
@@ -183,13 +191,13 @@ export class Startup {
     return up
   }
 
-  /** The founders wait so many times as long for an answer as the settings say. */
+  /** Sets the founders' RPC timeout to a multiple of the configured one. */
   #wait(coming: readonly StartingNode[], times: number): void {
     const { rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = this.#deps.factory.settings
     for (const { row } of coming) row.running?.node.setRpcTimeout(times * rpcTimeoutMs)
   }
 
-  /** All or none, in the order of their ids; but for those whose folder cannot be used, which are left out. */
+  /** Prepares all nodes or none, sorted by id. Nodes whose folder is unusable are left out. */
   async #prepareAll(
     turns: CommandQueues,
     { count, ids, ports = [], machines = {} }: HostRequest<'start'>,
@@ -204,7 +212,7 @@ export class Startup {
         const machine = id === null ? undefined : machines[id]
         const one = await prepare(turns, id, port, machine)
           .catch((cause: unknown) => {
-            // Somebody else has its port meanwhile.
+            // Its port has been taken in the meantime.
             if (port === 0 || cause instanceof FolderFailure || failureOf(cause).code !== 'conflict') throw cause
             return prepare(turns, id, 0, machine)
           })
@@ -215,7 +223,7 @@ export class Startup {
           })
         if (one === undefined) return
         troubles.push(...one.folder.troubles)
-        // What was on its way when another one failed comes too late.
+        // Roll back a node that was still being prepared when another one failed.
         if (failed) undo(one)
         else coming.push(one)
       })

@@ -1,7 +1,6 @@
 /** Writes that the lab has asked for and that have no answer: a node may hold them, but nobody was promised them. */
 import type { StoredRecord } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'
-import type { KeyIndex } from './key-index'
 import type { KeyEntry } from './key-lists'
 
 /** The writes of one key that are under way, its entry, and with whom a copy went last meanwhile. */
@@ -42,9 +41,15 @@ export function noWrite({ key, keyId }: Pick<StoredRecord, 'key' | 'keyId'>): St
   return { ...BLANK, key, keyId, version: { wallMs: 0, counter: 0, writer: keyId } }
 }
 
+/** The part of the key index that tracks pending writes. */
+interface WriteObserver {
+  onWriteRequested(key: string): void
+  answered(key: string, write: StoredRecord | null): void
+}
+
 /** Runs a write, and tells the index when it begins and how it ends. */
 export async function followWrite(
-  index: KeyIndex,
+  index: WriteObserver,
   { key, deleted, ttlMs }: { key: string; deleted: boolean; ttlMs: number },
   run: () => Promise<RequestOutcome>
 ): Promise<RequestOutcome> {

@@ -1,24 +1,25 @@
 /**
- * Events of several machines in one order, in which no effect stands before its cause. Their clocks are known up to an error
- * only. Two events that are further apart than that stand by their times; of two that are closer, the one with the lower Lamport
- * stamp comes first, for it alone may have caused the other (Lamport, "Time, Clocks, and the Ordering of Events", 1978).
+ * Orders the events of several machines so that no effect precedes its cause. Their clocks are only known to within an
+ * error. Events further apart than that error are ordered by time. Of two closer events, the one with the lower Lamport
+ * timestamp comes first, because only it can have caused the other (Lamport, "Time, Clocks, and the Ordering of
+ * Events", 1978).
  */
 import type { EventStamps } from '../../../shared/events'
 import type { Timed } from '../protocol'
 
-/** A clock that events are timed by, and how far it may be off from ours, ms. */
+/** A clock that timestamps events, with its maximum offset from ours. */
 export interface EventClock {
   readonly errorMs: number
 }
 
 export type Stamped = Timed & EventStamps
 
-/** What comes later than this after its time keeps it, ms: whoever tells so late was not waited for. */
+/** An event that arrives more than this late keeps its time: the stream did not wait for its host. */
 const LATE_MS = 1000
 
 export class CausalOrder {
   readonly #clockOf: (event: Timed) => EventClock
-  /** Time of the last event that was given out, ms. */
+  /** The time of the last event that was released. */
   #lastMs = -Infinity
 
   constructor(clockOf: (event: Timed) => EventClock) {
@@ -26,8 +27,8 @@ export class CausalOrder {
   }
 
   /**
-   * Gives out what happened until `upToMs`, in order; `rest` is for the next time. Everything until then must have been told.
-   * Calls are given out at once, for they stand beside the columns of the record.
+   * Releases the events up to `upToMs` in order, and returns the `rest` for the next call. All events up to that time
+   * must have been reported. RPC events are released at once, because they accompany the recording's call columns.
    */
   take(told: readonly Timed[], upToMs: number): { ripe: Timed[]; rest: Timed[] } {
     const placed = new Placing(told, this.#clockOf, upToMs)
@@ -35,7 +36,7 @@ export class CausalOrder {
     for (const event of placed.ripe) {
       if (event.type === 'rpc') continue
       if (event.atMs > this.#lastMs - LATE_MS) floorMs = Math.max(floorMs, this.#lastMs)
-      // Whoever sorts events by their times has to find this order.
+      // Sorting the events by time must reproduce this order.
       event.atMs = floorMs = Math.max(event.atMs, floorMs)
     }
     this.#lastMs = Math.max(this.#lastMs, floorMs)
@@ -43,7 +44,7 @@ export class CausalOrder {
   }
 }
 
-/** Puts events after all that may have caused them, and otherwise by time. */
+/** Places each event after all its possible causes, and otherwise by time. */
 class Placing {
   readonly ripe: Timed[] = []
   readonly rest: Timed[] = []
@@ -63,13 +64,13 @@ class Placing {
     for (let i = 0; i < this.#all.length; i++) this.#place(i, i)
   }
 
-  /** `from`: everything before it has its place. */
+  /** All events before `from` are already placed. */
   #place(i: number, from: number): void {
     if (this.#placed[i] === 1) return
     this.#placed[i] = 1
     const event = this.#all[i] as Stamped
     const untilMs = event.atMs + (this.#errors[i] as number) + this.#mostErrorMs
-    // Stamps fall from event to cause, so that this comes to an end.
+    // Timestamps decrease from effect to cause, so the recursion ends.
     if (event.lamport !== undefined && this.#mostErrorMs > 0)
       for (let j = from; j < this.#all.length && (this.#all[j] as Stamped).atMs <= untilMs; j++)
         if (this.#placed[j] === 0 && this.#mayHaveCaused(j, i)) this.#place(j, from)

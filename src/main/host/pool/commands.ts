@@ -6,45 +6,57 @@ import { lastNumberOf } from '../keys/key-lists'
 import {
   DEAD_STATES,
   type Handlers,
+  type HostConnection,
   type HostOp,
   type HostRequest,
   type HostResponse,
   type WorkloadResult
 } from '../protocol'
 import { WORKLOAD_KEYS } from '../bench-load'
-import { placementCommands, ordersOf } from './placement'
-import type { HostPool } from './host-pool'
-import { keyTable } from './key-commands'
+import { keyCommands } from './key-commands'
+import { placementCommands, sharesOf } from './placement'
+import type { PoolStream, PoolStreamDeps } from './pool-stream'
 import { isThread, type PoolHost } from './threads'
 
 /** Calls that one question about a node is answered with. */
 const RECENT_CALLS = 64
 
-export function poolCommands(pool: HostPool): Handlers {
-  return { ...nodeTable(pool), ...placementCommands(pool), ...ringTable(pool), ...workTable(pool), ...keyTable(pool) }
+export interface PoolCommandDeps extends Omit<PoolStreamDeps, 'isClosed'>, Pick<HostConnection, 'call'> {
+  readonly stream: Pick<PoolStream, 'spread' | 'caughtUp' | 'reportStarting'>
+  /** Returns the pool to one thread with no nodes. */
+  reset(request: HostRequest<'reset'>): Promise<void>
 }
 
-function nodeTable(pool: HostPool): Handlers {
-  const { threads, processes } = pool
+export function poolCommands(deps: PoolCommandDeps): Handlers {
+  return {
+    ...nodeTable(deps),
+    ...placementCommands(deps),
+    ...ringTable(deps),
+    ...workTable(deps),
+    ...keyCommands(deps)
+  }
+}
+
+function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): Handlers {
   /** Asks the host of the node, which is started where it has ended. */
   const atHome =
     <O extends 'hang' | 'resume' | 'leave' | 'forget' | 'ping' | 'order' | 'rpcs'>(op: O) =>
     async (request: HostRequest<O>): Promise<HostResponse<O>> => {
-      const home = pool.homeOf(request.node)
+      const home = directory.homeOf(request.node)
       return (isThread(home) ? await threads.open(home.index) : home).host.call(op, request)
     }
   /** A process that is stopped or killed cannot tell of its last writes, so it is heard first. */
   const hasProcess = (nodes: readonly Id[]): boolean => nodes.some((node) => processes.byId.has(node))
   /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
   const lostWith = async (home: PoolHost, nodes: readonly Id[], told: number): Promise<number> => {
-    const { spread } = pool
+    const { spread } = stream
     if (spread === null || processes.attached.some((host) => host === home)) return told
-    await pool.caughtUp()
+    await stream.caughtUp()
     return nodes.reduce((sum, node) => sum + spread.index.takeLost(node), 0)
   }
   return {
     hang: async (request) => {
-      if (hasProcess([request.node])) await pool.caughtUp()
+      if (hasProcess([request.node])) await stream.caughtUp()
       return atHome('hang')(request)
     },
     resume: atHome('resume'),
@@ -57,16 +69,16 @@ function nodeTable(pool: HostPool): Handlers {
       return {}
     },
     crash: async ({ node }) => {
-      if (hasProcess([node])) await pool.caughtUp()
-      const home = pool.homeOf(node)
+      if (hasProcess([node])) await stream.caughtUp()
+      const home = directory.homeOf(node)
       const answer = await home.host.call('crash', { node })
       return { ...answer, keysLost: await lostWith(home, [node], answer.keysLost) }
     },
     crashMany: async ({ nodes }) => {
-      if (hasProcess(nodes)) await pool.caughtUp()
+      if (hasProcess(nodes)) await stream.caughtUp()
       const byHome = new Map<PoolHost, Id[]>()
       for (const node of nodes) {
-        const home = pool.homeOf(node)
+        const home = directory.homeOf(node)
         const state = (threads.views.get(node) ?? processes.byId.get(node)?.view)?.state ?? 'crashed'
         if (DEAD_STATES.includes(state)) throw new LabFailure('conflict', `node is ${state}: ${node}`)
         byHome.set(home, [...(byHome.get(home) ?? []), node])
@@ -78,23 +90,33 @@ function nodeTable(pool: HostPool): Handlers {
     },
     recall: async ({ nodes, ended }) => {
       let at = 0
-      for (const { index: place, count } of ordersOf(threads, nodes.length)) {
-        const { host } = await threads.open(place)
+      for (const { index, count } of sharesOf(threads, nodes.length)) {
+        const { host } = await threads.open(index)
         await host.call('recall', { nodes: nodes.slice(at, (at += count)), ended })
       }
       return {}
     },
+    stake: async ({ nodes }) => {
+      await stream.caughtUp()
+      const meant = new Set(nodes)
+      // Of copies that the lab does not see, the views say who has them.
+      const isAtStake = ({ id, views = [] }: NodeView): boolean =>
+        meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
+      const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtStake).map(({ keys }) => keys))
+      if (processes.holdUnseenCopies) return { keys: keysOf(directory.live) }
+      const own = stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('stake', { nodes })).keys
+      return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
+    },
     rpcs: async (request) => {
       const answer = await atHome('rpcs')(request)
-      const others = pool.spread?.received.rowsOf(request.node, RECENT_CALLS) ?? []
+      const others = stream.spread?.inbound.rowsOf(request.node, RECENT_CALLS) ?? []
       const rows = [...answer.rows, ...others].sort((a, b) => b.atMs - a.atMs).slice(0, RECENT_CALLS)
       return { ...answer, rows }
     }
   }
 }
 
-function ringTable(pool: HostPool): Handlers {
-  const { threads, processes } = pool
+function ringTable({ config, threads, processes, directory, reset }: PoolCommandDeps): Handlers {
   const askAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
     (
       await Promise.all([
@@ -113,7 +135,7 @@ function ringTable(pool: HostPool): Handlers {
     async (request: HostRequest<O>): Promise<HostResponse<O>> =>
       (await tellAll(op, request))[0] as HostResponse<O>
   const follow = async (settings: LabSettings): Promise<boolean> => {
-    pool.settings = settings
+    config.settings = settings
     return (await tellAll('settings', { settings })).every(({ isKept }) => isKept)
   }
   return {
@@ -121,7 +143,7 @@ function ringTable(pool: HostPool): Handlers {
     faults: told('faults'),
     declareGone: told('declareGone'),
     settings: async ({ settings }) => {
-      const { replicas = 1 } = pool.settings
+      const { replicas = 1 } = config.settings
       if (await follow(settings)) return { isKept: true }
       // Where one cannot have another number of copies, all stay with what they had.
       await follow({ ...settings, replicas })
@@ -132,50 +154,38 @@ function ringTable(pool: HostPool): Handlers {
       return {}
     },
     // The pool waits for all of them before it answers.
-    sync: async () => ({ atMs: pool.options.atMs() }),
+    sync: async () => ({ atMs: config.options.atMs() }),
     views: async () => {
       const answers = await Promise.all(threads.up.map(({ host }) => host.call('views', {})))
       return { nodes: [...answers.flatMap(({ nodes }) => nodes), ...processes.views] }
     },
     step: async () => ({ nodes: sumOf((await askAll('step', {})).map(({ nodes }) => nodes)) }),
     decide: async ({ held, ...request }) => {
-      const answers = pool.members.map(({ host, prefix }) => {
+      const answers = [...threads.up, ...processes.answering].map(({ host, prefix }) => {
         const own = held?.flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []))
         return host.call('decide', { ...request, held: own ?? null })
       })
       return { decided: sumOf((await Promise.all(answers)).map(({ decided }) => decided)) }
     },
     measured: async (request) => {
-      const atMs = pool.options.atMs()
+      const atMs = config.options.atMs()
       const cells = (await askAll('measured', request)).flatMap((answer) => answer.cells)
-      return { atMs, cells: cells.filter(({ from, to }) => pool.has(from) && pool.has(to)) }
-    },
-    stake: async ({ nodes }) => {
-      await pool.caughtUp()
-      const meant = new Set(nodes)
-      // Of copies that the lab does not see, the views say who has them.
-      const isAtStake = ({ id, views = [] }: NodeView): boolean =>
-        meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
-      const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtStake).map(({ keys }) => keys))
-      if (processes.holdUnseenCopies) return { keys: keysOf(pool.live) }
-      const own = pool.spread?.index.keys.heldOnlyBy(meant) ?? (await pool.first.call('stake', { nodes })).keys
-      return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
+      return { atMs, cells: cells.filter(({ from, to }) => directory.has(from) && directory.has(to)) }
     },
     attach: (request) => processes.attach(request),
     reset: async (request) => {
       await processes.end()
-      await pool.empty(request)
+      await reset(request)
       return {}
     }
   }
 }
 
-function workTable(pool: HostPool): Handlers {
-  const { threads, processes, tasks } = pool
+function workTable({ threads, processes, directory, stream, tasks, call }: PoolCommandDeps): Handlers {
   let turn = 0
   /** Where a request may begin: there, or in each thread that serves; in a process where none does. */
   const originsOf = (from: Id | null): PoolHost[] => {
-    if (from !== null) return [pool.homeOf(from)]
+    if (from !== null) return [directory.homeOf(from)]
     const isServed = [...threads.views.values()].some(({ state }) => state === 'running')
     const process = isServed ? undefined : processes.answering.find(({ view }) => view?.state === 'running')
     return process === undefined ? threads.serving() : [process]
@@ -183,9 +193,10 @@ function workTable(pool: HostPool): Handlers {
   /** Generated keys are new ones, whoever holds the others. */
   const lastInUse = async (prefix: string): Promise<number> => {
     const all = { node: null, offset: 0, limit: Number.MAX_SAFE_INTEGER, sort: 'key', descending: false } as const
-    await pool.caughtUp()
-    if (pool.spread !== null && processes.attached.length === 0) return pool.spread.index.keys.lists.lastNumber(prefix)
-    return lastNumberOf((await pool.call('keys', { ...all, search: prefix })).rows, prefix)
+    await stream.caughtUp()
+    if (stream.spread !== null && processes.attached.length === 0)
+      return stream.spread.index.keys.lists.lastNumber(prefix)
+    return lastNumberOf((await call('keys', { ...all, search: prefix })).rows, prefix)
   }
   return {
     request: async (request) => {
@@ -194,7 +205,7 @@ function workTable(pool: HostPool): Handlers {
     },
     bulk: async (request) => ({ task: await tasks.run(request, originsOf(request.from), lastInUse) }),
     // It may have begun while there was one thread alone.
-    cancel: async (request) => ((await tasks.cancel(request.task)) ? {} : pool.first.call('cancel', request)),
+    cancel: async (request) => ((await tasks.cancel(request.task)) ? {} : threads.first.call('cancel', request)),
     workload: async (request) => {
       const all = threads.serving()
       const share = (total: number): number => Math.ceil(total / all.length)

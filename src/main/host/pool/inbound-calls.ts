@@ -1,22 +1,22 @@
-/** Calls that a node of one thread got from those of another: only the caller's thread tells of a call. */
+/** Tracks the calls that a node receives from other threads, because only the caller's thread reports a call. */
 import type { RpcRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 
-/** Calls that are looked through for those of one node, at least. */
+/** The minimum number of recent calls that are retained for per-node queries. */
 const KEPT_CALLS = 50_000
 
-export class ReceivedCalls {
+export class InboundCalls {
   readonly #isAbroad: (from: Id, to: Id) => boolean
   #kept: RpcColumns[] = []
   #keptCalls = 0
   #now = new Map<Id, number>()
   #last = new Map<Id, number>()
-  /** Nodes whose rate is another than was told. */
+  /** Nodes whose rate has changed since it was last reported. */
   readonly #rated = new Set<Id>()
 
-  /** `isAbroad`: whether two nodes live in different threads. */
+  /** `isRemote`: whether two nodes run in different threads. */
   constructor(isAbroad: (from: Id, to: Id) => boolean) {
     this.#isAbroad = isAbroad
   }
@@ -42,7 +42,7 @@ export class ReceivedCalls {
     })
   }
 
-  /** Closes a second. A rate is no news: it goes with whatever else does. */
+  /** Ends the current second. A changed rate triggers no batch; it goes out with the next one. */
   closeSecond(): void {
     const before = this.#last
     this.#last = this.#now
@@ -51,8 +51,8 @@ export class ReceivedCalls {
       if (before.get(node) !== this.#last.get(node)) this.#rated.add(node)
   }
 
-  /** Views that are to be told, and those of nodes whose rate is another, with the calls of the last whole second. */
-  rating(told: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
+  /** The changed views, plus those whose rate changed, with the inbound calls of the last full second added. */
+  withRates(told: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
     for (const { id } of told) this.#rated.delete(id)
     const others = [...this.#rated].flatMap((id) => views.get(id) ?? [])
     this.#rated.clear()
@@ -62,7 +62,7 @@ export class ReceivedCalls {
     }))
   }
 
-  /** The last calls that a node got from other threads, newest first. */
+  /** The latest calls that a node received from other threads, newest first. */
   rowsOf(node: Id, most: number): RpcRow[] {
     const rows: RpcRow[] = []
     for (const calls of [...this.#kept].reverse()) {

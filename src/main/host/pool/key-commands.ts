@@ -3,21 +3,33 @@ import { type Id, inArc } from '../../../shared/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../keys/queries'
 import { mergeSpans } from '../keys/key-span'
 import type { Handlers, HostRequest, HostResponse, PastTime } from '../protocol'
-import type { HostPool } from './host-pool'
+import type { PoolConfig } from './config'
+import type { Directory } from './directory'
 import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'
+import type { PoolStream } from './pool-stream'
+import type { Processes } from './processes'
+import type { Threads } from './threads'
 
 type Ask = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
 
-export function keyTable(pool: HostPool): Handlers {
-  const { processes } = pool
-  const askThreads = threadsOf(pool)
+export interface KeyCommandDeps {
+  readonly config: Pick<PoolConfig, 'options'>
+  readonly threads: Pick<Threads, 'first'>
+  readonly processes: Pick<Processes, 'call' | 'attached'>
+  readonly directory: Pick<Directory, 'live'>
+  readonly stream: Pick<PoolStream, 'spread' | 'caughtUp'>
+}
+
+export function keyCommands(deps: KeyCommandDeps): Handlers {
+  const { processes, directory } = deps
+  const askThreads = labQuery(deps)
   const askAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
     const [own, others] = await Promise.all([askThreads(op, request), processes.call(op, request, processes.attached)])
     return [own, ...others]
   }
   /** Whether a key counts. What hung nodes alone hold of a range that another node serves may have been deleted since. */
   const counts = (): ((key: { id: Id; holders: string[] }) => boolean) => {
-    const { live } = pool
+    const { live } = directory
     const ids = new Set(live.map(({ id }) => id))
     const isServed = (key: Id): boolean =>
       live.some(({ id, servedFrom }) => servedFrom !== null && inArc(servedFrom, key, id))
@@ -33,7 +45,7 @@ export function keyTable(pool: HostPool): Handlers {
     processes.attached.length === 0 ? askThreads(op, request) : merge(await askAll(op, wide))
   return {
     keys: (asked) => {
-      const query = { ...asked, live: pool.live.map(({ id }) => id) }
+      const query = { ...asked, live: directory.live.map(({ id }) => id) }
       return ofAll('keys', query, (pages) => mergeKeys(query, pages, asked.past ? () => true : counts()), {
         ...fromStart(query),
         owned: true
@@ -58,32 +70,33 @@ export function keyTable(pool: HostPool): Handlers {
 }
 
 /** Asks the one thread there is, or the index of several. Of the time before there was one the first thread knows. */
-function threadsOf(pool: HostPool): Ask {
+function labQuery(deps: KeyCommandDeps): Ask {
+  const { config, threads, directory, stream } = deps
   return async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> => {
-    const index = pool.spread?.index
+    const index = stream.spread?.index
     const { past, toMs } = request as { past?: PastTime; toMs?: number }
-    const isBefore = index?.firstKnows === true && (past?.atMs ?? toMs ?? Infinity) < index.sinceMs
-    if (index === undefined || isBefore) return pool.first.call(op, request)
-    await pool.caughtUp()
-    const ofIndex = keyAnswers(index.keys, () => pool.live.map(({ id }) => id), pool.options.atMs)
+    const isBefore = index?.firstHasHistory === true && (past?.atMs ?? toMs ?? Infinity) < index.sinceMs
+    if (index === undefined || isBefore) return threads.first.call(op, request)
+    await stream.caughtUp()
+    const ofIndex = keyAnswers(index.keys, () => directory.live.map(({ id }) => id), config.options.atMs)
     const answers: KeyAnswers = {
       ...ofIndex,
-      keyHistory: async (query) => withLifeBefore(pool, query, await ofIndex.keyHistory(query))
+      keyHistory: async (query) => withEarlierHistory(deps, query, await ofIndex.keyHistory(query))
     }
     return answers[op](request)
   }
 }
 
 /** The life of a key since there is an index, behind what the first thread knows of the time before. */
-async function withLifeBefore(
-  { spread, first }: HostPool,
+async function withEarlierHistory(
+  { stream, threads }: KeyCommandDeps,
   query: HostRequest<'keyHistory'>,
   now: HostResponse<'keyHistory'>
 ): Promise<HostResponse<'keyHistory'>> {
-  const { sinceMs = 0, firstKnows = false } = spread?.index ?? {}
+  const { sinceMs = 0, firstHasHistory = false } = stream.spread?.index ?? {}
   const changes = now.changes.filter(({ atMs }) => atMs > sinceMs)
-  if (!firstKnows) return { ...now, changes }
-  const before = await first.call('keyHistory', { ...query, past: { ...query.past, atMs: sinceMs } })
+  if (!firstHasHistory) return { ...now, changes }
+  const before = await threads.first.call('keyHistory', { ...query, past: { ...query.past, atMs: sinceMs } })
   const { fromMs, reason } = before
   const known = { fromMs, ...(reason === undefined ? {} : { reason }) }
   return { ...now, changes: [...before.changes, ...changes].slice(-query.limit), ...known }

@@ -1,4 +1,4 @@
-/** Lists of several hosts as one: what each knows of keys, of losses and of records. */
+/** Merges the lists of keys, losses and records that several hosts return. */
 import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/api/responses'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { eachPaced } from '../../util/pace'
@@ -6,12 +6,15 @@ import type { KeyPage, KeyQuery } from '../protocol'
 
 type Page<Row> = { total: number; rows: Row[] }
 
-/** What to ask each host for, so that the page asked for is among the answers. */
+/** The query to send to each host, so that their responses include the requested page. */
 export function fromStart<Query extends { offset: number; limit: number }>(query: Query): Query {
   return { ...query, offset: 0, limit: query.offset + query.limit }
 }
 
-/** One page over the answers to `fromStart`, of the keys that count. A key that lies in several hosts is one row. */
+/**
+ * Builds one page from the responses to `fromStart`, with the keys that `counts` accepts. A key held by several hosts
+ * is one row.
+ */
 export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (row: KeyRow) => boolean): KeyPage {
   const rows = new Map<string, KeyRow>()
   for (const row of pages.flatMap((page) => page.rows)) {
@@ -19,7 +22,7 @@ export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (r
     rows.set(row.key, other === undefined ? row : { ...row, holders: [...new Set([...other.holders, ...row.holders])] })
   }
   const sorted = [...rows.values()].filter(counts).sort(orderOf(query))
-  // Beyond the pages nobody sees which keys are the same: with copies each counts at its owner.
+  // Duplicates beyond the pages cannot be detected, so a replicated key is counted at its owner.
   const hasCopies = query.node === null && [...rows.values()].some(({ holders }) => holders.length > 1)
   const sum = pages.reduce((all, { total, owned = total }) => all + (hasCopies ? owned : total), 0)
   const total = pages.every((page) => page.rows.length === page.total) ? sorted.length : Math.max(sorted.length, sum)
@@ -33,7 +36,7 @@ function orderOf({ sort, live = [] }: KeyQuery): (a: KeyRow, b: KeyRow) => numbe
   if (sort === 'size') return (a, b) => a.size - b.size || byKey(a, b)
   const byId = (a: KeyRow, b: KeyRow): number => compare(a.id, b.id)
   if (sort === 'id') return byId
-  // Owners follow the circle: keys behind the last node belong to the first one.
+  // Owner order follows the ring: keys after the last node belong to the first.
   const last = live.at(-1) ?? ''
   const wraps = (row: KeyRow): number => (row.id > last ? 0 : 1)
   return (a, b) => wraps(a) - wraps(b) || byId(a, b)
@@ -46,7 +49,7 @@ export function mergeLosses(query: { offset: number; limit: number }, pages: rea
   return { total, rows: rows.slice(query.offset, query.offset + query.limit) }
 }
 
-/** The newest record of each key, with all who hold one. */
+/** The newest record of each key, with all its holders. */
 export async function mergeRecords(lists: readonly (readonly SnapshotRecord[])[]): Promise<SnapshotRecord[]> {
   const records = new Map<string, SnapshotRecord>()
   await eachPaced(lists.flat(), (record) => {
@@ -65,7 +68,7 @@ function isNewer(a: string, b: string): boolean {
   return aMs - bMs > 0 || (aMs === bMs && (aCount > bCount || (aCount === bCount && a > b)))
 }
 
-/** One life of a key, of which each host saw the part that its nodes had. */
+/** The history of one key, merged from the part that each host saw. */
 export function mergeHistories(limit: number, parts: readonly KeyHistoryView[]): KeyHistoryView {
   const held = parts.filter(({ row }) => row !== null)
   const [first] = held

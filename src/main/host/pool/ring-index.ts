@@ -30,7 +30,7 @@ export class RingIndex {
   /** Lab time from which on it knows everything; infinite until it has heard of all copies. */
   sinceMs = Infinity
   /** Whether the thread that had all keys until then is still the same. */
-  firstKnows = true
+  firstHasHistory = true
   readonly #space: IdSpace
   /** Lab time of the change that is being taken in, ms. */
   #atMs: number

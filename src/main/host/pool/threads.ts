@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { DEAD_STATES, type HostBatch, type HostConnection } from '../protocol'
-import type { HostPool } from './host-pool'
+import type { PoolConfig } from './config'
 
 /** A host of a pool: a thread with many nodes, or the process of one. */
 export interface PoolHost {
@@ -25,7 +25,7 @@ export interface Thread extends PoolHost {
 export const isThread = (member: PoolHost): member is Thread => 'index' in member
 
 /** Names that each host gives by itself, as names of the pool. */
-export function named(prefix: string, batch: HostBatch): HostBatch {
+export function withPrefix(prefix: string, batch: HostBatch): HostBatch {
   const { held } = batch
   if (prefix === '' || held === undefined) return batch
   const added = held.added.map((one) => ({ ...one, held: `${prefix}${one.held}` }))
@@ -38,6 +38,16 @@ export function ofProcess(told: HostBatch): HostBatch {
   return { ...batch, load: load && { bytes: load.bytes, requests: load.requests } }
 }
 
+export interface ThreadsDeps {
+  readonly config: PoolConfig
+  isSpread(): boolean
+  beginSpread(): Promise<void>
+  onBatch(thread: Thread, batch: HostBatch): void
+  onExit(thread: Thread, reason: string): void
+  /** The first thread, which writes the manifest, was replaced after it had exited. */
+  onFirstRestarted(): void
+}
+
 export class Threads {
   readonly all: Thread[] = []
   /** The newest view of each node. */
@@ -45,11 +55,15 @@ export class Threads {
   readonly #homes = new Map<Id, Thread>()
   /** Addresses of all nodes that there ever were. */
   readonly addresses = new Set<string>()
-  readonly #pool: HostPool
+  readonly #deps: ThreadsDeps
   readonly #opening = new Map<number, Promise<Thread>>()
 
-  constructor(pool: HostPool) {
-    this.#pool = pool
+  constructor(deps: ThreadsDeps) {
+    this.#deps = deps
+  }
+
+  get first(): HostConnection {
+    return (this.all[0] as Thread).host
   }
 
   get up(): Thread[] {
@@ -57,33 +71,32 @@ export class Threads {
   }
 
   /** The thread at a place, which is started if there is none. */
-  async open(place: number): Promise<Thread> {
-    const thread = this.all[place]
+  async open(index: number): Promise<Thread> {
+    const thread = this.all[index]
     if (thread?.isUp === true) return thread
-    let opening = this.#opening.get(place)
+    let opening = this.#opening.get(index)
     if (opening === undefined) {
-      opening = this.#start(place).finally(() => this.#opening.delete(place))
-      this.#opening.set(place, opening)
+      opening = this.#start(index).finally(() => this.#opening.delete(index))
+      this.#opening.set(index, opening)
     }
     return opening
   }
 
   /** Starts more of them where `count` nodes to come ask for that. */
   async growFor(count: number): Promise<void> {
-    const { settings, spread, options } = this.#pool
+    const { settings, options } = this.#deps.config
     const threads = options.threadsFor(this.live().length + count, settings)
-    if (threads <= 1 && spread === null) return
-    await Promise.all(Array.from({ length: threads }, (_, place) => this.open(place)))
+    if (threads <= 1 && !this.#deps.isSpread()) return
+    await Promise.all(Array.from({ length: threads }, (_, index) => this.open(index)))
   }
 
   /** Connects a new thread at a place, which is not up yet. */
-  connect(place: number): Thread {
-    const pool = this.#pool
-    const { settings, inMemory } = pool
-    const host = pool.options.connect({ settings, isExtra: place > 0, inMemory })
-    const prefix = place === 0 ? '' : `${place}.`
-    const thread: Thread = this.all[place] ?? {
-      index: place,
+  connect(index: number): Thread {
+    const { settings, inMemory, options } = this.#deps.config
+    const host = options.connect({ settings, isExtra: index > 0, inMemory })
+    const prefix = index === 0 ? '' : `${index}.`
+    const thread: Thread = this.all[index] ?? {
+      index,
       prefix,
       errorMs: 0,
       reportedUntilMs: -Infinity,
@@ -91,23 +104,27 @@ export class Threads {
       host
     }
     thread.host = host
-    this.all[place] = thread
+    this.all[index] = thread
     host.onBatch((batch) => {
-      if (thread.host === host) pool.onThreadBatch(thread, batch)
+      if (thread.host !== host) return
+      this.update(thread, batch)
+      this.#deps.onBatch(thread, batch)
     })
     host.onExit((reason) => {
-      if (thread.host === host) pool.ended(thread, reason)
+      if (thread.host !== host) return
+      thread.isUp = false
+      this.#deps.onExit(thread, reason)
     })
     return thread
   }
 
-  async #start(place: number): Promise<Thread> {
-    const pool = this.#pool
-    if (pool.spread === null) await pool.beginSpread()
-    const { settings } = pool
-    const thread = this.connect(place)
+  async #start(index: number): Promise<Thread> {
+    const { config, isSpread, beginSpread, onFirstRestarted } = this.#deps
+    if (!isSpread()) await beginSpread()
+    const { settings } = config
+    const thread = this.connect(index)
     const { host } = thread
-    const { clock, faults, httpPorts } = pool.known
+    const { clock, faults, httpPorts } = config.latest
     const dead = this.at(thread)
     await host.call('feed', { threads: this.all.length })
     if (dead.length > 0) await host.call('recall', { nodes: dead })
@@ -115,10 +132,9 @@ export class Threads {
     if (faults !== undefined) await host.call('faults', faults)
     if (httpPorts !== undefined) await host.call('httpPorts', httpPorts)
     // They may have changed while the thread started.
-    if (pool.settings !== settings) await host.call('settings', { settings: pool.settings })
+    if (config.settings !== settings) await host.call('settings', { settings: config.settings })
     thread.isUp = true
-    // What it writes down for the next run begins anew.
-    if (place === 0) pool.notes.clear()
+    if (index === 0) onFirstRestarted()
     return thread
   }
 
@@ -128,7 +144,7 @@ export class Threads {
   }
 
   /** Takes in where nodes are, and who is gone. */
-  onBatch(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
+  update(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
     for (const id of removed) {
       if (this.#homes.get(id) !== thread) continue
       this.views.delete(id)
