@@ -1,7 +1,7 @@
 /**
- * What leaves a host: batches, about 30 a second while something happens, four and soon one while nothing but maintenance
- * goes on that finds everything in place, and none while nothing does. What changed the ring is never dropped; of traffic, what is over the cap is counted and forgotten at once, so that a storm of RPCs
- * costs next to nothing here.
+ * Collects a host's events into batches: about 30 per second during activity, four and then one during routine
+ * maintenance, and none when idle. Events that change the ring are never dropped. Traffic events over the cap are only
+ * counted, so an RPC storm costs almost nothing here.
  */
 import { isRoutine, type LabEvent } from '../../shared/events'
 import {
@@ -14,83 +14,83 @@ import {
 import type { HostBatch, Timed } from './protocol'
 
 export interface BatcherOptions {
-  /** Lab time now, ms. */
+  /** The current lab time. */
   atMs: () => number
-  /** The newest views of whatever changed; called once per batch. */
+  /** Returns the latest views of everything that changed. Called once per batch. */
   collect: () => Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'>
   send: (batch: HostBatch) => void
 }
 
-/** Batches on their way that nobody has taken in yet; above this, changes wait and are folded together. */
-const MAX_AHEAD = 4
-/** Only a sample of a flood arrives anyway, and copying full batches takes a tenth of the nodes' thread. */
+/** The maximum number of unacknowledged batches. Beyond it, changes wait and are coalesced. */
+const MAX_UNACKNOWLEDGED = 4
+/** A flood is only sampled anyway, and copying full batches takes a tenth of the thread's time. */
 const FLOOD_SHARE = 1 / 4
 
 export class Batcher {
   readonly #options: BatcherOptions
-  /** Traffic events in one batch; threads of one ring have the room for them together. */
+  /** The cap on traffic events per batch. The threads of one ring split the total between them. */
   maxTraffic = MAX_TRAFFIC_PER_BATCH
-  /** How much of that room the next batch gets. */
+  /** The fraction of that cap that the next batch gets. */
   #share = 1
   #events: Timed[] = []
-  #pulses = 0
+  #traffic = 0
   #dropped = 0
   #rpcs = 0
-  #ahead = 0
-  /** How long what is there may wait, ms; infinite when nothing is there. */
-  #patienceMs = Infinity
+  #unacknowledged = 0
+  /** How long pending data may wait; infinite when nothing is pending. */
+  #maxWaitMs = Infinity
   #lastMs = -Infinity
-  /** When something happened that was more than maintenance. */
-  #stirredAtMs = -Infinity
+  /** When something other than routine maintenance last happened. */
+  #activeAtMs = -Infinity
   #timer: NodeJS.Timeout | null = null
 
   constructor(options: BatcherOptions) {
     this.#options = options
   }
 
-  /** An event that always arrives. */
+  /** Emits an event that is never dropped. */
   emit(event: LabEvent): void {
-    this.changed(this.#keep(event))
+    this.changed(this.#append(event))
   }
 
-  /** An event that a busy stream may drop. */
+  /** Emits an event that may be dropped under load. */
   emitTraffic(event: LabEvent): void {
-    if (this.#pulses >= this.maxTraffic * this.#share) {
+    if (this.#traffic >= this.maxTraffic * this.#share) {
       this.#dropped++
       return
     }
-    this.#pulses++
-    const atMs = this.#keep(event)
+    this.#traffic++
+    const atMs = this.#append(event)
     if (isRoutine(event)) this.canWait()
     else this.changed(atMs)
   }
 
-  /** An RPC ended; it is counted even where its pulse is dropped. */
+  /** Counts a finished RPC, even if its traffic event is dropped. */
   countRpc(): void {
     this.#rpcs++
   }
 
-  /** Something that `collect` will find has changed. */
+  /** Signals a change that `collect` will report. */
   changed(atMs = this.#options.atMs()): void {
-    this.#stirredAtMs = atMs
+    this.#activeAtMs = atMs
     this.#due(BATCH_INTERVAL_MS)
   }
 
-  /** What `collect` will find is no news: it goes with whatever else does, or by and by. */
+  /** Signals a routine change, which can wait for the next batch. */
   canWait(): void {
-    const isCalm = this.#options.atMs() - this.#stirredAtMs > CALM_AFTER_MS
+    const isCalm = this.#options.atMs() - this.#activeAtMs > CALM_AFTER_MS
     this.#due(isCalm ? CALM_INTERVAL_MS : ROUTINE_INTERVAL_MS)
   }
 
-  /** Sends what there is now, so that an answer that follows comes after its effects. */
+  /** Sends pending data now, so that a reply arrives after its effects. */
   flush(): void {
     if (this.#isPending) this.#send()
   }
 
-  /** The other side has taken one batch in. */
+  /** The receiver has acknowledged a batch. */
   taken(): void {
-    this.#ahead = Math.max(0, this.#ahead - 1)
-    if (this.#isPending && this.#timer === null && this.#ahead < MAX_AHEAD) this.#arm()
+    this.#unacknowledged = Math.max(0, this.#unacknowledged - 1)
+    if (this.#isPending && this.#timer === null && this.#unacknowledged < MAX_UNACKNOWLEDGED) this.#arm()
   }
 
   stop(): void {
@@ -98,8 +98,8 @@ export class Batcher {
     this.#timer = null
   }
 
-  /** Stamped in place: an event that was told belongs to the stream. Returns the stamp. */
-  #keep(event: LabEvent): number {
+  /** Timestamps the event in place, since an emitted event belongs to the stream. Returns the timestamp. */
+  #append(event: LabEvent): number {
     const timed = event as Timed
     timed.atMs = this.#options.atMs()
     this.#events.push(timed)
@@ -107,25 +107,25 @@ export class Batcher {
   }
 
   get #isPending(): boolean {
-    return this.#patienceMs !== Infinity
+    return this.#maxWaitMs !== Infinity
   }
 
   #due(withinMs: number): void {
-    if (withinMs >= this.#patienceMs) return
-    this.#patienceMs = withinMs
-    if (this.#ahead < MAX_AHEAD) this.#arm()
+    if (withinMs >= this.#maxWaitMs) return
+    this.#maxWaitMs = withinMs
+    if (this.#unacknowledged < MAX_UNACKNOWLEDGED) this.#arm()
   }
 
   #arm(): void {
     this.stop()
-    // What can wait waits for company; all else goes as soon as the batch before lets it.
-    const sinceMs = this.#patienceMs === BATCH_INTERVAL_MS ? this.#options.atMs() - this.#lastMs : 0
-    const delayMs = Math.max(0, this.#patienceMs - sinceMs)
+    // Routine events wait to be batched. Others go out once the minimum interval has passed.
+    const sinceMs = this.#maxWaitMs === BATCH_INTERVAL_MS ? this.#options.atMs() - this.#lastMs : 0
+    const delayMs = Math.max(0, this.#maxWaitMs - sinceMs)
     this.#timer = setTimeout(() => this.#send(), delayMs)
   }
 
   #send(): void {
-    // The collector may still have something to tell.
+    // `collect` may emit more events.
     const collected = this.#options.collect()
     this.stop()
     const events = this.#events
@@ -134,12 +134,12 @@ export class Batcher {
     const atMs = this.#options.atMs()
     this.#share = dropped > this.maxTraffic ? FLOOD_SHARE : 1
     this.#events = []
-    this.#pulses = 0
+    this.#traffic = 0
     this.#dropped = 0
     this.#rpcs = 0
-    this.#patienceMs = Infinity
+    this.#maxWaitMs = Infinity
     this.#lastMs = atMs
-    this.#ahead++
+    this.#unacknowledged++
     this.#options.send({ ...collected, atMs, events, droppedPulses: dropped, rpcs })
   }
 }

@@ -1,4 +1,4 @@
-/** Puts or gets as fast as they go, for measurements: a closed loop with a fixed number in flight. */
+/** Benchmark load: a closed loop of puts or gets with a fixed number in flight. */
 import { quantile } from '../../shared/util/quantile'
 import { performance } from 'node:perf_hooks'
 import { LabFailure } from './failure'
@@ -9,10 +9,10 @@ export interface WorkloadDeps {
   get: (key: string) => Promise<unknown>
 }
 
-/** Keys that a workload cycles through. */
+/** How many keys a workload cycles through. */
 export const WORKLOAD_KEYS = 10_000
 
-/** Runs `count` requests over keys `prefix` + number; gets read what a put workload of the same prefix wrote. */
+/** Runs `count` requests on the keys `prefix` + number. Gets read what a put workload with the same prefix wrote. */
 export async function runWorkload(request: WorkloadRequest, deps: WorkloadDeps): Promise<WorkloadResult> {
   const { op, count, inFlight, valueBytes, prefix, first = 0 } = request
   const value = new Uint8Array(valueBytes).fill(120)
@@ -40,10 +40,10 @@ export async function runWorkload(request: WorkloadRequest, deps: WorkloadDeps):
   return { count, failed, tookMs, perSecond: (count / tookMs) * 1000, p50Ms: at(0.5), p99Ms: at(0.99) }
 }
 
-/** The part of a running node that `measureLinks` asks. */
+/** The part of a running node that `measureLinks` uses. */
 export type LinkEnd<T> = { roundTrip: (to: T) => Promise<void>; isLinked: (to: T) => boolean }
 
-/** The median of `count` round trips between random pairs of at least two nodes, one at a time, µs. */
+/** The median of `count` sequential round trips between random pairs of nodes, in µs. Needs at least two nodes. */
 export async function measureLinks<T extends LinkEnd<T>>(nodes: readonly T[], count: number): Promise<number> {
   const took = new Float64Array(count)
   for (let i = 0; i < count; i++) {
@@ -51,7 +51,7 @@ export async function measureLinks<T extends LinkEnd<T>>(nodes: readonly T[], co
     const to = (from + 1 + Math.floor(Math.random() * (nodes.length - 1))) % nodes.length
     const [a, b] = [nodes[from], nodes[to]]
     if (a === undefined || b === undefined) throw new LabFailure('conflict', `too few nodes: ${nodes.length}`)
-    // To open a link is no round trip.
+    // Do not measure the time to open the link.
     if (!a.isLinked(b)) await a.roundTrip(b)
     const startedMs = performance.now()
     await a.roundTrip(b)

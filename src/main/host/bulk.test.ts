@@ -18,7 +18,7 @@ function setUp(put: (one: Put) => Promise<void> = async () => undefined, origin?
   const tasks = new BulkTasks({
     atMs: () => 7,
     lastNumber: () => 3,
-    // Ids in the order of the last figures: the way around is another than that of the keys.
+    // Ids sort by the last digits, so ring order differs from key order.
     hash: (key) => [...key].reverse().join(''),
     origin: origin ?? (() => `any ${++origins}`),
     changed: () => void changes++,
@@ -36,7 +36,7 @@ function setUp(put: (one: Put) => Promise<void> = async () => undefined, origin?
 
 const base = { task: 't', title: 'Test', from: null }
 
-test('generated keys go on behind the last number, at most 64 at once', async () => {
+test('generated keys continue after the last number, at most 64 at once', async () => {
   const { tasks, puts, inFlight } = setUp()
   const view = await tasks.run({ ...base, source: { kind: 'generate', count: 500, prefix: 'user:' } })
   expect(view).toMatchObject({ task: 't', done: 500, total: 500, state: 'done', startedAtMs: 7 })
@@ -49,14 +49,14 @@ test('generated keys go on behind the last number, at most 64 at once', async ()
   expect(tasks.takeChanges()).toEqual([])
 })
 
-test('entries are put as they are, from the node asked for', async () => {
+test('entries are put as they are, from the requested node', async () => {
   const { tasks, puts } = setUp()
   const entries = [{ key: 'a', encoding: 'base64' as const, data: 'aGk=', ttlMs: 5 }]
   await tasks.run({ ...base, from: 'n1', source: { kind: 'entries', entries } })
   expect(puts).toEqual([{ from: 'n1', key: 'a', value: 'hi', ttlMs: 5 }])
 })
 
-test('of large values a few are under way at once', async () => {
+test('only a few large values are in flight at once', async () => {
   const { tasks, inFlight } = setUp()
   const large = { encoding: 'utf8' as const, data: 'v'.repeat(1024 * 1024), ttlMs: 0 }
   await tasks.run({ ...base, source: { kind: 'entries', entries: [...'abcdef'].map((key) => ({ key, ...large })) } })
@@ -81,7 +81,7 @@ test('of entries with the same key the last one is put, and all are counted', as
   expect(puts.map(({ key, value }) => `${key}=${value}`)).toEqual(['a=last', 'b=other'])
 })
 
-test('a put is tried once more from another node, unless a node was asked for', async () => {
+test('a put is tried once more from another node, unless the caller named a node', async () => {
   const gone = async ({ from }: Put): Promise<void> => {
     if (from === 'any 1' || from === 'n1') throw new ChordError('unavailable', 'node is gone')
   }

@@ -1,6 +1,6 @@
 /**
- * Many puts as one task: bounded in flight, with progress, and cancelled between two puts. They go around the ring: keys
- * that lie together belong to one owner, which then costs a link once and not for every key.
+ * Runs many puts as one cancellable task, with bounded concurrency and progress reports. Keys are put in ring order:
+ * adjacent keys have the same owner, so its link is opened once rather than for every key.
  */
 import type { Id } from '../../shared/ids'
 import type { TaskView } from '../../shared/model'
@@ -9,22 +9,22 @@ import { LabFailure, failureOf } from './failure'
 import type { BulkEntry, BulkRequest } from './protocol'
 import { bytesOf } from './keys/values'
 
-/** Puts under way at once. */
+/** The maximum number of concurrent puts. */
 export const BULK_IN_FLIGHT = 64
-/** Fewer where values are large, so that none waits behind others until its deadline: about so many characters. */
+/** Limits the characters in flight, so that large values do not queue until their deadline. */
 const CHARS_IN_FLIGHT = 4 * 1024 * 1024
-/** Keys that are put in one way around the ring. */
+/** How many keys are put in one pass around the ring. */
 const LAP = 20_000
-/** Neighbouring keys that start at the same node when any will do. */
+/** How many adjacent keys start from the same node when the caller names none. */
 const RUN = 256
 
 export interface BulkDeps {
   atMs: () => number
   hash: (key: string) => Id
-  /** A running node; another one each time. */
+  /** Returns a running node, a different one each time. */
   origin: () => Id
   put: (from: Id, key: string, value: Uint8Array, ttlMs: number) => Promise<unknown>
-  /** The largest number in use behind a prefix, so that generated keys are new ones. */
+  /** The highest number in use after a prefix, so that generated keys are new. */
   lastNumber: (prefix: string) => number
   /** A task's view changed. */
   changed: () => void
@@ -39,7 +39,7 @@ export class BulkTasks {
     this.#deps = deps
   }
 
-  /** The newest views of tasks that moved since the last call. */
+  /** The latest views of the tasks that changed since the last call. */
   takeChanges(): TaskView[] {
     const changed = [...this.#dirty.values()].map((view) => ({ ...view }))
     this.#dirty = new Map()
@@ -56,7 +56,7 @@ export class BulkTasks {
     for (const view of [...this.#running.values()]) this.#end(view, 'cancelled')
   }
 
-  /** Runs a task to its end; the answer says how it ended. */
+  /** Runs a task and returns its final state. */
   async run({ task, title, from, source }: BulkRequest): Promise<TaskView> {
     const entries = source.kind === 'entries' ? source.entries.values() : this.#generate(source)
     const total = source.kind === 'entries' ? source.entries.length : source.count
@@ -74,7 +74,7 @@ export class BulkTasks {
         this.#touch(view)
       }
     }
-    // The queue itself fails when no node is left to start at.
+    // The queue itself fails when no node is left to start from.
     const ended = (): Promise<void> => worker().catch((cause) => this.#end(view, 'failed', failureOf(cause).message))
     const chars = source.kind === 'entries' ? source.entries.reduce((sum, { data }) => sum + data.length, 0) : 0
     const fitting = Math.ceil((CHARS_IN_FLIGHT * total) / (chars + 1))
@@ -83,7 +83,7 @@ export class BulkTasks {
     return { ...view }
   }
 
-  /** Once more from elsewhere when any node will do: the first may have gone meanwhile. */
+  /** If the caller named no origin, retries once from another node: the first may have gone. */
   async #put(entry: BulkEntry, origin: Id, from: Id | null): Promise<void> {
     const { put } = this.#deps
     const value = bytesOf(entry)
@@ -95,7 +95,10 @@ export class BulkTasks {
     }
   }
 
-  /** Entries in the order of their ids, lap by lap; of those with the same key in one lap the last, counted for all. */
+  /**
+   * Yields entries in id order, one lap at a time. Of duplicate keys in a lap, only the last is put, and it counts for
+   * all.
+   */
   async *#around(entries: Iterable<BulkEntry>, from: Id | null): AsyncGenerator<Stop> {
     for (const lap of laps(entries)) {
       const byKey = new Map<string, { entry: BulkEntry; count: number; id: Id }>()
@@ -139,12 +142,12 @@ export class BulkTasks {
 
 type Generated = Extract<BulkRequest['source'], { kind: 'generate' }>
 
-/** Digits of generated numbers up to `last`. */
+/** The number of digits for generated numbers up to `last`. */
 export function widthOf(last: number): number {
   return Math.max(4, String(last).length)
 }
 
-/** One put: the last entry of its key, where it starts, and how many entries it stands for. */
+/** One put: the last entry for its key, its origin, and how many entries it represents. */
 interface Stop {
   entry: BulkEntry
   origin: Id
@@ -164,7 +167,7 @@ function* laps(entries: Iterable<BulkEntry>): Generator<BulkEntry[]> {
 
 const PLANS = ['free', 'plus', 'pro']
 
-/** A small value as a user record of an application might be. */
+/** A small value that resembles an application's user record. */
 function sampleValue(n: number): string {
   return JSON.stringify({ id: n, plan: PLANS[n % PLANS.length], visits: (n * 7919) % 1000 })
 }

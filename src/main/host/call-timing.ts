@@ -1,12 +1,12 @@
-/** What the record keeps of a call beside its event, from what travelled with the call. */
+/** Derives the timing of a call, for the recording, from the trace data that travelled with it. */
 import type { LabEvent } from '../../shared/events'
 import type { RpcTiming } from '../../shared/recording/rpc-columns'
 import type { CallTrace } from '../chord/tracing'
 
 /**
- * `clockAtMs` is the lab time at the zero of this thread's monotonic clock. When a request arrived is told on its
- * callee's clock, which is this one for nodes of this host. A time that lies outside of the call is of another clock: the way
- * there is then taken for as long as the way back.
+ * `clockAtMs` is the lab time at zero on this thread's monotonic clock. The arrival time is on the callee's clock,
+ * which is the same clock for nodes of this host. An arrival time outside the call must come from another clock; then
+ * both directions are assumed to take equally long.
  */
 export function timingOf(
   event: LabEvent & { type: 'rpc' },
@@ -18,7 +18,7 @@ export function timingOf(
   const { arrivedMs, queueMs, handlerMs } = served
   const thereMs = arrivedMs + clockAtMs - event.startedMs
   const wireMs = event.tookMs - queueMs - handlerMs
-  // Told in whole microseconds.
+  // Times are reported in whole microseconds.
   const isWithin = thereMs >= -0.001 && thereMs <= wireMs + 0.002
   const thereGuessMs = Math.max(0, wireMs / 2)
   return {

@@ -1,37 +1,39 @@
 import { expect, test } from 'vitest'
 import { CommandQueues } from './command-queue'
 
-test('turns with one node come one after the other, those with another do not wait, and a failure ends a turn', async () => {
-  const turns = new CommandQueues()
-  const said: string[] = []
+test('commands for one node run in sequence, those for another do not wait, and a failure unlocks the queue', async () => {
+  const queues = new CommandQueues()
+  const log: string[] = []
   let finish = (): void => {}
-  const first = turns.during('a', async () => {
-    said.push('first begins')
+  const first = queues.during('a', async () => {
+    log.push('first begins')
     await new Promise<void>((resolve) => (finish = resolve))
-    said.push('first ends')
+    log.push('first ends')
     throw new Error('no luck')
   })
-  const second = turns.during('a', () => said.push('second'))
-  await turns.during('b', () => said.push('other'))
-  expect(said).toEqual(['first begins', 'other'])
+  const second = queues.during('a', () => log.push('second'))
+  await queues.during('b', () => log.push('other'))
+  expect(log).toEqual(['first begins', 'other'])
   finish()
   await expect(first).rejects.toThrow('no luck')
   await second
-  expect(said).toEqual(['first begins', 'other', 'first ends', 'second'])
+  expect(log).toEqual(['first begins', 'other', 'first ends', 'second'])
 })
 
-test('the end of the run ends every wait, and hands over what comes too late', async () => {
-  const turns = new CommandQueues()
+test('the end of the run cancels every wait, and passes on late results', async () => {
+  const queues = new CommandQueues()
   let bring: (value: string) => void = () => {}
   const late: string[] = []
-  const end = await turns.begin('a')
-  const waiting = turns.during('a', () => 'never')
-  const coming = turns.run.unlessOver(new Promise<string>((resolve) => (bring = resolve)), (value) => late.push(value))
-  turns.run.end('lab was reset')
+  const end = await queues.begin('a')
+  const waiting = queues.during('a', () => 'never')
+  const pending = queues.run.unlessOver(new Promise<string>((resolve) => (bring = resolve)), (value) =>
+    late.push(value)
+  )
+  queues.run.end('lab was reset')
   await expect(waiting).rejects.toMatchObject({ code: 'cancelled', message: 'lab was reset' })
-  await expect(coming).rejects.toThrow('lab was reset')
+  await expect(pending).rejects.toThrow('lab was reset')
   bring('server')
   await expect.poll(() => late).toEqual(['server'])
   end()
-  await expect(turns.begin('b')).rejects.toThrow('lab was reset')
+  await expect(queues.begin('b')).rejects.toThrow('lab was reset')
 })

@@ -1,25 +1,25 @@
 /**
- * One queue for each node: commands that take a while (come up, leave, restart, forget) have their turn one after the
- * other, so that none finds the node half way into another one. Commands that are done within one turn of the event loop
- * (crash, hang, resume) need no queue: nothing can come between, and whoever waits for the node looks again afterwards.
+ * One queue per node serializes its slow commands (start, leave, restart, forget), so that none finds the node halfway
+ * through another. Commands that finish in one tick of the event loop (crash, hang, resume) need no queue: nothing can
+ * interleave with them, and a waiting command checks the node's state again.
  */
 import type { Id } from '../../shared/ids'
 import { Lifetime } from './lifetime'
 
-/** Ends a turn; more than once does no harm. */
-export type EndTurn = () => void
+/** Lets the next command in the queue run. Idempotent. */
+export type Unlock = () => void
 
-/** The commands of one run of the ring, from a reset to the next: after its end none of them goes on. */
+/** The queues of one run of the ring, from one reset to the next. No command continues after the run ends. */
 export class CommandQueues {
   readonly run = new Lifetime()
   readonly #last = new Map<Id, Promise<void>>()
 
-  /** Waits for a turn with the node, which may not exist yet. Throws LabFailure when the run ends first. */
-  async begin(node: Id): Promise<EndTurn> {
+  /** Waits for exclusive access to the node, which may not exist yet. Throws LabFailure if the run ends first. */
+  async begin(node: Id): Promise<Unlock> {
     const before = this.#last.get(node) ?? Promise.resolve()
-    let end: EndTurn = () => {}
-    const turn = new Promise<void>((resolve) => (end = resolve))
-    const mine = before.then(() => turn)
+    let end: Unlock = () => {}
+    const released = new Promise<void>((resolve) => (end = resolve))
+    const mine = before.then(() => released)
     this.#last.set(node, mine)
     void mine.then(() => this.#last.get(node) === mine && this.#last.delete(node))
     try {
@@ -31,7 +31,7 @@ export class CommandQueues {
     return end
   }
 
-  /** Does `work` in a turn with the node. */
+  /** Runs `work` with exclusive access to the node. */
   async during<T>(node: Id, work: () => Promise<T> | T): Promise<T> {
     const end = await this.begin(node)
     try {

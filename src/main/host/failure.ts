@@ -1,4 +1,4 @@
-/** The one error of the lab: a code for programs and a sentence that names the value for people. */
+/** The lab's only error type: a code for programs, and a message for people that names the offending value. */
 import type { Failure, FailureCode } from '../../shared/api/contract'
 import { messageOf } from '../../shared/util/errors'
 import { ChordError, type ChordErrorCode } from '../chord/errors'
@@ -24,7 +24,7 @@ const FROM_CHORD: Record<ChordErrorCode, FailureCode> = {
   internal: 'internal'
 }
 
-/** Whatever was thrown, as plain data for a reply. */
+/** Converts any thrown value to plain data for a reply. */
 export function failureOf(cause: unknown): Failure {
   if (cause instanceof LabFailure) return { code: cause.code, message: cause.message }
   if (cause instanceof ChordError) return { code: FROM_CHORD[cause.code], message: cause.message }

@@ -13,9 +13,9 @@ import type { RpcHandlers } from '../chord/messages'
 const SELF: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
 const PEER: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
 
-/** A gate before a core that says what it was asked; `lives` is who answers at the peer's address. */
-function gateBefore(core: Partial<RpcHandlers>, lives: NodeRef): { answers: RpcHandlers; refused: string[] } {
-  const call = () => Promise.resolve({ node: lives, life: 'a1' })
+/** Guards around a core that logs its calls. `responder` is the node that answers at the peer's address. */
+function gateBefore(core: Partial<RpcHandlers>, responder: NodeRef): { answers: RpcHandlers; refused: string[] } {
+  const call = () => Promise.resolve({ node: responder, life: 'a1' })
   const refused: string[] = []
   const answers = guardHandlers(core as RpcHandlers, new Tracing(), {
     self: SELF,
@@ -26,11 +26,11 @@ function gateBefore(core: Partial<RpcHandlers>, lives: NodeRef): { answers: RpcH
   return { answers, refused }
 }
 
-test('whoever introduces itself is heard where it lives at the address that it names, and else answered in vain', async () => {
-  const heard: string[] = []
+test('a notify is handled only if its sender answers at the address that it names', async () => {
+  const received: string[] = []
   const core: Partial<RpcHandlers> = {
     notify: ({ node }) => {
-      heard.push(node.address)
+      received.push(node.address)
       throw new ChordError('refused', 'it keeps 3 copies')
     }
   }
@@ -40,5 +40,5 @@ test('whoever introduces itself is heard where it lives at the address that it n
   expect(genuine.refused).toEqual([`Notify ${PEER.address} it keeps 3 copies`])
   const false_ = gateBefore(core, { ...PEER, id: '8'.repeat(40) })
   expect(await false_.answers.notify(request, 1000)).toEqual({})
-  expect([heard, false_.refused]).toEqual([[PEER.address], []])
+  expect([received, false_.refused]).toEqual([[PEER.address], []])
 })

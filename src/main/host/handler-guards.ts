@@ -1,6 +1,6 @@
 /**
- * What a real node does beside the core with what it is asked: one table by method, made once. Most methods have nothing here,
- * and are answered by the core alone.
+ * Wraps the RPC handlers of the protocol core with the extra checks that a real node needs. The table is built once;
+ * most methods go straight to the core.
  */
 import type { NodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
@@ -14,23 +14,23 @@ import type { RpcHandlers } from '../chord/messages'
 
 export interface HandlerGuardDeps {
   readonly self: NodeRef
-  /** The way to those who introduce themselves. */
+  /** Used to verify peers that introduce themselves. */
   readonly transport: Pick<Transport, 'call' | 'isLinked'>
   readonly customPeers: CustomPeers
-  /** Told of nodes that the ring turns away: those that keep their copies by other rules. */
+  /** Called for each peer that the ring rejects because it replicates by different rules. */
   refused(one: Refused): void
 }
 
-/** The answers of the core with what `deps` add to them. */
+/** Returns the core's handlers with the guards added. */
 export function guardHandlers(
-  answers: RpcHandlers,
+  handlers: RpcHandlers,
   tracing: Tracing,
-  { self, transport, customPeers: plain, refused }: HandlerGuardDeps
+  { self, transport, customPeers, refused }: HandlerGuardDeps
 ): RpcHandlers {
   const isGenuine = verifyPeers(self, transport)
   const notify: RpcHandlers['notify'] = (request, timeoutMs) => {
     try {
-      return answers.notify(request, timeoutMs)
+      return handlers.notify(request, timeoutMs)
     } catch (cause) {
       const { code, message } = ChordError.from(cause)
       const peer = request.node.address
@@ -39,13 +39,13 @@ export function guardHandlers(
     }
   }
   return {
-    ...answers,
-    ...plain.around(answers),
+    ...handlers,
+    ...customPeers.around(handlers),
     notify: (request, timeoutMs) => {
       const found = isGenuine(request.node, timeoutMs)
       if (found === true) return notify(request, timeoutMs)
       const by = tracing.current
-      // Who is not believed is answered as if it had never come: who lives, and was only slow, will come again.
+      // Ignore a notify from an unverified peer. A real but slow peer will retry.
       return found.then((is) => (is ? tracing.within(by, () => notify(request, timeoutMs)) : {}))
     }
   }

@@ -1,4 +1,4 @@
-/** The faults of a host's nodes: what the lab says of them goes into the table, and what the table sees goes to the lab. */
+/** Connects the lab to a host's fault table: applies the lab's faults and watches, and reports what the table sees. */
 import type { Decision } from '../../shared/api/held-messages'
 import type { FaultableMessage } from '../faults/message'
 import type { FaultTable } from '../faults/table'
@@ -12,7 +12,10 @@ export class HostFaults {
   #watched = new Set<string>()
   #hits: WatchHit[] = []
 
-  /** `clockAtMs` is lab time at the zero of the nodes' clock; `changed` says that there is something to be taken. */
+  /**
+   * `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals that `takeChanges` has something to
+   * return.
+   */
   constructor(factory: NodeFactory, clockAtMs: number, changed: () => void) {
     this.#factory = factory
     this.#clockAtMs = clockAtMs
@@ -35,10 +38,10 @@ export class HostFaults {
     this.#watched = wanted
   }
 
-  /** Decides over held messages; returns how many were there. */
+  /** Applies a decision to held messages, and returns how many it found. */
   decide(held: string[] | null, decision: Decision, ms: number): number {
-    const { heldMessages: tray } = this.#table
-    return tray.decide(held ?? tray.views.map((view) => view.held), decision, ms)
+    const { heldMessages } = this.#table
+    return heldMessages.decide(held ?? heldMessages.views.map((view) => view.held), decision, ms)
   }
 
   takeChanges(): Pick<HostBatch, 'held' | 'hits' | 'touched'> {
@@ -52,7 +55,7 @@ export class HostFaults {
     }
   }
 
-  /** All messages in hand. */
+  /** All held messages. */
   whole(): Pick<HostBatch, 'held'> {
     return { held: { added: [...this.#table.heldMessages.views], gone: [] } }
   }
@@ -63,7 +66,7 @@ export class HostFaults {
       message,
       seen: (message) => {
         const { clock } = this.#factory
-        // Here, at this moment, and not when the lab has heard of it.
+        // Pause right here, rather than when the lab learns of the hit.
         if (pauses) clock.setRate(clock.rate, true)
         this.#hit(name, message)
         return holds

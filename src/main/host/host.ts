@@ -1,6 +1,6 @@
 /**
- * A host: one thread's worth of nodes. Plain commands come in, plain batches go out; whether a thread lies between it
- * and the lab makes no difference to either.
+ * A host runs the nodes of one thread. It takes commands and emits batches, both as plain data, so it works the same in
+ * the lab's thread or in a worker.
  */
 import type { NodeEvent } from '../../shared/events'
 import { type Id, idSpace } from '../../shared/ids'
@@ -32,7 +32,7 @@ import { measureLinks, runWorkload } from './bench-load'
 
 type Handlers = { [O in HostOp]: (request: HostRequest<O>) => Promise<HostResponse<O>> | HostResponse<O> }
 
-/** Commands whose effects need not be in a batch before they are answered: there may be thousands a second. */
+/** Commands that return without flushing a batch first, because there may be thousands per second. */
 const UNFLUSHED: ReadonlySet<HostOp> = new Set([
   'request',
   'keys',
@@ -48,40 +48,40 @@ const UNFLUSHED: ReadonlySet<HostOp> = new Set([
 export class Host {
   readonly #meter: LoadMeter
   readonly #index: KeyIndex
-  readonly #roster = new NodeTable()
+  readonly #nodeTable = new NodeTable()
   readonly #factory: NodeFactory
   readonly #reporter: Reporter
   readonly #lifecycle: Lifecycle
   readonly #tasks: BulkTasks
   readonly #requests: UserRequests
-  readonly #measured = new LinkStats()
+  readonly #linkStats = new LinkStats()
   readonly #faults: HostFaults
   readonly #handlers: Handlers
   readonly #atMs: () => number
   #lookups = 0
 
-  /** `heard` is told what the nodes tell, before the lab is. */
-  constructor(options: HostOptions, send: (batch: HostBatch) => void, heard: (event: NodeEvent) => void = () => {}) {
+  /** `onEvent` receives each node event before the lab does. */
+  constructor(options: HostOptions, send: (batch: HostBatch) => void, onEvent: (event: NodeEvent) => void = () => {}) {
     const atMs = labTime(options)
     this.#atMs = atMs
     const { settings, isExtra } = options
     const clock = new SystemClock()
-    const roster = this.#roster
+    const nodeTable = this.#nodeTable
     this.#meter = new LoadMeter(atMs)
     this.#index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
     this.#tasks = new BulkTasks({
       atMs,
       hash: (key) => this.#factory.hash(key),
-      origin: () => roster.origin(null).self.id,
+      origin: () => nodeTable.origin(null).self.id,
       put: (from, key, value, ttlMs) =>
         followWrite(this.#index, { key, deleted: false, ttlMs }, () => this.#requestOf(from).put(key, value, ttlMs)),
       lastNumber: (prefix) => this.#index.lists.lastNumber(prefix),
-      changed: () => this.#reporter.outbox.changed()
+      changed: () => this.#reporter.batcher.changed()
     })
     const index = this.#index
     const meter = this.#meter
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
-      heard(event)
+      onEvent(event)
       this.#reporter.onEvent(event, trace)
     }
     this.#factory = new NodeFactory({
@@ -92,7 +92,7 @@ export class Host {
       emit,
       moved: meter.moved,
       servicesChanged: (node) => this.#reporter.servicesChanged(node),
-      isOurs: (address) => roster.knew(address),
+      isOurs: (address) => nodeTable.knew(address),
       dataDir: options.dataDir,
       passphrase: options.passphrase,
       isExtra,
@@ -101,13 +101,13 @@ export class Host {
     })
     const takeTasks = (): HostBatch['tasks'] => this.#tasks.takeChanges()
     const clockAtMs = atMs() - clock.now()
-    this.#faults = new HostFaults(this.#factory, clockAtMs, () => this.#reporter.outbox.changed())
+    this.#faults = new HostFaults(this.#factory, clockAtMs, () => this.#reporter.batcher.changed())
     const takeHeld = (): Pick<HostBatch, 'held' | 'hits' | 'touched'> => this.#faults.takeChanges()
-    const measured = this.#measured
+    const linkStats = this.#linkStats
     const replicas = (): number => this.#factory.settings.replicas ?? 1
-    const counts = { roster, index, meter, measured, replicas }
+    const counts = { nodeTable, index, meter, linkStats, replicas }
     this.#reporter = new Reporter({ ...counts, atMs, clockAtMs, takeTasks, takeHeld, send })
-    this.#lifecycle = new Lifecycle({ roster, factory: this.#factory, reporter: this.#reporter, index, atMs })
+    this.#lifecycle = new Lifecycle({ nodeTable, factory: this.#factory, reporter: this.#reporter, index, atMs })
     this.#requests = new UserRequests({
       hash: (key) => this.#factory.hash(key),
       atMs,
@@ -125,29 +125,29 @@ export class Host {
       const { code, message } = failureOf(cause)
       throw new LabFailure(code, message, { cause })
     } finally {
-      if (!UNFLUSHED.has(op)) this.#reporter.outbox.flush()
+      if (!UNFLUSHED.has(op)) this.#reporter.batcher.flush()
     }
   }
 
-  /** Takes in a node whose server and records the caller has; on the ring it gets by the caller. */
-  adopt(server: RingServer, self: NodeRef, own: PerNodeDeps): RunningNode {
-    return this.#lifecycle.adopt(server, self, own)
+  /** Adds a node whose server and store the caller has created. The caller also joins it to the ring. */
+  adopt(server: RingServer, self: NodeRef, deps: PerNodeDeps): RunningNode {
+    return this.#lifecycle.adopt(server, self, deps)
   }
 
-  /** Live keys that a node holds. */
+  /** How many live keys a node holds. */
   heldBy(node: Id): number {
     return this.#index.heldBy(node)
   }
 
-  /** How everything is now, for somebody who knows nothing yet. What had changed until then is sent before. */
+  /** The full current state, for a new observer. Pending changes are flushed first. */
   whole(): HostBatch {
-    this.#reporter.outbox.flush()
+    this.#reporter.batcher.flush()
     return { ...this.#reporter.whole(), ...this.#faults.whole() }
   }
 
-  /** The other side has taken a batch in. */
+  /** The receiver has acknowledged a batch. */
   taken(): void {
-    this.#reporter.outbox.taken()
+    this.#reporter.batcher.taken()
   }
 
   async close(): Promise<void> {
@@ -159,23 +159,23 @@ export class Host {
   }
 
   #table({ passphrase }: HostOptions): Handlers {
-    const roster = this.#roster
+    const nodeTable = this.#nodeTable
     const factory = this.#factory
     const reporter = this.#reporter
     const lifecycle = this.#lifecycle
     const tasks = this.#tasks
     return {
-      add: async ({ id, port, process: isApart }) => {
-        if (isApart === true) throw new LabFailure('conflict', 'this lab starts no processes')
+      add: async ({ id, port, process: inProcess }) => {
+        if (inProcess === true) throw new LabFailure('conflict', 'this lab cannot start processes')
         return { node: await lifecycle.add(id, port) }
       },
       attach: () => {
-        throw new LabFailure('conflict', 'this lab observes no other processes')
+        throw new LabFailure('conflict', 'this lab cannot attach to other processes')
       },
       others: ({ nodes, ports = [], shown }) => {
         for (const { address } of nodes) allowNetworkOf(parseAddress(address)?.host ?? address)
-        roster.others = nodes
-        roster.otherPorts = ports
+        nodeTable.others = nodes
+        nodeTable.otherPorts = ports
         factory.setRing(nodes, shown)
         return {}
       },
@@ -183,8 +183,8 @@ export class Host {
       start: (request) => lifecycle.starts.start(request),
       crash: ({ node }) => lifecycle.crash(node),
       crashMany: ({ nodes }) => {
-        // Whether all are there is looked at before the first one goes.
-        for (const node of nodes) roster.up(node)
+        // Check that all nodes are up before crashing any.
+        for (const node of nodes) nodeTable.up(node)
         return { keysLost: nodes.reduce((sum, node) => sum + lifecycle.crash(node).keysLost, 0) }
       },
       stake: ({ nodes }) => ({ keys: this.#index.heldOnlyBy(new Set(nodes)) }),
@@ -193,7 +193,7 @@ export class Host {
       hang: ({ node }) => ({ node: lifecycle.hang(node) }),
       resume: ({ node }) => ({ node: lifecycle.resume(node) }),
       declareGone: ({ node }) => {
-        for (const row of roster.rows) if (row.id !== node) row.running?.node.declareGone(node)
+        for (const entry of nodeTable.entries) if (entry.id !== node) entry.running?.node.declareGone(node)
         return {}
       },
       forget: async ({ node }) => {
@@ -206,10 +206,10 @@ export class Host {
         return {}
       },
       views: () => ({ nodes: reporter.views() }),
-      rpcs: ({ node }) => ({ rows: roster.row(node).rpcRows() }),
+      rpcs: ({ node }) => ({ rows: nodeTable.entry(node).rpcRows() }),
       ...this.#requestTable(),
       ...this.#diskTable(passphrase),
-      ...keyAnswers(this.#index, () => roster.liveIds(), this.#atMs),
+      ...keyAnswers(this.#index, () => nodeTable.liveIds(), this.#atMs),
       clock: ({ rate, paused }) => {
         factory.clock.setRate(rate, paused)
         return {}
@@ -229,7 +229,7 @@ export class Host {
     }
   }
 
-  /** What a pool of threads asks. */
+  /** The operations that a pool of threads calls. */
   #poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
     const factory = this.#factory
     const index = this.#index
@@ -238,13 +238,13 @@ export class Host {
       found: async (request) => ({ founders: await this.#lifecycle.starts.found(request) }),
       feed: ({ threads }) => {
         this.#lifecycle.starts.threads = threads
-        this.#reporter.outbox.maxTraffic = Math.ceil(MAX_TRAFFIC_PER_BATCH / threads)
+        this.#reporter.batcher.maxTraffic = Math.ceil(MAX_TRAFFIC_PER_BATCH / threads)
         if (threads === 1) index.feed = null
         else if (index.feed === null) index.publishTo(new ChangeFeed(atMs))
         return {}
       },
       sync: () => {
-        this.#reporter.outbox.flush()
+        this.#reporter.batcher.flush()
         return { atMs: atMs() }
       },
       note: async ({ nodes }) => {
@@ -255,7 +255,7 @@ export class Host {
     }
   }
 
-  /** What lies in the data folder, where the lab has one. */
+  /** The operations on the data folder, if the lab has one. */
   #diskTable(passphrase: string | undefined): Pick<Handlers, 'session' | 'kept' | 'unlist' | 'replace'> {
     const factory = this.#factory
     return {
@@ -284,14 +284,14 @@ export class Host {
         return {}
       },
       decide: ({ held, decision, ms }) => ({ decided: this.#faults.decide(held, decision, ms) }),
-      ping: ({ node, to, timeoutMs }) => this.#roster.up(node).ping(to, timeoutMs),
-      order: async ({ node, order }) => ({ answer: await this.#roster.up(node).node.order(order) }),
-      measured: ({ sinceMs }) => ({ atMs: this.#atMs(), cells: this.#measured.pairs(sinceMs) })
+      ping: ({ node, to, timeoutMs }) => this.#nodeTable.up(node).ping(to, timeoutMs),
+      order: async ({ node, order }) => ({ answer: await this.#nodeTable.up(node).node.order(order) }),
+      measured: ({ sinceMs }) => ({ atMs: this.#atMs(), cells: this.#linkStats.pairs(sinceMs) })
     }
   }
 
   #requestTable(): Pick<Handlers, 'request' | 'bulk' | 'cancel' | 'workload' | 'ringLink'> {
-    const roster = this.#roster
+    const nodeTable = this.#nodeTable
     const tasks = this.#tasks
     return {
       request: (request) => this.#requests.run(request, () => this.#requestOf(request.from)),
@@ -306,26 +306,26 @@ export class Host {
           get: (key) => this.#requestOf(null).get(key)
         }),
       ringLink: async ({ count }) => {
-        const running = [...roster.rows].flatMap(({ running: up }) => (up === null ? [] : [up]))
+        const running = [...nodeTable.entries].flatMap(({ running: up }) => (up === null ? [] : [up]))
         return { oneUs: await measureLinks(running, count) }
       }
     }
   }
 
   #upNodes(): ChordNode[] {
-    return [...this.#roster.rows].flatMap(({ running }) => (running === null ? [] : [running.node]))
+    return [...this.#nodeTable.entries].flatMap(({ running }) => (running === null ? [] : [running.node]))
   }
 
-  /** One maintenance round on every live node. */
+  /** Runs one maintenance round on every live node. */
   async #step(): Promise<number> {
-    const live = this.#roster.liveIds().map((id) => this.#roster.up(id).node)
+    const live = this.#nodeTable.liveIds().map((id) => this.#nodeTable.up(id).node)
     await Promise.all(live.map((node) => node.stabilizeOnce()))
     return live.length
   }
 
-  /** The node that a request begins at; the request is counted. */
+  /** Returns the node that a request starts from, and counts the request. */
   #requestOf(from: Id | null): ChordNode {
     this.#meter.served()
-    return this.#roster.origin(from)
+    return this.#nodeTable.origin(from)
   }
 }

@@ -1,4 +1,4 @@
-/** A host in the thread of its caller: for tests, the command line and measurements. */
+/** A host that runs in its caller's thread, for tests, the command line and benchmarks. */
 import { LabFailure } from './failure'
 import { Host } from './host'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from './protocol'
@@ -24,7 +24,7 @@ export class InlineHost implements HostConnection {
     this.#listeners.push(listener)
   }
 
-  /** A host without a thread ends only with its process. */
+  /** An inline host exits only with its process. */
   onExit(): void {}
 
   async close(): Promise<void> {

@@ -1,16 +1,16 @@
-/** Lab time, alike in all threads of a process. */
+/** Lab time: a clock that reads the same in all threads of a process. */
 import { performance } from 'node:perf_hooks'
 import type { HostOptions } from './protocol'
 
-/** Readings of both clocks, of which the closest counts: this thread may be put aside between two. */
+/** How often to sample both clocks. The tightest sample wins, because the thread may be preempted between two reads. */
 const READINGS = 8
 
-/** The monotonic clock of the machine, ms. */
+/** The machine's monotonic clock, in ms. */
 function tick(): number {
   return Number(process.hrtime.bigint()) / 1e6
 }
 
-/** How far the machine's clock is ahead of this thread's own, ms. */
+/** How far the machine's clock is ahead of this thread's, in ms. */
 function ahead(): number {
   let [least, found] = [Infinity, 0]
   for (let i = 0; i < READINGS; i++) {
@@ -24,15 +24,15 @@ function ahead(): number {
   return found
 }
 
-/** Time of day and tick of this moment, the zero of a new lab's time. */
+/** The current wall time and monotonic time, which become a new lab's time zero. */
 export function labStart(): Required<Pick<HostOptions, 'startedAt' | 'startedTick'>> {
   const now = performance.now()
   return { startedAt: performance.timeOrigin + now, startedTick: ahead() + now }
 }
 
 /**
- * The time of a lab, ms. Each thread has a time origin of its own, which it knows to some ten microseconds at best: enough to
- * put the end of a call before its beginning. Where the lab told its tick, all threads agree.
+ * Returns a lab's clock, in ms. Each thread knows its own time origin to tens of microseconds at best, which is enough
+ * to make a call end before it begins. With `startedTick`, all threads agree.
  */
 export function labTime({ startedAt, startedTick }: Pick<HostOptions, 'startedAt' | 'startedTick'>): () => number {
   const zeroMs = startedTick === undefined ? startedAt - performance.timeOrigin : startedTick - ahead()

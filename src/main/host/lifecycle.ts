@@ -1,6 +1,7 @@
 /**
- * How nodes come and go: added, started together, crashed, left, restarted, hung, forgotten. What takes a while has its turn
- * in the node's queue (command-queue.ts) and looks at the row when its turn comes; what a crash or a reset cut short ends with it.
+ * The lifecycle of a host's nodes: add, start, crash, leave, restart, hang and forget. Slow commands wait in the node's
+ * queue (command-queue.ts) and check its state when they run. A crash or a reset cancels the commands that it
+ * interrupts.
  */
 import type { Id } from '../../shared/ids'
 import type { LabSettings, NodeRef, NodeView } from '../../shared/model'
@@ -22,169 +23,172 @@ import { CommandQueues } from './command-queue'
 import { withTimeout } from '../chord/timers'
 import { REAL_TIMER } from './real-timer'
 
-/** A leave gives up after this, and a joiner is no longer waited for, ms. */
+/** Timeouts for a leave, and for a joining node to become ready. */
 const LEAVE_TIMEOUT_MS = 10_000
 const READY_TIMEOUT_MS = 10_000
-/** A node that comes back to a paused ring is waited for so long, ms. */
+/** How long to wait for a node that restarts into a paused ring. */
 const PAUSED_BOUND_MS = 1000
-/** How long a stopping node may finish its calls, and how long all of them together, ms. */
+/** How long a stopping node may take to finish its calls, and how long all nodes together may take. */
 const CLOSE_BOUND_MS = 200
 const STOP_ALL_BOUND_MS = 1200
 
 export interface LifecycleDeps {
-  roster: NodeTable
+  nodeTable: NodeTable
   factory: NodeFactory
   reporter: Reporter
   index: KeyIndex
-  /** Lab time now, ms. */
+  /** The current lab time. */
   atMs: () => number
 }
 
 export class Lifecycle {
   readonly #deps: LifecycleDeps
-  /** How many nodes come at once. */
+  /** Starts many nodes at once. */
   readonly starts: Startup
-  #turns = new CommandQueues()
-  /** Resolves when no reset is under way: what is asked for meanwhile concerns the ring after it. */
+  #queues = new CommandQueues()
+  /** Resolves when no reset is in progress. Commands that arrive during a reset apply to the next ring. */
   #stopped: Promise<void> = Promise.resolve()
-  /** Every node that has a server, whether a row still names it or not. */
+  /** Every node that has a server, even if no entry refers to it any more. */
   readonly #running = new Set<RunningNode>()
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps
     this.starts = new Startup({
       ...deps,
-      begin: () => this.#stopped.then(() => this.#turns),
-      isOver: (turns) => turns !== this.#turns,
-      prepare: (turns, id, port, machine) => this.#prepare(turns, id, port, machine),
-      bringUp: (row, come) => this.#bringUp(row, come),
-      undo: (coming) => this.#undo(coming)
+      begin: () => this.#stopped.then(() => this.#queues),
+      isOver: (queues) => queues !== this.#queues,
+      prepare: (queues, id, port, machine) => this.#prepare(queues, id, port, machine),
+      bringUp: (entry, enter) => this.#bringUp(entry, enter),
+      undo: (starting) => this.#undo(starting)
     })
   }
 
-  /** Adds one node at `id`, or where its address hashes to. Resolves when it serves its range. */
+  /** Adds a node at `id`, or at the hash of its address. Resolves when it serves its range. */
   async add(id: Id | null, port: number): Promise<NodeView> {
     await this.#stopped
-    const { row, endTurn } = await this.#prepare(this.#turns, id, port)
-    await this.#bringUp(row).finally(endTurn)
-    return this.#deps.reporter.view(row)
+    const { entry, unlock } = await this.#prepare(this.#queues, id, port)
+    await this.#bringUp(entry).finally(unlock)
+    return this.#deps.reporter.view(entry)
   }
 
-  /** Ends a node at once, in the middle of whatever it does. */
+  /** Stops a node at once, whatever it is doing. */
   crash(id: Id): HostResponse<'crash'> {
-    const { roster, reporter } = this.#deps
-    const row = roster.row(id)
-    const { running } = row
-    if (running === null) throw notIn(row)
-    const keysLost = this.#end(row, running, 'crashed', `node crashed while ${row.state}: ${id}`)
-    reporter.enter(row, 'crashed')
-    return { node: reporter.view(row), keysLost }
+    const { nodeTable, reporter } = this.#deps
+    const entry = nodeTable.entry(id)
+    const { running } = entry
+    if (running === null) throw notIn(entry)
+    const keysLost = this.#end(entry, running, 'crashed', `node crashed while ${entry.state}: ${id}`)
+    reporter.enter(entry, 'crashed')
+    return { node: reporter.view(entry), keysLost }
   }
 
-  /** Resolves when the node has handed its range over and is gone, or could not and stays. */
+  /** Resolves when the node has handed off its range and left, or has failed to and stays. */
   async leave(id: Id, options: LeaveOptions): Promise<HostResponse<'leave'>> {
-    const { roster, reporter } = this.#deps
+    const { nodeTable, reporter } = this.#deps
     await this.#stopped
-    const turns = this.#turns
-    return turns.during(id, async () => {
-      const row = roster.row(id)
-      const { running } = row
-      if (row.state !== 'running' || running === null) throw notIn(row)
+    const queues = this.#queues
+    return queues.during(id, async () => {
+      const entry = nodeTable.entry(id)
+      const { running } = entry
+      if (entry.state !== 'running' || running === null) throw notIn(entry)
       const outcome = await running.lifetime.unlessOver(running.node.leave(LEAVE_TIMEOUT_MS, options))
       if (outcome.stays) {
-        const unfinished = { reason: outcome.reason ?? 'nobody took its range', keys: outcome.keysAtRisk }
-        return { node: reporter.view(row), keysHandedOver: outcome.handedOver, unfinished }
+        const unfinished = { reason: outcome.reason ?? 'no node took its range', keys: outcome.keysAtRisk }
+        return { node: reporter.view(entry), keysHandedOver: outcome.handedOver, unfinished }
       }
-      this.#count(row)
-      row.captureView()
-      void this.#note(row, 'left')
-      await turns.run.unlessOver(running.close(CLOSE_BOUND_MS))
+      this.#count(entry)
+      entry.captureView()
+      void this.#note(entry, 'left')
+      await queues.run.unlessOver(running.close(CLOSE_BOUND_MS))
       this.#running.delete(running)
-      reporter.enter(row, 'left', outcome.complete ? undefined : outcome.reason)
-      return { node: reporter.view(row), keysHandedOver: outcome.handedOver }
+      reporter.enter(entry, 'left', outcome.complete ? undefined : outcome.reason)
+      return { node: reporter.view(entry), keysHandedOver: outcome.handedOver }
     })
   }
 
-  /** Starts a dead node again on its port, with its id and an empty memory. Resolves when it serves its range, or waits for a paused clock. */
+  /**
+   * Restarts a dead node with its port and id, and empty memory. Resolves when it serves its range or is blocked by a
+   * paused clock.
+   */
   async restart(id: Id): Promise<NodeView> {
-    const { roster, factory, reporter } = this.#deps
+    const { nodeTable, factory, reporter } = this.#deps
     await this.#stopped
-    const turns = this.#turns
-    return turns.during(id, async () => {
-      const row = roster.row(id)
-      if (!DEAD_STATES.includes(row.state)) throw notIn(row)
-      const server = await turns.run
-        .unlessOver(factory.bind(row.port), (late) => late.crash())
+    const queues = this.#queues
+    return queues.during(id, async () => {
+      const entry = nodeTable.entry(id)
+      if (!DEAD_STATES.includes(entry.state)) throw notIn(entry)
+      const server = await queues.run
+        .unlessOver(factory.bind(entry.port), (late) => late.crash())
         .catch((cause: unknown) => {
-          // The row shows why it is still down.
-          row.reason = failureOf(cause).message
-          reporter.touch(row)
+          // The entry shows why the node is still down.
+          entry.reason = failureOf(cause).message
+          reporter.touch(entry)
           throw cause
         })
-      await this.#install(turns, row, server).catch((cause: unknown) => {
+      await this.#install(queues, entry, server).catch((cause: unknown) => {
         server.crash()
         throw cause
       })
-      const up = this.#bringUp(row)
-      // A paused ring repairs nothing: the node may find its dead self in its place until the clock runs again.
+      const up = this.#bringUp(entry)
+      // A paused ring repairs nothing: the node's dead incarnation may hold its position until the clock resumes.
       await (factory.clock.paused ? withTimeout(REAL_TIMER, up, PAUSED_BOUND_MS) : up)
-      return reporter.view(row)
+      return reporter.view(entry)
     })
   }
 
-  /** Puts a node on the list whose server somebody else has bound, and who brings it onto the ring. */
-  adopt(server: RingServer, ref: NodeRef, own: PerNodeDeps): RunningNode {
-    const row = new NodeEntry(ref, server.port, this.#deps.atMs())
-    this.#insert(row)
-    const running = this.#deps.factory.assemble(server, ref, own)
-    this.#mount(row, running)
+  /** Lists a node whose server the caller has bound. The caller also joins it to the ring. */
+  adopt(server: RingServer, ref: NodeRef, deps: PerNodeDeps): RunningNode {
+    const entry = new NodeEntry(ref, server.port, this.#deps.atMs())
+    this.#insert(entry)
+    const running = this.#deps.factory.assemble(server, ref, deps)
+    this.#mount(entry, running)
     return running
   }
 
   hang(id: Id): NodeView {
-    const { roster, reporter } = this.#deps
-    const row = roster.row(id)
-    if (row.state !== 'running' && row.state !== 'joining') throw notIn(row)
-    const running = roster.up(id)
+    const { nodeTable, reporter } = this.#deps
+    const entry = nodeTable.entry(id)
+    if (entry.state !== 'running' && entry.state !== 'joining') throw notIn(entry)
+    const running = nodeTable.up(id)
     running.hang()
     running.records.hide()
-    reporter.enter(row, 'hung')
-    return reporter.view(row)
+    reporter.enter(entry, 'hung')
+    return reporter.view(entry)
   }
 
   resume(id: Id): NodeView {
-    const { roster, reporter } = this.#deps
-    const row = roster.row(id)
-    if (row.state !== 'hung') throw notIn(row)
-    const running = roster.up(id)
+    const { nodeTable, reporter } = this.#deps
+    const entry = nodeTable.entry(id)
+    if (entry.state !== 'hung') throw notIn(entry)
+    const running = nodeTable.up(id)
     running.resume()
     running.records.show()
-    reporter.enter(row, running.node.state === 'joining' ? 'joining' : 'running')
-    return reporter.view(row)
+    reporter.enter(entry, running.node.state === 'joining' ? 'joining' : 'running')
+    return reporter.view(entry)
   }
 
-  /** Takes a dead node off the list, after whatever is under way with it. Resolves when its folder is free. */
+  /** Removes a dead node from the list, after its pending commands. Resolves when its folder is released. */
   async forget(id: Id): Promise<void> {
-    const { roster, factory } = this.#deps
+    const { nodeTable, factory } = this.#deps
     await this.#stopped
-    return this.#turns.during(id, async () => {
-      const row = roster.row(id)
-      if (!DEAD_STATES.includes(row.state)) throw notIn(row)
-      this.#takeOff(row)
+    return this.#queues.during(id, async () => {
+      const entry = nodeTable.entry(id)
+      if (!DEAD_STATES.includes(entry.state)) throw notIn(entry)
+      this.#remove(entry)
       await factory.data?.released()
     })
   }
 
-  /** Puts a node on the list that is not up. */
+  /** Lists a node that is down. */
   recall(node: DeadNode): void {
     this.#insert(NodeEntry.dead(node))
   }
 
-  /** Stops every node, takes all off the list, and takes new settings. Resolves when the folders of the nodes are free. */
+  /** Stops and removes all nodes, and applies new settings. Resolves when their folders are released. */
   reset(settings: LabSettings, inMemory: boolean): Promise<void> {
-    const { roster, factory, reporter, index } = this.#deps
+    const { nodeTable, factory, reporter, index } = this.#deps
     return this.stopAll('lab was reset', async () => {
-      for (const row of [...roster.rows]) this.#takeOff(row)
+      for (const entry of [...nodeTable.entries]) this.#remove(entry)
       await factory.data?.released()
       factory.reset(settings, inMemory)
       index.clear(factory.space)
@@ -192,27 +196,27 @@ export class Lifecycle {
     })
   }
 
-  /** Stops every node within a bound, then does `after`. Commands under way end with this reason, those that come wait. */
+  /** Stops all nodes within a time limit, then runs `after`. Running commands fail with `reason`; new ones wait. */
   stopAll(reason: string, after: () => Promise<void> | void = () => {}): Promise<void> {
-    this.#turns.run.end(reason)
+    this.#queues.run.end(reason)
     const stopping = this.#stopped.then(async () => {
-      this.#turns.run.end(reason)
+      this.#queues.run.end(reason)
       await this.#stopEach(reason)
       await after()
-      this.#turns = new CommandQueues()
+      this.#queues = new CommandQueues()
     })
     this.#stopped = stopping.catch(() => {})
     return stopping
   }
 
-  /** The last one first. */
+  /** Stops the nodes in reverse order of their start. */
   async #stopEach(reason: string): Promise<void> {
-    const { roster, reporter, index, factory } = this.#deps
+    const { nodeTable, reporter, index, factory } = this.#deps
     const running = [...this.#running].reverse()
     this.#running.clear()
-    // Nobody is left to hold the keys, which is what was asked for and no loss.
+    // The caller asked to stop every holder, so the keys do not count as lost.
     index.clear(factory.space)
-    // None of them may take the others' end for a failure to repair.
+    // Halt all nodes first, so that none treats the others' shutdown as a failure to repair.
     for (const one of running) one.halt(reason)
     const closing = running.map((one) => {
       const closed = one.close(CLOSE_BOUND_MS)
@@ -220,147 +224,147 @@ export class Lifecycle {
       return closed
     })
     await withTimeout(REAL_TIMER, Promise.all(closing), STOP_ALL_BOUND_MS)
-    // Whatever is still open would be read from while its thread ends, which Node does not survive.
+    // Node.js crashes if a thread exits while a connection is still being read.
     for (const one of running) one.breakOff()
-    for (const row of roster.rows) {
-      if (DEAD_STATES.includes(row.state)) continue
-      row.captureView()
-      reporter.enter(row, 'left')
+    for (const entry of nodeTable.entries) {
+      if (DEAD_STATES.includes(entry.state)) continue
+      entry.captureView()
+      reporter.enter(entry, 'left')
     }
   }
 
-  /** As it was before the start: what the node keeps from an earlier run is there for the next one. */
-  #undo({ row, endTurn, folder }: StartingNode): void {
-    if (row.running !== null) this.#end(row, row.running, null, `start was given up: ${row.id}`)
-    if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
-    if (folder.isNew) this.#deps.factory.data?.discard(row.id)
-    endTurn()
+  /** Rolls back a start. Data that the node saved in an earlier run stays for the next one. */
+  #undo({ entry, unlock, folder }: StartingNode): void {
+    if (entry.running !== null) this.#end(entry, entry.running, null, `start was aborted: ${entry.id}`)
+    if (this.#deps.nodeTable.find(entry.id) === entry) this.#remove(entry)
+    if (folder.isNew) this.#deps.factory.data?.discard(entry.id)
+    unlock()
   }
 
-  /** A server for a new node, and its row. Its turn begins with the row and is ended by the caller. */
-  async #prepare(turns: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode> {
-    const ofId = id === null ? undefined : await turns.begin(id)
+  /** Creates the server and the entry of a new node. Locks the node's queue, which the caller must unlock. */
+  async #prepare(queues: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode> {
+    const ofId = id === null ? undefined : await queues.begin(id)
     let server: RingServer | null = null
-    let endTurn = ofId
+    let unlock = ofId
     try {
-      if (id !== null && this.#deps.roster.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
-      server = await turns.run.unlessOver(this.#bind(id, port), (late) => late.crash())
+      if (id !== null && this.#deps.nodeTable.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
+      server = await queues.run.unlessOver(this.#bind(id, port), (late) => late.crash())
       const ref = { id: id ?? this.#deps.factory.hash(server.address), address: server.address }
-      endTurn ??= await turns.begin(ref.id)
-      const row = new NodeEntry(ref, server.port, this.#deps.atMs())
-      row.machine = machine
-      this.#insert(row)
-      const folder: StartingNode['folder'] = { isNew: false, troubles: [] }
-      await this.#install(turns, row, server, folder).catch((cause: unknown) => {
-        if (this.#deps.roster.find(row.id) === row) this.#takeOff(row)
-        if (folder.isNew) this.#deps.factory.data?.discard(row.id)
+      unlock ??= await queues.begin(ref.id)
+      const entry = new NodeEntry(ref, server.port, this.#deps.atMs())
+      entry.machine = machine
+      this.#insert(entry)
+      const folder: StartingNode['folder'] = { isNew: false, errors: [] }
+      await this.#install(queues, entry, server, folder).catch((cause: unknown) => {
+        if (this.#deps.nodeTable.find(entry.id) === entry) this.#remove(entry)
+        if (folder.isNew) this.#deps.factory.data?.discard(entry.id)
         throw cause
       })
-      return { row, endTurn, folder }
+      return { entry, unlock, folder }
     } catch (cause) {
       server?.crash()
-      endTurn?.()
+      unlock?.()
       throw cause
     }
   }
 
   #bind(id: Id | null, port: number): Promise<RingServer> {
-    const { factory, roster } = this.#deps
+    const { factory, nodeTable } = this.#deps
     if (port !== 0) return factory.bind(port)
     return factory.bindAny(
-      (server) => roster.hasPort(server.port) || (id === null && roster.has(factory.hash(server.address)))
+      (server) => nodeTable.hasPort(server.port) || (id === null && nodeTable.has(factory.hash(server.address)))
     )
   }
 
-  #insert(row: NodeEntry): void {
-    this.#deps.roster.insert(row)
-    this.#deps.reporter.inserted(row)
+  #insert(entry: NodeEntry): void {
+    this.#deps.nodeTable.insert(entry)
+    this.#deps.reporter.inserted(entry)
   }
 
-  #takeOff(row: NodeEntry): void {
-    this.#deps.roster.remove(row)
-    this.#deps.reporter.forgotten(row)
+  #remove(entry: NodeEntry): void {
+    this.#deps.nodeTable.remove(entry)
+    this.#deps.reporter.forgotten(entry)
   }
 
-  /** What the next run of the lab is to know of a node. */
+  /** Records a node's state in the manifest, for the next run. */
   async #note({ ref, port, machine }: NodeEntry, state: ManifestNode['state']): Promise<void> {
     await this.#deps.factory.data?.note({ id: ref.id, address: ref.address, port, state, machine })
   }
 
-  /** Takes a last look at what a node keeps on disk: its records leave the index with it. */
-  #count(row: NodeEntry): void {
-    if (row.savedKeys !== undefined) row.savedKeys = this.#deps.index.heldBy(row.id)
+  /** Counts the node's saved keys one last time, before its records leave the index. */
+  #count(entry: NodeEntry): void {
+    if (entry.savedKeys !== undefined) entry.savedKeys = this.#deps.index.heldBy(entry.id)
   }
 
-  /** A node over its server and its records, which a disk brings in its own time. `folder` learns of what was found there. */
+  /** Opens the node's store and assembles the node. `folder` receives what was found on disk. */
   async #install(
-    turns: CommandQueues,
-    row: NodeEntry,
+    queues: CommandQueues,
+    entry: NodeEntry,
     server: RingServer,
     folder?: StartingNode['folder']
   ): Promise<void> {
     const { factory } = this.#deps
-    if (folder !== undefined) folder.isNew = (await factory.dataFolder())?.has(row.id) === false
-    const opening = factory.storeOf(row.id, (text, place) =>
-      folder?.troubles.push({ node: row.id, text, folder: place })
+    if (folder !== undefined) folder.isNew = (await factory.dataFolder())?.has(entry.id) === false
+    const opening = factory.storeOf(entry.id, (text, name) =>
+      folder?.errors.push({ node: entry.id, text, folder: name })
     )
-    const store = await turns.run.unlessOver(opening, (late) => void late?.end())
-    const { durableState: cells, machine } = row
-    const running = factory.assemble(server, row.ref, {
+    const store = await queues.run.unlessOver(opening, (late) => void late?.end())
+    const { durableState, machine } = entry
+    const running = factory.assemble(server, entry.ref, {
       store,
-      durableState: cells,
+      durableState,
       credentials: server.credentials,
       machine
     })
-    row.savedKeys = factory.data === null ? undefined : 0
+    entry.savedKeys = factory.data === null ? undefined : 0
     this.#running.add(running)
-    this.#mount(row, running)
+    this.#mount(entry, running)
   }
 
-  #mount(row: NodeEntry, running: RunningNode): void {
-    row.running = running
-    row.startedAtMs = this.#deps.atMs()
-    row.beliefsChanged()
-    this.#deps.reporter.enter(row, 'starting', undefined, row.state === 'starting' ? null : row.state)
+  #mount(entry: NodeEntry, running: RunningNode): void {
+    entry.running = running
+    entry.startedAtMs = this.#deps.atMs()
+    entry.beliefsChanged()
+    this.#deps.reporter.enter(entry, 'starting', undefined, entry.state === 'starting' ? null : entry.state)
   }
 
   /**
-   * Gone at once; whoever waits for it hears the reason. The next run hears of it unless `state` is null. Returns how many keys
-   * lost their newest write by that.
+   * Crashes a node; its waiters fail with `reason`. The manifest records `state` unless it is null. Returns how many
+   * keys lost their newest write.
    */
-  #end(row: NodeEntry, running: RunningNode, state: ManifestNode['state'] | null, reason: string): number {
-    this.#count(row)
-    row.captureView()
+  #end(entry: NodeEntry, running: RunningNode, state: ManifestNode['state'] | null, reason: string): number {
+    this.#count(entry)
+    entry.captureView()
     this.#running.delete(running)
     const lost = running.crash(reason)
-    if (state !== null) void this.#note(row, state)
-    this.#deps.factory.data?.release(row.id, running.records.ended)
+    if (state !== null) void this.#note(entry, state)
+    this.#deps.factory.data?.release(entry.id, running.records.ended)
     return lost
   }
 
-  /** Gets a bound node onto the ring and waits until it serves. On failure the row says why. */
-  async #bringUp(row: NodeEntry, come = this.#joins): Promise<void> {
+  /** Joins a bound node to the ring and waits until it serves. On failure, its entry holds the reason. */
+  async #bringUp(entry: NodeEntry, enter = this.#joins): Promise<void> {
     const { reporter } = this.#deps
-    const turns = this.#turns
-    const { running } = row
-    if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${row.id}`)
+    const queues = this.#queues
+    const { running } = entry
+    if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${entry.id}`)
     try {
-      // Nobody may be given a key by a node that the next run does not know.
-      await running.lifetime.unlessOver(this.#note(row, 'up'))
-      await running.lifetime.unlessOver(come(running.node))
+      // A node must be in the manifest before it accepts any key.
+      await running.lifetime.unlessOver(this.#note(entry, 'up'))
+      await running.lifetime.unlessOver(enter(running.node))
       await running.lifetime.unlessOver(this.#serving(running))
     } catch (cause) {
-      if (row.running !== running || turns !== this.#turns) throw cause
+      if (entry.running !== running || queues !== this.#queues) throw cause
       const { code, message } = failureOf(cause)
-      this.#end(row, running, 'failed', message)
-      reporter.enter(row, 'failed', message)
+      this.#end(entry, running, 'failed', message)
+      reporter.enter(entry, 'failed', message)
       throw new LabFailure(code, message)
     }
   }
 
-  /** By whoever is there; the first node begins the ring. */
+  /** Joins through any available contact. The first node creates the ring. */
   readonly #joins = async (node: ChordNode): Promise<void> => {
-    const contacts = this.#deps.roster.contacts(node.self.id)
+    const contacts = this.#deps.nodeTable.contacts(node.self.id)
     if (contacts.length === 0) return node.bootstrap(this.#deps.factory.data !== null)
     for (;;) {
       try {
@@ -371,7 +375,7 @@ export class Lifecycle {
     }
   }
 
-  /** A paused ring moves no ranges, and a slow one takes its time: then the node stays `joining` for all to see. */
+  /** A paused ring moves no ranges, and a slow one takes long. In both cases the node stays visibly `joining`. */
   async #serving(running: RunningNode): Promise<void> {
     const ready = running.node.ready()
     if (this.#deps.factory.clock.paused) return void ready.catch(() => undefined)

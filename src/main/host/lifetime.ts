@@ -1,11 +1,11 @@
-/** Something that ends: whoever waits in the meantime hears of the end at once, and not when its own answer comes. */
+/** A cancellation scope: when it ends, waiting callers fail at once instead of waiting for their results. */
 import { LabFailure } from './failure'
 
 export class Lifetime {
   readonly #waiting = new Set<(error: LabFailure) => void>()
   #ending: LabFailure | null = null
 
-  /** Whoever waits fails with this reason, and whoever comes later. The first reason counts. */
+  /** Fails all current and future waiters with this reason. The first reason wins. */
   end(reason: string): void {
     if (this.#ending !== null) return
     this.#ending = new LabFailure('cancelled', reason)
@@ -13,7 +13,10 @@ export class Lifetime {
     this.#waiting.clear()
   }
 
-  /** What `promise` brings, or LabFailure `cancelled` as soon as the end comes; `late` is given what comes afterwards. */
+  /**
+   * Settles like `promise`, or rejects with LabFailure `cancelled` when the lifetime ends. `late` gets a result that
+   * arrives after that.
+   */
   unlessOver<T>(promise: Promise<T>, late: (value: T) => void = () => {}): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) reject(this.#ending)

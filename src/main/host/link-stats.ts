@@ -1,4 +1,7 @@
-/** Round trips and losses between pairs of nodes, as the calls went lately. Bounded: the pairs that talked last are kept. */
+/**
+ * Recent round-trip times and loss rates between pairs of nodes. Bounded: only the most recently active pairs are
+ * retained.
+ */
 import type { LabEvent } from '../../shared/events'
 import type { LinkView } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
@@ -6,10 +9,10 @@ import { MAX_MEASURED_PAIRS } from '../../shared/limits'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
-/** How much of a mean is the newest call's. */
+/** The weight of the newest call in the moving averages. */
 const NEWEST_SHARE = 0.1
 
-interface Cell {
+interface PairStats {
   roundTripMs: number | null
   loss: number
   calls: number
@@ -17,34 +20,34 @@ interface Cell {
 }
 
 export class LinkStats {
-  #rows = new Map<Id, Map<Id, Cell>>()
-  /** The rows that were full before: a pair that talks again goes on from there. */
-  #old = new Map<Id, Map<Id, Cell>>()
+  #rows = new Map<Id, Map<Id, PairStats>>()
+  /** The previous generation. A pair that becomes active again continues from its entry here. */
+  #old = new Map<Id, Map<Id, PairStats>>()
   #pairs = 0
 
-  /** A call between two nodes ended. */
+  /** Records a finished call between two nodes. */
   note({ from, to, tookMs, ok, error }: RpcEvent, atMs: number): void {
-    const cell = this.#rows.get(from)?.get(to) ?? this.#enter(from, to)
+    const stats = this.#rows.get(from)?.get(to) ?? this.#enter(from, to)
     const isLost = !ok && error === 'timeout'
-    cell.calls++
-    cell.atMs = atMs
-    // The first calls count alike; from then on the newer ones count more.
-    const share = Math.max(NEWEST_SHARE, 1 / cell.calls)
-    cell.loss += ((isLost ? 1 : 0) - cell.loss) * share
+    stats.calls++
+    stats.atMs = atMs
+    // The first calls have equal weight; after that, newer calls weigh more.
+    const share = Math.max(NEWEST_SHARE, 1 / stats.calls)
+    stats.loss += ((isLost ? 1 : 0) - stats.loss) * share
     if (isLost || error === 'unavailable' || error === 'cancelled') return
-    cell.roundTripMs = cell.roundTripMs === null ? tookMs : cell.roundTripMs + (tookMs - cell.roundTripMs) * share
+    stats.roundTripMs = stats.roundTripMs === null ? tookMs : stats.roundTripMs + (tookMs - stats.roundTripMs) * share
   }
 
-  /** The pairs that talked since `sinceMs`. */
+  /** The pairs that have been active since `sinceMs`. */
   pairs(sinceMs: number): LinkView[] {
     const found: LinkView[] = []
     for (const rows of [this.#old, this.#rows])
       for (const [from, row] of rows)
-        for (const [to, cell] of row) if (cell.atMs >= sinceMs) found.push({ from, to, ...cell })
+        for (const [to, stats] of row) if (stats.atMs >= sinceMs) found.push({ from, to, ...stats })
     return found
   }
 
-  /** A node is gone from the list. */
+  /** Drops a node that was removed from the list. */
   forget(node: Id): void {
     for (const rows of [this.#old, this.#rows]) {
       rows.delete(node)
@@ -52,20 +55,20 @@ export class LinkStats {
     }
   }
 
-  #enter(from: Id, to: Id): Cell {
+  #enter(from: Id, to: Id): PairStats {
     const known = this.#old.get(from)?.get(to)
     this.#old.get(from)?.delete(to)
-    // Two halves: when the newer one is full, the older one is forgotten.
+    // Two generations: when the newer one is full, the older one is dropped.
     if (this.#pairs >= MAX_MEASURED_PAIRS / 2) {
       this.#old = this.#rows
       this.#rows = new Map()
       this.#pairs = 0
     }
-    const cell = known ?? { roundTripMs: null, loss: 0, calls: 0, atMs: 0 }
+    const stats = known ?? { roundTripMs: null, loss: 0, calls: 0, atMs: 0 }
     const row = this.#rows.get(from)
-    if (row === undefined) this.#rows.set(from, new Map([[to, cell]]))
-    else row.set(to, cell)
+    if (row === undefined) this.#rows.set(from, new Map([[to, stats]]))
+    else row.set(to, stats)
     this.#pairs++
-    return cell
+    return stats
   }
 }

@@ -1,19 +1,19 @@
-/** What a host costs: bytes between its nodes, requests served, and how late its event loop runs. */
+/** Measures a host's load: bytes sent between nodes, requests served, and event loop lag. */
 import { quantile } from '../../shared/util/quantile'
 import type { LagView, LoadView } from '../../shared/model'
 
-/** The loop is looked at this often, ms; lateness is what comes on top. */
+/** The sampling interval of the event loop. Any extra delay is lag. */
 const RESOLUTION_MS = 50
 
 /** What a host counted since its last batch. */
 export interface HostLoad {
   bytes: number
   requests: number
-  /** The lateness of the last second; left out while no new one is there. */
+  /** The lag during the last second; omitted if there is no new measurement. */
   lag?: LagView
 }
 
-/** All that was counted so far, and what a host counted since. */
+/** Adds a host's latest counts to the totals. */
 export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadView {
   return { bytes: load.bytes + bytes, requests: load.requests + requests, lag: lag ?? load.lag }
 }
@@ -21,8 +21,8 @@ export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadV
 export class LoadMeter {
   readonly #atMs: () => number
   readonly #timer: NodeJS.Timeout
-  #lookedAtMs = performance.now()
-  /** How late each look of this second was, ms. */
+  #sampledAtMs = performance.now()
+  /** The lag of each sample in the current second. */
   #delaysMs: number[] = []
   #bytes = 0
   #requests = 0
@@ -30,24 +30,24 @@ export class LoadMeter {
 
   constructor(atMs: () => number) {
     this.#atMs = atMs
-    // Node's own monitor forgets when it looked last each time that it is read, and so a delay at that moment.
-    this.#timer = setInterval(() => this.#look(), RESOLUTION_MS)
+    // Node's built-in monitor forgets its last sample whenever it is read, and so misses a delay at that moment.
+    this.#timer = setInterval(() => this.#sample(), RESOLUTION_MS)
     this.#timer.unref()
   }
 
-  /** A node wrote so many bytes to another one. */
+  /** Counts bytes that a node sent to another. */
   readonly moved = (bytes: number): void => {
     this.#bytes += bytes
   }
 
-  /** Somebody outside of the ring asked for something. */
+  /** Counts a client request. */
   readonly served = (): void => {
     this.#requests++
   }
 
-  /** Closes the second: how late the loop ran in it. */
+  /** Ends the current second and returns its lag. */
   closeSecond(): LagView {
-    this.#look()
+    this.#sample()
     const sorted = this.#delaysMs.sort((a, b) => a - b)
     const at = (share: number): number => quantile(sorted, share) ?? 0
     this.#delaysMs = []
@@ -55,13 +55,13 @@ export class LoadMeter {
     return this.#lag
   }
 
-  #look(): void {
+  #sample(): void {
     const now = performance.now()
-    this.#delaysMs.push(Math.max(0, now - this.#lookedAtMs - RESOLUTION_MS))
-    this.#lookedAtMs = now
+    this.#delaysMs.push(Math.max(0, now - this.#sampledAtMs - RESOLUTION_MS))
+    this.#sampledAtMs = now
   }
 
-  /** What was counted since the last call; undefined when there is nothing. */
+  /** The counts since the last call; undefined if there are none. */
   take(): HostLoad | undefined {
     const bytes = this.#bytes
     const requests = this.#requests

@@ -1,4 +1,4 @@
-/** One node of the host as the observer knows it: its row in the list, alive or dead. */
+/** A node's entry in the host's node table: the state that the observer sees, whether the node is up or down. */
 import { randomUUID } from 'node:crypto'
 import type { RpcRow } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
@@ -12,7 +12,7 @@ import type { RunningNode } from './running-node'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
-/** RPCs remembered per node. */
+/** How many recent RPCs are retained per node. */
 const RECENT_RPCS = 64
 
 interface Beliefs {
@@ -31,16 +31,16 @@ export class NodeEntry {
   startedAtMs: number
   running: RunningNode | null = null
   rpcPerSecond = 0
-  /** Live keys in its folder on disk; undefined where it keeps none there. */
+  /** Live keys in its folder; undefined if it does not store keys on disk. */
   savedKeys: number | undefined
-  /** What services keep outlives the node's process here, where it has no disk. */
+  /** Lets the durable state of services survive a crash when the node has no disk. */
   readonly durableState = new MemoryDurableState(randomUUID())
-  /** Its machine, where that has other places. */
+  /** Its machine, if that has several virtual nodes. */
   machine: string | undefined
   #beliefs: Beliefs
-  #strangers: ForeignNodeRef[] = []
+  #foreignNodes: ForeignNodeRef[] = []
   #services: ServicesView | undefined
-  /** What it coordinates, where there are copies. */
+  /** The views that it coordinates; null without replication. */
   #views: RangeView[] | null = null
   #beliefsAreOld = false
   #rpcs = 0
@@ -54,17 +54,17 @@ export class NodeEntry {
     this.#beliefs = { predecessor: ref.id, successors: [], fingers: [], servedFrom: null }
   }
 
-  /** A node that is not up, from elsewhere. */
+  /** Creates the entry of a down node from external data. */
   static dead(node: DeadNode): NodeEntry {
-    const row = new NodeEntry({ id: node.id, address: node.address }, node.port, node.startedAtMs)
+    const entry = new NodeEntry({ id: node.id, address: node.address }, node.port, node.startedAtMs)
     const { predecessor, successors, fingers } = node
-    row.state = node.state
-    row.sinceMs = node.sinceMs
-    row.reason = node.reason
-    row.savedKeys = node.kept
-    row.machine = node.machine
-    row.#beliefs = { predecessor, successors, fingers, servedFrom: null }
-    return row
+    entry.state = node.state
+    entry.sinceMs = node.sinceMs
+    entry.reason = node.reason
+    entry.savedKeys = node.kept
+    entry.machine = node.machine
+    entry.#beliefs = { predecessor, successors, fingers, servedFrom: null }
+    return entry
   }
 
   get id(): Id {
@@ -77,18 +77,18 @@ export class NodeEntry {
     this.sinceMs = atMs
   }
 
-  /** The node's pointers are not what they were at the last view. */
+  /** Marks the node's pointers as changed since the last view. */
   beliefsChanged(): void {
     this.#beliefsAreOld = true
   }
 
-  /** Start of the range that the node serves, by its own word; null while it serves none. */
+  /** The start of the range that the node claims to serve; null if it serves none. */
   get servedFrom(): Id | null {
     this.#refresh()
     return this.#beliefs.servedFrom
   }
 
-  /** Takes the last look before the node goes: what it believed stays visible. */
+  /** Takes a last snapshot before the node stops, so that its pointers stay visible. */
   captureView(): void {
     this.#refresh()
     this.#beliefs = { ...this.#beliefs, servedFrom: null }
@@ -97,13 +97,13 @@ export class NodeEntry {
     this.running = null
   }
 
-  /** One more RPC that this node sent or served. */
+  /** Counts an RPC that this node sent or served. */
   sawRpc(event: RpcEvent): void {
     this.#rpcs++
     this.#recent.push(event)
   }
 
-  /** Closes a second of counting; true when the rate to show is another one. */
+  /** Ends the current second. Returns whether the RPC rate changed. */
   closeSecond(): boolean {
     const before = this.rpcPerSecond
     this.rpcPerSecond = this.#rpcs
@@ -111,7 +111,7 @@ export class NodeEntry {
     return before !== this.rpcPerSecond
   }
 
-  /** The last RPCs, newest first. */
+  /** The latest RPCs, newest first. */
   rpcRows(): RpcRow[] {
     return this.#recent
       .toArray()
@@ -122,7 +122,7 @@ export class NodeEntry {
       })
   }
 
-  /** `keys` that it owns, of those that it holds. */
+  /** The node owns `keys` of the `held` keys that it stores. */
   view(keys: number, held: number): NodeView {
     this.#refresh()
     const { ref, port, state, sinceMs, startedAtMs, rpcPerSecond } = this
@@ -130,7 +130,7 @@ export class NodeEntry {
     if (this.reason !== undefined) view.reason = this.reason
     if (this.savedKeys !== undefined) view.kept = this.running === null ? this.savedKeys : held
     if (this.machine !== undefined) view.machine = this.machine
-    if (this.#strangers.length > 0) view.strangers = this.#strangers
+    if (this.#foreignNodes.length > 0) view.strangers = this.#foreignNodes
     if (this.#services !== undefined) view.services = this.#services
     if (this.#views !== null) Object.assign(view, { views: this.#views, copies: held - keys })
     return view
@@ -143,6 +143,6 @@ export class NodeEntry {
     const { node } = this.running
     this.#services = node.services
     this.#views = node.copies > 1 ? node.views() : null
-    this.#strangers = this.running.foreignAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
+    this.#foreignNodes = this.running.foreignAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
   }
 }

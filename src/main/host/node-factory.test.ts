@@ -11,12 +11,12 @@ const index = new KeyIndex({ space: SPACE_160, wall: () => clock.wall(), atMs: (
 const silent = { emit: () => {}, servicesChanged: () => undefined, moved: () => {}, isOurs: () => true }
 const factory = new NodeFactory({ settings, startedAt: 0, clock, index, ...silent })
 
-test('a port of the system that belongs to a node which is down is left to it, and another one is taken', async () => {
+test('a system-assigned port that belongs to a down node is skipped', async () => {
   const passedOver: RingServer[] = []
   const server = await factory.bindAny((one) => passedOver.length < 3 && passedOver.push(one) > 0)
   const ports = [server, ...passedOver].map((one) => one.port)
   expect(new Set(ports).size).toBe(4)
-  // Those that were passed over are free again.
+  // The skipped ports are free again.
   for (const { port } of passedOver)
     await expect
       .poll(() =>
@@ -27,5 +27,5 @@ test('a port of the system that belongs to a node which is down is left to it, a
       )
       .toBe(port)
   server.crash()
-  await expect(factory.bindAny(() => true)).rejects.toThrow('no port that belongs to no node: 32 tried')
+  await expect(factory.bindAny(() => true)).rejects.toThrow('no unassigned port found: 32 tried')
 })

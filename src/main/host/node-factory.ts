@@ -1,4 +1,4 @@
-/** Makes nodes: binds their servers, and puts them together over the settings, clock and faults that all of them share. */
+/** Creates nodes: binds their servers and assembles them with the settings, clock and faults that they share. */
 import { isDeepStrictEqual } from 'node:util'
 import { type Id, type IdSpace, idSpace } from '../../shared/ids'
 import type { NodeEvent } from '../../shared/events'
@@ -22,36 +22,35 @@ import { type NodeDeps, RunningNode } from './running-node'
 import { processNumbers } from './trace-ids'
 import { SecureRandom } from './secure-random'
 
-/** Ports of the system that are tried until one belongs to no row. */
+/** How many system-assigned ports to try before giving up on finding one that no listed node has. */
 const PORTS_TRIED = 32
 
-/** What a factory tells of its nodes. */
 export interface NodeFactoryDeps {
   settings: LabSettings
-  /** Tells the machines of this lab from those of others. */
+  /** Distinguishes this lab's machines from those of other labs. */
   startedAt: number
   clock: SystemClock
-  /** Where the nodes' stores tell what they hold. */
+  /** The index that the nodes' stores report to. */
   index: KeyIndex
   emit: (event: NodeEvent, trace?: CallTrace) => void
-  /** Bytes went from one node to another. */
+  /** Counts bytes sent between nodes. */
   moved: (bytes: number) => void
-  /** What the services of a node show is not what it was. */
+  /** The view of a node's services has changed. */
   servicesChanged: (node: Id) => void
   /** Whether this host has, or had, a node at the address. */
   isOurs: (address: string) => boolean
-  /** Folder in which nodes keep their records and the lab its list of them; null for memory. */
+  /** The folder for the nodes' records and the manifest; null to use memory. */
   dataDir?: string | null | undefined
-  /** What opens those records, where they are encrypted. */
+  /** Decrypts the records, if they are encrypted. */
   passphrase?: string | undefined
-  /** Another thread keeps that list. */
+  /** Another thread writes the manifest. */
   isExtra?: boolean | undefined
-  /** What is kept there waits; nodes to come are kept in memory. */
+  /** New nodes use memory and leave the data folder untouched. */
   inMemory?: boolean | undefined
   torusToken?: string | undefined
 }
 
-/** What one node has for itself. */
+/** The dependencies that nodes do not share. */
 export type PerNodeDeps = Pick<NodeDeps, 'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine'>
 
 export class NodeFactory {
@@ -61,13 +60,13 @@ export class NodeFactory {
   readonly #numbers = processNumbers(this.#random)
   readonly #deps: NodeFactoryDeps
   settings: LabSettings
-  #circle: IdSpace
+  #space: IdSpace
   #hasher: (text: string) => Id
   #opening: Promise<DataFolder> | null = null
   #folder: DataFolder | null = null
   #inMemory: boolean
   httpPorts: HttpPorts = { all: 0, own: [] }
-  #shown: RingCredentials | undefined
+  #credentials: RingCredentials | undefined
   #enrollment: Enrollment | null = null
 
   constructor(deps: NodeFactoryDeps) {
@@ -76,15 +75,15 @@ export class NodeFactory {
     this.faults = new FaultTable(deps.clock)
     this.settings = deps.settings
     this.#inMemory = deps.inMemory === true
-    this.#circle = idSpace(deps.settings.bits)
-    this.#hasher = hasherOf(this.#circle)
+    this.#space = idSpace(deps.settings.bits)
+    this.#hasher = hasherOf(this.#space)
   }
 
   get space(): IdSpace {
-    return this.#circle
+    return this.#space
   }
 
-  /** Where nodes are kept between runs, once it is open; null where they are not. */
+  /** The data folder, once it is open; null if nodes are not saved. */
   get data(): DataFolder | null {
     return this.#inMemory ? null : this.#folder
   }
@@ -93,20 +92,21 @@ export class NodeFactory {
     return this.#hasher(text)
   }
 
-  /** Nodes to come are members of the ring of others, which asks for what the lab shows to it. */
-  setRing(others: readonly NodeRef[], shown: RingCredentials | undefined): void {
+  /** Sets the attached ring that new nodes enroll in, and the credentials that the lab presents to it. */
+  setRing(others: readonly NodeRef[], credentials: RingCredentials | undefined): void {
     const nodes = others.map(({ address }) => address)
-    if (shown === undefined) this.#enrollment = null
-    else if (this.#enrollment !== null && isDeepStrictEqual(shown, this.#shown)) this.#enrollment.nodes = nodes
-    else this.#enrollment = new Enrollment(nodes, shown)
-    this.#shown = shown
+    if (credentials === undefined) this.#enrollment = null
+    else if (this.#enrollment !== null && isDeepStrictEqual(credentials, this.#credentials))
+      this.#enrollment.nodes = nodes
+    else this.#enrollment = new Enrollment(nodes, credentials)
+    this.#credentials = credentials
   }
 
   /** Binds a server. Throws LabFailure `conflict` when the port is in use. */
   async bind(port: number): Promise<RingServer> {
-    const seat = await this.#enrollment?.nextCredentials()
+    const enrolled = await this.#enrollment?.nextCredentials()
     try {
-      return await RingServer.bind({ space: this.#circle, port, ...seat })
+      return await RingServer.bind({ space: this.#space, port, ...enrolled })
     } catch (cause) {
       if (cause instanceof LabFailure) throw cause
       const error = ChordError.from(cause)
@@ -115,8 +115,8 @@ export class NodeFactory {
   }
 
   /**
-   * Binds a server to a port that the system picks. It may pick that of a node that is down; that node keeps its port, for
-   * it may be started again, and the system is asked for another one (`isTaken`).
+   * Binds a server to a system-assigned port. A down node keeps its port because it may restart, so if the system picks
+   * such a port (`isTaken`), this tries again.
    */
   async bindAny(isTaken: (server: RingServer) => boolean): Promise<RingServer> {
     const refused: RingServer[] = []
@@ -124,16 +124,16 @@ export class NodeFactory {
       while (refused.length < PORTS_TRIED) {
         const server = await this.bind(0)
         if (!isTaken(server)) return server
-        // Held until another one is found, or the system would pick it again.
+        // Hold the port until another is found, or the system would pick it again.
         refused.push(server)
       }
     } finally {
       for (const server of refused) server.crash()
     }
-    throw new LabFailure('conflict', `no port that belongs to no node: ${PORTS_TRIED} tried`)
+    throw new LabFailure('conflict', `no unassigned port found: ${PORTS_TRIED} tried`)
   }
 
-  /** Where the nodes' records are kept between runs, or null. Opened when it is first asked for. Throws LabFailure. */
+  /** The data folder, opened on first use; null if nodes are not saved. Throws LabFailure. */
   async dataFolder(): Promise<DataFolder | null> {
     const { dataDir, isExtra } = this.#deps
     if (dataDir == null || this.#inMemory) return null
@@ -141,14 +141,14 @@ export class NodeFactory {
       this.#opening = isExtra ? Promise.resolve(DataFolder.shared(dataDir)) : DataFolder.open(dataDir, this.settings)
       this.#opening.then(
         (opened) => (this.#folder = opened),
-        // What is in the way now may be gone when it is asked for again.
+        // The cause may be gone by the next attempt.
         () => (this.#opening = null)
       )
     }
     return this.#opening
   }
 
-  /** The records of a node from the run before; undefined where they are kept in memory. `onError`: what was wrong with them. */
+  /** Opens a node's saved store; undefined if records are held in memory. `onError` reports problems with the store. */
   async storeOf(node: Id, onError: FolderOptions['onError']): Promise<ManagedStore | undefined> {
     const data = await this.dataFolder()
     return data?.storeOf(node, {
@@ -160,11 +160,11 @@ export class NodeFactory {
     })
   }
 
-  /** Puts a node together over its server and its records. */
-  assemble(server: RingServer, self: NodeRef, own: PerNodeDeps): RunningNode {
+  /** Assembles a node from its server and its store. */
+  assemble(server: RingServer, self: NodeRef, perNode: PerNodeDeps): RunningNode {
     const { settings, clock, faults } = this
     const deps = this.#deps
-    const space = this.#circle
+    const space = this.#space
     const hash = this.#hasher
     const random = this.#random
     const numbers = this.#numbers
@@ -172,40 +172,42 @@ export class NodeFactory {
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf }
     const shared = { space, hash, settings, clock, random, numbers, faults, index, ...outside }
-    const machine = machineDigits(deps.startedAt, own.machine)
-    return new RunningNode({ ...shared, ...own, machine }, server, self)
+    const machine = machineDigits(deps.startedAt, perNode.machine)
+    return new RunningNode({ ...shared, ...perNode, machine }, server, self)
   }
 
-  /** Lets go of the data folder. */
+  /** Releases the data folder. */
   async close(): Promise<void> {
     const data = await this.#opening?.catch(() => null)
     await data?.close()
   }
 
   /**
-   * The periods of every node and the number of copies, of those `up` and of those to come. Returns whether that number holds:
-   * plain nodes know nothing of several copies.
+   * Sets the periods and the replica count of the `up` nodes and of future ones. Returns whether the replica count was
+   * applied: foreign nodes do not support replication.
    */
   setPeriods(next: LabSettings, up: readonly ChordNode[]): boolean {
     const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1 } = next
     const before = this.settings
-    const isKept = replicas === 1 || !up.some((node) => node.hasForeignNeighbour)
+    const isApplied = replicas === 1 || !up.some((node) => node.hasForeignNeighbour)
     const periods = { ...before, stabilizeIntervalMs, rpcTimeoutMs }
-    this.settings = isKept ? { ...periods, replicas } : periods
+    this.settings = isApplied ? { ...periods, replicas } : periods
     for (const node of up) {
       node.setRpcTimeout(rpcTimeoutMs)
-      if (isKept) node.setCopies(replicas)
+      if (isApplied) node.setCopies(replicas)
       if (before.stabilizeIntervalMs !== stabilizeIntervalMs) node.setPeriod(stabilizeIntervalMs)
     }
-    return isKept
+    return isApplied
   }
 
-  /** Another ring, with these settings and no fault. `inMemory`: what is kept on disk waits for the one after it. */
+  /**
+   * Prepares for a new ring with these settings and no faults. `inMemory`: that ring leaves the data folder untouched.
+   */
   reset(settings: LabSettings, inMemory: boolean): void {
     this.#inMemory = inMemory
     this.settings = settings
-    this.#circle = idSpace(settings.bits)
-    this.#hasher = hasherOf(this.#circle)
+    this.#space = idSpace(settings.bits)
+    this.#hasher = hasherOf(this.#space)
     this.data?.setSettings(settings)
     this.faults.clear()
     this.clock.setRate(1, false)

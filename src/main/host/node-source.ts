@@ -1,4 +1,4 @@
-/** One running node as whoever serves it alone needs it: what it believes, requests that start at it, and its story. */
+/** Exposes one running node to the server in front of it: its state, requests that start from it, and its events. */
 import type { Accepted, Reply } from '../../shared/api/contract'
 import type { LabEvent, NodeEvent, Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -9,19 +9,19 @@ import type { RunningNode } from './running-node'
 import { UserRequests } from './requests'
 
 type KeyCommand = 'key.put' | 'key.get' | 'key.delete' | 'key.lookup'
-type Listener = (events: readonly Recorded[], changed: boolean, untold: number) => void
+type Listener = (events: readonly Recorded[], changed: boolean, dropped: number) => void
 
 export interface NodeSourceOptions {
   running: RunningNode
-  /** Bits of ids. */
+  /** The id width. */
   bits: number
-  /** Where keys lie. */
+  /** Maps a key to its id. */
   hash: (key: string) => Id
-  /** Live keys that the node holds. */
+  /** How many live keys the node holds. */
   keys: () => number
 }
 
-/** Events after which the node is not what it was. */
+/** Events that change the node's view. */
 const CHANGES: ReadonlySet<LabEvent['type']> = new Set([
   'node-state',
   'predecessor-changed',
@@ -53,7 +53,7 @@ export class NodeSource {
     })
   }
 
-  /** The node itself. */
+  /** Only the node itself. */
   nodes(): readonly NodeView[] {
     const { node } = this.#options.running
     const { self, state } = node
@@ -74,22 +74,22 @@ export class NodeSource {
     ]
   }
 
-  /** `host:port` of a node that this one has heard of. */
+  /** The `host:port` of a node that this one knows. */
   addressOf(id: Id): string | undefined {
     const { address } = this.#options.running.node.ref(id)
     return address === '' ? undefined : address
   }
 
-  /** Its node is there before the door. */
+  /** The node exists before the API starts, so there is nothing to wait for. */
   toCome(): null {
     return null
   }
 
-  /** Runs one request, from this node whatever `from` says; the reply of the contract's command. */
+  /** Runs one request from this node, ignoring `from`, and returns the reply that the API contract defines. */
   async call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     try {
-      const asked = requestOf(command, request as Accepted<KeyCommand>)
-      const { lookup, value, failure } = await this.#requests.run(asked, () => this.#options.running.node)
+      const hostRequest = requestOf(command, request as Accepted<KeyCommand>)
+      const { lookup, value, failure } = await this.#requests.run(hostRequest, () => this.#options.running.node)
       this.onEvent({ type: 'lookup', lookup })
       if (failure !== null) return { ok: false, error: failure }
       return { ok: true, value: command === 'key.get' ? { ...lookup, value } : lookup } as Reply<C>
@@ -98,13 +98,13 @@ export class NodeSource {
     }
   }
 
-  /** Calls `listener` with what happens, until the returned function is called. */
+  /** Calls `listener` with each event until the returned function is called. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
   }
 
-  /** The node tells something: whoever makes it passes its events on here. */
+  /** The code that creates the node must forward its events here. */
   onEvent(event: NodeEvent | Extract<LabEvent, { type: 'lookup' }>): void {
     if (this.#listeners.size === 0) return
     const recorded = { ...event, seq: ++this.#seq, atMs: Date.now() } as Recorded

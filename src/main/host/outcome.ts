@@ -1,17 +1,17 @@
-/** A request of the user as the window sees it, whether it ended well or not. */
+/** Builds the window's view of a user request, whether it succeeded or failed. */
 import type { Failure } from '../../shared/api/contract'
 import type { Hop, LookupView } from '../../shared/model'
 import type { RequestOutcome } from '../chord/routing/requests'
 
 type Base = Pick<LookupView, 'lookup' | 'op' | 'key' | 'target' | 'origin' | 'atMs'>
 
-/** A request that failed, and how far it came. */
+/** A failed request, and how far it got. */
 interface Failed extends Failure {
   path: readonly Hop[]
   tookMs: number
 }
 
-/** "not found" is an answer of the ring and no failure: `ok` is false only where the ring gave none. */
+/** "not found" is a valid answer: `ok` is false only if the ring gave no answer. */
 export function outcomeView(base: Base, outcome: RequestOutcome | Failed): LookupView {
   if ('code' in outcome) {
     const { message, tookMs } = outcome

@@ -1,6 +1,6 @@
 /**
- * What the lab and a host say to each other: plain data both ways, so that a host may be an object of the same thread
- * or a thread of its own. Commands in, batches out.
+ * The protocol between the lab and a host: commands in, batches out. Both are plain data, so a host can run in the
+ * lab's thread or in its own.
  */
 import type { Consistency } from '../../shared/consistency'
 import type { FailureCode, Failure } from '../../shared/api/contract'
@@ -39,34 +39,33 @@ import type { ManifestData, ManifestNode } from './data/manifest'
 import type { HostLoad } from './load-meter'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
 
-/** What a host is made from. */
 export interface HostOptions {
   settings: LabSettings
-  /** Wall time at which the lab started, milliseconds since 1970 with a fraction: the zero of `atMs`. */
+  /** The wall time at which the lab started, in fractional ms since 1970: the zero of `atMs`. */
   startedAt: number
-  /** Folder of the .proto files. */
+  /** The folder of the .proto files. */
   protoDir: string
-  /** Folder in which nodes and keys are kept between runs; memory when it is left out. */
+  /** The folder in which nodes and keys are saved between runs. Without it, they are held in memory. */
   dataDir?: string | null
-  /** What opens the records in that folder, where they are encrypted. */
+  /** Decrypts the records in that folder, if they are encrypted. */
   passphrase?: string | undefined
-  /** What nodes of Torus show each other; nothing when it is left out. */
+  /** The token that Torus nodes present to each other; none by default. */
   torusToken?: string | undefined
-  /** The same zero on the machine's monotonic clock, ms, which all of its threads read alike (lab-time.ts). */
+  /** The same zero on the machine's monotonic clock, in ms, which all threads share (lab-time.ts). */
   startedTick?: number | undefined
-  /** One of several threads of a ring, and not the first, which keeps the list of nodes for all. */
+  /** Set for every thread of a ring except the first, which writes the manifest for all. */
   isExtra?: boolean | undefined
-  /** What is kept in the data folder waits, as after a reset that said so. */
+  /** Leave the data folder untouched, as after a reset with `inMemory`. */
   inMemory?: boolean | undefined
 }
 
-/** Where programs reach the nodes by HTTP: some at ports of their own, the others at that of all; 0 for nowhere. */
+/** The HTTP ports of nodes: `own` for nodes that have their own, `all` for the rest; 0 for none. */
 export interface HttpPorts {
   all: number
   own: [node: Id, port: number][]
 }
 
-/** A value as it travels in commands. */
+/** A value as commands carry it. */
 export interface Bytes {
   encoding: 'utf8' | 'base64'
   data: string
@@ -74,7 +73,7 @@ export interface Bytes {
 
 export interface BulkEntry extends Bytes {
   key: string
-  /** Milliseconds to live, 0 for ever. */
+  /** The time to live; 0 means forever. */
   ttlMs: number
 }
 
@@ -85,50 +84,50 @@ export interface KeyQuery {
   limit: number
   sort: 'key' | 'id' | 'owner' | 'size'
   descending: boolean
-  /** The live nodes of the whole ring in order; those of the host without it. */
+  /** The sorted live nodes of the whole ring. Defaults to those of the host. */
   live?: Id[] | undefined
   /** The arc (after, upTo] of key ids. */
   within?: { after: Id; upTo: Id } | undefined
-  /** The keys as they were; those of now without it. */
+  /** Query the keys at a past time instead of now. */
   past?: PastTime | undefined
-  /** The answer is to say how many of them their owner holds here, so that hosts with copies of a key count it once. */
+  /** Also count the keys whose owner holds them here, so that a key replicated across hosts counts once. */
   owned?: boolean
 }
 
-/** `owned`: where it was asked for, and the host knows the question. */
+/** `owned` is present if it was requested and the host supports it. */
 export interface KeyPage {
   total: number
   rows: KeyRow[]
   owned?: number
 }
 
-/** A moment that the keys of are asked for: lab time and time of day, ms, and the nodes that lived, in order of ids. */
+/** A past time to query keys at: lab time, wall time, and the sorted ids of the nodes that were live. */
 export interface PastTime {
   atMs: number
   wallMs: number
   live: Id[]
 }
 
-/** A node that is known and not up: restored from a snapshot, or kept when its host ended. */
+/** A known node that is down: restored from a snapshot, or left over when its host exited. */
 export type DeadNode = Pick<
   NodeView,
   'id' | 'address' | 'port' | 'state' | 'sinceMs' | 'startedAtMs' | 'predecessor' | 'successors' | 'fingers'
 > & { reason?: string; kept?: number; machine?: string }
 
-/** The machines of nodes that are to start, by their ids; those that are not named have none beside them. */
+/** The machines of the nodes to start, by node id. An unlisted node shares its machine with no other. */
 export type Machines = Readonly<Record<Id, string>>
 
-/** What was wrong with the folder of a node that was to start. */
+/** A problem with the folder of a node that was to start. */
 export interface FolderError {
   node: Id
   text: string
-  /** Why the node did not start; left out where it did. */
+  /** Why the node did not start; omitted if it did. */
   code?: FailureCode
-  /** Name of the folder with what the node, or its neighbours, have to do without; left out where that is single records. */
+  /** The folder whose records are now unavailable to the ring; omitted if only single records are affected. */
   folder?: string | undefined
 }
 
-/** Live nodes of a ring in other hosts, ports of dead ones there, and what the lab shows to a ring that asks for something. */
+/** The ring's live nodes in other hosts, the ports of dead ones there, and the lab's credentials for that ring. */
 export interface Others {
   nodes: NodeRef[]
   ports?: number[] | undefined
@@ -291,24 +290,24 @@ interface PoolOps {
   note: { request: { nodes: ManifestNode[] }; response: Record<string, never> }
 }
 
-/** All threads have done one step before any does the next: whoever is asked has to have its place. */
+/** All threads finish a step before any starts the next, so that every founder has its pointers before it is called. */
 export type BootstrapStep =
   | { step: 'bind'; count: number; ids: (Id | null)[]; ports: number[]; machines?: Machines | undefined }
-  /** All founders, those of other threads too. */
+  /** All founders, including those of other threads. */
   | { step: 'place'; founders: ViewMember[] }
   | { step: 'verify' }
-  /** Another thread could not. */
+  /** Another thread failed. */
   | { step: 'undo' }
 
 export interface FaultsRequest {
   faults: ActiveFault[]
   seed: number
   watches: WatchRequest[]
-  /** Traces of which a message is held somewhere while those who wait for it wait on. */
+  /** Traces that have a message held in some host, with their deadlines suspended. */
   still?: number[] | undefined
 }
 
-/** Somebody waits for a message: the clock stops there (`pauses`), the message is taken in hand (`holds`). */
+/** A watch for a message: on a match, the clock stops (`pauses`) and the message is held (`holds`). */
 export interface WatchRequest {
   name: string
   message: MessageCondition
@@ -316,7 +315,7 @@ export interface WatchRequest {
   holds: boolean
 }
 
-/** The message that somebody waited for was about to be sent, or a hold of that name has taken its last one. */
+/** A watched message was about to be sent, or the hold with this name has taken its last message. */
 export interface WatchHit {
   name: string
   from: Id
@@ -325,7 +324,7 @@ export interface WatchHit {
   atMs: number
 }
 
-/** Messages that a fault did something to since the last batch, of all that met it. */
+/** How many messages a fault affected since the last batch, out of all that it matched. */
 export interface Touched {
   fault: string
   messages: number
@@ -337,7 +336,7 @@ export interface BulkRequest {
   title: string
   /** The node that all puts start from, or null to spread them over the running nodes. */
   from: Id | null
-  /** `after`: the last number that is in use already; looked up when it is left out. `width`: digits of each number. */
+  /** `after`: the highest number already in use, looked up by default. `width`: the digits of each number. */
   source:
     | { kind: 'generate'; count: number; prefix: string; after?: number; width?: number }
     | { kind: 'entries'; entries: BulkEntry[] }
@@ -349,7 +348,7 @@ export interface WorkloadRequest {
   inFlight: number
   valueBytes: number
   prefix: string
-  /** Number of the key that it begins with, 0 when left out: two loads that run side by side write other keys. */
+  /** The number of the first key, 0 by default. Lets concurrent workloads write different keys. */
   first?: number
 }
 
@@ -365,13 +364,13 @@ export interface WorkloadResult {
 export type HostOp = keyof HostOps
 export type HostRequest<O extends HostOp> = HostOps[O]['request']
 export type HostResponse<O extends HostOp> = HostOps[O]['response']
-/** What somebody does with some of the commands. */
+/** Handlers for a subset of the operations. */
 export type Handlers = { [O in HostOp]?: (request: HostRequest<O>) => Promise<HostResponse<O>> }
 
-/** An event with its time; the lab numbers it. */
+/** An event with its time. The lab adds the sequence number. */
 export type Timed = LabEvent & { atMs: number }
 
-/** What changed in a host since the last batch: the newest view of it, and the events in between. */
+/** What changed in a host since the last batch: the latest views, and the events in between. */
 export interface HostBatch {
   atMs: number
   nodes: NodeView[]
@@ -380,11 +379,11 @@ export interface HostBatch {
   tasks: TaskView[]
   droppedPulses: number
   rpcs: number
-  /** Every call between nodes that ended, those whose events were dropped included. */
+  /** Every finished call between nodes, including those whose events were dropped. */
   calls?: RpcColumns | undefined
-  /** Keys whose newest write is lost, by what happened. */
+  /** How many keys have lost their newest write, by cause. */
   losses: LossCounts
-  /** Nodes asked for by a start under way, and how many of them are up; null when none is. */
+  /** The progress of a start: nodes requested and nodes up; null if no start is in progress. */
   starting: { total: number; up: number } | null
   keys?: number
   density?: number[]
@@ -393,42 +392,42 @@ export interface HostBatch {
   held?: HeldChange | undefined
   hits?: WatchHit[] | undefined
   touched?: Touched[] | undefined
-  /** What the stores did, for the index of the whole ring (keys/change-feed.ts). */
+  /** The encoded replica changes, for the index of the whole ring (keys/change-feed.ts). */
   copyNews?: Uint8Array | undefined
-  /** What is to be added to their times, where they are those of another process, ms. */
+  /** The offset to add to their times, if they come from another process. */
   copyShiftMs?: number
 }
 
-/** A host as the lab holds it. After `call` answers, every batch with its effects has been delivered. */
+/** The lab's handle on a host. When `call` returns, every batch with its effects has been delivered. */
 export interface HostConnection {
   /** Rejects with LabFailure. */
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>>
   onBatch(listener: (batch: HostBatch) => void): void
-  /** Told once when the host ended without being closed. */
+  /** The listener is called once if the host exits without being closed. */
   onExit(listener: (reason: string) => void): void
-  /** Stops every node and the host, within two seconds after processes have handed over what is to be kept. */
+  /** Stops all nodes and the host, within two seconds after processes have handed off the keys to be saved. */
   close(): Promise<void>
 }
 
-/** States of a node that is not up and may be started again. */
+/** The states of a node that is down and can be restarted. */
 export const DEAD_STATES: readonly NodeState[] = ['crashed', 'left', 'failed']
 
-/** What the lab shows to the nodes of a ring that it is attached to. */
+/** The credentials that the lab presents to the nodes of an attached ring. */
 export interface RingCredentials {
   token: string
   tls?: TlsMaterial | undefined
 }
 
 export interface SpanQuery {
-  /** Lab time of its start, ms; the present when it is left out. */
+  /** The start in lab time; now by default. */
   fromMs?: number | undefined
-  /** Lab time of its end, ms; the present when it is left out, or lies ahead. */
+  /** The end in lab time; now by default, and at most now. */
   toMs?: number | undefined
-  /** With the copies at its start. They come too where not every change since `fromMs` is known. */
+  /** Include the replicas at the start. They are also included if some changes since `fromMs` are unknown. */
   held: boolean
 }
 
-/** What came of a request: its path in any case, and why the ring gave no answer, or null. */
+/** The result of a request: always its path, and the failure if the ring gave no answer. */
 export interface RequestResult {
   lookup: LookupView
   value: ValueView | null

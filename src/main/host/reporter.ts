@@ -1,6 +1,6 @@
 /**
- * Tells the lab of the nodes: it hears their own story, keeps in mind which rows and counts are others than the last batch
- * said, and fills the batches that the outbox sends.
+ * Reports a host's nodes to the lab: handles their events, tracks which entries and counts have changed since the last
+ * batch, and fills the batches that the batcher sends.
  */
 import type { Id } from '../../shared/ids'
 import type { EventStamps, LabEvent, NodeEvent } from '../../shared/events'
@@ -17,29 +17,29 @@ import type { HostBatch } from './protocol'
 import type { NodeTable } from './node-table'
 
 const SECOND_MS = 1000
-/** A loop held up for longer is worth a batch of its own, ms. */
+/** Event loop lag above this triggers a batch. */
 const LATE_MS = 50
 
 export interface ReporterDeps {
-  roster: NodeTable
+  nodeTable: NodeTable
   index: KeyIndex
   meter: LoadMeter
-  measured: LinkStats
-  /** Copies that the settings ask for. */
+  linkStats: LinkStats
+  /** The configured replica count. */
   replicas: () => number
-  /** Lab time now, ms. */
+  /** The current lab time. */
   atMs: () => number
-  /** Lab time at the zero of the nodes' monotonic clock, ms. */
+  /** The lab time at zero on the nodes' monotonic clock. */
   clockAtMs: number
-  /** The views of tasks that moved since the last call. */
+  /** The views of the tasks that changed since the last call. */
   takeTasks: () => HostBatch['tasks']
-  /** What came into the tray and left it since the last call, and which messages that somebody waited for were seen. */
+  /** The changes to held messages, and the watch hits, since the last call. */
   takeHeld: () => Pick<HostBatch, 'held' | 'hits' | 'touched'>
   send: (batch: HostBatch) => void
 }
 
 export class Reporter {
-  readonly outbox: Batcher
+  readonly batcher: Batcher
   readonly #deps: ReporterDeps
   readonly #calls = new RpcLog()
   readonly #dirty = new Set<NodeEntry>()
@@ -50,21 +50,21 @@ export class Reporter {
   constructor(deps: ReporterDeps) {
     this.#deps = deps
     const { atMs, send } = deps
-    this.outbox = new Batcher({ atMs, send, collect: () => this.#collect() })
+    this.batcher = new Batcher({ atMs, send, collect: () => this.#collect() })
   }
 
-  /** The row as the lab sees it. */
-  view(row: NodeEntry): NodeView {
+  /** The entry as the lab sees it. */
+  view(entry: NodeEntry): NodeView {
     const { index } = this.#deps
-    return row.view(index.ownedBy(row.id), index.heldBy(row.id))
+    return entry.view(index.ownedBy(entry.id), index.heldBy(entry.id))
   }
 
-  /** What every node believes at this moment. */
+  /** The current view of every node. */
   views(): NodeView[] {
-    return [...this.#deps.roster.rows].map((row) => this.view(row))
+    return [...this.#deps.nodeTable.entries].map((entry) => this.view(entry))
   }
 
-  /** How everything is now. */
+  /** The full current state. */
   whole(): HostBatch {
     const { index, atMs } = this.#deps
     return {
@@ -82,119 +82,119 @@ export class Reporter {
     }
   }
 
-  /** A row is on the list now. */
-  inserted(row: NodeEntry): void {
+  /** An entry was added to the table. */
+  inserted(entry: NodeEntry): void {
     this.#ticker ??= setInterval(() => this.#tick(), SECOND_MS)
-    this.touch(row)
+    this.touch(entry)
   }
 
-  /** A row is off the list. */
-  forgotten(row: NodeEntry): void {
-    this.#dirty.delete(row)
-    this.#deps.measured.forget(row.id)
-    this.#removed.push(row.id)
-    this.outbox.changed()
-    if (this.#deps.roster.size === 0) this.#stopTicking()
+  /** An entry was removed from the table. */
+  forgotten(entry: NodeEntry): void {
+    this.#dirty.delete(entry)
+    this.#deps.linkStats.forget(entry.id)
+    this.#removed.push(entry.id)
+    this.batcher.changed()
+    if (this.#deps.nodeTable.size === 0) this.#stopTicking()
   }
 
-  /** The row is to be sent anew. */
-  touch(row: NodeEntry): void {
-    this.#dirty.add(row)
-    this.outbox.changed()
+  /** Includes the entry in the next batch. */
+  touch(entry: NodeEntry): void {
+    this.#dirty.add(entry)
+    this.batcher.changed()
   }
 
-  /** A node's state changed, as seen from outside; `stamps` where the node itself said so. */
+  /** Reports a change of a node's visible state. `stamps` are present if the node itself reported it. */
   enter(
-    row: NodeEntry,
+    entry: NodeEntry,
     state: NodeState,
     reason?: string,
-    before: NodeState | null = row.state,
+    before: NodeState | null = entry.state,
     stamps: EventStamps = {}
   ): void {
-    const { roster, atMs } = this.#deps
-    row.enter(state, atMs(), reason)
-    roster.stateChanged()
-    const { id: node, address } = row.ref
+    const { nodeTable, atMs } = this.#deps
+    entry.enter(state, atMs(), reason)
+    nodeTable.stateChanged()
+    const { id: node, address } = entry.ref
     const why = reason === undefined ? {} : { reason }
     const event: LabEvent & EventStamps = { type: 'node-state', node, address, before, after: state, ...why, ...stamps }
-    this.outbox.emit(event)
-    this.touch(row)
+    this.batcher.emit(event)
+    this.touch(entry)
   }
 
-  /** How far a start has come; null when it is over. */
+  /** Reports the progress of a start; null when it is over. */
   reportStarting(starting: HostBatch['starting']): void {
     this.#starting = starting
-    this.outbox.changed()
+    this.batcher.changed()
   }
 
-  /** What a node tells while it works. */
+  /** Handles an event that a node emits. */
   onEvent(event: NodeEvent, trace?: CallTrace): void {
     switch (event.type) {
       case 'rpc':
-        this.#heardCall(event, trace)
+        this.#onCall(event, trace)
         return
       case 'rpc-started':
       case 'record-written':
       case 'record-dropped':
       case 'stabilized':
-        this.outbox.emitTraffic(event)
+        this.batcher.emitTraffic(event)
         return
       case 'node-state':
-        this.#heardState(event)
+        this.#onState(event)
         return
       case 'view-ended':
-        // Whoever coordinates what follows tells that.
+        // The coordinator of the next view reports the change.
         this.#beliefsChanged(event)
         return
       default:
-        this.outbox.emit(event)
+        this.batcher.emit(event)
         this.#beliefsChanged(event)
     }
   }
 
-  /** What the services of a node show is not what it was: it goes with whatever else does. */
+  /** The view of a node's services has changed. This can wait for the next batch. */
   servicesChanged(node: Id): void {
-    const row = this.#deps.roster.find(node)
-    if (row === undefined) return
-    row.beliefsChanged()
-    this.#dirty.add(row)
-    this.outbox.canWait()
+    const entry = this.#deps.nodeTable.find(node)
+    if (entry === undefined) return
+    entry.beliefsChanged()
+    this.#dirty.add(entry)
+    this.batcher.canWait()
   }
 
-  /** Nothing leaves any more. */
+  /** Stops sending batches. */
   close(): void {
     this.#stopTicking()
-    this.outbox.stop()
+    this.batcher.stop()
   }
 
-  #heardCall(event: NodeEvent & { type: 'rpc' }, trace: CallTrace | undefined): void {
-    const { roster, measured, clockAtMs } = this.#deps
+  #onCall(event: NodeEvent & { type: 'rpc' }, trace: CallTrace | undefined): void {
+    const { nodeTable, linkStats, clockAtMs } = this.#deps
     const atMs = this.#deps.atMs()
-    this.outbox.countRpc()
-    // Told in the node's own monotonic time.
+    this.batcher.countRpc()
+    // The node reports its own monotonic time.
     event.startedMs += clockAtMs
-    roster.find(event.from)?.sawRpc(event)
-    roster.find(event.to)?.sawRpc(event)
-    measured.note(event, atMs)
+    nodeTable.find(event.from)?.sawRpc(event)
+    nodeTable.find(event.to)?.sawRpc(event)
+    linkStats.note(event, atMs)
     this.#calls.add(event, atMs, timingOf(event, trace, clockAtMs))
-    this.outbox.emitTraffic(event)
+    this.batcher.emitTraffic(event)
   }
 
-  #heardState(event: NodeEvent & EventStamps & { type: 'node-state' }): void {
-    const row = this.#deps.roster.find(event.node)
-    // A hung node goes on in its head; outside it is hung.
-    if (row === undefined || row.state === 'hung') return
-    row.beliefsChanged()
+  #onState(event: NodeEvent & EventStamps & { type: 'node-state' }): void {
+    const entry = this.#deps.nodeTable.find(event.node)
+    // A hung node keeps running internally, but its visible state stays `hung`.
+    if (entry === undefined || entry.state === 'hung') return
+    entry.beliefsChanged()
     const { by, lamport } = event
     const stamps = { ...(by === undefined ? {} : { by }), ...(lamport === undefined ? {} : { lamport }) }
-    this.enter(row, event.after, event.reason, row.state, stamps)
+    this.enter(entry, event.after, event.reason, entry.state, stamps)
   }
 
   #beliefsChanged(event: NodeEvent): void {
-    const row = 'node' in event ? this.#deps.roster.find(event.node) : undefined
-    if (row === undefined) return
-    row.beliefsChanged()
-    this.touch(row)
+    const entry = 'node' in event ? this.#deps.nodeTable.find(event.node) : undefined
+    if (entry === undefined) return
+    entry.beliefsChanged()
+    this.touch(entry)
   }
 
   #stopTicking(): void {
@@ -203,33 +203,33 @@ export class Reporter {
   }
 
   #tick(): void {
-    const { meter, index, roster } = this.#deps
-    // Told with whatever else happens; of trouble at once.
-    if (meter.closeSecond().maxMs > LATE_MS) this.outbox.changed()
+    const { meter, index, nodeTable } = this.#deps
+    // Lag normally waits for the next batch; high lag is reported at once.
+    if (meter.closeSecond().maxMs > LATE_MS) this.batcher.changed()
     index.sweep()
-    for (const row of roster.rows) {
-      if (!row.closeSecond()) continue
-      this.#dirty.add(row)
-      this.outbox.canWait()
+    for (const entry of nodeTable.entries) {
+      if (!entry.closeSecond()) continue
+      this.#dirty.add(entry)
+      this.batcher.canWait()
     }
-    if (index.hasChanges) this.outbox.changed()
+    if (index.hasChanges) this.batcher.changed()
   }
 
   #copies(): HostBatch['copies'] {
-    const { index, roster, replicas } = this.#deps
-    index.copies.want(Math.max(1, Math.min(replicas(), roster.liveIds().length)), index.all())
+    const { index, nodeTable, replicas } = this.#deps
+    index.copies.want(Math.max(1, Math.min(replicas(), nodeTable.liveIds().length)), index.all())
     return index.copies.take()
   }
 
   #collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
-    const { index, roster, meter, takeTasks, takeHeld } = this.#deps
-    for (const news of index.losses.takeChanges()) this.outbox.emit(news)
+    const { index, nodeTable, meter, takeTasks, takeHeld } = this.#deps
+    for (const change of index.losses.takeChanges()) this.batcher.emit(change)
     const changes = index.takeChanges()
     for (const id of changes.nodes) {
-      const row = roster.find(id)
-      if (row !== undefined) this.#dirty.add(row)
+      const entry = nodeTable.find(id)
+      if (entry !== undefined) this.#dirty.add(entry)
     }
-    const nodes = [...this.#dirty].map((row) => this.view(row))
+    const nodes = [...this.#dirty].map((entry) => this.view(entry))
     const removed = this.#removed
     this.#dirty.clear()
     this.#removed = []

@@ -1,4 +1,4 @@
-/** One request of a user, from the node that it starts at to the view of what came of it. */
+/** Runs a user request from its origin node, and builds the view of its outcome. */
 import type { ValueView } from '../../shared/api/responses'
 import type { Id } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
@@ -11,18 +11,17 @@ import { outcomeView } from './outcome'
 import type { HostRequest, RequestResult } from './protocol'
 import { bytesOf, checkKey, valueView } from './keys/values'
 
-/** What a request needs of its surroundings. */
 export interface RequestDeps {
   hash: (key: string) => Id
-  /** Time now on the clock of the events, ms. */
+  /** The current time on the clock that timestamps events. */
   atMs: () => number
-  /** The number of the next request. */
+  /** Returns the number of the next request. */
   next: () => number
-  /** Told of what was acknowledged and read. */
+  /** Receives acknowledged writes and reads. */
   index?: KeyIndex
 }
 
-/** Runs requests: checks each before anything is asked. */
+/** Validates and runs requests. */
 export class UserRequests {
   readonly #deps: RequestDeps
 
@@ -30,7 +29,7 @@ export class UserRequests {
     this.#deps = deps
   }
 
-  /** Throws LabFailure for a request that cannot be asked. `pick` gives the node to start at, once the request is known to be sound. */
+  /** Throws LabFailure for an invalid request. `pick` returns the origin node, and is called only after validation. */
   async run(request: HostRequest<'request'>, pick: () => ChordNode): Promise<RequestResult> {
     const run = this.#prepare(request)
     const deps = this.#deps
@@ -58,7 +57,7 @@ export class UserRequests {
     }
   }
 
-  /** Runs the request, and tells the index what was written or read. */
+  /** Runs the request, and reports what it wrote or read to the index. */
   async #counted(
     { op, key, ttlMs }: HostRequest<'request'>,
     sinceMs: number,

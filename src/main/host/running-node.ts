@@ -1,4 +1,4 @@
-/** A node that is up: the protocol core over a gRPC server, links and a store of its own. */
+/** A running node: the protocol core with its own gRPC server, links and store. */
 import type { NodeEvent } from '../../shared/events'
 import type { PingView } from '../../shared/api/fault'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
@@ -26,77 +26,77 @@ import { hashId } from '../rpc/wire/hash'
 import type { KeyIndex } from './keys/key-index'
 import { Lifetime } from './lifetime'
 import { StoreListener } from './keys/store-listener'
-import { refusals } from './rejection-log'
+import { rejectionLog } from './rejection-log'
 import { STORED } from './keys/store-budget'
 
 const ROUND_TRIP_TIMEOUT_MS = 5000
 
-/** What all nodes of a host share. */
+/** The dependencies of a node. The nodes of a host share most of them. */
 export interface NodeDeps {
   space: IdSpace
-  /** The id of a text on that circle; worked out anew each time when it is left out. */
+  /** Hashes a text into the id space. By default, every hash is computed from scratch. */
   hash?: (text: string) => Id
   settings: LabSettings
   clock: Clock
   random: Random
   faults: FaultTable
   index: KeyIndex
-  /** Tells what a node did; of a call that ended also what travelled with it. */
+  /** Emits a node's event. For a finished call, `trace` is the data that travelled with it. */
   emit: (event: NodeEvent, trace?: CallTrace) => void
-  /** Numbers of traces and calls; nodes of one host share them. */
+  /** Generates trace and call ids. */
   numbers?: Numbers
-  /** What nodes of Torus show each other; nothing when it is left out. */
+  /** The token that Torus nodes present to each other; none by default. */
   torusToken?: string | undefined
-  /** Where a node answers by HTTP; 0 for nowhere. */
+  /** A node's HTTP port; 0 for none. */
   httpPortOf?: (node: Id) => number
-  /** What the node shows to others; its server has the same. Nothing when left out. */
+  /** The credentials that the node and its server present to peers; none by default. */
   credentials?: Credentials | undefined
-  /** Bytes went to another node. */
+  /** Counts bytes sent to another node. */
   moved?: (bytes: number) => void
-  /** Peers are those alone whose id is the hash of their address. */
+  /** Accept only peers whose id is the hash of their address. */
   hashedIds?: boolean | undefined
-  /** What its lives have in common with those of the other places of its machine; left out where there are none. */
+  /** The part that its incarnation ids share with those of the other virtual nodes of its machine, if there are any. */
   machine?: string | undefined
-  /** Where the node keeps its records; in memory when it is left out. */
+  /** The store for its records; in memory by default. */
   store?: ManagedStore | undefined
-  /** Where its services keep what outlives the process, unless its store keeps that. */
+  /** The durable state of its services, unless the store provides that. */
   durableState?: DurableState | undefined
-  /** What the services of a node show is not what it was. */
+  /** The view of a node's services has changed. */
   servicesChanged?: (node: Id) => void
-  /** Whether the index hears of what the node at this address holds; of all that are no strangers when it is left out. */
+  /** Whether the index tracks the keys of the node at this address. By default it tracks all but foreign nodes. */
   isObserved?: (address: string) => boolean
 }
 
-/** How a node asks, and how it is asked. */
-type Ways = Pick<Transport, 'call'> & Handler
+/** A node's outbound and inbound call paths. */
+type CallPaths = Pick<Transport, 'call'> & Handler
 
 export class RunningNode {
   readonly node: ChordNode
-  /** What it holds, as the observer sees it. */
+  /** Reports the store's contents to the key index. */
   readonly records: StoreListener
   readonly #server: RingServer
   readonly #links: LinkTransport
-  /** The ways out and in, as they are while there are no faults, and with what stands on them while there are. */
-  readonly #calm: Ways
-  readonly #faulty: Ways
-  readonly #way: Transport
-  readonly #answers: Handler
+  /** The call paths without and with fault injection. */
+  readonly #direct: CallPaths
+  readonly #faulty: CallPaths
+  readonly #transport: Transport
+  readonly #handler: Handler
   readonly #endFaults: () => void
   readonly #faults: FaultTable
   readonly #torus: TorusFacade
-  /** From its start to its halt. */
+  /** Lasts from the node's start until it halts. */
   readonly lifetime = new Lifetime()
   readonly #isObserved: (address: string) => boolean
   readonly #httpPortOf: (node: Id) => number
   #silent = false
 
-  /** Puts a node together over a bound server, which answers from now on; the node is on no ring yet. */
+  /** Assembles a node on a bound server, which starts serving. The node has not joined a ring yet. */
   constructor(deps: NodeDeps, server: RingServer, self: NodeRef) {
     const { space, settings, clock, random, faults } = deps
     const hash = deps.hash ?? ((text: string) => hashId(space, text))
-    // Nodes of Torus have ids of 160 bits: no other ring can have one.
+    // Torus nodes have 160-bit ids, so they cannot be on any other ring.
     const speaksTorus = space.bits === 160
-    // What a node tells after it is gone is of no interest.
+    // Ignore events that a node emits after it has stopped.
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
       if (this.#silent) return
       if (event.type === 'served-changed' && speaksTorus) this.#torus.servedChanged()
@@ -128,11 +128,11 @@ export class RunningNode {
       onUnnamedValues: (facade) => (store.beside = facade)
     })
     if (speaksTorus) this.#links.others.add(this.#torus.translator(this.#links))
-    const refused = refusals(self.id, clock, emit)
-    this.#way = faultyTransport(this.#links, { self, faults, clock, emit })
-    const { customPeers: plain } = this.#links
+    const refused = rejectionLog(self.id, clock, emit)
+    this.#transport = faultyTransport(this.#links, { self, faults, clock, emit })
+    const { customPeers } = this.#links
     this.node = new ChordNode(optionsOf(deps, self), {
-      transport: this.#way,
+      transport: this.#transport,
       // The network keeps real time; the node keeps its own.
       clock: new FaultyClock(clock, faults, self.id),
       random,
@@ -142,31 +142,31 @@ export class RunningNode {
       servicesChanged: () => deps.servicesChanged?.(self.id),
       emit,
       onCall: emit,
-      gate: (answers, tracing) =>
-        guardHandlers(answers, tracing, { self, transport: this.#links, customPeers: plain, refused }),
+      gate: (handlers, tracing) =>
+        guardHandlers(handlers, tracing, { self, transport: this.#links, customPeers, refused }),
       ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.#torus.giveAhead(to, arc, onAnswer) } : {}),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
     server.onRefused = refused
     this.#links.onOtherRelease = ({ code, message, address }) =>
       refused({ code: statusOf(code), details: message, path: '', peer: address })
-    this.#calm = { call: this.#links.call.bind(this.#links), handle: this.node.handle.bind(this.node) }
-    this.#faulty = { call: this.#way.call, handle: faultyHandler(this.node, self.id, faults, clock).handle }
-    this.#answers = { handle: this.#calm.handle }
+    this.#direct = { call: this.#links.call.bind(this.#links), handle: this.node.handle.bind(this.node) }
+    this.#faulty = { call: this.#transport.call, handle: faultyHandler(this.node, self.id, faults, clock).handle }
+    this.#handler = { handle: this.#direct.handle }
     this.#choose()
     this.#endFaults = faults.onTurn(() => this.#choose())
-    server.serve(this.#answers, this.#links)
+    server.serve(this.#handler, this.#links)
     server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : unsupportedMethods(space.bits))
   }
 
-  /** Those of `ids` that are no nodes of ours. */
+  /** The foreign nodes among `ids`. */
   foreignAmong(ids: readonly Id[]): ForeignNodeRef[] {
-    const own = this.#links.customPeers.all().map((node): ForeignNodeRef => ({ ...node, kind: 'own' }))
+    const custom = this.#links.customPeers.all().map((node): ForeignNodeRef => ({ ...node, kind: 'own' }))
     const torus = this.#torus.detection.all().map((node): ForeignNodeRef => ({ ...node, kind: 'torus' }))
-    return [...own, ...torus].filter(({ id }) => ids.includes(id))
+    return [...custom, ...torus].filter(({ id }) => ids.includes(id))
   }
 
-  /** Address of a node that has a key, its range or a copy, where the index knows nothing of that node. */
+  /** The address of a node that holds the key's range or a replica of it, and that the index does not track. */
   #onSentToRemote(keyId: Id): string | null {
     return this.node.replicaAddressOf(
       keyId,
@@ -177,7 +177,7 @@ export class RunningNode {
 
   #torusMethods(index: KeyIndex): TorusMethods {
     return this.#torus.methods({
-      handler: this.#answers,
+      handler: this.#handler,
       store: this.records.store,
       fingers: () => this.node.beliefs().fingers,
       predecessor: () => this.node.beliefs().predecessor,
@@ -194,12 +194,12 @@ export class RunningNode {
     return this.node.self.id
   }
 
-  /** One round trip over the link to another node, past everything that the protocol does with an answer. */
+  /** One round trip over the link to another node, bypassing the protocol's handling of the reply. */
   async roundTrip(to: RunningNode): Promise<void> {
     await this.#links.call(to.node.self, 'ping', {}, ROUND_TRIP_TIMEOUT_MS)
   }
 
-  /** Asks another node whether it is there, as the node itself would. */
+  /** Pings another node the way the protocol would. */
   async ping(to: NodeRef, timeoutMs: number): Promise<PingView> {
     const startedMs = performance.now()
     const error = await this.node.ping(to, timeoutMs).then(
@@ -214,15 +214,15 @@ export class RunningNode {
     return this.#links.isLinked(to.id)
   }
 
-  /** Faults stand between this node and the others only while there are any. */
+  /** Fault injection is on the call path only while faults are active. */
   #choose(): void {
-    const { call, handle } = this.#faults.quiet ? this.#calm : this.#faulty
-    this.#way.call = call
-    // What is asked while it hangs is never answered, not even after it was resumed.
-    this.#answers.handle = this.#faults.isHung(this.id) ? () => new Promise(() => undefined) : handle
+    const { call, handle } = this.#faults.quiet ? this.#direct : this.#faulty
+    this.#transport.call = call
+    // A call that arrives during a hang is never answered, even after the node resumes.
+    this.#handler.handle = this.#faults.isHung(this.id) ? () => new Promise(() => undefined) : handle
   }
 
-  /** Accepts and never answers, and asks nobody, as a stuck process does. */
+  /** Accepts calls but never answers or makes any, like a stuck process. */
   hang(): void {
     this.#server.hung = true
     this.#faults.hang(this.id)
@@ -235,7 +235,7 @@ export class RunningNode {
     this.#choose()
   }
 
-  /** Nothing is left of it: neither faults, nor messages in hand, nor a word to nodes of Torus. */
+  /** Cleans up the node's faults, held messages and Torus adapter. */
   #forget(): void {
     this.resume()
     this.#endFaults()
@@ -243,14 +243,14 @@ export class RunningNode {
     this.#torus.close()
   }
 
-  /** Stops working; whoever waits for it hears the reason. Its server still takes connections. */
+  /** Stops the protocol; waiters fail with `reason`. The server still accepts connections. */
   halt(reason: string): void {
     this.node.halt()
     this.lifetime.end(reason)
     this.records.store.close()
   }
 
-  /** Gone at once, with its memory; whoever waits for it hears the reason. Returns how many keys lost their newest write by that. */
+  /** Stops at once and loses its memory; waiters fail with `reason`. Returns how many keys lost their newest write. */
   crash(reason = `node crashed: ${this.id}`): number {
     this.#silent = true
     this.halt(reason)
@@ -260,13 +260,15 @@ export class RunningNode {
     return this.records.destroy('crashed')
   }
 
-  /** Ends every connection at once, after `close` has taken too long. */
+  /** Drops all connections at once, after `close` has taken too long. */
   breakOff(): void {
     this.#links.crash()
     this.#server.crash()
   }
 
-  /** Stops after what was already written has gone out; what it still holds is gone. Returns how many keys that costs. */
+  /**
+   * Stops after flushing pending messages, and drops the records that it still holds. Returns how many keys were lost.
+   */
   async close(boundMs: number): Promise<number> {
     this.halt(`node stopped: ${this.id}`)
     await this.#links.close()

@@ -1,8 +1,8 @@
-/** Random numbers that nobody can guess: names of lives and transfers are drawn from them. */
+/** Unpredictable random numbers, used for incarnation ids and transfer ids. */
 import { randomFillSync } from 'node:crypto'
 import type { Random } from '../chord/ports'
 
-/** Bytes drawn at once: a draw from the system for every number would cost more than the number. */
+/** How many bytes to fetch at once. Calling the system for every number would cost too much. */
 const POOL_BYTES = 4096
 const NUMBER_BYTES = 6
 

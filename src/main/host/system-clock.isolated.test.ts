@@ -18,7 +18,7 @@ describe('SystemClock', () => {
     expect(task).toHaveBeenCalledTimes(1)
   })
 
-  test('runs a task without delay in the next turn, without a timer', () => {
+  test('runs a task without delay in the next tick, without a timer', () => {
     const task = vi.fn<() => void>()
     new SystemClock().schedule(0, task)
     expect(task).not.toHaveBeenCalled()
@@ -84,7 +84,7 @@ describe('SystemClock', () => {
     expect(delayed).toHaveBeenCalledTimes(1)
   })
 
-  test('a change of pace counts only for the rest of a delay', () => {
+  test('a change of rate counts only for the rest of a delay', () => {
     const clock = new SystemClock()
     const task = vi.fn<() => void>()
     clock.schedule(100, task)
@@ -96,7 +96,7 @@ describe('SystemClock', () => {
     expect(task).toHaveBeenCalledTimes(1)
   })
 
-  test('holds everything while paused, and goes on where it stood', () => {
+  test('holds everything while paused, and resumes where it stopped', () => {
     const clock = new SystemClock()
     const delayed = vi.fn<() => void>()
     const immediate = vi.fn<() => void>()
@@ -134,7 +134,7 @@ describe('SystemClock', () => {
     expect(task).not.toHaveBeenCalled()
   })
 
-  test('deadlines know neither pace nor pause', () => {
+  test('deadlines ignore rate and pause', () => {
     const clock = new SystemClock()
     clock.setRate(0.01, true)
     const task = vi.fn<() => void>()

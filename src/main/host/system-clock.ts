@@ -1,40 +1,40 @@
-/** Time of a real node: Node's timers, with the lab's hand on the protocol's part of it. */
+/** The clock of real nodes: Node.js timers, with protocol time that the lab can slow down or pause. */
 import type { Cancel, Clock } from '../chord/ports'
 
 interface Task {
   readonly run: () => void
-  /** Protocol time left when it was last armed. */
+  /** The protocol time that remained when it was last armed. */
   leftMs: number
   armedAtMs: number
-  /** Takes back the timer; null while paused. */
+  /** Cancels the timer; null while paused. */
   disarm: Cancel | null
 }
 
-/** What ends at one point of a grid, and the timer for all of it. */
+/** The tasks that are due at one grid point, and their shared timer. */
 interface Slot {
-  /** Null where one has run or was cancelled. */
+  /** Null for a task that has run or was cancelled. */
   readonly tasks: ((() => void) | null)[]
   left: number
   readonly timer: NodeJS.Timeout
 }
 
 /**
- * Waits of at least so many steps of their grid, in ms, end on it, late rather than early: those of all nodes that end
- * together then cost the machine one wake-up. A quiet ring of 256 nodes would wake it some hundred times a second.
+ * A delay of at least MIN_STEPS grid steps is rounded up to the next grid point, so that the timers of all nodes share
+ * one wake-up. Otherwise a quiet ring of 256 nodes would wake the machine a few hundred times per second.
  */
 const GRIDS_MS = [100, 20] as const
 const MIN_STEPS = 8
 
-/** In slow motion a task without delay takes this much protocol time, so that its steps can be watched. */
+/** In slow motion, a task with no delay takes this much protocol time, so that the user can watch each step. */
 const TICK_MS = 1
 
 /**
- * The clock that all nodes of a host share. Protocol time passes `rate` times as fast as real time, and not at all while
- * paused; deadlines know neither. At rate 1 a task without delay runs in the next turn of the event loop.
+ * The clock that all nodes of a host share. Protocol time runs at `rate` times real time and stops while paused;
+ * deadlines always use real time. At rate 1, a task with no delay runs in the next tick of the event loop.
  */
 export class SystemClock implements Clock {
   readonly #tasks = new Set<Task>()
-  /** What ends at each point of a grid, by its time in ms. */
+  /** The slots by their due time, in ms. */
   readonly #slots = new Map<number, Slot>()
   #currentRate = 1
   #isPaused = false
@@ -69,7 +69,7 @@ export class SystemClock implements Clock {
     return this.#after(delayMs, task)
   }
 
-  /** Changes the pace of protocol time, 0 < rate ≤ 1, and re-arms what is scheduled. Throws RangeError. */
+  /** Sets the rate of protocol time, 0 < rate ≤ 1, and re-arms the scheduled tasks. Throws RangeError. */
   setRate(rate: number, paused: boolean): void {
     if (!(rate > 0 && rate <= 1)) throw new RangeError(`clock rate not in 0..1: ${rate}`)
     for (const task of this.#tasks) this.#hold(task)
@@ -102,13 +102,13 @@ export class SystemClock implements Clock {
 
   #onGrid(atMs: number, task: () => void): Cancel {
     const slot = this.#slots.get(atMs) ?? this.#slotAt(atMs)
-    const place = slot.tasks.push(task) - 1
+    const index = slot.tasks.push(task) - 1
     slot.left++
     return () => {
-      if (slot.tasks[place] === null) return
-      slot.tasks[place] = null
+      if (slot.tasks[index] === null) return
+      slot.tasks[index] = null
       if (--slot.left > 0) return
-      // An empty slot would keep a process alive that has nothing left to do.
+      // An empty slot would keep an idle process alive.
       clearTimeout(slot.timer)
       this.#slots.delete(atMs)
     }
@@ -118,8 +118,8 @@ export class SystemClock implements Clock {
     const tasks: Slot['tasks'] = []
     const end = (): void => {
       this.#slots.delete(atMs)
-      tasks.forEach((task, place) => {
-        tasks[place] = null
+      tasks.forEach((task, index) => {
+        tasks[index] = null
         task?.()
       })
     }
@@ -128,7 +128,7 @@ export class SystemClock implements Clock {
     return slot
   }
 
-  /** Stops a task's timer and keeps what is left of its delay. */
+  /** Stops a task's timer and saves its remaining delay. */
   #hold(task: Task): void {
     if (task.disarm === null) return
     task.disarm()

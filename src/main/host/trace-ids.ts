@@ -1,12 +1,12 @@
-/** Numbers of traces and calls that another process will hardly give as well. */
+/** Generates trace and call ids that are unlikely to collide with those of another process. */
 import type { Random } from '../chord/ports'
 import type { Numbers } from '../chord/tracing'
 
-/** Numbers of one process: the high bits are drawn at random, the low ones counted. All are below 2^53. */
+/** The high bits are random per process and the low bits are a counter. All ids are below 2^53. */
 const COUNTED = 2 ** 32
 const DRAWN = 2 ** 21
 
-/** Counts from a place that is drawn at random. */
+/** Counts up from a random base. */
 export function processNumbers(random: Random): Numbers {
   const first = Math.floor(random.next() * DRAWN) * COUNTED
   let count = 0

@@ -1,4 +1,6 @@
-/** The folder of a lab: whenever the program ends, and whatever it is started with, the next one finds a ring whole. */
+/**
+ * The data folder: whenever the program exits, and whatever options it starts with, the next run finds an intact ring.
+ */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -20,7 +22,7 @@ let copies = 0
 const nodeOf = (id: string) => ({ id, address: '127.0.0.1:1', port: 1, state: 'up' as const })
 const idsOf = (data: DataFolder) => data.session?.nodes.map(({ id }) => id)
 
-/** Starts nodes with a record each, and ends them. */
+/** Starts nodes with one record each, and stops them. */
 async function fill(data: DataFolder, nodes: readonly string[], key: string): Promise<void> {
   for (const node of nodes) {
     const store = await data.storeOf(node, OPTIONS)
@@ -43,7 +45,7 @@ function copyOf(folder: string): string {
   return copy
 }
 
-/** What a program finds that starts now. */
+/** What a program that starts now would find. */
 async function found(folder: string): Promise<unknown> {
   const data = await DataFolder.open(folder, SETTINGS)
   const ids = idsOf(data) ?? []
@@ -90,15 +92,15 @@ test('half a ring that was to be the first of a folder is gone at the next start
   expect(await found(folder)).toMatchObject({ ids: [], names: [] })
 })
 
-test('a program that ended between two steps of it leaves one ring whole', async () => {
+test('a program that exits between two steps of a replacement leaves one ring intact', async () => {
   const [early, late] = [copyOf(made), copyOf(made)]
-  // The list knows of it, and no folder has moved.
+  // The manifest records the replacement, and no folder has moved.
   const list = await Manifest.open(early, SETTINGS)
   await list.beginReplacing()
   await list.close()
   expect(await found(early)).toEqual(OLD_RING)
 
-  // The new ring is stored, and no folder of the old one has gone.
+  // The new ring is saved, and no folder of the old one has been deleted.
   const data = await DataFolder.open(late, SETTINGS)
   await data.beginReplacing()
   await fill(data, NEW, 'new')
@@ -109,7 +111,7 @@ test('a program that ended between two steps of it leaves one ring whole', async
   expect(await found(late)).toEqual(NEW_RING)
 })
 
-test('what is brought back is what went, and nothing is replaced by a folder that nobody knows', async () => {
+test('an undo restores the replaced ring, never an unknown folder', async () => {
   const folder = copyOf(made)
   const data = await DataFolder.open(folder, SETTINGS)
   await data.beginReplacing()
@@ -125,13 +127,13 @@ test('what is brought back is what went, and nothing is replaced by a folder tha
   expect(await found(folder)).toEqual(OLD_RING)
 })
 
-test('a ring keeps its circle and its successors, and has the period of the settings', async () => {
+test('a ring keeps its id width and successor count, and takes its period from the settings', async () => {
   const data = await DataFolder.open(copyOf(made), { bits: 160, successors: 2, stabilizeIntervalMs: 500 })
   await data.close()
   expect(data.session?.settings).toEqual({ ...SETTINGS, stabilizeIntervalMs: 500 })
 })
 
-test('records that the list has lost, and folders that are gone, are told', async () => {
+test('unlisted records and missing folders are reported', async () => {
   const folder = copyOf(made)
   const first = await DataFolder.open(folder, SETTINGS)
   await keysIn(first, 'c3')
@@ -146,7 +148,7 @@ test('records that the list has lost, and folders that are gone, are told', asyn
   expect(data.problem).toMatch(/are missing in .*, with their keys: a1; list of nodes lacked the folder of a node in /)
 })
 
-test('a passphrase that is not that of the ring opens no folder, and makes or seals none', async () => {
+test('a wrong passphrase opens, creates and encrypts no folder', async () => {
   const folder = join(parent, 'plain')
   const first = await DataFolder.open(folder, SETTINGS)
   await keysIn(first, 'a1')

@@ -1,7 +1,7 @@
 /**
- * Where a lab keeps its nodes between runs: a folder that one lab has open at a time, with a folder for each node's records
- * and the list of the nodes. Folders with records are deleted in two cases alone: a person said so (`forget`), or another ring
- * took the place of theirs and is stored (`endReplacing`). Whatever else is in the way is moved aside.
+ * The folder where a lab saves its nodes between runs. It holds the manifest and one folder of records per node, and
+ * only one lab can open it at a time. Folders with records are deleted in two cases only: the user asked for it
+ * (`forget`), or a replacement ring has been saved (`endReplacing`). Anything else that is in the way is quarantined.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,14 +19,14 @@ import {
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { LabFailure } from '../failure'
-import { foundNodes, foreignFilesIn } from './unlisted-nodes'
+import { unlistedNodes, foreignFilesIn } from './unlisted-nodes'
 import { Manifest, type ManifestData, type ManifestNode } from './manifest'
 import { inParallel } from '../../util/parallel'
 
-/** Folders opened at once to see what lies in them. */
-const LOOKS_AT_ONCE = 8
+/** How many folders are inspected concurrently. */
+const FOLDERS_AT_ONCE = 8
 
-/** The folder of one node cannot be used; those of the others may be. */
+/** One node's folder is unusable; the others may be fine. */
 export class FolderFailure extends LabFailure {
   readonly node: Id
 
@@ -38,78 +38,78 @@ export class FolderFailure extends LabFailure {
 
 export class DataFolder {
   readonly #folder: string
-  /** Null where another thread keeps it. */
-  readonly #list: Manifest | null
-  /** Stores that are letting go of their folders. */
+  /** Null if another thread writes the manifest. */
+  readonly #manifest: Manifest | null
+  /** Stores that are releasing their folders. */
   readonly #ending = new Map<Id, Promise<void>>()
-  /** Stores that are being read: a lab may close meanwhile. */
+  /** Stores that are being opened. The lab may close in the meantime. */
   readonly #opening = new Set<Promise<ManagedStore>>()
-  /** Whether the passphrase is that of the ring, asked before the first store opens. */
+  /** The passphrase check, which runs before the first store opens. */
   #fits: Promise<void> | null = null
   #isClosed = false
-  /** What was wrong with the list, in a sentence. */
+  /** Describes what was wrong with the manifest. */
   problem: string | null = null
 
-  private constructor(folder: string, list: Manifest | null) {
+  private constructor(folder: string, manifest: Manifest | null) {
     this.#folder = folder
-    this.#list = list
+    this.#manifest = manifest
   }
 
-  /** Opens or makes the folder. Throws LabFailure that says what is wrong with it. */
+  /** Opens or creates the folder. Throws a LabFailure that describes the problem. */
   static async open(folder: string, settings: LabSettings): Promise<DataFolder> {
-    const strangers = foreignFilesIn(folder)
-    if (strangers.length > 0) throw new LabFailure('invalid', foreign(folder, strangers))
-    const list = await openList(folder, settings).catch((cause: unknown) => {
+    const foreignFiles = foreignFilesIn(folder)
+    if (foreignFiles.length > 0) throw new LabFailure('invalid', foreign(folder, foreignFiles))
+    const manifest = await openManifest(folder, settings).catch((cause: unknown) => {
       throw asFailure(cause)
     })
     try {
-      const data = new DataFolder(folder, list)
-      // The program may have ended while one ring took the place of another.
+      const data = new DataFolder(folder, manifest)
+      // The program may have exited in the middle of replacing a ring.
       await data.undoReplacing()
-      await data.#clearReplaced(list)
-      await data.#compare(list)
+      await data.#clearReplaced(manifest)
+      await data.#compare(manifest)
       return data
     } catch (cause) {
-      await list.close()
+      await manifest.close()
       throw new LabFailure('unavailable', `data folder cannot be used: ${folder}: ${reasonOf(cause)}`, { cause })
     }
   }
 
-  /** Holds the list against the folders: either may have lost what the other one knows. */
-  async #compare(list: Manifest): Promise<void> {
-    const { nodes } = list.session
+  /** Reconciles the manifest with the node folders: either may have lost entries. */
+  async #compare(manifest: Manifest): Promise<void> {
+    const { nodes } = manifest.session
     const gone = nodes.filter(({ id, state }) => state === 'up' && !this.has(id)).map(({ id }) => shortId(id))
     const problems =
-      gone.length === 0 ? [] : [`folders of nodes are missing in ${this.#nodes}, with their keys: ${gone.join(', ')}`]
-    const found = await foundNodes(this.#folder, list.isNew ? null : list.session)
+      gone.length === 0 ? [] : [`node folders are missing in ${this.#nodes}, with their keys: ${gone.join(', ')}`]
+    const found = await unlistedNodes(this.#folder, manifest.isNew ? null : manifest.session)
     if (found !== null) {
-      await list.add(found.nodes, found.bits)
+      await manifest.add(found.nodes, found.bits)
       const count = found.nodes.length
-      const kept = `${count === 1 ? 'folder of a node' : `folders of ${count} nodes`} in ${this.#nodes}`
+      const folders = `${count === 1 ? 'folder of a node' : `folders of ${count} nodes`} in ${this.#nodes}`
       problems.push(
-        list.isNew
-          ? `list of nodes is missing, with the settings of their ring: made anew by the ${kept}`
-          : `list of nodes lacked the ${kept}: listed as crashed, and a restart brings the keys back`
+        manifest.isNew
+          ? `list of nodes and ring settings are missing: rebuilt from the ${folders}`
+          : `list of nodes lacked the ${folders}: listed as crashed, and a restart brings the keys back`
       )
     }
     this.problem = problems.join('; ') || null
   }
 
-  /** The folders of nodes alone, while another thread of this lab has the list. */
+  /** Opens only the node folders, while another thread of this lab holds the manifest. */
   static shared(folder: string): DataFolder {
     return new DataFolder(folder, null)
   }
 
   get session(): ManifestData | null {
-    return this.#list?.session ?? null
+    return this.#manifest?.session ?? null
   }
 
-  /** Whether there is a folder of the node. */
+  /** Whether the node has a folder. */
   has(node: Id): boolean {
     return existsSync(this.#folderOf(node))
   }
 
-  /** The store of a node, when the one that it had before has let go. Throws FolderFailure. */
+  /** Opens a node's store once its previous store has closed. Throws FolderFailure. */
   async storeOf(node: Id, options: FolderOptions): Promise<ManagedStore> {
     const opening = this.#open(node, options)
     this.#opening.add(opening)
@@ -129,10 +129,12 @@ export class DataFolder {
     }
   }
 
-  /** An empty or new folder takes any passphrase: after a wrong one, no start would open all nodes of the ring. */
+  /**
+   * An empty or new folder accepts any passphrase. After a wrong one, no passphrase would open all nodes of the ring.
+   */
   async #checkPassphrase(node: Id, options: FolderOptions): Promise<void> {
     const listed = (this.session?.nodes ?? []).map(({ id }) => id)
-    // Its own folder first: other threads may have theirs open.
+    // Try the node's own folder first: other threads may have theirs open.
     const ids = listed.includes(node) ? [...new Set([node, ...listed])] : listed
     const folders = ids.map((id) => this.#folderOf(id)).filter(existsSync)
     await checkPassphrase(folders, options).catch((cause: unknown) => {
@@ -141,7 +143,7 @@ export class DataFolder {
     })
   }
 
-  /** The node's store lets go of its folder; whoever opens it next waits for that. */
+  /** Registers a store that is closing. The next open of its folder waits for `ended`. */
   release(node: Id, ended: Promise<unknown>): void {
     const done = ended.then(
       () => undefined,
@@ -150,32 +152,32 @@ export class DataFolder {
     this.#ending.set(node, done)
   }
 
-  /** Every store that was released has let go. */
+  /** Resolves when all released stores have closed. */
   async released(): Promise<void> {
     await Promise.all(this.#ending.values())
   }
 
-  /** The ring to come has these settings. */
+  /** Sets the settings of the next ring. */
   setSettings(settings: LabSettings): void {
-    if (this.#list !== null) this.#list.next = settings
+    if (this.#manifest !== null) this.#manifest.next = settings
   }
 
-  /** A node is on the list, or goes up or down. Resolves when the next run would know. */
+  /** Records a new node or a change of its state. Resolves when the manifest is saved. */
   async note(node: ManifestNode): Promise<void> {
-    if (!this.#isClosed) await this.#list?.note(node)
+    if (!this.#isClosed) await this.#manifest?.note(node)
   }
 
-  /** The live keys in folders of nodes that are down; null where nobody can say. */
+  /** The live keys in the folders of down nodes; null for a folder that cannot be read. */
   async keysIn(folders: readonly string[], passphrase: string | undefined): Promise<(string[] | null)[]> {
     await this.released()
     const keys = new Map<string, string[] | null>()
-    await inParallel(folders, LOOKS_AT_ONCE, async (folder) => {
+    await inParallel(folders, FOLDERS_AT_ONCE, async (folder) => {
       keys.set(folder, this.has(folder) ? await keysIn(this.#folderOf(folder), passphrase) : [])
     })
     return folders.map((folder) => keys.get(folder) ?? null)
   }
 
-  /** A start was given up that had made the folder of this node. */
+  /** Deletes the folder that an aborted start created, unless it holds records. */
   discard(node: Id): void {
     const folder = this.#folderOf(node)
     const gone = (this.#ending.get(node) ?? Promise.resolve()).then(async () => {
@@ -186,50 +188,50 @@ export class DataFolder {
   }
 
   /**
-   * These nodes are off the list. What they keep goes with them where a person said so (`erase`); else it is moved aside. Returns
-   * a sentence for each folder with records that stays.
+   * Removes nodes from the manifest. Their records are deleted if the user asked for it (`erase`), and quarantined
+   * otherwise. Returns a message for each folder whose records stay.
    */
   async forget(nodes: readonly Id[], erase: boolean): Promise<string[]> {
     const left = await this.#remove(nodes, erase)
-    await this.#list?.unlist(nodes)
+    await this.#manifest?.unlist(nodes)
     return left
   }
 
-  /** Another ring begins in folders of its own. */
+  /** Parks the current node folders, so that a new ring starts with fresh ones. */
   async beginReplacing(): Promise<void> {
     await this.released()
-    // Of an older ring: whoever comes back must be the one that went.
+    // It belongs to an older ring, and an undo must restore the current one.
     if (existsSync(this.#before)) throw new LabFailure('conflict', `folder is in the way: ${this.#before}`)
-    await this.#list?.beginReplacing()
-    // Also where there are none: by this folder it is known what began afterwards.
+    await this.#manifest?.beginReplacing()
+    // Create it even for an empty ring: an undo uses the parked folder to tell which nodes are new.
     mkdirSync(this.#nodes, { recursive: true })
     renameSync(this.#nodes, this.#before)
   }
 
-  /** The ring of before is there again, and what began in its place is gone. Does nothing when none began. */
+  /** Restores the old ring and deletes its replacement. Does nothing unless a replacement is in progress. */
   async undoReplacing(): Promise<void> {
-    if (this.#list === null || this.#list.before === null) return
+    if (this.#manifest === null || this.#manifest.before === null) return
     await this.released()
     if (existsSync(this.#before)) {
       rmSync(this.#nodes, { recursive: true, force: true })
       renameSync(this.#before, this.#nodes)
     }
-    await this.#list.undoReplacing()
+    await this.#manifest.undoReplacing()
   }
 
-  /** The ring that began is stored: that of before may go. */
+  /** The new ring is saved, so the old one can be deleted. */
   async endReplacing(): Promise<void> {
-    await this.#list?.endReplacing()
-    if (this.#list !== null) await this.#clearReplaced(this.#list)
+    await this.#manifest?.endReplacing()
+    if (this.#manifest !== null) await this.#clearReplaced(this.#manifest)
   }
 
-  /** Waits for every store and for the list, and lets another lab in. */
+  /** Closes all stores and the manifest, which lets another lab open the folder. */
   async close(): Promise<void> {
     this.#isClosed = true
     const opened = await Promise.allSettled(this.#opening)
     for (const one of opened) if (one.status === 'fulfilled') await one.value.end()
     await this.released()
-    await this.#list?.close()
+    await this.#manifest?.close()
   }
 
   get #nodes(): string {
@@ -244,28 +246,28 @@ export class DataFolder {
     return join(this.#nodes, node)
   }
 
-  /** Deletes the nodes of a ring that was replaced; what else lay beside them comes back. What fails is done at the next start. */
-  async #clearReplaced(list: Manifest): Promise<void> {
-    if (list.replaced === null) return
+  /** Deletes the nodes of a replaced ring and moves any other files back. A failure is retried at the next start. */
+  async #clearReplaced(manifest: Manifest): Promise<void> {
+    if (manifest.replaced === null) return
     try {
       mkdirSync(this.#nodes, { recursive: true })
-      for (const node of list.replaced) rmSync(join(this.#before, node), { recursive: true, force: true })
+      for (const node of manifest.replaced) rmSync(join(this.#before, node), { recursive: true, force: true })
       const others = existsSync(this.#before) ? readdirSync(this.#before) : []
       for (const name of others) renameSync(join(this.#before, name), free(join(this.#nodes, name)))
       rmSync(this.#before, { recursive: true, force: true })
-      await list.cleared()
+      await manifest.cleared()
     } catch {
-      // The list still names them.
+      // The manifest still lists them as replaced.
     }
   }
 
-  /** Deletes folders without records, and with `erase` all that nobody has open. */
+  /** Deletes folders without records and, with `erase`, all folders that are not in use. */
   async #remove(nodes: readonly Id[], erase: boolean): Promise<string[]> {
     await this.released()
     const left: string[] = []
     await inParallel(
       nodes.filter((node) => this.has(node)),
-      LOOKS_AT_ONCE,
+      FOLDERS_AT_ONCE,
       async (node) => {
         const folder = this.#folderOf(node)
         try {
@@ -284,8 +286,8 @@ export class DataFolder {
   }
 }
 
-/** The list of nodes; one that is damaged is set aside, for their folders say most of what it said. */
-async function openList(folder: string, settings: LabSettings): Promise<Manifest> {
+/** Opens the manifest. A damaged one is quarantined, because the node folders hold most of its information. */
+async function openManifest(folder: string, settings: LabSettings): Promise<Manifest> {
   try {
     return await Manifest.open(folder, settings)
   } catch (cause) {
@@ -295,10 +297,10 @@ async function openList(folder: string, settings: LabSettings): Promise<Manifest
   }
 }
 
-/** Why a lab keeps nothing in this folder. */
+/** The message for a folder that holds other files and so cannot be a data folder. */
 export function foreign(folder: string, [first = '', ...others]: readonly string[]): string {
   const more = others.length === 0 ? '' : ` and ${others.length} more`
-  return `folder holds something else: ${folder}: ${first}${more} (name an empty one, or one that is still to be made)`
+  return `folder holds something else: ${folder}: ${first}${more} (choose an empty or new folder)`
 }
 
 function asFailure(cause: unknown): LabFailure {

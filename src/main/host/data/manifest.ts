@@ -1,6 +1,6 @@
 /**
- * The list of a lab's nodes between runs, in a LevelDB of its own. While one ring takes the place of another, both are on it:
- * whichever way that ends, also by a crash of the program, the folders of one of them are whole.
+ * The manifest: the list of a lab's nodes, saved between runs in its own LevelDB. While a ring is being replaced, it
+ * lists both rings, so that one of them is intact however the replacement ends, even after a crash.
  */
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -12,11 +12,11 @@ import { DiskError } from '../../store/disk-error'
 import { RETRY_MS } from '../../store/disk-store'
 
 const KIND = 'torus-lab session'
-/** The nodes and their ring. */
+/** The nodes and the settings of their ring. */
 const SESSION = 'session'
-/** The ring that another one is about to replace. */
+/** The ring that is being replaced. */
 const BEFORE = 'before'
-/** Nodes of a ring that was replaced, whose folders are still to go. */
+/** The nodes of a replaced ring whose folders have yet to be deleted. */
 const REPLACED = 'replaced'
 
 const manifestSchema = z.object({
@@ -31,32 +31,32 @@ const manifestSchema = z.object({
         id: z.string().regex(/^[0-9a-f]{1,40}$/),
         address: z.string(),
         port: z.int().min(1).max(65_535),
-        /** How it was when it was last heard of; the end of the lab is not told. */
+        /** The last known state. Closing the lab does not change it. */
         state: z.enum(['up', 'crashed', 'left', 'failed']),
-        /** Its machine, where that has other places. */
+        /** Its machine, if that has several virtual nodes. */
         machine: z.string().optional()
       })
     )
     .max(MAX_NODES)
 })
 
-/** The nodes of a lab and the ring that they made. */
+/** A lab's nodes and the settings of their ring. */
 export type ManifestData = z.output<typeof manifestSchema>
 export type ManifestNode = ManifestData['nodes'][number]
 type RingSettings = ManifestData['settings']
 
 export class Manifest {
   readonly #disk: Disk
-  /** Whether there was none. */
+  /** Whether no manifest existed. */
   isNew = true
   #nodes = new Map<Id, ManifestNode>()
   #settings: RingSettings
-  /** Those of the ring to come: a ring that is on the list keeps its own. */
+  /** The settings of the next ring. A listed ring keeps its own. */
   #next: RingSettings
   #before: ManifestData | null = null
   #replaced: readonly Id[] | null = null
   #saving: Promise<void> = Promise.resolve()
-  /** The save that waits for the one under way, and takes all that changes until then. */
+  /** The save queued behind the current one. It includes all changes made until it starts. */
   #nextSave: Promise<void> | null = null
   #retry: NodeJS.Timeout | undefined
 
@@ -65,21 +65,21 @@ export class Manifest {
     this.#settings = this.#next = settings
   }
 
-  /** Opens the list in the folder of a lab, or makes it. Throws DiskError. */
+  /** Opens or creates the manifest in a data folder. Throws DiskError. */
   static async open(folder: string, settings: LabSettings): Promise<Manifest> {
     const { disk } = await openDisk(join(folder, 'lab'), KIND, 'lab')
-    const list = new Manifest(disk, ringSettings(settings))
+    const manifest = new Manifest(disk, ringSettings(settings))
     try {
       const read = async <T>(key: string, schema: z.ZodType<T>): Promise<T | null> => {
         for await (const [rest, bytes] of disk.entries(key)) if (rest === '') return parsed(folder, bytes, schema)
         return null
       }
       const session = await read(SESSION, manifestSchema)
-      if (session !== null) list.#take(session)
-      list.isNew = session === null
-      list.#before = await read(BEFORE, manifestSchema)
-      list.#replaced = await read(REPLACED, z.array(z.string()))
-      return list
+      if (session !== null) manifest.#take(session)
+      manifest.isNew = session === null
+      manifest.#before = await read(BEFORE, manifestSchema)
+      manifest.#replaced = await read(REPLACED, z.array(z.string()))
+      return manifest
     } catch (cause) {
       await disk.close()
       throw cause
@@ -87,17 +87,17 @@ export class Manifest {
   }
 
   get session(): ManifestData {
-    // The period is a setting of the lab, which a person may have changed since the ring began.
+    // The period is a lab setting, which the user may have changed since the ring started.
     const { stabilizeIntervalMs } = this.#next
     return { settings: { ...this.#settings, stabilizeIntervalMs }, nodes: [...this.#nodes.values()] }
   }
 
-  /** The ring that another one is about to replace, or was when the program ended. */
+  /** The ring that is being replaced, or was when the program exited. */
   get before(): ManifestData | null {
     return this.#before
   }
 
-  /** Nodes of a ring that was replaced, whose folders are still to go; null when there was none. */
+  /** The nodes of a replaced ring whose folders have yet to be deleted; null if there is no such ring. */
   get replaced(): readonly Id[] | null {
     return this.#replaced
   }
@@ -106,14 +106,14 @@ export class Manifest {
     this.#next = ringSettings(settings)
   }
 
-  /** The list has lost these nodes, and their folders are there. */
+  /** Adds nodes that have a folder but were missing from the manifest. */
   async add(nodes: readonly ManifestNode[], bits: number): Promise<void> {
     const session = { settings: { ...this.#settings, bits }, nodes: [...this.#nodes.values(), ...nodes] }
     await this.#write({ type: 'put', key: SESSION, value: bytesOf(session) })
     this.#take(session)
   }
 
-  /** A node is on the list, or goes up or down. Resolves when that is on disk, or was refused there. */
+  /** Records a new node or a change of its state. Resolves when the write has succeeded or failed. */
   note(node: ManifestNode): Promise<void> {
     if (this.#nodes.size === 0) this.#settings = this.#next
     this.#nodes.set(node.id, node)
@@ -125,7 +125,7 @@ export class Manifest {
     return this.#save()
   }
 
-  /** Another ring begins; this one stays on the list until it is known which of them remains. */
+  /** Starts a new ring. The current one stays listed until the replacement ends or is undone. */
   async beginReplacing(): Promise<void> {
     const before = this.session
     await this.#write({ type: 'put', key: BEFORE, value: bytesOf(before) })
@@ -133,7 +133,7 @@ export class Manifest {
     this.#nodes.clear()
   }
 
-  /** The ring of before is the one of the list again. */
+  /** Restores the old ring. */
   async undoReplacing(): Promise<void> {
     const before = this.#before ?? this.session
     await this.#write({ type: 'put', key: SESSION, value: bytesOf(before) }, { type: 'del', key: BEFORE })
@@ -141,7 +141,7 @@ export class Manifest {
     this.#before = null
   }
 
-  /** The ring of before is replaced: what its nodes keep may go. */
+  /** Commits the new ring. The old ring's data may now be deleted. */
   async endReplacing(): Promise<void> {
     const replaced = (this.#before?.nodes ?? []).map(({ id }) => id)
     await this.#write(
@@ -153,7 +153,7 @@ export class Manifest {
     this.#replaced = replaced
   }
 
-  /** The folders of the ring that was replaced are gone. */
+  /** Records that the folders of the replaced ring are deleted. */
   async cleared(): Promise<void> {
     await this.#write({ type: 'del', key: REPLACED })
     this.#replaced = null
@@ -166,12 +166,12 @@ export class Manifest {
   }
 
   #take({ settings, nodes }: ManifestData): void {
-    // A list without nodes says nothing of the next ring.
+    // An empty manifest does not determine the settings of the next ring.
     if (nodes.length > 0) this.#settings = settings
     this.#nodes = new Map(nodes.map((node) => [node.id, node]))
   }
 
-  /** The list as it is when its turn comes: what a disk refuses is tried again until it is there. */
+  /** Queues a write of the then-current state. A failed write is retried until it succeeds. */
   #save(): Promise<void> {
     this.#nextSave ??= this.#saving = this.#saving.then(() => {
       this.#nextSave = null
@@ -184,7 +184,7 @@ export class Manifest {
     return this.#nextSave
   }
 
-  /** Rejects with the disk's reason. */
+  /** Rejects with the disk's error. */
   async #write(...batch: DiskWrite[]): Promise<void> {
     await this.#saving
     await this.#disk.write(batch)

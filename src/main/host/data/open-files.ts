@@ -1,28 +1,28 @@
-/** Whether this process may open as many files as a ring needs: Node itself does not outlive it when there are too few. */
+/** Checks that the open file limit is high enough for a ring, because Node.js crashes when it runs out. */
 import { readdirSync } from 'node:fs'
 import { LabFailure } from '../failure'
 
-/** What each node has open at least: its port and both ends of a link, and the files of its folder. */
+/** The minimum descriptors per node: its port and both ends of a link, plus the files of its folder. */
 const OF_NODE = 3
 const OF_FOLDER = 4
-/** Few nodes fit under any limit, and asking for it takes a moment. */
+/** This many nodes fit under any limit, and querying the limit is slow. */
 const FEW = 48
 
 interface Report {
   userLimits?: { open_files?: { soft: number | 'unlimited' } }
 }
 
-/** Throws LabFailure before any of `nodes` more begins; `keeps`: in folders. */
-export function checkOpenFiles(nodes: number, keeps: boolean, most = limit): void {
+/** Throws LabFailure if `nodes` more nodes would exceed the limit. `isPersistent`: they have folders. */
+export function checkOpenFiles(nodes: number, isPersistent: boolean, most = limit): void {
   if (nodes <= FEW) return
-  const needed = inUse() + nodes * (keeps ? OF_NODE + OF_FOLDER : OF_NODE)
+  const needed = inUse() + nodes * (isPersistent ? OF_NODE + OF_FOLDER : OF_NODE)
   const allowed = most()
   if (needed <= allowed) return
-  const what = `${nodes} nodes${keeps ? ' with folders' : ''}`
-  const help = 'allow more (ulimit -n), or start fewer nodes'
+  const what = `${nodes} nodes${isPersistent ? ' with folders' : ''}`
+  const help = 'raise the limit (ulimit -n) or start fewer nodes'
   throw new LabFailure(
     'unavailable',
-    `${what} need ${needed} open files, and this process may have ${allowed}: ${help}`
+    `${what} need ${needed} open files, but this process is limited to ${allowed}: ${help}`
   )
 }
 

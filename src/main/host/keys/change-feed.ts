@@ -1,6 +1,6 @@
 /**
- * What the stores of one thread or process do, told to the index of the whole ring: every change of every copy with its time, in
- * protobuf, since a message between threads that is one array of bytes costs a fraction of one with an object for each change.
+ * Sends the replica changes of one thread or process, with their times, to the index of the whole ring. They are
+ * encoded as protobuf, because one byte array is much cheaper to pass between threads than an object per change.
  */
 import { type Id, type IdSpace } from '../../../shared/ids'
 import { MAX_KEY_BYTES } from '../../../shared/limits'
@@ -14,24 +14,24 @@ import type { Loss } from './losses'
 const WHATS = ['written', 'dropped', 'gone', 'hidden', 'shown', 'asked', 'answered', 'read', 'lost'] as const
 const CAUSES: readonly LossCause[] = ['crashed', 'hung', 'left', 'dropped', 'host']
 
-/** One change, or what somebody was told about a key. */
+/** A replica change, or a step of a client request on a key. */
 export interface ReplicaChange {
   what: (typeof WHATS)[number]
-  /** Lab time, µs. */
+  /** Lab time. */
   atUs: number
   node: Id
   key: string
   record: StoredRecord | null
-  /** Of `read`. */
+  /** For `read`. */
   version: Version | null
   cause: LossCause
-  /** Of `dropped`: address of the node that has the key now, where it is none of the thread. */
+  /** For `dropped`: the address of the key's new holder, if that is outside the thread. */
   to: string
-  /** Of `read` when it began, of `lost` when it was lost, lab time, µs. */
+  /** The lab time at which a `read` began, or at which a `lost` write was lost. */
   sinceUs: number
 }
 
-const news = message<ReplicaChange>({
+const change = message<ReplicaChange>({
   what: choice(1, WHATS),
   atUs: uint(2),
   node: idOrEmpty(3),
@@ -42,7 +42,7 @@ const news = message<ReplicaChange>({
   to: text(8),
   sinceUs: uint(9)
 })
-const list = message<{ changes: ReplicaChange[] }>({ changes: many(1, news, Infinity) })
+const list = message<{ changes: ReplicaChange[] }>({ changes: many(1, change, Infinity) })
 
 const BLANK: Omit<ReplicaChange, 'what' | 'atUs'> = {
   node: '',
@@ -90,7 +90,7 @@ export class ChangeFeed {
     this.#add('read', { key: name, version: found, sinceUs: inUs(sinceMs) })
   }
 
-  /** A loss of the time before anybody was told: its write, which nobody misses after `expiresAtMs`. */
+  /** Reports a loss from before the feed started. The write no longer counts as lost after `expiresAtMs`. */
   lost({ write, expiresAtMs, node, cause, atMs }: Loss): void {
     this.#add('lost', { node, cause, record: { ...write, expiresAtMs }, sinceUs: inUs(atMs) })
   }
@@ -103,7 +103,7 @@ export class ChangeFeed {
     this.#waiting = []
   }
 
-  /** What has gathered since the last time; undefined when nothing has. */
+  /** The encoded changes since the last call; undefined if there are none. */
   take(space: IdSpace): Uint8Array | undefined {
     if (this.#waiting.length === 0) return undefined
     const bytes = encode(space, list, { changes: this.#waiting })
@@ -116,7 +116,7 @@ export class ChangeFeed {
   }
 }
 
-/** One change at a lab time. */
+/** Creates a change at the given lab time. */
 export function replicaChangeOf(
   what: ReplicaChange['what'],
   atMs: number,
@@ -125,7 +125,7 @@ export function replicaChangeOf(
   return { ...BLANK, ...about, what, atUs: inUs(atMs) }
 }
 
-/** What a feed told. */
+/** Decodes the output of `ChangeFeed.take`. */
 export function decodeChanges(space: IdSpace, { buffer, byteOffset, byteLength }: Uint8Array): ReplicaChange[] {
   return decode(space, list, Buffer.from(buffer, byteOffset, byteLength)).changes
 }

@@ -21,7 +21,7 @@ const record = (n: number, wallMs: number, deleted = false): StoredRecord =>
     deleted
   })
 
-/** Who holds which version of which key, in an order of its own. */
+/** Which node holds which version of which key, in a canonical order. */
 const picture = (entries: Iterable<KeyEntry>): string[] =>
   [...entries]
     .flatMap(({ key, holders, copies }) => holders.map((node, i) => `${key} ${node} ${copies[i]?.version.wallMs}`))
@@ -62,7 +62,7 @@ test('the copies of any moment come back, whatever was written, dropped, cleared
   )
 })
 
-test('the life of a key is told in order, until the moment that is asked for', () => {
+test('the history of a key is in order, up to the requested time', () => {
   const history = new KeyHistory(0)
   const [first, second] = [record(1, 5), record(1, 9)]
   history.note(10, '4000', null, first)
@@ -79,7 +79,7 @@ test('the life of a key is told in order, until the moment that is asked for', (
   expect(history.lifeOf('key:1', 99, 1).map(({ did }) => did)).toEqual(['dropped'])
 })
 
-test('what is over the bounds is forgotten, oldest first, and the moment says so', () => {
+test('changes over the limits are evicted oldest first, and the start time shows it', () => {
   const few = new KeyHistory(0, { mostChanges: 3 })
   for (let i = 1; i <= 5; i++) few.note(i * 10, '4000', null, record(i, i))
   expect(few.fromMs).toBe(20)

@@ -1,7 +1,6 @@
 /**
- * Who held which key before: every change of every copy, newest last, each with what was there before it. The keys of a
- * moment are those of now with the changes since undone. Values that were overwritten or deleted stay here as long as
- * there is room; the oldest changes go first.
+ * An undo log of all replica changes, oldest first. The keys at a past time are the current keys with the later changes
+ * undone. Overwritten and deleted values stay here while there is space; the oldest changes are evicted first.
  */
 import { type Id } from '../../../shared/ids'
 import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../../shared/limits'
@@ -11,17 +10,17 @@ import { formatVersion, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import { type KeyEntry, KeyLists, newestOf } from './key-lists'
 
-/** A key with its copies. */
+/** A key with its replicas. */
 export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'copies'>
 
-/** The keys of a moment. */
+/** The keys at a past time. */
 export interface ThenKeys {
   lists: KeyLists
   entries: readonly KeyEntry[]
 }
 
 interface Change {
-  /** Lab time, ms. */
+  /** Lab time. */
   atMs: number
   node: Id
   before: StoredRecord | null
@@ -37,27 +36,27 @@ const BOUNDS: KeyHistoryBounds = { mostChanges: MAX_KEY_CHANGES, mostBytes: MAX_
 
 export class KeyHistory {
   readonly #bounds: KeyHistoryBounds
-  /** The changes in columns: an object for each would be the garbage collector's most work. */
+  /** Stored in columns, because an object per change would dominate garbage collection. */
   readonly #times: number[] = []
   readonly #nodes: Id[] = []
   readonly #befores: (StoredRecord | null)[] = []
   readonly #afters: (StoredRecord | null)[] = []
-  /** Changes before this place have been forgotten; the columns are cut now and then. */
+  /** Changes before this index are evicted. The columns are compacted periodically. */
   #first = 0
   #bytes = 0
   #noted = 0
-  /** Lab time from which on every change is known, ms. */
+  /** The lab time since which every change is known. */
   fromMs: number
-  /** Why nothing before that is, where something was; null where the oldest changes made room. */
+  /** Why earlier changes are unknown; null if they were simply evicted. */
   reason: string | null = null
-  #kept: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
+  #cached: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
 
   constructor(fromMs: number, bounds: Partial<KeyHistoryBounds> = {}) {
     this.fromMs = fromMs
     this.#bounds = { ...BOUNDS, ...bounds }
   }
 
-  /** A node's copy of a key is another from `atMs` on; null where it has none. */
+  /** Records a change to a node's replica of a key. Null means no replica. */
   note(atMs: number, node: Id, before: StoredRecord | null, after: StoredRecord | null): void {
     this.#times.push(atMs)
     this.#nodes.push(node)
@@ -85,20 +84,21 @@ export class KeyHistory {
   }
 
   /**
-   * All copies as they were at `atMs`; `wallMs` was the time of day then. `now` gives those of the present, which stay as they are:
-   * the work leaves turns to others.
+   * All replicas at lab time `atMs`, which was wall time `wallMs`. `now` must return a stable snapshot of the current
+   * ones, because this work yields to the event loop.
    */
   at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>): Promise<ThenKeys> {
-    // The past of a moment stays as it is, unless the moment is so young that more of it may come.
+    // The result can be cached, unless `atMs` is so recent that more changes may still fall before it.
     const noted = (this.#times.at(-1) ?? 0) <= atMs ? this.#noted : -1
-    const kept = this.#kept
-    if (kept !== null && kept.atMs === atMs && kept.wallMs === wallMs && kept.noted === noted) return kept.keys
+    const cached = this.#cached
+    if (cached !== null && cached.atMs === atMs && cached.wallMs === wallMs && cached.noted === noted)
+      return cached.keys
     const keys = keysAt(this.between(atMs, Infinity), wallMs, now())
-    this.#kept = { atMs, wallMs, noted, keys }
+    this.#cached = { atMs, wallMs, noted, keys }
     return keys
   }
 
-  /** The changes of (afterMs, toMs], oldest first. */
+  /** The changes in (afterMs, toMs], oldest first. */
   between(afterMs: number, toMs: number): Change[] {
     const changes: Change[] = []
     for (let i = this.#times.length - 1; i >= this.#first && this.#times[i]! > afterMs; i--)
@@ -106,7 +106,7 @@ export class KeyHistory {
     return changes.reverse()
   }
 
-  /** What became of the copies of one key until `toMs`, oldest first, the last `limit` changes of it. */
+  /** The last `limit` changes to one key's replicas up to `toMs`, oldest first. */
   lifeOf(key: string, toMs: number, limit: number): KeyChange[] {
     const life: KeyChange[] = []
     for (let i = this.#times.length - 1; i >= this.#first && life.length < limit; i--) {
@@ -117,7 +117,7 @@ export class KeyHistory {
   }
 }
 
-/** The copies of the present with the changes undone. */
+/** The current replicas with the changes undone. */
 async function keysAt(changes: Change[], wallMs: number, now: Iterable<HeldKey>): Promise<ThenKeys> {
   const undone = new Map<string, Map<Id, StoredRecord | null>>()
   await eachPaced(changes.reverse(), ({ node, before, after }) => {

@@ -57,7 +57,7 @@ test('keys are counted once, however many nodes hold them; a hand-off moves the 
   expect(index.takeChanges()).toEqual({ nodes: new Set(), keys: false })
 })
 
-test('a crash loses exactly what nobody else holds, and writing a lost key again finds it', () => {
+test('a crash loses exactly what no other node holds, and writing a lost key again finds it', () => {
   for (const n of [1, 2, 3]) store('4000').store.set(record(n))
   store('c000').store.set(record(2))
   expect(store('4000').destroy('crashed')).toBe(2)
@@ -74,9 +74,9 @@ test('a crash loses exactly what nobody else holds, and writing a lost key again
   ])
   store('c000').store.set(record(3, { version: version(2) }))
   expect({ keys: index.keys, lost: index.losses.size }).toEqual({ keys: 2, lost: 1 })
-  // It stands in the place of what was lost, which has not come back.
+  // The new write supersedes the lost one, which has not been recovered.
   expect(index.losses.takeChanges()).toEqual([])
-  // What a dying node still writes is as gone as the node.
+  // What a dying node still writes is lost with the node.
   stores.get('4000')?.store.set(record(9))
   expect(index.keys).toBe(2)
 })
@@ -87,21 +87,21 @@ test('an acknowledged update is lost though an older copy is left, until it is w
   store('c000').store.set(record(1, { version: version(2) }))
   expect(store('c000').destroy('crashed')).toBe(1)
   expect({ keys: index.keys, lost: index.losses.byCause() }).toEqual({ keys: 1, lost: { crashed: 1 } })
-  // The older copy on its way to somebody else brings nothing back.
+  // Moving the older replica to another node recovers nothing.
   store('8000').store.set(record(1))
   expect(index.losses.size).toBe(1)
   store('8000').store.set(record(1, { version: version(3) }))
   expect(index.losses.size).toBe(0)
 })
 
-test('a write that the lab asked for is lost only when it was acknowledged, before its node went or after', () => {
+test('a write that the lab requested is lost only when it was acknowledged, before its node went or after', () => {
   store('4000').store.set(record(4))
   for (const n of [1, 2, 3, 4]) {
     index.onWriteRequested(`key:${n}`)
     store('4000').store.set(record(n, { version: version(2) }))
   }
   index.answered('key:1', record(1, { version: version(2) }))
-  // The fourth has taken the place of a write that was acknowledged.
+  // The fourth has replaced an acknowledged write.
   expect(store('4000').destroy('crashed')).toBe(2)
   index.answered('key:2', record(2, { version: version(2) }))
   for (const key of ['key:3', 'key:4']) index.answered(key, null)
@@ -113,7 +113,7 @@ test('a delete is lost when an older value shows in its place', () => {
   store('c000').store.set(record(1, { version: version(2), deleted: true }))
   expect(store('c000').destroy('left')).toBe(1)
   expect({ keys: index.keys, lost: index.losses.byCause() }).toEqual({ keys: 1, lost: { left: 1 } })
-  // Nobody misses a deleted key that is gone.
+  // A deleted key that is gone does not count as lost.
   expect(store('4000').destroy('crashed')).toBe(0)
   expect(index.losses.size).toBe(0)
 })
@@ -142,7 +142,7 @@ test('a hung node that crashes takes with it for good what it alone holds', () =
   expect(index.losses.takeChanges()).toMatchObject([{ type: 'keys-lost', cause: 'crashed', keys: 1 }])
 })
 
-test('nobody misses a lost key from when it would have expired', () => {
+test('a key no longer counts as lost once it would have expired', () => {
   store('4000').store.set(record(1, { expiresAtMs: 2000 }))
   store('4000').destroy('crashed')
   expect(index.losses.size).toBe(1)
@@ -182,7 +182,7 @@ test('an older copy left behind is what counts', () => {
   expect({ keys: index.keys, held: index.heldBy('4000') }).toEqual({ keys: 1, held: 1 })
 })
 
-test('density counts live keys by place', () => {
+test('density counts live keys by position', () => {
   store('4000').store.set(record(0))
   store('4000').store.set(record(0x8000))
   store('4000').store.set(record(0xffff))
@@ -191,11 +191,11 @@ test('density counts live keys by place', () => {
   expect(index.density.reduce((sum, n) => sum + n)).toBe(2)
 })
 
-test('lists by key, id, owner and size, both ways, page by page', () => {
+test('lists by key, id, owner and size, in both directions, page by page', () => {
   for (const n of [0x9000, 0x2000, 0xd000, 0x0001]) store('4000').store.set(record(n, { key: `k${n % 7}${n}` }))
   const byId = [...index.all()].sort((a, b) => (a.keyId < b.keyId ? -1 : 1)).map((entry) => entry.key)
   expect(page({ sort: 'id' }).keys).toEqual(byId)
-  // d000 lies behind the last node, so the first node owns it too.
+  // d000 comes after the last node, so the first node owns it too.
   expect(page({ sort: 'owner' }).keys).toEqual([byId[3], byId[0], byId[1], byId[2]])
   expect(page({ sort: 'key' }).keys).toEqual([...byId].sort())
   expect(page({ sort: 'key', descending: true, offset: 1, limit: 2 })).toEqual({
@@ -220,7 +220,7 @@ test('search is by any part of the key in any case, or by the beginning of the i
   expect(page({ node: 'c000' }).keys).toEqual(['order:2'])
 })
 
-test('numbers go on behind the last one of a prefix', () => {
+test('numbers continue after the last one of a prefix', () => {
   for (const [n, key] of ['user:0007', 'user:12', 'user:x', 'users:99'].entries())
     store('4000').store.set(record(n, { key }))
   expect(index.lists.lastNumber('user:')).toBe(12)
@@ -258,7 +258,7 @@ const steps = fc.array(
   { maxLength: 60 }
 )
 
-/** The same by brute force: every copy of every key, and the newest write of each that anybody could still miss. */
+/** A brute-force model: every replica of every key, and each key's newest write that can still count as lost. */
 class Model {
   readonly copies = new Map<Id, Map<string, StoredRecord>>(NODES.map((node) => [node, new Map()]))
   readonly hidden = new Set<Id>()
@@ -274,7 +274,7 @@ class Model {
     return nodes.map((node) => this.copies.get(node)?.get(key)).filter((one) => one !== undefined)
   }
 
-  /** Keys whose newest write nobody within reach holds, where that shows. Forgets what nobody can miss any more. */
+  /** Keys whose newest write is unreachable, where a read would show it. Drops writes that no longer count as lost. */
   lost(): string[] {
     const within = NODES.filter((node) => !this.hidden.has(node))
     return [...this.newest.keys()].filter((key) => {
@@ -292,7 +292,7 @@ const top = (records: StoredRecord[]): StoredRecord | undefined =>
 const visible = (one: StoredRecord | undefined): boolean =>
   one !== undefined && !one.deleted && (one.expiresAtMs === 0 || one.expiresAtMs > nowMs)
 
-/** Does one step to the stores and to the model; `counter` is the version of a new write. */
+/** Applies one step to the stores and to the model. `counter` is the version of a new write. */
 function take({ node, n, act }: Step, model: Model, counter: number): void {
   const { key, keyId } = record(n)
   const mine = model.copies.get(node)
@@ -304,7 +304,7 @@ function take({ node, n, act }: Step, model: Model, counter: number): void {
   if (act === 'set') set({ version: version(counter) })
   if (act === 'tombstone') set({ version: version(counter), deleted: true })
   if (act === 'expiring') set({ version: version(counter), expiresAtMs: nowMs + 50 })
-  // A copy from long ago, as one that was away brings it.
+  // An old replica, as a returning node would bring it.
   if (act === 'older' && mine?.get(key) === undefined) set({ version: version(1) })
   const source = act === 'copy' ? top(model.held(key)) : undefined
   if (source !== undefined) set(source)
@@ -326,15 +326,15 @@ function take({ node, n, act }: Step, model: Model, counter: number): void {
   if (act === 'later') nowMs += 20
 }
 
-test('whatever happens, the index says what the stores hold and what is lost of what they held', () => {
+test('whatever happens, the index matches what the stores hold and what they have lost', () => {
   fc.assert(
-    fc.property(steps, fc.boolean(), (story, listEarly) => {
+    fc.property(steps, fc.boolean(), (steps, listEarly) => {
       stores = new Map()
       nowMs = 1000
       index.clear(space)
       if (listEarly) page()
       const model = new Model()
-      for (const [i, step] of story.entries()) {
+      for (const [i, step] of steps.entries()) {
         take(step, model, i + 2)
         index.sweep()
         const lost = model.lost()

@@ -1,9 +1,9 @@
 /**
- * The observer's index of all keys: which nodes hold which key, kept up to date by the nodes' stores themselves, so that
- * counting, listing and saying what was lost need no look into any node. Nodes never read it.
+ * The observer's index of which nodes hold which key. The nodes' stores keep it up to date, so counting keys, listing
+ * them and detecting losses never query a node. Nodes never read it.
  *
- * A write that the lab asked for can be lost from when it is acknowledged. Of the writes of other programs nobody here hears the
- * answer, so they count from when a node stored them.
+ * A write that the lab requested can count as lost once it is acknowledged. The index never sees the acknowledgements
+ * of other programs' writes, so those count once a node stores them.
  */
 import { type Id, type IdSpace, inArc, turnOf } from '../../../shared/ids'
 import { DENSITY_BINS, type LossCause } from '../../../shared/model'
@@ -25,9 +25,9 @@ export interface KeyIndexDeps {
   space: IdSpace
   /** Milliseconds since 1970. */
   wall: () => number
-  /** Lab time, ms. */
+  /** Lab time. */
   atMs: () => number
-  /** Another index of the ring remembers who held what before. */
+  /** Keep no history, because another index of the ring does. */
   forgets?: boolean | undefined
 }
 
@@ -36,18 +36,17 @@ export class KeyIndex {
   readonly lists: KeyLists
   readonly losses = new Losses()
   readonly copies = new ReplicaCounts()
-  /** Who held what before. */
   readonly history: KeyHistory
-  /** Told of every change as well, where the ring has nodes in other threads. */
+  /** Also receives every change, if the ring has nodes in other threads. */
   feed: ChangeFeed | null = null
   readonly #deps: KeyIndexDeps
   #space: IdSpace
   readonly #entries = new Map<string, KeyEntry>()
-  readonly #open = new PendingWrites()
+  readonly #pending = new PendingWrites()
   readonly #counts = new Map<Id, number>()
-  /** Of nodes that hold keys for others: which are their own, and how many of those live. */
+  /** For nodes that also hold replicas for others: the arcs that they own, and the number of live keys in them. */
   readonly #owners = new Map<Id, { arcs: readonly Arc[]; keys: number }>()
-  /** Nodes whose copies nobody reaches: they hang, and others serve in their place. */
+  /** Hung nodes, whose replicas are unreachable while other nodes serve their ranges. */
   readonly #hidden = new Set<Id>()
   readonly #expiring = new Set<KeyEntry>()
   #nextExpiryMs = Infinity
@@ -62,25 +61,25 @@ export class KeyIndex {
     this.lists = new KeyLists(() => this.#entries.values())
   }
 
-  /** Distinct live keys. */
+  /** The number of distinct live keys. */
   get keys(): number {
     return this.#liveKeys
   }
 
-  /** Live keys that a node holds. */
+  /** How many live keys a node holds. */
   heldBy(node: Id): number {
     return this.#counts.get(node) ?? 0
   }
 
-  /** Live keys that a node owns: all that it holds, unless it holds some for others. */
+  /** How many live keys a node owns: all that it holds, except replicas for other nodes. */
   ownedBy(node: Id): number {
     return this.#owners.get(node)?.keys ?? this.heldBy(node)
   }
 
-  /** Of the keys that it holds, a node owns those in these arcs from now on. */
+  /** Sets the arcs that a node owns. */
   owned(node: Id, arcs: readonly Arc[], store: Pick<Store, 'range'>): void {
     const before = this.#owners.get(node)?.arcs
-    // Most changes of a view leave its arc as it is, and counting takes long.
+    // Most view changes leave the arcs unchanged, and counting is slow.
     if (before !== undefined && before.every((one) => covered(one, arcs)) && arcs.every((one) => covered(one, before)))
       return
     let keys = 0
@@ -94,17 +93,17 @@ export class KeyIndex {
     return this.#entries.get(key)
   }
 
-  /** Every record that some node holds, tombstones included, with its holders. */
+  /** Every key that any node holds, including tombstones. */
   all(): IterableIterator<KeyEntry> {
     return this.#entries.values()
   }
 
-  /** Every copy of now, which stays so while the ring goes on. */
+  /** A snapshot of all current replicas. */
   held(): HeldKey[] {
     return Array.from(this.#entries.values(), ({ key, holders, copies }) => ({ key, holders, copies: copies.slice() }))
   }
 
-  /** Live keys of which every copy is at one of these nodes. */
+  /** How many live keys have all their replicas on these nodes. */
   heldOnlyBy(nodes: ReadonlySet<Id>): number {
     const now = this.#deps.wall()
     let count = 0
@@ -113,11 +112,11 @@ export class KeyIndex {
     return count
   }
 
-  /** A node's store took this record. */
+  /** A node's store wrote this record. */
   written(node: Id, record: StoredRecord): void {
     this.feed?.written(node, record)
-    const open = this.#open.of(record.key)
-    const entry = this.#entries.get(record.key) ?? this.#enter(record, open === undefined ? record : noWrite(record))
+    const pending = this.#pending.of(record.key)
+    const entry = this.#entries.get(record.key) ?? this.#enter(record, pending === undefined ? record : noWrite(record))
     const at = entry.holders.indexOf(node)
     const before = entry.copies[at]
     this.history.note(this.#deps.atMs(), node, before ?? null, record)
@@ -127,7 +126,7 @@ export class KeyIndex {
       entry.copies = [...entry.copies, record]
       if (entry.live) this.#count(node, entry.keyId, 1)
     }
-    if (open !== undefined) open.entry = entry
+    if (pending !== undefined) pending.entry = entry
     else if (holds(record, entry.newest)) entry.newest = record
     if (record.deleted && (entry.deleted === undefined || compareVersions(record.version, entry.deleted) > 0))
       entry.deleted = record.version
@@ -144,37 +143,37 @@ export class KeyIndex {
     this.onSentToRemote(node, key, '')
   }
 
-  /** The same, where the node at `address` has the key, which is none that this index hears of: it is not lost. */
+  /** Like `dropped`, but the key is not lost: an untracked node at `address` has it. */
   onSentToRemote(node: Id, key: string, address: string): void {
     this.feed?.dropped(node, key, address)
     const { holders = [], copies = [], record } = this.#entries.get(key) ?? {}
     const tombstones = holders.filter((_, i) => copies[i]?.deleted === true)
-    // The last tombstone is dropped when the deletion is final. What a hung node holds of the key never counts again.
+    // The last tombstone is dropped once the deletion is final. A hung node's replica of the key never counts again.
     if (record?.deleted === true && tombstones.length === 1 && tombstones[0] === node)
       for (const holder of holders) if (holder !== node && this.#hidden.has(holder)) this.#release(holder, key, null)
     this.#release(node, key, address === '' ? 'dropped' : null)
   }
 
   /**
-   * A node went with all that it held. `isAbroad`: whether somebody else holds the key whom nobody here sees. Returns how
-   * many keys lost their newest write by it.
+   * A node is gone with all its records. `isHeldRemotely`: whether an untracked node holds the key. Returns how many
+   * keys lost their newest write.
    */
   nodeGone(
     node: Id,
     records: Iterable<StoredRecord>,
     cause: LossCause,
-    isAbroad: (keyId: Id) => boolean = () => false
+    isHeldRemotely: (keyId: Id) => boolean = () => false
   ): number {
     this.feed?.gone(node, cause)
     let lost = 0
-    for (const { key, keyId } of records) if (this.#release(node, key, isAbroad(keyId) ? null : cause)) lost++
+    for (const { key, keyId } of records) if (this.#release(node, key, isHeldRemotely(keyId) ? null : cause)) lost++
     this.#counts.delete(node)
     this.#owners.delete(node)
     this.#hidden.delete(node)
     return lost
   }
 
-  /** A node hangs and others serve in its place: what only it holds is out of reach until it comes back. */
+  /** A node hangs while others serve its range. Records that only it holds are unreachable until it resumes. */
   hide(node: Id, records: Iterable<StoredRecord>): void {
     this.feed?.hid(node, true)
     if (this.#hidden.has(node)) return
@@ -182,38 +181,41 @@ export class KeyIndex {
     this.#assessAll(records)
   }
 
-  /** A hidden node is back with what it holds. */
+  /** A hidden node has resumed, with its records. */
   show(node: Id, records: Iterable<StoredRecord>): void {
     this.feed?.hid(node, false)
     if (this.#hidden.delete(node)) this.#assessAll(records)
   }
 
-  /** The lab asks for a write of this key. */
+  /** The lab has requested a write of this key. */
   onWriteRequested(key: string): void {
     this.feed?.onWriteRequested(key)
-    this.#open.begin(key)
+    this.#pending.begin(key)
   }
 
-  /** That write has ended; `write` is what was acknowledged, without its value, and null where nothing was. */
+  /**
+   * That write has ended. `write` is the acknowledged record without its value, or null if there was no
+   * acknowledgement.
+   */
   answered(key: string, write: StoredRecord | null): void {
     this.feed?.answered(key, write)
-    const open = this.#open.end(key)
+    const pending = this.#pending.end(key)
     if (write === null) return
-    // The answer may outlive the last node that held the write.
-    const entry = this.find(key) ?? open?.entry
+    // The acknowledgement may arrive after the last node that held the write is gone.
+    const entry = this.find(key) ?? pending?.entry
     this.copies.wrote(entry, write)
     if (entry === undefined || holds(entry.newest, write)) return
     entry.newest = write
-    this.#assess(entry, open?.last ?? null)
+    this.#assess(entry, pending?.last ?? null)
   }
 
-  /** A read that began at `sinceMs` was answered; `before` is the newest write that had been acknowledged then. */
+  /** A read that began at `sinceMs` has returned. `before` is the newest write that was acknowledged when it began. */
   read(key: string, outcome: Pick<RequestOutcome, 'record'>, before: Version | undefined, sinceMs: number): void {
     this.feed?.read(key, outcome.record?.version ?? null, sinceMs)
     this.copies.read(outcome, this.find(key), before)
   }
 
-  /** Takes expired keys out of the counts. */
+  /** Removes expired keys from the counts. */
   sweep(): void {
     const now = this.#deps.wall()
     this.losses.expire(now)
@@ -231,7 +233,7 @@ export class KeyIndex {
     return this.#dirtyKeys || this.#dirtyNodes.size > 0 || this.losses.hasChanges || this.feed?.isWaiting === true
   }
 
-  /** What changed since the last call: nodes with another count, and whether the set of keys did. */
+  /** The changes since the last call: the nodes whose count changed, and whether the set of keys changed. */
   takeChanges(): { nodes: Set<Id>; keys: boolean } {
     const changes = { nodes: new Set(this.#dirtyNodes), keys: this.#dirtyKeys }
     this.#dirtyNodes.clear()
@@ -239,7 +241,7 @@ export class KeyIndex {
     return changes
   }
 
-  /** Tells an index of the whole ring of every change from now on, beginning with how everything is. */
+  /** Publishes the current state, and then every change, to the index of the whole ring. */
   publishTo(feed: ChangeFeed): void {
     this.feed = feed
     for (const { holders, copies } of this.#entries.values())
@@ -248,12 +250,12 @@ export class KeyIndex {
     for (const loss of this.losses.all()) feed.lost(loss)
   }
 
-  /** What was told since the last call; undefined for nothing. */
+  /** The feed's changes since the last call; undefined if there are none. */
   takeFeed(): Uint8Array | undefined {
     return this.feed?.take(this.#space)
   }
 
-  /** Forgets everything, losses included; the keys to come have ids of `space`. */
+  /** Clears everything, including losses. Future keys have ids in `space`. */
   clear(space: IdSpace): void {
     this.feed?.clear()
     this.#space = space
@@ -264,7 +266,7 @@ export class KeyIndex {
     }
     this.#entries.clear()
     this.lists.clear()
-    this.#open.clear()
+    this.#pending.clear()
     this.#counts.clear()
     this.#owners.clear()
     this.losses.clear()
@@ -288,7 +290,7 @@ export class KeyIndex {
     return entry
   }
 
-  /** Takes a copy away. Returns whether the newest write of the key is lost by it. */
+  /** Removes a replica. Returns whether that loses the key's newest write. */
   #release(node: Id, key: string, cause: LossCause | null): boolean {
     const entry = this.#entries.get(key)
     const at = entry?.holders.indexOf(node) ?? -1
@@ -305,8 +307,8 @@ export class KeyIndex {
     }
     this.copies.update(entry, true)
     const last = cause !== null && holds(copy, entry.newest) ? { node, cause } : null
-    const open = this.#open.of(key)
-    if (open !== undefined) open.last = last
+    const pending = this.#pending.of(key)
+    if (pending !== undefined) pending.last = last
     return this.#assess(entry, last)
   }
 
@@ -318,8 +320,8 @@ export class KeyIndex {
   }
 
   /**
-   * Whether the newest write of a key is within reach. `last`: with whom a copy of it just went, and why. A write that
-   * nobody could read any more is missed by nobody, unless an older value shows in its place. Returns whether it is lost.
+   * Updates and returns whether a key's newest write is lost. `last`: the node that just lost a replica of it, and why.
+   * A deletion or an expired write does not count as lost, unless an older value becomes visible instead.
    */
   #assess(entry: KeyEntry, last: KeyEntry['missing']): boolean {
     const { newest, key, keyId } = entry
@@ -344,13 +346,13 @@ export class KeyIndex {
     return true
   }
 
-  /** The newest write of the key is within reach. */
+  /** The key's newest write is reachable. */
   #settle(entry: KeyEntry, copy: StoredRecord): void {
     entry.missing = null
     if (this.losses.size > 0) this.losses.settle(entry.key, copy.version)
   }
 
-  /** Nobody holds the key any more. */
+  /** Removes a key that no node holds any more. */
   #forget(entry: KeyEntry): void {
     this.#setLive(entry, false)
     entry.gone = true

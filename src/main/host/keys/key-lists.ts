@@ -1,4 +1,4 @@
-/** Ordered lists over the key index, made when first asked for and merged afterwards, so that paging stays quick. */
+/** Sorted lists over the key index. They are built on first use and merged incrementally, so that paging stays fast. */
 import type { KeyRow } from '../../../shared/api/responses'
 import { firstAbove, type Id, inArc, ownerOf } from '../../../shared/ids'
 import type { LossCause } from '../../../shared/model'
@@ -6,22 +6,22 @@ import type { StoredRecord, Version } from '../../chord/messages'
 import { compareVersions } from '../../chord/records/records'
 import type { KeyPage, KeyQuery } from '../protocol'
 
-/** One key as the observer knows it. */
+/** One key as the observer sees it. */
 export interface KeyEntry {
   readonly keyId: Id
   readonly key: string
-  /** The newest record that some node holds. */
+  /** The newest record that any node holds. */
   record: StoredRecord
-  /** Who holds a copy, and at the same place in `copies` which one. */
+  /** The nodes that hold a replica; `copies` has their records at the same indexes. */
   holders: Id[]
   copies: StoredRecord[]
-  /** The newest write of the key that can be lost (key-index.ts); its value may be left out. */
+  /** The newest write that can count as lost (key-index.ts). Its value may be omitted. */
   newest: StoredRecord
-  /** With whom the last copy of it within reach went, and why; null while somebody within reach holds one. */
+  /** The node that had the last reachable replica of that write, and why it went; null while a replica is reachable. */
   missing: { node: Id; cause: LossCause } | null
-  /** The newest of its writes that was acknowledged to somebody. */
+  /** The newest write that was acknowledged to a client. */
   acknowledged?: Version
-  /** The newest of its deletions that any node stored. */
+  /** The newest deletion that any node stored. */
   deleted?: Version
   /** Neither deleted nor expired. */
   live: boolean
@@ -29,12 +29,12 @@ export interface KeyEntry {
   gone: boolean
 }
 
-/** Whether a copy is this write, or a newer one. */
+/** Whether a replica has this write or a newer one. */
 export function holds(copy: StoredRecord, write: StoredRecord): boolean {
   return compareVersions(copy.version, write.version) >= 0
 }
 
-/** Of at least one copy of a key, the newest. */
+/** The newest of a key's replicas. There must be at least one. */
 export function newestOf(copies: readonly StoredRecord[]): StoredRecord {
   return copies.reduce((newest, copy) => (holds(newest, copy) ? newest : copy))
 }
@@ -72,7 +72,7 @@ export class KeyLists {
     this.#idOrder.clear()
   }
 
-  /** One page of the live keys. `liveNodes` are the ids of the live nodes in order. */
+  /** One page of the live keys. `liveNodes` are the sorted ids of the live nodes. */
   page(query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
     this.#build()
     const sorted = this.#sorted(query.sort, liveNodes)
@@ -91,7 +91,7 @@ export class KeyLists {
     }
   }
 
-  /** The largest number behind `prefix` among the live keys, 0 if there is none. */
+  /** The highest number after `prefix` among the live keys, or 0. */
   lastNumber(prefix: string): number {
     return lastNumberOf(
       [...this.#all()].filter(({ live }) => live),
@@ -108,7 +108,7 @@ export class KeyLists {
   #sorted(sort: KeyQuery['sort'], liveNodes: readonly Id[]): readonly KeyEntry[] {
     if (sort === 'id') return this.#idOrder.entries()
     if (sort !== 'owner') return this.#keyOrder.entries()
-    // Owners follow the circle: keys behind the last node belong to the first one.
+    // Owner order follows the ring: keys after the last node belong to the first.
     const entries = this.#idOrder.entries()
     const last = liveNodes[liveNodes.length - 1] ?? ''
     const wrap = entries.findIndex((entry) => entry.keyId > last)
@@ -116,13 +116,13 @@ export class KeyLists {
   }
 }
 
-/** The largest number behind `prefix` among the keys, 0 if there is none. */
+/** The highest number after `prefix` among the keys, or 0. */
 export function lastNumberOf(keys: readonly { key: string }[], prefix: string): number {
   const numbers = keys.flatMap(({ key }) => (key.startsWith(prefix) ? key.slice(prefix.length) : []))
   return numbers.reduce((last, rest) => (/^\d{1,12}$/.test(rest) ? Math.max(last, Number(rest)) : last), 0)
 }
 
-/** The entries of the arc (after, upTo]. In the order of ids they stand together, or at both ends of the list. */
+/** The entries in the arc (after, upTo]. In id order they are contiguous, or wrap around the end of the list. */
 function within(
   entries: readonly KeyEntry[],
   byIds: boolean,
@@ -136,7 +136,7 @@ function within(
   return after < upTo ? entries.slice(from, to) : [...entries.slice(from), ...entries.slice(0, to)]
 }
 
-/** An entry as a line of a list. */
+/** An entry as a row of the key list. */
 export function rowOf(entry: KeyEntry, liveNodes: readonly Id[]): KeyRow {
   const { keyId, key, record, holders } = entry
   return {
@@ -149,7 +149,7 @@ export function rowOf(entry: KeyEntry, liveNodes: readonly Id[]): KeyRow {
   }
 }
 
-/** Live keys that contain the text in any case, or whose id begins with it. */
+/** Matches live keys that contain the text, ignoring case, or whose id starts with it. */
 function matcher({ search, node }: KeyQuery): (entry: KeyEntry) => boolean {
   const pattern = new RegExp(search.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'), 'i')
   const idPrefix = /^[0-9a-f]{4,}$/.test(search) ? search : null
@@ -160,9 +160,9 @@ function matcher({ search, node }: KeyQuery): (entry: KeyEntry) => boolean {
   }
 }
 
-/** Entries in order: new ones wait unsorted and are merged when the order is asked for. */
+/** A sorted list. New entries are buffered and merged in on the next read. */
 class SortedEntries {
-  /** Some entries are gone. */
+  /** Some entries have been removed. */
   stale = false
   readonly #order: Order
   #sorted: KeyEntry[] = []

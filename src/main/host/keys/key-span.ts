@@ -1,4 +1,4 @@
-/** The copies of keys over a stretch of time, as plain data: what a record on disk and a snapshot keep of them. */
+/** The replicas of all keys over a span of time, as plain data for recordings and snapshots. */
 import type { Id } from '../../../shared/ids'
 import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
@@ -10,7 +10,7 @@ import type { HeldKey, KeyHistory } from './key-history'
 import { textOf } from './values'
 import type { SpanQuery } from '../protocol'
 
-/** What became of the copies in (fromMs, toMs]. `now` are those of the present. */
+/** The replica changes in (fromMs, toMs]. `now` returns the current replicas. */
 export async function keySpanOf(
   history: KeyHistory,
   { fromMs, toMs, held }: SpanQuery,
@@ -23,12 +23,12 @@ export async function keySpanOf(
   const isWhole = held || fromMs === undefined || history.fromMs > fromMs
   const reason = startMs === history.fromMs && history.reason !== null ? { reason: history.reason } : {}
   const bounds = { fromMs: startMs, toMs: Math.max(startMs, endMs), ...reason }
-  // Both as they are now: what follows leaves turns to others.
+  // Capture the changes and the replicas in the same tick: the work below yields to the event loop.
   const changed = history.between(startMs, endMs)
-  // Whether a key had expired is judged when somebody asks for a moment.
+  // Expiry is evaluated later, when a specific time is queried.
   const { entries } = isWhole ? await history.at(startMs, 0, now) : { entries: [] }
   if (entries.length > MAX_SNAPSHOT_KEYS)
-    throw new LabFailure('invalid', `too many keys for a record: ${entries.length} (limit ${MAX_SNAPSHOT_KEYS})`)
+    throw new LabFailure('invalid', `too many keys for a recording: ${entries.length} (limit ${MAX_SNAPSHOT_KEYS})`)
   const copies: [number, number][] = []
   await eachPaced(entries, ({ holders, copies: all }) =>
     holders.forEach((node, i) => copies.push([numbered.node(node), numbered.record(all[i] as StoredRecord)]))
@@ -42,7 +42,7 @@ export async function keySpanOf(
   return { ...bounds, nodes, records, held: isWhole ? copies : null, changes }
 }
 
-/** Nodes and records as small numbers: a write that many nodes have is there once. */
+/** Interns nodes and records as small numbers, so that a replicated write is stored once. */
 class Numbered {
   readonly nodes: Id[] = []
   readonly records: SpanRecord[] = []
@@ -69,7 +69,7 @@ class Numbered {
   }
 }
 
-/** Stretches of several hosts as one, up to where all of them know what happened. */
+/** Merges the spans of several hosts, up to the time that all of them cover. */
 export async function mergeSpans(parts: readonly KeySpan[]): Promise<KeySpan> {
   const toMs = Math.min(...parts.map((part) => part.toMs))
   const merged: KeySpan = { fromMs: 0, toMs, nodes: [], records: [], held: null, changes: [] }
@@ -81,7 +81,7 @@ export async function mergeSpans(parts: readonly KeySpan[]): Promise<KeySpan> {
     await eachPaced(records, (record) => merged.records.push(record))
     if (held !== null) merged.held ??= []
     await eachPaced(held ?? [], ([node, record]) => merged.held?.push([node + nodeShift, record + recordShift]))
-    // What comes later is told with the next stretch.
+    // Later changes go into the next span.
     await eachPaced(changes, ({ atMs, node, record, has }) => {
       if (atMs <= toMs) merged.changes.push({ atMs, node: node + nodeShift, record: record + recordShift, has })
     })

@@ -1,6 +1,6 @@
 /**
- * The ledger of losses: every key whose newest acknowledged write nobody within reach holds, what happened to the node
- * that held it last, and what of it came back. The key index enters; the lab counts and lists.
+ * The ledger of lost keys: those whose newest acknowledged write no reachable node holds. It records what happened to
+ * the last holder, and which keys came back. The key index writes it; the lab counts and lists its entries.
  */
 import type { LossRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
@@ -8,21 +8,21 @@ import type { LossCause, LossCounts } from '../../../shared/model'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 
-/** One loss: the newest write of `key` is out of reach since `node` went, for `cause`. */
+/** The newest write of `key` became unreachable when `node` lost it because of `cause`. */
 export interface Loss {
   readonly key: string
   readonly keyId: Id
-  /** The write, as a record whose value may be left out. */
+  /** The lost write. Its value may be omitted. */
   readonly write: StoredRecord
-  /** From when on nobody would miss it, milliseconds since 1970; 0 for never. */
+  /** When it stops counting as lost, in ms since 1970; 0 for never. */
   readonly expiresAtMs: number
   readonly node: Id
   readonly cause: LossCause
-  /** Lab time at which it was lost, ms. */
+  /** The lab time at which it was lost. */
   readonly atMs: number
 }
 
-/** Losses of one node and one cause since they were last told, or losses that its return took back. */
+/** The keys lost or recovered since the last report, for one node and one cause. */
 export interface LossChange {
   type: 'keys-lost' | 'keys-found'
   node: Id
@@ -31,21 +31,21 @@ export interface LossChange {
   sample: string[]
 }
 
-/** Keys that news names, at most. */
+/** The maximum number of keys that a change names. */
 const SAMPLE_KEYS = 5
 
 export class Losses {
   readonly #byKey = new Map<string, Loss>()
   readonly #counts = new Map<LossCause, number>()
-  #news = new Map<string, LossChange>()
+  #changes = new Map<string, LossChange>()
 
   get size(): number {
     return this.#byKey.size
   }
 
-  /** Something was lost or came back since `takeChanges`. */
+  /** Whether any key was lost or recovered since `takeChanges`. */
   get hasChanges(): boolean {
-    return this.#news.size > 0
+    return this.#changes.size > 0
   }
 
   of(key: string): Loss | undefined {
@@ -57,7 +57,7 @@ export class Losses {
     return this.#byKey.values()
   }
 
-  /** How many keys are lost, by what happened. */
+  /** How many keys are lost, by cause. */
   byCause(): LossCounts {
     return Object.fromEntries([...this.#counts].filter(([, count]) => count > 0))
   }
@@ -69,44 +69,44 @@ export class Losses {
     return { total: this.#byKey.size, rows }
   }
 
-  /** Enters a loss, or what happened to the same write since. */
+  /** Records a loss, or updates an existing one. */
   enter(loss: Loss): void {
     const before = this.forget(loss.key)
-    const isNews = before === undefined || before.node !== loss.node || before.cause !== loss.cause
-    this.#byKey.set(loss.key, isNews ? loss : { ...loss, atMs: before.atMs })
+    const isNew = before === undefined || before.node !== loss.node || before.cause !== loss.cause
+    this.#byKey.set(loss.key, isNew ? loss : { ...loss, atMs: before.atMs })
     this.#count(loss.cause, 1)
-    if (isNews) this.#tell('keys-lost', loss)
+    if (isNew) this.#report('keys-lost', loss)
   }
 
-  /** `version` of the key is within reach: if it is the lost one, it came back; if it is newer, it stands in its place. */
+  /** `version` of the key is reachable. The lost version counts as recovered; a newer one supersedes the loss. */
   settle(key: string, version: Version): void {
     const loss = this.#byKey.get(key)
     if (loss === undefined) return
     const order = compareVersions(version, loss.write.version)
     if (order < 0) return
     this.forget(key)
-    if (order === 0) this.#tell('keys-found', loss)
+    if (order === 0) this.#report('keys-found', loss)
   }
 
-  /** Forgets what would have expired by now. */
+  /** Drops the losses that would have expired by now. */
   expire(nowMs: number): void {
     for (const { key, expiresAtMs } of this.#byKey.values())
       if (expiresAtMs !== 0 && expiresAtMs <= nowMs) this.forget(key)
   }
 
   takeChanges(): LossChange[] {
-    const news = [...this.#news.values()]
-    this.#news = new Map()
-    return news
+    const changes = [...this.#changes.values()]
+    this.#changes = new Map()
+    return changes
   }
 
   clear(): void {
     this.#byKey.clear()
     this.#counts.clear()
-    this.#news.clear()
+    this.#changes.clear()
   }
 
-  /** Nobody misses it any more. Returns what stood there. */
+  /** Removes a key's loss and returns it. */
   forget(key: string): Loss | undefined {
     const loss = this.#byKey.get(key)
     if (loss === undefined) return undefined
@@ -119,11 +119,11 @@ export class Losses {
     this.#counts.set(cause, (this.#counts.get(cause) ?? 0) + by)
   }
 
-  #tell(type: LossChange['type'], { key, node, cause }: Loss): void {
+  #report(type: LossChange['type'], { key, node, cause }: Loss): void {
     const name = `${type} ${node} ${cause}`
-    let news = this.#news.get(name)
-    if (news === undefined) this.#news.set(name, (news = { type, node, cause, keys: 0, sample: [] }))
-    news.keys++
-    if (news.sample.length < SAMPLE_KEYS) news.sample.push(key)
+    let change = this.#changes.get(name)
+    if (change === undefined) this.#changes.set(name, (change = { type, node, cause, keys: 0, sample: [] }))
+    change.keys++
+    if (change.sample.length < SAMPLE_KEYS) change.sample.push(key)
   }
 }

@@ -1,4 +1,4 @@
-/** Questions about the keys of a moment: of the ring that lives, and of records that were opened. */
+/** Queries on the keys at a past time, for the live ring and for opened recordings. */
 import type { KeyHistoryView, KeyRow, ValueView } from '../../../shared/api/responses'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
@@ -16,13 +16,13 @@ export class PastKeys {
   readonly #history: KeyHistory
   readonly #now: () => Iterable<HeldKey>
 
-  /** `now` gives the copies behind the last change of `history`, which stay as they are. */
+  /** `now` returns a stable snapshot of the replicas after the last change in `history`. */
   constructor(history: KeyHistory, now: () => Iterable<HeldKey>) {
     this.#history = history
     this.#now = now
   }
 
-  /** The keys as they were. Rejects with LabFailure for a moment that is no longer known. */
+  /** The keys at that time. Rejects with LabFailure if the history no longer reaches back that far. */
   async #at({ atMs, wallMs }: PastTime): Promise<ThenKeys> {
     const { fromMs, reason } = this.#history
     if (atMs < fromMs) throw notKnown(atMs, `from ${Math.ceil(fromMs)} ms on`, reason)
@@ -33,17 +33,17 @@ export class PastKeys {
     return (await this.#at(past)).lists.page(query, past.live)
   }
 
-  /** Every record of then, tombstones included, in the order of ids. */
+  /** All records at that time, including tombstones, sorted by id. */
   async records(past: PastTime): Promise<SnapshotRecord[]> {
     return recordsOf((await this.#at(past)).entries)
   }
 
-  /** What became of all copies in a stretch of time; the present is `nowMs`. */
+  /** The replica changes in a span of time. `nowMs` is the current time. */
   span(query: SpanQuery, nowMs: number): Promise<KeySpan> {
     return keySpanOf(this.#history, query, this.#now, nowMs)
   }
 
-  /** One key, and the last `limit` changes of its copies until then. */
+  /** One key, and the last `limit` changes to its replicas up to that time. */
   async lifeOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView> {
     const history = this.#history
     const entry = (await this.#at(past)).entries.find((one) => one.key === key)
@@ -57,10 +57,10 @@ export class PastKeys {
   }
 }
 
-/** The refusal of a moment whose keys nobody knows; they are known at the times `known`. */
+/** The error for a time at which the keys are unknown. `known` describes the times that are covered. */
 export function notKnown(atMs: number, known: string, reason: string | null): LabFailure {
   const why = reason === null ? '' : `; ${reason}`
-  return new LabFailure('not-found', `keys of the moment not known: ${Math.round(atMs)} ms (they are ${known}${why})`)
+  return new LabFailure('not-found', `keys are unknown at this time: ${Math.round(atMs)} ms (known ${known}${why})`)
 }
 
 function copiesOf({ holders, copies, record }: KeyEntry): KeyHistoryView['copies'] {
@@ -76,7 +76,7 @@ function viewOfValue({ value, expiresAtMs }: StoredRecord): ValueView {
 }
 
 async function recordsOf(entries: readonly KeyEntry[]): Promise<SnapshotRecord[]> {
-  // Sorted by their first digits and then among themselves: all at once would take too long.
+  // Bucket by leading digits, then sort each bucket: a single sort would block for too long.
   const groups = new Map<string, SnapshotRecord[]>()
   await eachPaced(entries, ({ key, keyId, record, holders }) => {
     const { encoding, data } = textOf(record.value)

@@ -1,32 +1,35 @@
-/** Writes that the lab has asked for and that have no answer: a node may hold them, but nobody was promised them. */
+/**
+ * Tracks writes that the lab has requested but that are not yet acknowledged: a node may hold them, but no client can
+ * rely on them.
+ */
 import type { StoredRecord } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import type { KeyEntry } from './key-lists'
 
-/** The writes of one key that are under way, its entry, and with whom a copy went last meanwhile. */
-interface Open {
+/** A key's pending writes: their count, its entry, and the last holder that lost a replica in the meantime. */
+interface Pending {
   writes: number
   entry?: KeyEntry
   last?: KeyEntry['missing']
 }
 
 export class PendingWrites {
-  readonly #byKey = new Map<string, Open>()
+  readonly #byKey = new Map<string, Pending>()
 
-  of(key: string): Open | undefined {
+  of(key: string): Pending | undefined {
     return this.#byKey.get(key)
   }
 
   begin(key: string): void {
-    const open = this.#byKey.get(key)
-    if (open === undefined) this.#byKey.set(key, { writes: 1 })
-    else open.writes++
+    const pending = this.#byKey.get(key)
+    if (pending === undefined) this.#byKey.set(key, { writes: 1 })
+    else pending.writes++
   }
 
-  end(key: string): Open | undefined {
-    const open = this.#byKey.get(key)
-    if (open !== undefined && --open.writes === 0) this.#byKey.delete(key)
-    return open
+  end(key: string): Pending | undefined {
+    const pending = this.#byKey.get(key)
+    if (pending !== undefined && --pending.writes === 0) this.#byKey.delete(key)
+    return pending
   }
 
   clear(): void {
@@ -36,7 +39,7 @@ export class PendingWrites {
 
 const BLANK = { value: new Uint8Array(0), expiresAtMs: 0, deleted: true, operation: '', existed: false, partedMs: 0 }
 
-/** Stands for the newest write of a key that has none: older than any, and missed by nobody. */
+/** A placeholder for the newest write of a key that has none. It is older than any write and never counts as lost. */
 export function noWrite({ key, keyId }: Pick<StoredRecord, 'key' | 'keyId'>): StoredRecord {
   return { ...BLANK, key, keyId, version: { wallMs: 0, counter: 0, writer: keyId } }
 }
@@ -47,7 +50,7 @@ interface WriteObserver {
   answered(key: string, write: StoredRecord | null): void
 }
 
-/** Runs a write, and tells the index when it begins and how it ends. */
+/** Runs a write, and reports its start and its outcome to the index. */
 export async function followWrite(
   index: WriteObserver,
   { key, deleted, ttlMs }: { key: string; deleted: boolean; ttlMs: number },

@@ -7,7 +7,7 @@ import { KeyIndex } from './key-index'
 const space = idSpace(32)
 const KEYS = 30_000
 
-test('all records are those of one moment, while others have turns and change them', async () => {
+test('the records are a consistent snapshot despite concurrent writes', async () => {
   let atMs = 1
   const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
   const write = (n: number): void => {
@@ -21,10 +21,10 @@ test('all records are those of one moment, while others have turns and change th
     () => ['4000'],
     () => atMs
   )
-  const asked = [answers.records({}), answers.records({ past: { atMs, wallMs: atMs, live: [] } })]
-  const stretch = answers.keyStretch({ held: true })
+  const pending = [answers.records({}), answers.records({ past: { atMs, wallMs: atMs, live: [] } })]
+  const span = answers.keyStretch({ held: true })
   let [turns, isDone] = [0, false]
-  const done = Promise.all([...asked, stretch]).finally(() => (isDone = true))
+  const done = Promise.all([...pending, span]).finally(() => (isDone = true))
   while (!isDone) {
     await new Promise((resolve) => setImmediate(resolve))
     atMs++
@@ -33,12 +33,12 @@ test('all records are those of one moment, while others have turns and change th
   }
   await done
   expect(turns).toBeGreaterThan(1)
-  for (const { records } of await Promise.all(asked)) {
+  for (const { records } of await Promise.all(pending)) {
     expect(records).toHaveLength(KEYS)
     expect(records.every(({ version }) => version === '1.0.aaaa')).toBe(true)
     const ids = records.map(({ id }) => id)
     expect(ids).toEqual([...ids].sort())
   }
-  const { held, records, changes } = await stretch
+  const { held, records, changes } = await span
   expect([held?.length, records.length, changes.length]).toEqual([KEYS, KEYS, 0])
 })

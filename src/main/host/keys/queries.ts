@@ -1,4 +1,4 @@
-/** What is asked of an index of keys: pages of it, its losses, its records, and its past. */
+/** The queries that a key index serves: pages of keys, losses, records and history. */
 import type { Id } from '../../../shared/ids'
 import type { KeyIndex } from './key-index'
 import { PastKeys } from './past-keys'
@@ -9,7 +9,7 @@ const NOW: PastTime = { atMs: Infinity, wallMs: 0, live: [] }
 export type KeyOp = 'keys' | 'keyHistory' | 'keyStretch' | 'losses' | 'records'
 export type KeyAnswers = { [O in KeyOp]: (request: HostRequest<O>) => HostResponse<O> | Promise<HostResponse<O>> }
 
-/** The answers of an index whose live nodes are `liveIds`, in order. */
+/** The query handlers of an index. `liveIds` returns the sorted ids of the live nodes. */
 export function keyAnswers(index: KeyIndex, liveIds: () => Id[], atMs: () => number): KeyAnswers {
   const then = new PastKeys(index.history, () => index.held())
   return {

@@ -7,7 +7,7 @@ import { type HeldKey } from './key-history'
 import { mergeSpans } from './key-span'
 import { PastKeys } from './past-keys'
 
-/** A random run: nodes take, overwrite and drop copies; `truth` is what they held after each change. */
+/** A random run in which nodes write, overwrite and drop replicas. `truth` is what they held after each change. */
 class Run {
   atMs = 10
   readonly history = new KeyHistory(10)
@@ -69,28 +69,28 @@ async function copiesIn(keys: PastKeys, atMs: number): Promise<string> {
   return JSON.stringify(records.sort((a, b) => (a.key < b.key ? -1 : 1)))
 }
 
-const travelled = (stretch: KeySpan): KeySpan => JSON.parse(JSON.stringify(stretch)) as KeySpan
+const travelled = (span: KeySpan): KeySpan => JSON.parse(JSON.stringify(span)) as KeySpan
 
-test('keys that were written down in stretches are those of the run at every moment', async () => {
+test('keys recorded in spans match the run at every moment', async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const run = new Run(seed)
-    const stretches: KeySpan[] = []
+    const spans: KeySpan[] = []
     let toMs: number | undefined
     for (let i = 0; i < 80; i++) {
       await run.change()
       if (run.random(8) > 0) continue
-      // A file begins anew now and then, in the middle of the story.
-      const stretch = await run.keys.span({ fromMs: toMs, held: toMs === undefined || run.random(3) === 0 }, run.atMs)
-      toMs = stretch.toMs
-      stretches.push(travelled(stretch))
+      // Now and then a file starts from a snapshot in the middle of the run.
+      const span = await run.keys.span({ fromMs: toMs, held: toMs === undefined || run.random(3) === 0 }, run.atMs)
+      toMs = span.toMs
+      spans.push(travelled(span))
     }
-    const [first] = stretches
-    const read = (await keysOfSpans(stretches))?.at(toMs ?? 0) as PastKeys
+    const [first] = spans
+    const read = (await keysOfSpans(spans))?.at(toMs ?? 0) as PastKeys
     const known = run.truth.filter(({ atMs }) => atMs >= (first?.fromMs ?? 0) && atMs <= (toMs ?? 0))
     expect(known.length).toBeGreaterThan(20)
     for (const { atMs, copies } of known) expect(await copiesIn(read, atMs)).toBe(copies)
     await expect(read.records(pastOf((first?.fromMs ?? 0) - 1))).rejects.toThrow(
-      /^keys of the moment not known: \d+ ms/
+      /^keys are unknown at this time: \d+ ms/
     )
     const life = (await run.keys.lifeOf('key-1', pastOf(toMs ?? 0), 1000)).changes
     const since = life.filter((change) => change.atMs > (first?.fromMs ?? 0))
@@ -109,21 +109,21 @@ test('both sides of a gap are known, and why the gap is there', async () => {
   const third = await next(lost.toMs, false)
   const anew = await next(third.toMs, true)
   expect(await keysOfSpans([third])).toBeNull()
-  // Why nobody knows what was between.
+  // The reason for the gap.
   const read = (await keysOfSpans([first, third, { ...anew, reason: 'host ended: out of memory' }])) as RecordedKeys
   for (const atMs of [first.toMs, anew.fromMs, run.atMs])
     expect(await copiesIn(read.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
   expect(() => read.at(lost.toMs)).toThrow(
-    `keys of the moment not known: ${lost.toMs} ms (they are until ${first.toMs} ms and from ${anew.fromMs} ms on; host ended: out of memory)`
+    `keys are unknown at this time: ${lost.toMs} ms (known until ${first.toMs} ms and from ${anew.fromMs} ms on; host ended: out of memory)`
   )
-  await expect(read.at(0).records(pastOf(0))).rejects.toThrow(`0 ms (they are from ${first.fromMs} ms on)`)
+  await expect(read.at(0).records(pastOf(0))).rejects.toThrow(`0 ms (known from ${first.fromMs} ms on)`)
   const again = (await keysOfSpans((await read.spans(0, run.atMs)).map(travelled))) as RecordedKeys
   expect(() => again.at(lost.toMs)).toThrow('host ended: out of memory')
   for (const atMs of [first.toMs, run.atMs])
     expect(await copiesIn(again.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
 })
 
-test('stretches of several hosts are one, up to where all of them know', async () => {
+test('spans of several hosts merge up to the time that all of them cover', async () => {
   const [a, b] = [new Run(5), new Run(6)]
   for (let i = 0; i < 40; i++) for (const run of [a, b]) await run.change()
   const fromMs = Math.min(a.atMs, b.atMs) - 60

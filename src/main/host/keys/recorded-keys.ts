@@ -1,4 +1,4 @@
-/** Keys that were written down as stretches, put together again: whoever asks for them finds no difference to the living ring. */
+/** Rebuilds the key history from recorded spans, so that it can be queried like the live ring. */
 import type { Id } from '../../../shared/ids'
 import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
@@ -6,16 +6,16 @@ import type { StoredRecord } from '../../chord/messages'
 import { type HeldKey, KeyHistory } from './key-history'
 import { notKnown, PastKeys } from './past-keys'
 
-/** The keys of a record: one part after the other, where some of their changes are known to nobody. */
+/** The keys of a recording, in consecutive parts that are separated by gaps in the history. */
 export class RecordedKeys {
-  /** Oldest first, one at least. */
+  /** Oldest first; never empty. */
   readonly #parts: readonly Replay[]
 
   constructor(parts: readonly Replay[]) {
     this.#parts = parts
   }
 
-  /** The keys around a lab time. Throws LabFailure for a moment between two parts. */
+  /** The keys around a lab time. Throws LabFailure for a time in a gap. */
   at(atMs: number): PastKeys {
     const begun = this.#parts.filter(({ history }) => history.fromMs <= atMs).length
     const [part, next] = [this.#parts[begun - 1], this.#parts[begun]]
@@ -26,25 +26,25 @@ export class RecordedKeys {
     return (part ?? (next as Replay)).keys
   }
 
-  /** What became of all copies in a stretch of time, as far as it is known; each part begins with the copies that there were. */
+  /** The known replica changes in a span of time. Each part starts with its initial replicas. */
   spans(fromMs: number, toMs: number): Promise<KeySpan[]> {
     const parts = this.#parts.filter((part) => part.history.fromMs <= toMs && part.toMs >= fromMs)
     return Promise.all(parts.map((part) => part.keys.span({ fromMs, toMs, held: true }, part.toMs)))
   }
 }
 
-/** The keys of stretches, oldest first; null when none begins with the copies that there were. */
-export async function keysOfSpans(stretches: readonly KeySpan[]): Promise<RecordedKeys | null> {
+/** Rebuilds the keys from spans, oldest first; null if no span includes its initial replicas. */
+export async function keysOfSpans(spans: readonly KeySpan[]): Promise<RecordedKeys | null> {
   const parts: Replay[] = []
-  for (const stretch of stretches) {
-    // After a gap only what begins anew can be gone on with.
-    if (stretch.fromMs > (parts.at(-1)?.toMs ?? -1)) {
-      if (stretch.held === null) continue
-      const part = new Replay(stretch)
-      await part.begin(stretch)
+  for (const span of spans) {
+    // After a gap, only a span with its initial replicas can start a new part.
+    if (span.fromMs > (parts.at(-1)?.toMs ?? -1)) {
+      if (span.held === null) continue
+      const part = new Replay(span)
+      await part.begin(span)
       parts.push(part)
     }
-    await parts.at(-1)?.follow(stretch)
+    await parts.at(-1)?.follow(span)
   }
   return parts.length === 0 ? null : new RecordedKeys(parts)
 }
@@ -55,20 +55,20 @@ class Replay {
   toMs: number
   readonly #copies = new Map<string, Map<Id, StoredRecord>>()
 
-  constructor(stretch: KeySpan) {
-    this.history = new KeyHistory(stretch.fromMs)
-    this.history.reason = stretch.reason ?? null
+  constructor(span: KeySpan) {
+    this.history = new KeyHistory(span.fromMs)
+    this.history.reason = span.reason ?? null
     this.keys = new PastKeys(this.history, () => this.#entries())
-    this.toMs = stretch.fromMs
+    this.toMs = span.fromMs
   }
 
-  /** Takes in the copies that the stretch begins with. */
+  /** Loads the span's initial replicas. */
   async begin({ nodes, records: texts, held }: KeySpan): Promise<void> {
     const records = await storedIn(texts)
     await eachPaced(held ?? [], ([node, record]) => this.#set(nodes[node] as Id, records[record] as StoredRecord, true))
   }
 
-  /** Takes in what became of them. */
+  /** Applies the span's changes. */
   async follow({ nodes, records: texts, changes, toMs }: KeySpan): Promise<void> {
     const records = await storedIn(texts)
     await eachPaced(changes, ({ atMs, node, record, has }) => {
@@ -81,7 +81,7 @@ class Replay {
     this.toMs = Math.max(this.toMs, toMs)
   }
 
-  /** Returns what the node had before. */
+  /** Returns the node's previous record. */
   #set(node: Id, record: StoredRecord, has: boolean): StoredRecord | null {
     let held = this.#copies.get(record.key)
     if (held === undefined) this.#copies.set(record.key, (held = new Map()))

@@ -26,7 +26,7 @@ test('a key is short of copies until all of them are there, and repaired when it
   expect(copies.take()).toMatchObject({ short: 1 })
   index.written(D, recordAt(1))
   expect(copies.take()).toMatchObject({ short: 0, repaired: 1 })
-  // Fewer nodes than copies: what there is must do.
+  // With fewer nodes than replicas, the target is lower.
   copies.want(4, index.all())
   expect(copies.take()).toMatchObject({ wanted: 4, short: 1 })
   copies.want(3, index.all())
@@ -51,7 +51,7 @@ test('a read is stale when a newer write had been acknowledged before it began',
   expect(copies.take()).toMatchObject({ staleReads: 2 })
   index.written(A, recordAt(4, true))
   copies.read({ record: null }, entry, before)
-  // It was written again while the answer was on its way.
+  // It was written again while the reply was in flight.
   index.written(A, recordAt(5))
   copies.read({ record: null }, entry, before)
   expect(copies.take()).toBeUndefined()

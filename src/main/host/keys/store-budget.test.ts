@@ -18,7 +18,7 @@ const record = (key: string, bytes: number): StoredRecord =>
     version: { wallMs: 1, counter: 0, writer: ID }
   })
 
-it('counts what stores hold, and refuses new values when it is enough', () => {
+it('counts what stores hold, and refuses new values at the limit', () => {
   const budget = new StoreBudget(10_000)
   const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
   const store = new StoreListener(new MemoryStore(), ID, index, budget)
@@ -27,7 +27,7 @@ it('counts what stores hold, and refuses new values when it is enough', () => {
   store.store.set(record('a', 5000))
   store.store.set(record('b', 4000))
   expect(() => take(1000)).toThrow('nodes of this process are full: 9514 bytes (limit 10000)')
-  // What is there can be replaced by less and deleted, and what moves may come.
+  // Existing values can still shrink or be deleted, and hand-offs are still accepted.
   store.store.set(record('c', 2000))
   store.store.delete(record('c', 0).keyId, 'c')
   store.store.set(record('a', 1000))

@@ -1,12 +1,12 @@
-/** How much the nodes of one process hold together, and when that is enough. */
+/** Limits the total size of the records that the nodes of one process hold. */
 import { MAX_STORED_BYTES } from '../../../shared/limits'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 
-/** What a record costs beside its key and value, bytes. */
+/** The cost of a record beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 256
 
-/** Bytes of keys and values. */
+/** Counts the bytes of keys and values. */
 export class StoreBudget {
   readonly #whole: number
   #limit: number
@@ -16,17 +16,17 @@ export class StoreBudget {
     this.#whole = this.#limit = limit
   }
 
-  /** So many threads have the room together, each with a budget of its own. */
+  /** Divides the limit between threads, each of which has its own budget. */
   share(threads: number): void {
     this.#limit = Math.floor(this.#whole / threads)
   }
 
-  /** A store took `record` in the place of `before`, or dropped it when there is none. */
+  /** A store replaced `before` with `record`, or dropped it if `record` is undefined. */
   changed(before: StoredRecord | undefined, record: StoredRecord | undefined): void {
     this.#held += sizeOf(record) - sizeOf(before)
   }
 
-  /** Throws ChordError `full` when there is no room for this many more bytes. There is always room for none. */
+  /** Throws ChordError `full` if `bytes` more would exceed the limit. Zero or fewer bytes always fit. */
   check(bytes: number): void {
     if (bytes <= 0 || this.#held + bytes <= this.#limit) return
     throw new ChordError('full', `nodes of this process are full: ${this.#held} bytes (limit ${this.#limit})`)

@@ -1,4 +1,4 @@
-/** Tells the observer's key index what goes in and out of a node's store. The node sees an ordinary Store. */
+/** Reports the changes in a node's store to the observer's key index. The node sees an ordinary Store. */
 import type { Id } from '../../../shared/ids'
 import type { StoredRecord } from '../../chord/messages'
 import type { ManagedStore } from '../../store/managed-store'
@@ -12,12 +12,12 @@ export class StoreListener {
   readonly #index: KeyIndex
   readonly #budget: StoreBudget
   readonly #onSentToRemote: (keyId: Id) => string | null
-  /** Resolves when what was destroyed has let go of its disk. */
+  /** Resolves when the destroyed store has released its disk. */
   ended: Promise<void> = Promise.resolve()
 
   /**
-   * What the store holds already, from a disk, is told at once. `onSentToRemote`: address of the node that got the
-   * key, where it is none of ours and the observer cannot follow it.
+   * Reports the records that the store loaded from disk at once. `onSentToRemote` returns the address of the node that
+   * received a key, if the observer does not track that node.
    */
   constructor(
     store: ManagedStore,
@@ -45,12 +45,12 @@ export class StoreListener {
     else this.#index.onSentToRemote(this.#node, before.key, to)
   }
 
-  /** With copies a node holds keys of others as well; its own are those of `views`, which it coordinates. */
+  /** With replication, a node also holds other nodes' keys. It owns those in the `views` that it coordinates. */
   countOwned(views: readonly RangeView[]): void {
     this.#index.owned(this.#node, views, this.store)
   }
 
-  /** This node hangs: nobody reaches what it holds, unless a node that the index does not hear of has a copy. */
+  /** The node hangs: its records are unreachable, unless an untracked node has a replica. */
   hide(): void {
     this.#index.hide(
       this.#node,
@@ -58,14 +58,14 @@ export class StoreListener {
     )
   }
 
-  /** The node answers again, with what it holds. */
+  /** The node has resumed, with its records. */
   show(): void {
     this.#index.show(this.#node, this.#all())
   }
 
   /**
-   * The node is gone and its memory with it; what its disk holds is out of reach until it is back. Returns how many keys
-   * lost their newest write by that.
+   * The node is gone with its memory, and its disk is unreachable until it restarts. Returns how many keys lost their
+   * newest write.
    */
   destroy(cause: LossCause): number {
     const records = [...this.#all()]

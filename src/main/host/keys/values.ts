@@ -1,4 +1,4 @@
-/** Values as text: what commands, views and snapshots carry instead of bytes. */
+/** Converts values between bytes and the text form that commands, views and snapshots carry. */
 import type { ValueView } from '../../../shared/api/responses'
 import { quoted } from '../../../shared/util/text'
 import { keyError, valueError } from '../../../shared/values'
@@ -7,14 +7,14 @@ import type { Bytes } from '../protocol'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** The bytes of a value. Throws LabFailure when no node would take it. */
+/** The bytes of a value. Throws LabFailure if nodes would reject it. */
 export function bytesOf(value: Bytes): Uint8Array {
-  const flaw = valueError(value)
-  if (flaw !== null) throw new LabFailure('invalid', flaw)
+  const error = valueError(value)
+  if (error !== null) throw new LabFailure('invalid', error)
   return Buffer.from(value.data, value.encoding)
 }
 
-/** Bytes as UTF-8 where they are that, else as base64. */
+/** Encodes bytes as UTF-8 text if they are valid UTF-8, and as base64 otherwise. */
 export function textOf(bytes: Uint8Array): Bytes {
   try {
     return { encoding: 'utf8', data: strictUtf8.decode(bytes) }
@@ -28,10 +28,10 @@ export function valueView(bytes: Uint8Array, expiresAtMs: number): ValueView {
   return { ...textOf(bytes), size: bytes.length, expiresAt: expiresAtMs === 0 ? null : expiresAtMs }
 }
 
-/** Throws LabFailure for a key that no node would take. */
+/** Throws LabFailure for a key that nodes would reject. */
 export function checkKey(key: string): void {
-  const flaw = keyError(key)
-  if (flaw !== null) throw new LabFailure('invalid', flaw)
+  const error = keyError(key)
+  if (error !== null) throw new LabFailure('invalid', error)
 }
 
 /** The beginning of a text, for a message. */

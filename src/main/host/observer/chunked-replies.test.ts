@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ChunkedReplies } from './chunked-replies'
 
-test('a long answer comes in parts that make the whole, characters of two units included', () => {
+test('a long reply arrives in chunks that reassemble, including surrogate pairs', () => {
   const answers = new ChunkedReplies(7)
   const value = { text: '😀'.repeat(20), more: 'äöü' }
   let part = answers.begin(value)
@@ -10,17 +10,17 @@ test('a long answer comes in parts that make the whole, characters of two units 
     part = answers.next({ rest: part.rest })
     parts.push(part.value)
   }
-  // As they travel: each part is a string of its own.
+  // Each chunk travels as a separate string.
   const sent = parts.map((one) => Buffer.from(one).toString())
   expect(JSON.parse(sent.join(''))).toEqual(value)
   expect(Math.max(...parts.map(({ length }) => length))).toBeLessThanOrEqual(7)
 })
 
-test('a rest is given once, and those that nobody comes for are forgotten', () => {
+test('a remainder is returned once, and unfetched ones are evicted', () => {
   const answers = new ChunkedReplies(4)
   const { rest } = answers.begin('long enough')
   answers.next({ rest })
-  expect(() => answers.next({ rest })).toThrow(`rest of an answer is not kept: ${rest}`)
+  expect(() => answers.next({ rest })).toThrow(`rest of the reply is no longer available: ${rest}`)
   const first = answers.begin('the oldest one')
   for (let i = 0; i < 4; i++) answers.begin('one of the others')
   expect(() => answers.next(first)).toThrow('not kept')

@@ -4,8 +4,8 @@ import { Journal } from './journal'
 
 const NOTHING = { nodes: [], removed: [], events: [], tasks: [], droppedPulses: 0, losses: {}, starting: null }
 
-/** A journal whose batches are told apart by their number of calls. */
-function journalOf(keptBytes?: number) {
+/** A journal whose batches are identified by their call counts. */
+function journalOf(maxBytes?: number) {
   let nowMs = 0
   let rpcs = 0
   const batch = (): HostBatch => ({ ...NOTHING, atMs: nowMs, rpcs })
@@ -13,7 +13,7 @@ function journalOf(keptBytes?: number) {
     zeroMs: 5,
     whole: batch,
     now: () => nowMs,
-    ...(keptBytes ? { maxBytes: keptBytes } : {})
+    ...(maxBytes ? { maxBytes } : {})
   })
   const add = (): void => {
     rpcs++
@@ -22,19 +22,19 @@ function journalOf(keptBytes?: number) {
   const wait = (ms: number): void => void (nowMs += ms)
   const watch = (run = '', after = 0) => {
     const watching = journal.watch({ run, after }, () => undefined)
-    /** Numbers of what there is to take; a whole one as `=`, with what was missed before it. */
+    /** The numbers of the available batches. A snapshot appears as `=`, with the number of batches missed before it. */
     const taken = (): string => {
-      const told = []
+      const message = []
       for (let next = watching.next(); next !== null; next = watching.next())
-        told.push(next.whole ? `=${next.number}-${next.missed}` : `${next.number}`)
-      return told.join(' ')
+        message.push(next.whole ? `=${next.number}-${next.missed}` : `${next.number}`)
+      return message.join(' ')
     }
     return { taken, end: () => watching.end() }
   }
   return { journal, add, wait, watch }
 }
 
-test('whoever comes is told how everything is, and then each batch once', () => {
+test('a new observer gets the full state, and then each batch once', () => {
   const { add, watch } = journalOf()
   add()
   const one = watch()
@@ -46,7 +46,7 @@ test('whoever comes is told how everything is, and then each batch once', () => 
   expect([one.taken(), other.taken()]).toEqual(['', ''])
 })
 
-test('changes of copies are kept for a slow observer, however many they are', () => {
+test('replica changes are retained for a slow observer, however many there are', () => {
   const { journal, watch } = journalOf(100)
   const one = watch()
   one.taken()
@@ -54,7 +54,7 @@ test('changes of copies are kept for a slow observer, however many they are', ()
   expect(one.taken()).toBe('1 2 3')
 })
 
-test('after a cut the stream goes on where it was, for half a minute', () => {
+test('after a cut the stream resumes where it stopped, for half a minute', () => {
   const { journal, add, watch, wait } = journalOf()
   const first = watch()
   first.taken()
@@ -72,7 +72,7 @@ test('after a cut the stream goes on where it was, for half a minute', () => {
   expect(watch(journal.run, 3).taken()).toBe('=4-1')
 })
 
-test('one that does not read is told what it missed, and a number of another run counts for nothing', () => {
+test('a stalled observer learns how much it missed, and a number from another run is ignored', () => {
   const { journal, add, watch } = journalOf(700)
   const slow = watch()
   slow.taken()

@@ -1,4 +1,4 @@
-/** A host of one node behind the observer's service of its port. */
+/** Serves a single-node host through the observer service on the node's port. */
 import { performance } from 'node:perf_hooks'
 import type { ProcessUse } from '../../../shared/api/responses'
 import type { Answer } from '../../rpc/generated/toruslab/Answer'
@@ -18,21 +18,21 @@ export interface ObservedHostOptions {
   readonly credentials: Credentials
   readonly host: Host
   readonly journal: Journal
-  /** The process is to end at once; what it held is lost. */
+  /** Exits the process at once, losing its data. */
   crash(): HostResponse<'crash'>
-  /** The node hands over what it holds; the process ends when the answer has left. */
+  /** Hands off the node's keys. The process exits after sending the reply. */
   leave(request: HostRequest<'leave'>): Promise<HostResponse<'leave'>>
-  /** Vouches for a node of the observer's lab; left out where the nodes of the ring ask each other for nothing. */
+  /** Issues credentials for a node of the observer's lab. Omitted if the ring does not authenticate its nodes. */
   enroll?: Enroll | undefined
 }
 
-/** Throws where the node cannot vouch. */
+/** Throws if the node cannot issue credentials. */
 export type Enroll = (request: ProcessOps['enroll']['request']) => Promise<Enrolled>
 
 export class ObservedHost implements Watched {
   readonly credentials: Credentials
   readonly #options: ObservedHostOptions
-  readonly #long = new ChunkedReplies()
+  readonly #replies = new ChunkedReplies()
 
   constructor(options: ObservedHostOptions) {
     this.#options = options
@@ -49,8 +49,8 @@ export class ObservedHost implements Watched {
     try {
       const role = roles.find((one) => !mayCall(one, command))
       if (role !== undefined) throw new LabFailure('conflict', `role may not ask for ${command.slice(0, 64)}: ${role}`)
-      const asked = parsed(command, request)
-      const part = command === 'rest' ? this.#long.next(asked) : this.#long.begin(await this.#run(command, asked))
+      const args = parsed(command, request)
+      const part = command === 'rest' ? this.#replies.next(args) : this.#replies.begin(await this.#run(command, args))
       return { ...part, ...stamps() }
     } catch (cause) {
       return { ...failureOf(cause), ...stamps() }
@@ -73,9 +73,9 @@ function parsed(command: string, text: string): object {
     const request = JSON.parse(text) as unknown
     if (typeof request === 'object' && request !== null) return request
   } catch {
-    // Said below.
+    // Reported below.
   }
-  throw new LabFailure('invalid', `request of ${command.slice(0, 64)} is no JSON object: ${text.slice(0, 64)}`)
+  throw new LabFailure('invalid', `request of ${command.slice(0, 64)} is not a JSON object: ${text.slice(0, 64)}`)
 }
 
 let last = { cpuMs: 0, upMs: 0 }

@@ -1,4 +1,6 @@
-/** A ring of other processes: its nodes are found from one of them, and those that come later from those that name them. */
+/**
+ * Attaches to a ring of external processes: discovers its nodes from one address, and later ones from their neighbours.
+ */
 import type { Id, IdSpace } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
@@ -11,15 +13,15 @@ import type { Credentials } from '../../rpc/security/credentials'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { RingClient } from '../../rpc/client/client'
 
-/** Pause between two looks at the ring, ms. */
-const LOOK_MS = 1000
-/** How long a node may take to say who its neighbours are, ms, and how many are asked at once. */
+/** The pause between two polls of the ring. */
+const POLL_MS = 1000
+/** The timeout of a `neighbours` call, and how many run concurrently. */
 const ANSWER_MS = 3000
 const AT_ONCE = 16
 
 export interface AttachmentOptions {
   readonly space: IdSpace
-  /** What the nodes are shown. */
+  /** The credentials to present to the nodes. */
   readonly credentials: Credentials
   readonly zeroMs: number
   atMs(): number
@@ -30,7 +32,7 @@ export interface AttachmentOptions {
 
 export class Attachment {
   readonly nodes = new Map<Id, AttachedNode>()
-  /** Copies of each record, by the word of the node that the ring was found by. */
+  /** The replica count, according to the first node that was contacted. */
   copies = 1
   readonly #options: AttachmentOptions
   #timer: NodeJS.Timeout | undefined
@@ -40,42 +42,42 @@ export class Attachment {
     this.#options = options
   }
 
-  /** Finds the ring. Rejects with LabFailure, naming the address, when no node of such a ring answers there. */
+  /** Discovers the ring. Rejects with a LabFailure that names the address if no compatible node answers there. */
   async begin(address: string): Promise<void> {
-    const first = await this.#ask(address).catch(async (cause: unknown) => {
+    const first = await this.#neighboursOf(address).catch(async (cause: unknown) => {
       const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
       throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why))
     })
     this.copies = Math.max(1, first.copies)
-    // It is reached by the address that somebody typed, whatever it calls itself.
+    // Use the address that the user typed, whatever address the node advertises.
     await this.#find([{ ref: { id: first.node.id, address }, answer: first }])
-    this.#lookAgain()
+    this.#schedulePoll()
   }
 
-  /** Lets go of the ring; its nodes go on. */
+  /** Detaches from the ring. Its nodes keep running. */
   async close(): Promise<void> {
     this.#isClosed = true
     clearTimeout(this.#timer)
     await Promise.all([...this.nodes.values()].map((node) => node.close()))
   }
 
-  #lookAgain(): void {
+  #schedulePoll(): void {
     if (this.#isClosed) return
-    this.#timer = setTimeout(() => void this.#look().finally(() => this.#lookAgain()), LOOK_MS)
+    this.#timer = setTimeout(() => void this.#poll().finally(() => this.#schedulePoll()), POLL_MS)
     this.#timer.unref()
   }
 
-  /** Asks those that tell nothing by themselves, and those that name somebody whom nobody here knows. */
-  async #look(): Promise<void> {
+  /** Polls the nodes that send no batches, and those that point to an unknown node. */
+  async #poll(): Promise<void> {
     const isKnown = (id: Id): boolean => this.nodes.has(id) || this.#options.isOurs(id)
-    const asked = [...this.nodes.values()].filter(
+    const polled = [...this.nodes.values()].filter(
       ({ view, answers }) => !answers || ![view.predecessor, ...view.successors].every(isKnown)
     )
     const named: Found[] = []
-    await inParallel(asked, AT_ONCE, async (node) => {
+    await inParallel(polled, AT_ONCE, async (node) => {
       try {
-        const answer = await this.#ask(node.ref.address)
-        if (answer.node.id !== node.ref.id) return node.silent(`another node lives there: ${answer.node.id}`)
+        const answer = await this.#neighboursOf(node.ref.address)
+        if (answer.node.id !== node.ref.id) return node.silent(`another node has this address: ${answer.node.id}`)
         node.see(answer)
         named.push({ ref: node.ref, answer })
       } catch (cause) {
@@ -85,10 +87,10 @@ export class Attachment {
     await this.#find(named)
   }
 
-  /** Takes in whoever answers, and whomever they name. */
+  /** Adds the nodes that answered and, transitively, their neighbours. */
   async #find(found: Found[]): Promise<void> {
     const tried = new Set(found.map(({ ref }) => ref.id))
-    // Lines are opened while the search goes on.
+    // Open connections while the search continues.
     const opening: Promise<void>[] = []
     let next = found
     while (next.length > 0 && !this.#isClosed) {
@@ -96,13 +98,13 @@ export class Attachment {
       opening.push(inParallel(fresh, AT_ONCE, (one) => this.#takeIn(one)))
       const refs = new Map(next.flatMap(({ answer }) => refsIn(answer)).map((ref) => [ref.id, ref]))
       next = []
-      const strangers = [...refs.values()].filter(
+      const unknown = [...refs.values()].filter(
         ({ id }) => !tried.has(id) && !this.nodes.has(id) && !this.#options.isOurs(id)
       )
-      await inParallel(strangers, AT_ONCE, async (ref) => {
+      await inParallel(unknown, AT_ONCE, async (ref) => {
         tried.add(ref.id)
-        // Who is named and does not answer may be gone, or out of reach from here: nothing is known of it.
-        const answer = await this.#ask(ref.address).catch(() => null)
+        // A neighbour that does not answer may be dead or just unreachable from here, so it stays unknown.
+        const answer = await this.#neighboursOf(ref.address).catch(() => null)
         if (answer?.node.id === ref.id) next.push({ ref, answer })
       })
     }
@@ -122,7 +124,7 @@ export class Attachment {
     await node.open()
   }
 
-  async #ask(address: string): Promise<Neighbours> {
+  async #neighboursOf(address: string): Promise<Neighbours> {
     const { space, credentials } = this.#options
     const client = new RingClient(address, { space, timeoutMs: ANSWER_MS, credentials })
     try {
@@ -138,12 +140,12 @@ interface Found {
   answer: Neighbours
 }
 
-/** Those who are named, dead ones that nobody has taken off included. */
+/** The neighbours in a reply, including dead ones that have not been removed yet. */
 function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {
   return [predecessor, ...successors].filter(({ address }) => address !== '')
 }
 
-/** The settings that the nodes of a ring show: lists of successors that are full, and how many copies they keep. */
+/** Infers a ring's settings from its nodes: the length of full successor lists, and the replica count. */
 export function settingsOf(nodes: readonly NodeView[], replicas: number, settings: LabSettings): LabSettings {
   const listed = Math.max(...nodes.map(({ successors }) => successors.length))
   return { ...settings, successors: nodes.length - 1 > listed ? listed : settings.successors, replicas }

@@ -12,11 +12,11 @@ const event = (text: string, atMs: number, lamport?: number): Stamped => ({
 const textOf = (one: object): string => (one as { text: string }).text
 const order = (errorMs: number): CausalOrder => new CausalOrder(() => ({ errorMs }))
 
-test('what clocks cannot tell apart stands by the stamps, everything else by the clocks', () => {
-  const told = [event('effect', 10, 7), event('cause', 12, 3), event('long after', 40, 1)]
-  const { ripe } = order(2).take(told, Infinity)
+test('events within the clock error are ordered by Lamport timestamp, all others by time', () => {
+  const events = [event('effect', 10, 7), event('cause', 12, 3), event('long after', 40, 1)]
+  const { ripe } = order(2).take(events, Infinity)
   expect(ripe.map(textOf)).toEqual(['cause', 'effect', 'long after'])
-  // Whoever sorts by time finds the same.
+  // Sorting by time gives the same order.
   expect(ripe.map(({ atMs }) => atMs)).toEqual([12, 12, 40])
   expect(
     order(0.5)
@@ -25,7 +25,7 @@ test('what clocks cannot tell apart stands by the stamps, everything else by the
   ).toEqual(['earlier', 'later'])
 })
 
-test('an event waits until everything that may have caused it has been told', () => {
+test('an event waits until everything that may have caused it has been reported', () => {
   const one = order(5)
   const first = one.take([event('effect', 10, 7)], 12)
   expect([first.ripe, first.rest.map(textOf)]).toEqual([[], ['effect']])
@@ -35,7 +35,7 @@ test('an event waits until everything that may have caused it has been told', ()
 const MACHINES = 4
 const ofEach = (least: number, most: number): fc.Arbitrary<number[]> =>
   fc.array(fc.double({ min: least, max: most, noNaN: true }), { minLength: MACHINES, maxLength: MACHINES })
-/** Something happens to a machine a while after the last step, and may be heard of by another one. */
+/** An event on a machine, some time after the last step, which another machine may learn of. */
 const step = fc.record({
   machine: fc.nat(MACHINES - 1),
   afterMs: fc.double({ min: 0, max: 3, noNaN: true }),
@@ -51,15 +51,15 @@ test('no effect comes before its cause, whatever the clocks say within their err
     const causes = new Map<string, ReadonlySet<string>>()
     const given: Stamped[] = []
     let waiting: Stamped[] = []
-    const look = (upToMs: number): void => {
+    const poll = (upToMs: number): void => {
       const { ripe, rest } = causal.take(waiting, upToMs)
       given.push(...ripe)
       waiting = rest
     }
     let nowMs = 100
-    steps.forEach(({ machine, afterMs, to, isLookedAt }, i) => {
-      // Until here everybody has told everything; some have told more.
-      const askedMs = nowMs
+    steps.forEach(({ machine, afterMs, to, isLookedAt: isPolled }, i) => {
+      // All machines have reported up to here; some have reported more.
+      const syncedMs = nowMs
       nowMs += afterMs
       const self = machines[machine]!
       const one = event(`${i}`, nowMs + off[machine]! * errors[machine]!, ++self.lamport)
@@ -70,14 +70,14 @@ test('no effect comes before its cause, whatever the clocks say within their err
       const peer = machines[to ?? machine]!
       peer.lamport = Math.max(peer.lamport, self.lamport) + 1
       for (const known of self.known) peer.known.add(known)
-      if (isLookedAt) look(askedMs)
+      if (isPolled) poll(syncedMs)
     })
-    look(Infinity)
+    poll(Infinity)
     expect(given).toHaveLength(steps.length)
-    const places = new Map(given.map((one, place) => [textOf(one), place]))
+    const positions = new Map(given.map((one, place) => [textOf(one), place]))
     for (const [text, before] of causes)
       for (const cause of before) {
-        const [a, b] = [places.get(cause)!, places.get(text)!]
+        const [a, b] = [positions.get(cause)!, positions.get(text)!]
         expect([cause, a < b, given[a]!.atMs <= given[b]!.atMs]).toEqual([cause, true, true])
       }
   })

@@ -30,8 +30,8 @@ export class CausalOrder {
    * Releases the events up to `upToMs` in order, and returns the `rest` for the next call. All events up to that time
    * must have been reported. RPC events are released at once, because they accompany the recording's call columns.
    */
-  take(told: readonly Timed[], upToMs: number): { ripe: Timed[]; rest: Timed[] } {
-    const placed = new Placing(told, this.#clockOf, upToMs)
+  take(events: readonly Timed[], upToMs: number): { ripe: Timed[]; rest: Timed[] } {
+    const placed = new Placing(events, this.#clockOf, upToMs)
     let floorMs = -Infinity
     for (const event of placed.ripe) {
       if (event.type === 'rpc') continue
@@ -55,8 +55,8 @@ class Placing {
   readonly #placed: Uint8Array
   readonly #upToMs: number
 
-  constructor(told: readonly Timed[], clockOf: (event: Timed) => EventClock, upToMs: number) {
-    this.#all = [...told].sort((a, b) => a.atMs - b.atMs)
+  constructor(events: readonly Timed[], clockOf: (event: Timed) => EventClock, upToMs: number) {
+    this.#all = [...events].sort((a, b) => a.atMs - b.atMs)
     this.#errors = this.#all.map((event) => clockOf(event).errorMs)
     this.#mostErrorMs = this.#errors.reduce((most, one) => Math.max(most, one), 0)
     this.#placed = new Uint8Array(this.#all.length)

@@ -1,4 +1,4 @@
-/** What a pool of hosts does with each command, once there are several of them. */
+/** How a pool handles each command once it has several hosts. */
 import type { Id } from '../../../shared/ids'
 import type { LabSettings, NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
@@ -18,7 +18,7 @@ import { placementCommands, sharesOf } from './placement'
 import type { PoolStream, PoolStreamDeps } from './pool-stream'
 import { isThread, type PoolHost } from './threads'
 
-/** Calls that one question about a node is answered with. */
+/** How many recent calls an `rpcs` response lists. */
 const RECENT_CALLS = 64
 
 export interface PoolCommandDeps extends Omit<PoolStreamDeps, 'isClosed'>, Pick<HostConnection, 'call'> {
@@ -38,19 +38,19 @@ export function poolCommands(deps: PoolCommandDeps): Handlers {
 }
 
 function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): Handlers {
-  /** Asks the host of the node, which is started where it has ended. */
+  /** Calls the node's host, restarting its thread if that has exited. */
   const atHome =
     <O extends 'hang' | 'resume' | 'leave' | 'forget' | 'ping' | 'order' | 'rpcs'>(op: O) =>
     async (request: HostRequest<O>): Promise<HostResponse<O>> => {
       const home = directory.homeOf(request.node)
       return (isThread(home) ? await threads.open(home.index) : home).host.call(op, request)
     }
-  /** A process that is stopped or killed cannot tell of its last writes, so it is heard first. */
+  /** A paused or killed process cannot report its last writes, so the pool catches up with it first. */
   const hasProcess = (nodes: readonly Id[]): boolean => nodes.some((node) => processes.byId.has(node))
-  /** Keys that were lost with nodes of one host, which said `told`: of several threads none knows the copies of the others. */
-  const lostWith = async (home: PoolHost, nodes: readonly Id[], told: number): Promise<number> => {
+  /** How many keys were lost with these nodes of one host. Its `reported` count ignores replicas in other threads. */
+  const lostWith = async (home: PoolHost, nodes: readonly Id[], reported: number): Promise<number> => {
     const { spread } = stream
-    if (spread === null || processes.attached.some((host) => host === home)) return told
+    if (spread === null || processes.attached.some((host) => host === home)) return reported
     await stream.caughtUp()
     return nodes.reduce((sum, node) => sum + spread.index.takeLost(node), 0)
   }
@@ -96,17 +96,6 @@ function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): 
       }
       return {}
     },
-    stake: async ({ nodes }) => {
-      await stream.caughtUp()
-      const meant = new Set(nodes)
-      // Of copies that the lab does not see, the views say who has them.
-      const isAtStake = ({ id, views = [] }: NodeView): boolean =>
-        meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
-      const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtStake).map(({ keys }) => keys))
-      if (processes.holdUnseenCopies) return { keys: keysOf(directory.live) }
-      const own = stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('stake', { nodes })).keys
-      return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
-    },
     rpcs: async (request) => {
       const answer = await atHome('rpcs')(request)
       const others = stream.spread?.inbound.rowsOf(request.node, RECENT_CALLS) ?? []
@@ -117,35 +106,35 @@ function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): 
 }
 
 function ringTable({ config, threads, processes, directory, reset }: PoolCommandDeps): Handlers {
-  const askAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
+  const callAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
     (
       await Promise.all([
         Promise.all(threads.up.map(({ host }) => host.call(op, request))),
         processes.call(op, request)
       ])
     ).flat()
-  /** Tells all: processes first, which may refuse. One that stands still hears of it when it goes on. */
-  const tellAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
+  /** Calls all hosts, processes first because they may refuse. A paused process gets the call when it resumes. */
+  const broadcast = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
     for (const host of processes.byId.values()) if (!host.answers) void host.call(op, request).catch(() => undefined)
     const others = await processes.call(op, request)
     return [...(await Promise.all(threads.up.map(({ host }) => host.call(op, request)))), ...others]
   }
-  const told =
+  const toAll =
     <O extends 'clock' | 'faults' | 'declareGone'>(op: O) =>
     async (request: HostRequest<O>): Promise<HostResponse<O>> =>
-      (await tellAll(op, request))[0] as HostResponse<O>
+      (await broadcast(op, request))[0] as HostResponse<O>
   const follow = async (settings: LabSettings): Promise<boolean> => {
     config.settings = settings
-    return (await tellAll('settings', { settings })).every(({ isKept }) => isKept)
+    return (await broadcast('settings', { settings })).every(({ isKept }) => isKept)
   }
   return {
-    clock: told('clock'),
-    faults: told('faults'),
-    declareGone: told('declareGone'),
+    clock: toAll('clock'),
+    faults: toAll('faults'),
+    declareGone: toAll('declareGone'),
     settings: async ({ settings }) => {
       const { replicas = 1 } = config.settings
       if (await follow(settings)) return { isKept: true }
-      // Where one cannot have another number of copies, all stay with what they had.
+      // If one host cannot change the replica count, all hosts keep the old one.
       await follow({ ...settings, replicas })
       return { isKept: false }
     },
@@ -153,13 +142,13 @@ function ringTable({ config, threads, processes, directory, reset }: PoolCommand
       await Promise.all(threads.up.map(({ host }) => host.call('httpPorts', request)))
       return {}
     },
-    // The pool waits for all of them before it answers.
+    // The pool catches up with all hosts before it replies.
     sync: async () => ({ atMs: config.options.atMs() }),
     views: async () => {
       const answers = await Promise.all(threads.up.map(({ host }) => host.call('views', {})))
       return { nodes: [...answers.flatMap(({ nodes }) => nodes), ...processes.views] }
     },
-    step: async () => ({ nodes: sumOf((await askAll('step', {})).map(({ nodes }) => nodes)) }),
+    step: async () => ({ nodes: sumOf((await callAll('step', {})).map(({ nodes }) => nodes)) }),
     decide: async ({ held, ...request }) => {
       const answers = [...threads.up, ...processes.answering].map(({ host, prefix }) => {
         const own = held?.flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []))
@@ -169,7 +158,7 @@ function ringTable({ config, threads, processes, directory, reset }: PoolCommand
     },
     measured: async (request) => {
       const atMs = config.options.atMs()
-      const cells = (await askAll('measured', request)).flatMap((answer) => answer.cells)
+      const cells = (await callAll('measured', request)).flatMap((answer) => answer.cells)
       return { atMs, cells: cells.filter(({ from, to }) => directory.has(from) && directory.has(to)) }
     },
     attach: (request) => processes.attach(request),
@@ -182,15 +171,15 @@ function ringTable({ config, threads, processes, directory, reset }: PoolCommand
 }
 
 function workTable({ threads, processes, directory, stream, tasks, call }: PoolCommandDeps): Handlers {
-  let turn = 0
-  /** Where a request may begin: there, or in each thread that serves; in a process where none does. */
+  let next = 0
+  /** The hosts that a request may start in: that of `from`, else each serving thread, else a process. */
   const originsOf = (from: Id | null): PoolHost[] => {
     if (from !== null) return [directory.homeOf(from)]
     const isServed = [...threads.views.values()].some(({ state }) => state === 'running')
     const process = isServed ? undefined : processes.answering.find(({ view }) => view?.state === 'running')
     return process === undefined ? threads.serving() : [process]
   }
-  /** Generated keys are new ones, whoever holds the others. */
+  /** Generated keys must be new across all hosts. */
   const lastInUse = async (prefix: string): Promise<number> => {
     const all = { node: null, offset: 0, limit: Number.MAX_SAFE_INTEGER, sort: 'key', descending: false } as const
     await stream.caughtUp()
@@ -201,10 +190,21 @@ function workTable({ threads, processes, directory, stream, tasks, call }: PoolC
   return {
     request: async (request) => {
       const all = originsOf(request.from)
-      return (all[turn++ % all.length] as PoolHost).host.call('request', request)
+      return (all[next++ % all.length] as PoolHost).host.call('request', request)
+    },
+    stake: async ({ nodes }) => {
+      await stream.caughtUp()
+      const meant = new Set(nodes)
+      // For replicas that the index cannot see, the views show which nodes hold them.
+      const isAtRisk = ({ id, views = [] }: NodeView): boolean =>
+        meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
+      const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtRisk).map(({ keys }) => keys))
+      if (processes.holdUnseenCopies) return { keys: keysOf(directory.live) }
+      const own = stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('stake', { nodes })).keys
+      return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
     },
     bulk: async (request) => ({ task: await tasks.run(request, originsOf(request.from), lastInUse) }),
-    // It may have begun while there was one thread alone.
+    // The task may have started while the pool had only one thread.
     cancel: async (request) => ((await tasks.cancel(request.task)) ? {} : threads.first.call('cancel', request)),
     workload: async (request) => {
       const all = threads.serving()
@@ -224,7 +224,7 @@ function workTable({ threads, processes, directory, stream, tasks, call }: PoolC
 
 const sumOf = (counts: readonly number[]): number => counts.reduce((sum, one) => sum + one, 0)
 
-/** Loads that ran side by side. */
+/** Combines the results of concurrent workloads. */
 function together(results: readonly WorkloadResult[]): WorkloadResult {
   const count = sumOf(results.map((one) => one.count))
   const tookMs = Math.max(...results.map((one) => one.tookMs))

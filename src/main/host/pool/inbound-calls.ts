@@ -5,36 +5,36 @@ import type { NodeView } from '../../../shared/model'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 
 /** The minimum number of recent calls that are retained for per-node queries. */
-const KEPT_CALLS = 50_000
+const RETAINED_CALLS = 50_000
 
 export class InboundCalls {
-  readonly #isAbroad: (from: Id, to: Id) => boolean
-  #kept: RpcColumns[] = []
-  #keptCalls = 0
+  readonly #isRemote: (from: Id, to: Id) => boolean
+  #recent: RpcColumns[] = []
+  #recentCalls = 0
   #now = new Map<Id, number>()
   #last = new Map<Id, number>()
   /** Nodes whose rate has changed since it was last reported. */
   readonly #rated = new Set<Id>()
 
   /** `isRemote`: whether two nodes run in different threads. */
-  constructor(isAbroad: (from: Id, to: Id) => boolean) {
-    this.#isAbroad = isAbroad
+  constructor(isRemote: (from: Id, to: Id) => boolean) {
+    this.#isRemote = isRemote
   }
 
   take(calls: RpcColumns): void {
-    this.#kept.push(calls)
-    this.#keptCalls += calls.atMs.length
-    while (this.#keptCalls - (this.#kept[0]?.atMs.length ?? 0) > KEPT_CALLS)
-      this.#keptCalls -= this.#kept.shift()?.atMs.length ?? 0
+    this.#recent.push(calls)
+    this.#recentCalls += calls.atMs.length
+    while (this.#recentCalls - (this.#recent[0]?.atMs.length ?? 0) > RETAINED_CALLS)
+      this.#recentCalls -= this.#recent.shift()?.atMs.length ?? 0
     const { nodes, from, to } = calls
     const counts = new Uint32Array(nodes.length)
-    const abroad = new Map<number, boolean>()
+    const remote = new Map<number, boolean>()
     for (let row = 0; row < from.length; row++) {
       const [a, b] = [from[row] as number, to[row] as number]
       const pair = a * nodes.length + b
-      let isAbroad = abroad.get(pair)
-      if (isAbroad === undefined) abroad.set(pair, (isAbroad = this.#isAbroad(nodes[a] as Id, nodes[b] as Id)))
-      if (isAbroad) counts[b] = (counts[b] as number) + 1
+      let isRemote = remote.get(pair)
+      if (isRemote === undefined) remote.set(pair, (isRemote = this.#isRemote(nodes[a] as Id, nodes[b] as Id)))
+      if (isRemote) counts[b] = (counts[b] as number) + 1
     }
     counts.forEach((count, i) => {
       const node = nodes[i] as Id
@@ -52,11 +52,11 @@ export class InboundCalls {
   }
 
   /** The changed views, plus those whose rate changed, with the inbound calls of the last full second added. */
-  withRates(told: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
-    for (const { id } of told) this.#rated.delete(id)
+  withRates(changed: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
+    for (const { id } of changed) this.#rated.delete(id)
     const others = [...this.#rated].flatMap((id) => views.get(id) ?? [])
     this.#rated.clear()
-    return [...told, ...others].map((node) => ({
+    return [...changed, ...others].map((node) => ({
       ...node,
       rpcPerSecond: node.rpcPerSecond + (this.#last.get(node.id) ?? 0)
     }))
@@ -65,12 +65,12 @@ export class InboundCalls {
   /** The latest calls that a node received from other threads, newest first. */
   rowsOf(node: Id, most: number): RpcRow[] {
     const rows: RpcRow[] = []
-    for (const calls of [...this.#kept].reverse()) {
+    for (const calls of [...this.#recent].reverse()) {
       const { nodes, methods, from, to, method, startedMs, tookMs, outcome } = calls
       const self = nodes.indexOf(node)
       for (let row = to.length - 1; self >= 0 && row >= 0 && rows.length < most; row--) {
         const peer = nodes[from[row] as number] as Id
-        if (to[row] !== self || !this.#isAbroad(peer, node)) continue
+        if (to[row] !== self || !this.#isRemote(peer, node)) continue
         const [atMs, took] = [startedMs[row] as number, tookMs[row] as number]
         const name = methods[method[row] as number] as string
         rows.push({ atMs, direction: 'in', method: name, peer, tookMs: took, ok: outcome[row] === 0 })

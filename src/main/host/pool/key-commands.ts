@@ -1,4 +1,4 @@
-/** What a pool of hosts knows of keys: of the lab's nodes by the index that they share, of attached ones by the pages that each gives. */
+/** A pool's key queries. They combine the index of the lab's nodes with the pages that attached nodes return. */
 import { type Id, inArc } from '../../../shared/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../keys/queries'
 import { mergeSpans } from '../keys/key-span'
@@ -10,7 +10,7 @@ import type { PoolStream } from './pool-stream'
 import type { Processes } from './processes'
 import type { Threads } from './threads'
 
-type Ask = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
+type Query = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
 
 export interface KeyCommandDeps {
   readonly config: Pick<PoolConfig, 'options'>
@@ -22,12 +22,14 @@ export interface KeyCommandDeps {
 
 export function keyCommands(deps: KeyCommandDeps): Handlers {
   const { processes, directory } = deps
-  const askThreads = labQuery(deps)
-  const askAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
-    const [own, others] = await Promise.all([askThreads(op, request), processes.call(op, request, processes.attached)])
+  const queryLab = labQuery(deps)
+  const queryAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
+    const [own, others] = await Promise.all([queryLab(op, request), processes.call(op, request, processes.attached)])
     return [own, ...others]
   }
-  /** Whether a key counts. What hung nodes alone hold of a range that another node serves may have been deleted since. */
+  /**
+   * Whether a key counts. One that only hung nodes hold, in a range that another node serves, may have been deleted.
+   */
   const counts = (): ((key: { id: Id; holders: string[] }) => boolean) => {
     const { live } = directory
     const ids = new Set(live.map(({ id }) => id))
@@ -35,18 +37,18 @@ export function keyCommands(deps: KeyCommandDeps): Handlers {
       live.some(({ id, servedFrom }) => servedFrom !== null && inArc(servedFrom, key, id))
     return ({ id, holders }) => holders.some((holder) => ids.has(holder)) || !isServed(id)
   }
-  /** One answer of all, who are asked for `wide`; threads alone give what was asked for. */
+  /** Merges the responses of all hosts to `wide`. Without attached nodes, runs `request` as it is. */
   const ofAll = async <O extends KeyOp>(
     op: O,
     request: HostRequest<O>,
     merge: (answers: HostResponse<O>[]) => HostResponse<O> | Promise<HostResponse<O>>,
     wide = request
   ): Promise<HostResponse<O>> =>
-    processes.attached.length === 0 ? askThreads(op, request) : merge(await askAll(op, wide))
+    processes.attached.length === 0 ? queryLab(op, request) : merge(await queryAll(op, wide))
   return {
-    keys: (asked) => {
-      const query = { ...asked, live: directory.live.map(({ id }) => id) }
-      return ofAll('keys', query, (pages) => mergeKeys(query, pages, asked.past ? () => true : counts()), {
+    keys: (request) => {
+      const query = { ...request, live: directory.live.map(({ id }) => id) }
+      return ofAll('keys', query, (pages) => mergeKeys(query, pages, request.past ? () => true : counts()), {
         ...fromStart(query),
         owned: true
       })
@@ -55,22 +57,22 @@ export function keyCommands(deps: KeyCommandDeps): Handlers {
     records: (request) =>
       ofAll('records', request, async (parts) => {
         const records = await mergeRecords(parts.map((part) => part.records))
-        // The present is asked for without its live nodes.
+        // A query for the present lists no live nodes.
         return { records: request.past?.live.length ? records : records.filter(counts()) }
       }),
     keyHistory: (request) => ofAll('keyHistory', request, (parts) => mergeHistories(request.limit, parts)),
     keyStretch: (request) =>
       ofAll('keyStretch', request, async (parts) => {
-        // Where one of them has to begin anew, or later, all do.
+        // If one host's span starts later or from a snapshot, all of them must.
         const fromMs = Math.max(...parts.map((part) => part.fromMs))
         const isUneven = parts.some((part) => part.held !== null) && parts.some((part) => part.fromMs < fromMs)
-        return mergeSpans(isUneven ? await askAll('keyStretch', { ...request, fromMs, held: true }) : parts)
+        return mergeSpans(isUneven ? await queryAll('keyStretch', { ...request, fromMs, held: true }) : parts)
       })
   }
 }
 
-/** Asks the one thread there is, or the index of several. Of the time before there was one the first thread knows. */
-function labQuery(deps: KeyCommandDeps): Ask {
+/** Queries the only thread, or the ring index. The first thread answers for times before that index existed. */
+function labQuery(deps: KeyCommandDeps): Query {
   const { config, threads, directory, stream } = deps
   return async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> => {
     const index = stream.spread?.index
@@ -87,7 +89,7 @@ function labQuery(deps: KeyCommandDeps): Ask {
   }
 }
 
-/** The life of a key since there is an index, behind what the first thread knows of the time before. */
+/** Prepends the first thread's history of a key to the history in the ring index. */
 async function withEarlierHistory(
   { stream, threads }: KeyCommandDeps,
   query: HostRequest<'keyHistory'>,

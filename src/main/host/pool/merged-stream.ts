@@ -1,7 +1,6 @@
 /**
- * One stream of the batches of several hosts. What happened first is told first: before anything is passed on, every host has
- * said what it did until then; and what their clocks cannot tell apart stands in an order in which no effect comes before its
- * cause (causal-order.ts).
+ * Merges the batches of several hosts into one ordered stream. Before it emits the events up to some time, it has every
+ * host report up to that time. Events that the clocks cannot order are put in causal order (causal-order.ts).
  */
 import { isRoutine } from '../../../shared/events'
 import type { NodeView } from '../../../shared/model'
@@ -13,36 +12,36 @@ import { isThread, type PoolHost } from './threads'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
 
-/** Who has more to do than it can is not waited for any longer, ms; what it tells later is told later. */
+/** How long to wait for an overloaded host. What it reports after that is emitted late. */
 const THREAD_BOUND_MS = 200
 const PROCESS_BOUND_MS = 1000
-/** Who has told everything so lately need not be asked again, ms. */
+/** A host that has reported this recently need not be synced again. */
 const RECENT_MS = 10
-/** Pause between two rounds while there is something left to tell, ms. */
+/** The pause between rounds while there is something left to emit. */
 const PAUSE_MS = 33
-/** Questions to processes in a second, at most: each costs the lab a fraction of a millisecond. */
-const QUESTIONS_PER_SECOND = 250
-/** Pause before a round that somebody waits for, where the one before it left something over, ms. */
+/** The maximum rate of sync calls to processes. Each costs the lab a fraction of a millisecond. */
+const SYNCS_PER_SECOND = 250
+/** The pause before a round that a caller waits for, if the previous round held events back. */
 const SETTLE_MS = 5
 
-/** Times of the lab's own threads need no correction. */
+/** The lab's threads share its clock. */
 const OURS: EventClock = { errorMs: 0 }
 
-/** What a host told, with the news of its stores taken out. */
+/** A host's batch, with its replica changes decoded. */
 export interface Part {
   readonly batch: HostBatch
   readonly changes: readonly ReplicaChange[]
 }
 
 export interface MergedStreamOptions {
-  /** Lab time, ms. */
+  /** Lab time. */
   atMs(): number
-  /** Who may have something to tell that has to stand in order; `hasNews`: events wait that do. */
-  hostsToSync(hasNews: boolean): readonly PoolHost[]
+  /** The hosts to sync before a round. `needsOrder`: pending events must be ordered. */
+  hostsToSync(needsOrder: boolean): readonly PoolHost[]
   /** How many processes there are. */
   processes(): number
-  /** Takes what belongs together: the batch and the changes of copies until then, in order. */
-  emit(batch: HostBatch, news: readonly ReplicaChange[]): void
+  /** Receives a batch together with the ordered replica changes up to its time. */
+  emit(batch: HostBatch, changes: readonly ReplicaChange[]): void
 }
 
 export class MergedStream {
@@ -51,18 +50,18 @@ export class MergedStream {
   readonly #order = new CausalOrder((event) => this.#clocks.get(event) ?? OURS)
   #parts: Part[] = []
   #events: Timed[] = []
-  #news: ReplicaChange[] = []
-  /** Something waits that has to stand in order. */
-  #hasNews = false
-  /** Processes that were asked what they did, and have not answered yet. */
+  #changes: ReplicaChange[] = []
+  /** Whether anything pending must be ordered. */
+  #needsOrder = false
+  /** Processes with an unanswered sync call. */
   readonly #late = new Set<PoolHost>()
   #round: Promise<void> | null = null
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
-  /** How often somebody wanted everything until then, and how many of them have it. */
-  #asked = 0
+  /** How many `caughtUp` calls there have been, and how many of them are satisfied. */
+  #requested = 0
   #answered = 0
-  /** When the last round began, ms. */
+  /** When the last round began. */
   #passedMs = -Infinity
 
   constructor(options: MergedStreamOptions) {
@@ -72,19 +71,19 @@ export class MergedStream {
   take(member: PoolHost, part: Part): void {
     const { events } = part.batch
     if (member.errorMs > 0) for (const event of events) this.#clocks.set(event, member)
-    if (events.some(isNews) || part.changes.length > 0) this.#hasNews = true
+    if (events.some(isSignificant) || part.changes.length > 0) this.#needsOrder = true
     this.#parts.push(part)
     if (this.#round !== null) return
     if (this.#options.atMs() - this.#passedMs >= this.#gapMs) void this.#begin()
     else this.#passSoon()
   }
 
-  /** Resolves when everything that happened until now has been passed on. */
+  /** Resolves when everything that has happened so far has been emitted. */
   async caughtUp(): Promise<void> {
-    const mine = ++this.#asked
+    const mine = ++this.#requested
     while (this.#answered < mine && !this.#isClosed) {
       await (this.#round ?? this.#begin())
-      // What clocks may be wrong about is over in a moment.
+      // Events that are held back because of clock error will be ready in a moment.
       if (this.#events.length > 0 && this.#answered < mine)
         await new Promise((resolve) => setTimeout(resolve, SETTLE_MS))
     }
@@ -95,16 +94,16 @@ export class MergedStream {
     clearTimeout(this.#timer)
   }
 
-  /** Tells what there is without asking anybody, and closes. */
+  /** Emits everything pending without syncing, and closes. */
   end(): void {
     if (!this.#isClosed) this.#passOn(Infinity)
     this.close()
   }
 
-  /** Least time between two rounds that nobody waits for, ms. */
+  /** The minimum time between rounds when no caller is waiting. */
   get #gapMs(): number {
     const processes = this.#options.processes()
-    return processes === 0 ? 0 : Math.max(PAUSE_MS, (processes * 1000) / QUESTIONS_PER_SECOND)
+    return processes === 0 ? 0 : Math.max(PAUSE_MS, (processes * 1000) / SYNCS_PER_SECOND)
   }
 
   #begin(): Promise<void> {
@@ -112,7 +111,7 @@ export class MergedStream {
     this.#timer = undefined
     this.#round = this.#pass().finally(() => {
       this.#round = null
-      if (this.#parts.length + this.#events.length + this.#news.length > 0) this.#passSoon()
+      if (this.#parts.length + this.#events.length + this.#changes.length > 0) this.#passSoon()
     })
     return this.#round
   }
@@ -124,52 +123,52 @@ export class MergedStream {
 
   async #pass(): Promise<void> {
     const startMs = this.#options.atMs()
-    const asked = this.#asked
+    const requested = this.#requested
     this.#passedMs = startMs
-    const upToMs = await this.#sync(startMs, asked > this.#answered ? startMs : startMs - RECENT_MS)
+    const upToMs = await this.#sync(startMs, requested > this.#answered ? startMs : startMs - RECENT_MS)
     if (this.#isClosed) return
     this.#passOn(upToMs)
-    if (!this.#events.some(({ atMs }) => atMs <= startMs)) this.#answered = asked
+    if (!this.#events.some(({ atMs }) => atMs <= startMs)) this.#answered = requested
   }
 
-  /** Asks everybody who has not told everything since then to do so; resolves to the time until which all have, ms. */
+  /** Syncs the hosts that have not reported up to `sinceMs`. Returns the time up to which all have reported. */
   async #sync(startMs: number, sinceMs: number): Promise<number> {
-    const asked = this.#options
-      .hostsToSync(this.#hasNews || this.#asked > this.#answered)
+    const hosts = this.#options
+      .hostsToSync(this.#needsOrder || this.#requested > this.#answered)
       .filter((member) => !this.#late.has(member))
-    const times = asked.map(async (member) => {
+    const times = hosts.map(async (member) => {
       if (member.reportedUntilMs >= sinceMs) return member.reportedUntilMs
       if (!isThread(member)) this.#late.add(member)
-      // Whoever cannot answer has nothing more to say.
+      // A host that cannot answer has nothing more to report.
       const answer = await member.host.call('sync', {}).catch(() => null)
       this.#late.delete(member)
       return Math.max(startMs, (answer?.atMs ?? 0) - member.errorMs)
     })
-    const boundMs = asked.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
+    const boundMs = hosts.every(isThread) ? THREAD_BOUND_MS : PROCESS_BOUND_MS
     return Math.min(...((await withTimeout(REAL_TIMER, Promise.all(times), boundMs)) ?? [startMs]))
   }
 
-  /** Tells what there is and happened until then. */
+  /** Emits what is pending up to `upToMs`. */
   #passOn(upToMs: number): void {
     const parts = this.#parts
     this.#parts = []
     this.#events.push(...parts.flatMap(({ batch }) => batch.events))
-    this.#news = this.#news.concat(...parts.map(({ changes: news }) => news))
-    if (parts.length + this.#events.length + this.#news.length === 0) return
+    this.#changes = this.#changes.concat(...parts.map(({ changes }) => changes))
+    if (parts.length + this.#events.length + this.#changes.length === 0) return
     const { ripe, rest } = this.#order.take(this.#events, upToMs)
     this.#events = rest
     const isRipe = ({ atUs }: ReplicaChange): boolean => atUs <= upToMs * 1000
-    const news = this.#news.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
-    this.#news = this.#news.filter((one) => !isRipe(one))
-    this.#hasNews = rest.length + this.#news.length > 0
-    this.#options.emit({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, news)
+    const changes = this.#changes.filter(isRipe).sort((a, b) => a.atUs - b.atUs)
+    this.#changes = this.#changes.filter((one) => !isRipe(one))
+    this.#needsOrder = rest.length + this.#changes.length > 0
+    this.#options.emit({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, changes)
   }
 
   #merged(batches: readonly HostBatch[]): HostBatch {
     const nodes = new Map<string, NodeView>()
     const removed = new Set<string>()
     for (const batch of batches) {
-      // An id can be taken off the list and put on it again between two batches.
+      // An id can be removed and added again between two batches.
       for (const id of batch.removed) {
         nodes.delete(id)
         removed.add(id)
@@ -203,12 +202,12 @@ export class MergedStream {
   }
 }
 
-/** Whether an event may be an effect or a cause that somebody looks for. */
-function isNews(event: Timed): boolean {
+/** Whether an event may be a cause or an effect that the user cares about. */
+function isSignificant(event: Timed): boolean {
   return event.type !== 'rpc' && !isRoutine(event)
 }
 
-/** What all of them did, and how late the latest of them was. */
+/** The total load of all batches, with the worst event loop lag. */
 function loadOf(batches: readonly HostBatch[]): HostBatch['load'] {
   const loads = batches.flatMap(({ load }) => load ?? [])
   if (loads.length === 0) return undefined

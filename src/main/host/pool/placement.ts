@@ -1,4 +1,4 @@
-/** How nodes come to a pool of hosts: each thread has its share of them, and one ring is made of all. */
+/** Places new nodes on a pool's hosts: each thread gets an equal share, and all of them form one ring. */
 import type { Id } from '../../../shared/ids'
 import type { ViewMember as Founder } from '../../chord/replication/view'
 import { LabFailure } from '../failure'
@@ -10,7 +10,7 @@ import type { PoolStream } from './pool-stream'
 import type { Processes } from './processes'
 import { isThread, type Thread, type Threads } from './threads'
 
-/** What one thread has to do of a start. */
+/** One thread's share of a start. */
 type Share = Required<Omit<HostRequest<'start'>, 'machines'>> &
   Pick<HostRequest<'start'>, 'machines'> & { index: number }
 
@@ -24,19 +24,19 @@ export interface PlacementDeps {
 
 export function placementCommands(deps: PlacementDeps): Handlers {
   const { config, threads, processes, directory, stream } = deps
-  /** Whoever begins the ring; everybody else joins it. */
+  /** The start that is creating the ring. All others wait for it and then join. */
   let bootstrapping: Promise<unknown> | null = null
   const begin = <T>(first: Promise<T>): Promise<T> => {
     bootstrapping = Promise.allSettled([first]).then(() => (bootstrapping = null))
     return first
   }
-  /** `thread`: null for a process, which is told whom to join by when it starts. */
+  /** `thread` is null for a process, which gets its contacts when it starts. */
   const bringUp = async <T>(thread: Thread | null, work: () => Promise<T>): Promise<T> => {
     while (bootstrapping !== null) await bootstrapping
     const started = thread === null ? work() : directory.introduce(thread).then(work)
     return directory.live.length > 0 ? started : begin(started)
   }
-  /** Ids that are on their way, so that two of the same meet in one thread. */
+  /** The ids being added, so that a duplicate goes to the same thread and is rejected there. */
   const starting = new Map<Id, Thread>()
   return {
     add: async (request) => {
@@ -63,17 +63,17 @@ export function placementCommands(deps: PlacementDeps): Handlers {
       stream.reportStarting(count)
       const shares = sharesOf(threads, count, ids, ports).map((share): Share => ({ ...share, machines }))
       const up: Id[] = []
-      const troubles: FolderError[] = []
+      const errors: FolderError[] = []
       const bring = async ({ index, ...share }: Share): Promise<void> => {
         const thread = await threads.open(index)
         const started = await bringUp(thread, () => thread.host.call('start', share))
         up.push(...started.nodes)
-        troubles.push(...(started.troubles ?? []))
+        errors.push(...(started.troubles ?? []))
       }
       try {
         while (bootstrapping !== null) await bootstrapping
         if (shares.length > 1 && directory.live.length === 0) {
-          // Whoever has records from before is no founder.
+          // A node with saved records cannot be a founder.
           if (usesStaticBootstrap(count) && !config.isPersistent) return { nodes: await begin(bootstrap(deps, shares)) }
           await bring(takeOne(shares[0] as Share))
         }
@@ -83,12 +83,12 @@ export function placementCommands(deps: PlacementDeps): Handlers {
       } finally {
         stream.reportStarting(null)
       }
-      return { nodes: up, ...(troubles.length === 0 ? {} : { troubles }) }
+      return { nodes: up, ...(errors.length === 0 ? {} : { troubles: errors }) }
     }
   }
 }
 
-/** One start as one for each thread, so that all have as many nodes in the end; neighbours in the list go to different ones. */
+/** Splits a start so that the threads end up with equal node counts. Consecutive nodes go to different threads. */
 export function sharesOf(
   threads: Threads,
   count: number,
@@ -108,7 +108,7 @@ export function sharesOf(
   return shares.filter((share) => share.count > 0)
 }
 
-/** Takes the first node out of an share. */
+/** Takes the first node out of a share. */
 function takeOne(share: Share): Share {
   share.count--
   return { ...share, count: 1, ids: share.ids.splice(0, 1), ports: share.ports.splice(0, 1) }
@@ -117,8 +117,8 @@ function takeOne(share: Share): Share {
 const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cause.message.startsWith('no node came up')
 
 /**
- * A ring that begins with many nodes in several threads: each step is done by all of them before the next one. Resolves to the
- * nodes that serve. All have a server and a place, or none is left.
+ * Runs a static bootstrap across threads, each step in lockstep. Returns the nodes that serve. Either all nodes get a
+ * server and pointers, or all are rolled back.
  */
 async function bootstrap({ threads, directory }: PlacementDeps, shares: readonly Share[]): Promise<Id[]> {
   const all = await Promise.all(shares.map(({ index }) => threads.open(index)))

@@ -1,6 +1,7 @@
 /** Turns the batches of a pool's hosts into one stream of batches, with totals for the whole ring. */
 import type { Id } from '../../../shared/ids'
 import { HOST_ENDED, type NodeView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
 import type { ReplicaChange } from '../keys/change-feed'
 import { DEAD_STATES, type HostBatch, type Timed } from '../protocol'
 import type { RemoteHost } from '../remote/remote-host'
@@ -112,12 +113,12 @@ export class PoolStream {
       return this.#forward(thread, batch)
     }
     if (batch.starting !== null) this.#started.set(thread, batch.starting.up)
-    this.#forwardIndexed(thread, batch, spread.index.applyThreadChanges(copyNews))
+    this.#forwardIndexed(thread, batch, spread.index.decodeThreadChanges(copyNews))
   }
 
   /** Handles a batch from a lab process, whose keys the index tracks. */
   onProcessBatch(host: RemoteHost, batch: HostBatch): void {
-    this.#forwardIndexed(host, ofProcess(batch), this.spread?.index.applyProcessChanges(batch, this.#atMs()))
+    this.#forwardIndexed(host, ofProcess(batch), this.spread?.index.decodeProcessChanges(batch, this.#atMs()))
   }
 
   onAttachedBatch(host: RemoteHost, received: HostBatch): void {
@@ -162,7 +163,8 @@ export class PoolStream {
     void this.caughtUp().then(() => {
       const lost = nodes.reduce((sum, { id }) => sum + index.ended(id, atMs), 0)
       const ids = nodes.map(({ id }) => id)
-      events.push({ type: 'error', text: `${why}; ${nodes.length} nodes and ${lost} keys lost`, nodes: ids, atMs })
+      const text = `${why}; ${plural(nodes.length, 'node')} and ${plural(lost, 'key')} lost`
+      events.push({ type: 'error', text, nodes: ids, atMs })
       this.#emit({ ...this.#emptyBatch(), nodes, events, tasks: tasks.ended(thread, reason) })
     })
   }

@@ -1,4 +1,6 @@
-/** Nodes with a process of their own: those that the lab starts, and those of the ring of others that it is attached to. */
+/**
+ * The single-node processes of a pool: those that the lab starts, and those of an external ring that it is attached to.
+ */
 import { type Id, idSpace } from '../../../shared/ids'
 import { MAX_PROCESSES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
@@ -8,18 +10,18 @@ import { failureOf, LabFailure } from '../failure'
 import type { HostBatch, HostOp, HostRequest, HostResponse, RingCredentials } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
 import { ProcessHost, TakenId } from '../remote/process-host'
-import type { RemoteHost, NodeOrder } from '../remote/remote-host'
+import type { RemoteHost, NodeSpec } from '../remote/remote-host'
 import { Attachment, settingsOf } from './attachment'
 import type { PoolConfig } from './config'
 import type { PoolHost, Threads } from './threads'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
 
-/** Addresses that a process is given to join by. */
+/** How many contact addresses a process gets. */
 const CONTACTS = 3
-/** Ids that the system's ports hash to are tried until one is free: on a small circle they meet. */
+/** How many system-assigned ports to try for a free id. In a small id space their hashes collide. */
 const IDS_TRIED = 16
-/** How long the end of the lab waits for keys of processes, ms. */
+/** How long a closing lab waits for processes to hand off their keys. */
 const HAND_OVER_MS = 5000
 
 export interface ProcessesDeps {
@@ -44,19 +46,19 @@ interface ProcessStream {
 
 export class Processes {
   readonly byId = new Map<Id, RemoteHost>()
-  /** What the nodes of the ring that the lab is attached to are shown. */
+  /** The lab's credentials for the attached ring. */
   credentials: RingCredentials | undefined
   readonly #deps: ProcessesDeps
   #attachment: Attachment | null = null
-  /** Those that have not said yet who they are. */
-  readonly #coming = new Set<ProcessHost>()
+  /** Processes that are still starting. */
+  readonly #starting = new Set<ProcessHost>()
 
   constructor(deps: ProcessesDeps) {
     this.#deps = deps
   }
 
   get isEmpty(): boolean {
-    return this.byId.size + this.#coming.size === 0
+    return this.byId.size + this.#starting.size === 0
   }
 
   get views(): NodeView[] {
@@ -67,24 +69,24 @@ export class Processes {
     return [...this.byId.values()].filter((host) => host.answers)
   }
 
-  /** Those of a ring of others: the index of the ring hears nothing of their keys. */
+  /** The processes of an external ring. The ring index does not track their keys. */
   get attached(): RemoteHost[] {
     return [...(this.#attachment?.nodes.values() ?? [])].filter(({ ref }) => this.byId.has(ref.id))
   }
 
-  /** Whether processes that the index does not hear of may have copies of any key. */
+  /** Whether untracked processes may hold replicas of any key. */
   get holdUnseenCopies(): boolean {
     return this.#attachment !== null && (this.#deps.config.settings.replicas ?? 1) > 1
   }
 
-  /** The answers of those who answer. One that ends or falls silent meanwhile does not fail the others. */
+  /** Calls the hosts that currently answer. One that exits or goes silent meanwhile is skipped. */
   async call<O extends HostOp>(
     op: O,
     request: HostRequest<O>,
     hosts: readonly RemoteHost[] = this.answering
   ): Promise<HostResponse<O>[]> {
-    const asked = hosts.filter((host) => host.answers).map((host) => host.call(op, request))
-    return (await Promise.allSettled(asked)).flatMap((one) => {
+    const calls = hosts.filter((host) => host.answers).map((host) => host.call(op, request))
+    return (await Promise.allSettled(calls)).flatMap((one) => {
       if (one.status === 'fulfilled') return [one.value]
       if (['unavailable', 'cancelled'].includes(failureOf(one.reason).code)) return []
       throw one.reason
@@ -95,9 +97,9 @@ export class Processes {
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
     const { byId } = this
     const { config, directory, stream, isClosed } = this.#deps
-    const coming = this.#coming
+    const starting = this.#starting
     if (isClosed()) throw new LabFailure('cancelled', 'host is closed')
-    const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + coming.size
+    const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + starting.size
     if (count >= MAX_PROCESSES)
       throw new LabFailure('conflict', `too many processes: ${count + 1} (limit ${MAX_PROCESSES})`)
     const { program, startedAt: zeroMs, atMs } = config.options
@@ -112,28 +114,28 @@ export class Processes {
         stream().onProcessBatch(host, batch)
       }
     })
-    coming.add(host)
+    starting.add(host)
     try {
       if (stream().spread === null) await stream().beginSpread()
       for (let tried = 1; ; tried++) {
         try {
-          return await host.start(this.#order(id, port))
+          return await host.start(this.#specOf(id, port))
         } catch (cause) {
           if (!(cause instanceof TakenId) || id !== null || port !== 0 || tried === IDS_TRIED) throw cause
         }
       }
     } finally {
-      coming.delete(host)
+      starting.delete(host)
     }
   }
 
-  /** Starts the process of a node again. */
+  /** Restarts a node's process. */
   async restart(node: Id): Promise<NodeView> {
     const host = this.#deps.directory().homeOf(node) as RemoteHost
-    return host.start(this.#order(node, host.view?.port ?? 0))
+    return host.start(this.#specOf(node, host.view?.port ?? 0))
   }
 
-  /** Takes a node off the list, and ends what is left of its process. */
+  /** Removes a node from the list and ends what is left of its process. */
   async forget(node: Id): Promise<void> {
     const host = this.byId.get(node) as RemoteHost
     this.byId.delete(node)
@@ -142,9 +144,9 @@ export class Processes {
     await this.#deps.onForgotten()
   }
 
-  /** Observes the ring of the node at the address. */
+  /** Attaches to the ring of the node at `address`. */
   async attach({ address, token, tls }: HostRequest<'attach'>): Promise<HostResponse<'attach'>> {
-    if (this.#attachment !== null) throw new LabFailure('conflict', `lab is attached to a ring already: ${address}`)
+    if (this.#attachment !== null) throw new LabFailure('conflict', `lab is already attached to a ring: ${address}`)
     const { config, directory, stream, reset } = this.#deps
     const { settings: own } = config
     const { startedAt: zeroMs, atMs } = config.options
@@ -169,32 +171,32 @@ export class Processes {
       throw cause
     }
     const nodes = [...attachment.nodes.values()].map(({ view }) => view)
-    // Nodes of this lab that join the ring later must be like the others.
+    // Lab nodes that join this ring later must use its settings.
     const settings = settingsOf(nodes, attachment.copies, own)
     if (settings.successors !== own.successors || settings.replicas !== (own.replicas ?? 1))
       await reset({ settings, inMemory: config.inMemory })
     return { nodes, settings }
   }
 
-  /** The processes of this lab have no disk. They leave, so that the nodes of threads keep their keys for the next run. */
+  /** Lab processes have no disk, so they leave the ring and the nodes in threads save their keys for the next run. */
   async handOver(): Promise<void> {
     if (!this.#deps.threads.live().some(({ state }) => state === 'running')) return
     const own = this.answering.filter((host) => host instanceof ProcessHost)
     await withTimeout(REAL_TIMER, Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
-  /** Ends the processes of this lab, and lets go of those of others. */
+  /** Ends the lab's processes and detaches from external ones. */
   async end(): Promise<void> {
     await this.#attachment?.close()
     this.#attachment = null
     this.credentials = undefined
-    const ending = [...this.#coming, ...this.byId.values()]
+    const ending = [...this.#starting, ...this.byId.values()]
     this.byId.clear()
     this.#deps.stream().forget(ending)
     await Promise.all(ending.map((host) => host.close()))
   }
 
-  #order(id: Id | null, port: number): NodeOrder {
+  #specOf(id: Id | null, port: number): NodeSpec {
     const { live } = this.#deps.directory()
     const contacts = live.filter((node) => node.state !== 'leaving' && node.id !== id).map(({ address }) => address)
     const vouching = [...(this.#attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)

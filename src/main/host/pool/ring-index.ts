@@ -1,4 +1,4 @@
-/** The index of all keys of a ring that lives in several threads and processes of the lab, made from what their stores tell. */
+/** The key index of a ring that spans several threads or lab processes, built from their change feeds. */
 import { type Id, type IdSpace, idSpace } from '../../../shared/ids'
 import type { LabSettings, LossCause } from '../../../shared/model'
 import { compareVersions } from '../../chord/records/records'
@@ -8,36 +8,36 @@ import { holds, type KeyEntry } from '../keys/key-lists'
 import { DEAD_STATES, type HostBatch, type Timed } from '../protocol'
 import { type ReplicaChange, decodeChanges, replicaChangeOf } from '../keys/change-feed'
 
-/** A write that was acknowledged, and when, µs. */
+/** An acknowledged write, and when it was acknowledged. */
 interface Acknowledged {
   version: Version
   atUs: number
 }
 
-/** Acknowledged writes of one key that are remembered: reads are judged by the one before they began. */
+/** How many acknowledged writes are retained per key. A read is checked against the last one before it began. */
 const REMEMBERED = 4
 
-/** What the index knows of the nodes that it does not hear of. */
+/** What the index knows about nodes that it does not track. */
 interface Others {
-  /** Whether the node at the address is one of a thread. */
+  /** Whether the node at this address runs in a lab thread. */
   isOurs(address: string): boolean
-  /** Whether processes of others may have copies of any key. */
+  /** Whether external processes may hold replicas of any key. */
   hasUnseenCopies(): boolean
 }
 
 export class RingIndex {
   readonly keys: KeyIndex
-  /** Lab time from which on it knows everything; infinite until it has heard of all copies. */
+  /** The lab time since which the index is complete; infinite until it has received all replicas. */
   sinceMs = Infinity
-  /** Whether the thread that had all keys until then is still the same. */
+  /** Whether the first thread, which has the earlier history, has never exited. */
   firstHasHistory = true
   readonly #space: IdSpace
-  /** Lab time of the change that is being taken in, ms. */
+  /** The lab time of the change being applied. */
   #atMs: number
   readonly #writes = new WeakMap<KeyEntry, Acknowledged[]>()
   readonly #lostWith = new Map<Id, number>()
-  /** By process of the lab: writes that it acknowledged and has not told of. If it is killed it never will. */
-  readonly #untold = new Map<Id, Map<string, StoredRecord>>()
+  /** Per lab process: writes that it has acknowledged but not reported. If it is killed, it never will. */
+  readonly #unreported = new Map<Id, Map<string, StoredRecord>>()
   readonly #others: Others
 
   constructor(settings: LabSettings, atMs: number, others: Others) {
@@ -47,23 +47,23 @@ export class RingIndex {
     this.keys = new KeyIndex({ space: this.#space, wall: () => Date.now(), atMs: () => this.#atMs })
   }
 
-  /** All copies that there are have been heard of. What was lost before has been told before. */
+  /** Marks the index as complete. Earlier losses have already been reported. */
   begin(atMs: number): void {
     this.keys.losses.takeChanges()
     this.keys.history.fromMs = this.sinceMs = atMs
   }
 
-  /** What the stores of a thread told. */
-  applyThreadChanges(news: Uint8Array | undefined): ReplicaChange[] {
-    return news === undefined ? [] : decodeChanges(this.#space, news)
+  /** Decodes the replica changes of a thread. */
+  decodeThreadChanges(bytes: Uint8Array | undefined): ReplicaChange[] {
+    return bytes === undefined ? [] : decodeChanges(this.#space, bytes)
   }
 
-  /** What the store of a process told, and what became of the process, which it cannot tell. It was heard at `nowMs`. */
-  applyProcessChanges({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): ReplicaChange[] {
-    for (const { id } of nodes) if (!this.#untold.has(id)) this.#untold.set(id, new Map())
-    const news = this.applyThreadChanges(copyNews).filter(({ what }) => what !== 'gone')
-    for (const one of news) {
-      // However its clock errs, nothing of it comes after its end.
+  /** Decodes a process's replica changes, received at `nowMs`, and adds those that it cannot report: exit and hang. */
+  decodeProcessChanges({ copyNews, copyShiftMs = 0, events, nodes }: HostBatch, nowMs: number): ReplicaChange[] {
+    for (const { id } of nodes) if (!this.#unreported.has(id)) this.#unreported.set(id, new Map())
+    const changes = this.decodeThreadChanges(copyNews).filter(({ what }) => what !== 'gone')
+    for (const one of changes) {
+      // Whatever its clock error, none of its changes may come after its exit.
       one.atUs = Math.min(one.atUs + copyShiftMs * 1000, Math.floor(nowMs * 1000))
       one.sinceUs += copyShiftMs * 1000
     }
@@ -71,73 +71,73 @@ export class RingIndex {
       if (event.type !== 'node-state') continue
       const { node, before, after } = event
       const cause = after === 'left' ? 'left' : 'crashed'
-      if (DEAD_STATES.includes(after)) news.push(replicaChangeOf('gone', nowMs, { node, cause }))
+      if (DEAD_STATES.includes(after)) changes.push(replicaChangeOf('gone', nowMs, { node, cause }))
       else if (after === 'hung' || before === 'hung')
-        news.push(replicaChangeOf(after === 'hung' ? 'hidden' : 'shown', nowMs, { node }))
+        changes.push(replicaChangeOf(after === 'hung' ? 'hidden' : 'shown', nowMs, { node }))
     }
-    return news
+    return changes
   }
 
-  /** Takes changes in, in the order in which they happened. */
-  take(news: readonly ReplicaChange[]): void {
-    for (const one of news) {
+  /** Applies changes, which must be in chronological order. */
+  take(changes: readonly ReplicaChange[]): void {
+    for (const one of changes) {
       this.#atMs = one.atUs / 1000
       this.#enter(one)
     }
   }
 
-  /** A node is gone without a word, with all that it held. Returns how many keys lost their newest write by that. */
+  /** A node vanished with its host. Returns how many keys lost their newest write. */
   ended(node: Id, atMs: number): number {
     this.#atMs = atMs
     return this.#gone(node, 'host')
   }
 
-  /** How many keys lost their newest write when the node went last. */
+  /** How many keys lost their newest write when the node last went down. */
   takeLost(node: Id): number {
     const lost = this.#lostWith.get(node) ?? 0
     this.#lostWith.delete(node)
     return lost
   }
 
-  /** What a batch says of all keys, and what was lost or found since the last one. */
+  /** The key counts for a batch, and the losses and recoveries since the last one. */
   counts(settings: LabSettings, live: number, atMs: number): Partial<HostBatch> & { events: Timed[] } {
     const { keys } = this
     if (this.sinceMs === Infinity) return { events: [] }
     this.#atMs = atMs
     keys.sweep()
     keys.copies.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
-    const events = keys.losses.takeChanges().map((news): Timed => ({ ...news, atMs }))
+    const events = keys.losses.takeChanges().map((change): Timed => ({ ...change, atMs }))
     const counts = { events, losses: keys.losses.byCause(), copies: keys.copies.take() }
     return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
   }
 
-  #enter(news: ReplicaChange): void {
-    const { what, node, key, cause, record, version } = news
+  #enter(change: ReplicaChange): void {
+    const { what, node, key, cause, record, version } = change
     const { keys } = this
     if (what === 'written' && record !== null) this.#written(node, record)
-    else if (what === 'dropped') keys.onSentToRemote(node, key, this.#others.isOurs(news.to) ? '' : news.to)
+    else if (what === 'dropped') keys.onSentToRemote(node, key, this.#others.isOurs(change.to) ? '' : change.to)
     else if (what === 'gone') this.#lostWith.set(node, this.#gone(node, cause))
     else if (what === 'hidden') keys.hide(node, this.#others.hasUnseenCopies() ? [] : this.#heldBy(node))
     else if (what === 'shown') keys.show(node, this.#heldBy(node))
     else if (what === 'asked') keys.onWriteRequested(key)
-    else if (what === 'answered') this.#answered(news)
-    else if (what === 'read') this.#read(key, version, news.sinceUs)
-    else if (what === 'lost' && record !== null) this.#lost(news, record)
+    else if (what === 'answered') this.#answered(change)
+    else if (what === 'read') this.#read(key, version, change.sinceUs)
+    else if (what === 'lost' && record !== null) this.#lost(change, record)
   }
 
   #written(node: Id, record: StoredRecord): void {
     this.keys.written(node, record)
-    const untold = this.#untold.get(node)
-    const write = untold?.get(record.key)
-    if (write !== undefined && holds(record, write)) untold?.delete(record.key)
+    const unreported = this.#unreported.get(node)
+    const write = unreported?.get(record.key)
+    if (write !== undefined && holds(record, write)) unreported?.delete(record.key)
   }
 
   #gone(node: Id, cause: LossCause): number {
-    for (const write of this.#untold.get(node)?.values() ?? []) {
+    for (const write of this.#unreported.get(node)?.values() ?? []) {
       const entry = this.keys.find(write.key)
       if (entry === undefined || !holds(entry.record, write)) this.keys.written(node, write)
     }
-    this.#untold.delete(node)
+    this.#unreported.delete(node)
     return this.keys.nodeGone(node, this.#heldBy(node), cause, this.#others.hasUnseenCopies)
   }
 
@@ -150,7 +150,8 @@ export class RingIndex {
     this.keys.answered(key, record)
     const entry = this.keys.find(key)
     if (record === null) return
-    if (entry === undefined || !holds(entry.record, record)) this.#untold.get(record.version.writer)?.set(key, record)
+    if (entry === undefined || !holds(entry.record, record))
+      this.#unreported.get(record.version.writer)?.set(key, record)
     if (entry === undefined) return
     const writes = this.#writes.get(entry) ?? []
     writes.push({ version: record.version, atUs })
@@ -158,7 +159,7 @@ export class RingIndex {
     this.#writes.set(entry, writes)
   }
 
-  /** A read that began at `sinceUs` found this version, or nothing. */
+  /** A read that began at `sinceUs` returned this version, or nothing. */
   #read(key: string, version: Version | null, sinceUs: number): void {
     const entry = this.keys.find(key)
     if (entry === undefined) return

@@ -1,4 +1,4 @@
-/** A task that several hosts do together, as one. */
+/** Splits a bulk task across hosts and reports its parts as one task. */
 import type { TaskView } from '../../../shared/model'
 import { widthOf } from '../bulk'
 import type { BulkEntry, BulkRequest, HostBatch } from '../protocol'
@@ -6,11 +6,14 @@ import type { PoolHost } from './threads'
 
 type Part = BulkRequest['source']
 
-/** Takes a source apart, one part for each host. All entries of one key stay together, in their order. `after`: the last number in use. */
+/**
+ * Splits a source into one part per host. Entries with the same key stay together, in order. `after`: the highest
+ * number in use.
+ */
 function partsOf(source: Part, count: number, after: number): Part[] {
   if (source.kind === 'entries') {
     const parts = Array.from({ length: count }, (): BulkEntry[] => [])
-    for (const entry of source.entries) parts[placeOf(entry.key, count)]?.push(entry)
+    for (const entry of source.entries) parts[partOf(entry.key, count)]?.push(entry)
     return parts.map((entries) => ({ kind: 'entries', entries }))
   }
   const { count: total, prefix } = source
@@ -23,13 +26,13 @@ function partsOf(source: Part, count: number, after: number): Part[] {
   })
 }
 
-function placeOf(key: string, count: number): number {
+function partOf(key: string, count: number): number {
   let sum = 0
   for (let i = 0; i < key.length; i++) sum = (sum * 31 + key.charCodeAt(i)) >>> 0
   return sum % count
 }
 
-/** Done when all parts are, and ended when one of them ended otherwise. */
+/** The task is done when all parts are, and failed or cancelled if any part is. */
 function wholeOf(parts: readonly TaskView[], total: number): TaskView {
   const [first] = parts as [TaskView]
   const ended = parts.find(({ state }) => state === 'failed') ?? parts.find(({ state }) => state === 'cancelled')
@@ -50,16 +53,16 @@ interface Split {
   readonly total: number
   readonly members: readonly PoolHost[]
   readonly parts: Map<PoolHost, TaskView>
-  /** Whether the hosts have been asked, and somebody cancelled it before that. */
+  /** Whether the parts have been sent to the hosts, and whether the task was cancelled. */
   isBegun: boolean
   isCancelled: boolean
 }
 
-/** Tasks under way, by name. */
+/** The running tasks, by name. */
 export class SplitTasks {
   readonly #running = new Map<string, Split>()
 
-  /** Runs a task in these hosts; resolves to how it ended. `last`: the largest number in use behind a prefix. */
+  /** Runs a task on these hosts and returns its final state. `last`: the highest number in use after a prefix. */
   async run(
     request: BulkRequest,
     members: readonly PoolHost[],
@@ -85,23 +88,23 @@ export class SplitTasks {
     }
   }
 
-  /** Whether the task is under way here; it ends then. */
+  /** Cancels a task. Returns whether it was running here. */
   async cancel(task: string): Promise<boolean> {
     const split = this.#running.get(task)
     if (split === undefined) return false
     split.isCancelled = true
-    // A part that has ended needs no end.
+    // Cancelling a finished part fails, which is harmless.
     if (split.isBegun) await Promise.allSettled(split.members.map(({ host }) => host.call('cancel', { task })))
     return true
   }
 
-  /** A host's batch, with whole tasks in the place of their parts. */
+  /** A host's batch, with each task part replaced by the whole task. */
   onBatch(member: PoolHost, batch: HostBatch): HostBatch {
     if (this.#running.size === 0 || batch.tasks.length === 0) return batch
     return { ...batch, tasks: batch.tasks.map((view) => this.#enter(member, view)) }
   }
 
-  /** A host is gone: what it had to do of each task is not done. */
+  /** Fails the running parts of a host that has exited. */
   ended(member: PoolHost, reason: string): TaskView[] {
     return [...this.#running.values()].flatMap(({ parts }) => {
       const view = parts.get(member)
@@ -114,7 +117,7 @@ export class SplitTasks {
     if (split === undefined) return view
     split.parts.set(member, view)
     const whole = wholeOf([...split.parts.values()], split.total)
-    // Where one part failed the others need not go on.
+    // If one part fails, the others need not continue.
     if (view.state === 'failed') void this.cancel(view.task)
     return whole
   }

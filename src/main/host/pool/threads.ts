@@ -1,21 +1,21 @@
-/** The threads of the lab's own nodes: which of them has which node, and where the next one goes. */
+/** The threads that run lab nodes: starts them on demand, and tracks which thread runs which node. */
 import type { Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { DEAD_STATES, type HostBatch, type HostConnection } from '../protocol'
 import type { PoolConfig } from './config'
 
-/** A host of a pool: a thread with many nodes, or the process of one. */
+/** A host in a pool: a thread with many nodes, or a single-node process. */
 export interface PoolHost {
   readonly host: Pick<HostConnection, 'call'>
-  /** Stands before the names that it gives to messages in hand. */
+  /** The prefix for the names of its held messages. */
   readonly prefix: string
-  /** How far its times may be off from ours, ms. */
+  /** The maximum error of its timestamps relative to ours. */
   readonly errorMs: number
-  /** Until when it has told everything, lab time, ms. */
+  /** The lab time up to which it has reported everything. */
   reportedUntilMs: number
 }
 
-/** A thread with its place; another one takes the place of one that ended. */
+/** A thread slot. When its thread exits, a new one takes the same index. */
 export interface Thread extends PoolHost {
   readonly index: number
   host: HostConnection
@@ -24,7 +24,7 @@ export interface Thread extends PoolHost {
 
 export const isThread = (member: PoolHost): member is Thread => 'index' in member
 
-/** Names that each host gives by itself, as names of the pool. */
+/** Prefixes the names of a host's held messages, to make them unique in the pool. */
 export function withPrefix(prefix: string, batch: HostBatch): HostBatch {
   const { held } = batch
   if (prefix === '' || held === undefined) return batch
@@ -32,9 +32,9 @@ export function withPrefix(prefix: string, batch: HostBatch): HostBatch {
   return { ...batch, held: { added, gone: held.gone.map((name) => `${prefix}${name}`) } }
 }
 
-/** The batch of a process for the stream. How late it runs, and how many copies a key has, is said of the lab's threads. */
-export function ofProcess(told: HostBatch): HostBatch {
-  const { load, copies: _, copyNews: _news, copyShiftMs: _shiftMs, ...batch } = told
+/** Prepares a process's batch for the stream. Lag and replica counts are reported for the lab's threads only. */
+export function ofProcess(received: HostBatch): HostBatch {
+  const { load, copies: _, copyNews: _changes, copyShiftMs: _shiftMs, ...batch } = received
   return { ...batch, load: load && { bytes: load.bytes, requests: load.requests } }
 }
 
@@ -53,7 +53,7 @@ export class Threads {
   /** The newest view of each node. */
   readonly views = new Map<Id, NodeView>()
   readonly #homes = new Map<Id, Thread>()
-  /** Addresses of all nodes that there ever were. */
+  /** The addresses of all nodes, past and present. */
   readonly addresses = new Set<string>()
   readonly #deps: ThreadsDeps
   readonly #opening = new Map<number, Promise<Thread>>()
@@ -70,7 +70,7 @@ export class Threads {
     return this.all.filter(({ isUp }) => isUp)
   }
 
-  /** The thread at a place, which is started if there is none. */
+  /** Returns the thread at an index, starting it if necessary. */
   async open(index: number): Promise<Thread> {
     const thread = this.all[index]
     if (thread?.isUp === true) return thread
@@ -82,7 +82,7 @@ export class Threads {
     return opening
   }
 
-  /** Starts more of them where `count` nodes to come ask for that. */
+  /** Starts more threads if `count` new nodes need them. */
   async growFor(count: number): Promise<void> {
     const { settings, options } = this.#deps.config
     const threads = options.threadsFor(this.live().length + count, settings)
@@ -90,7 +90,7 @@ export class Threads {
     await Promise.all(Array.from({ length: threads }, (_, index) => this.open(index)))
   }
 
-  /** Connects a new thread at a place, which is not up yet. */
+  /** Connects a new thread at an index. It is not marked as up yet. */
   connect(index: number): Thread {
     const { settings, inMemory, options } = this.#deps.config
     const host = options.connect({ settings, isExtra: index > 0, inMemory })
@@ -131,19 +131,19 @@ export class Threads {
     if (clock !== undefined) await host.call('clock', clock)
     if (faults !== undefined) await host.call('faults', faults)
     if (httpPorts !== undefined) await host.call('httpPorts', httpPorts)
-    // They may have changed while the thread started.
+    // The settings may have changed while the thread started.
     if (config.settings !== settings) await host.call('settings', { settings: config.settings })
     thread.isUp = true
     if (index === 0) onFirstRestarted()
     return thread
   }
 
-  /** Resolves when none is about to start. */
+  /** Resolves when no thread is starting. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#opening.values())
   }
 
-  /** Takes in where nodes are, and who is gone. */
+  /** Updates the views and homes of a thread's nodes. */
   update(thread: Thread, { nodes, removed }: Pick<HostBatch, 'nodes' | 'removed'>): void {
     for (const id of removed) {
       if (this.#homes.get(id) !== thread) continue
@@ -169,7 +169,7 @@ export class Threads {
     return [...this.views.values()].filter(({ state }) => LIVE_STATES.includes(state))
   }
 
-  /** Threads in which a request can begin; the first one says why when there is none. */
+  /** The threads that a request can start in. If there are none, the first thread, which reports the error. */
   serving(): Thread[] {
     const found = new Set(
       [...this.views.values()].flatMap(({ id, state }) => (state === 'running' ? [this.#homes.get(id)] : []))
@@ -178,7 +178,7 @@ export class Threads {
     return serving.length > 0 ? serving : this.up.slice(0, 1)
   }
 
-  /** How many nodes each of them has that are not dead. */
+  /** How many nodes each thread has, excluding dead ones. */
   sizes(): number[] {
     return this.all.map((thread) => this.at(thread).filter(({ state }) => !DEAD_STATES.includes(state)).length)
   }

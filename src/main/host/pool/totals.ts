@@ -1,62 +1,62 @@
-/** What hosts count each for itself, as one count of the ring. */
+/** Adds up the hosts' key and loss counts for the whole ring. */
 import { type CopiesView, DENSITY_BINS, type LossCause, type LossCounts, type NodeView } from '../../../shared/model'
 import type { HostBatch } from '../protocol'
 
-type Told = Partial<Pick<HostBatch, 'keys' | 'density' | 'losses' | 'copies'>>
-type Counts = Required<Omit<Told, 'copies'>>
+type Reported = Partial<Pick<HostBatch, 'keys' | 'density' | 'losses' | 'copies'>>
+type Counts = Required<Omit<Reported, 'copies'>>
 
 const NOTHING: Counts = { keys: 0, density: [], losses: {} }
 
 export class Totals {
-  /** By whoever counts: all nodes of the lab are one part of the ring, and each process of others is another. */
+  /** The counts by source: all lab nodes are one part of the ring, and each external process is another. */
   readonly #parts = new Map<object, Counts>()
   #copies: CopiesView | undefined
-  /** Where keys have copies: how many keys the nodes own, each of its own. Hosts count those that they hold for others too. */
+  /** With replication, the number of keys that nodes own. The hosts' counts also include replicas. */
   #owned: number | null = null
   #hasOtherKeys = false
   #hasOtherCopies = false
 
-  /** Takes in what a part of the ring counted, as far as it says. */
-  take(part: object, told: Told): void {
+  /** Updates a part's counts with the fields that it reported. */
+  take(part: object, reported: Reported): void {
     const before = this.#parts.get(part) ?? NOTHING
-    const { keys = before.keys, density = before.density, losses = before.losses, copies } = told
+    const { keys = before.keys, density = before.density, losses = before.losses, copies } = reported
     if (before === NOTHING || copies !== undefined) this.#hasOtherCopies = true
-    if (told.keys !== undefined || told.density !== undefined) this.#hasOtherKeys = true
+    if (reported.keys !== undefined || reported.density !== undefined) this.#hasOtherKeys = true
     this.#copies = copies ?? this.#copies
     this.#parts.set(part, { keys, density, losses })
   }
 
-  /** A part is gone, with its counts. */
+  /** Drops a part and its counts. */
   forget(part: object): void {
     if (this.#parts.delete(part)) this.#hasOtherKeys = this.#hasOtherCopies = true
   }
 
-  /** The losses of the ring, and those counts that are others than the last time; `nodes` are all of it. */
-  changes(nodes: readonly NodeView[]): Told {
+  /** The ring's losses, and the counts that changed since the last call. `nodes` are all of the ring's nodes. */
+  changes(nodes: readonly NodeView[]): Reported {
     const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
-    const news: Told = { losses: this.#losses() }
-    if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(news, this.#keys(owned))
-    if (this.#hasOtherCopies) news.copies = this.#copiesTold()
+    const changes: Reported = { losses: this.#losses() }
+    if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
+    if (this.#hasOtherCopies) changes.copies = this.#copiesView()
     this.#owned = owned
     this.#hasOtherKeys = this.#hasOtherCopies = false
-    return news
+    return changes
   }
 
-  /** Which copies a key has in other parts is known to none: of several, nothing is said of how many it should have. */
-  #copiesTold(): CopiesView | undefined {
+  /** No part sees the replicas in other parts, so under-replication is not reported when there are several. */
+  #copiesView(): CopiesView | undefined {
     const copies = this.#copies
     const parts = this.#parts
     return copies === undefined || parts.size === 1 ? copies : { ...copies, wanted: 1, short: 0 }
   }
 
-  #keys(owned: number | null): Pick<Told, 'keys' | 'density'> {
+  #keys(owned: number | null): Pick<Reported, 'keys' | 'density'> {
     const density = Array.from({ length: DENSITY_BINS }, () => 0)
     let sum = 0
     for (const { keys, density: own } of this.#parts.values()) {
       sum += keys
       own.forEach((count, bin) => {
         const before = density[bin] as number
-        // The owner's host holds them all, the others some of the same.
+        // The owner's host holds all keys of a bin; other hosts hold some of the same keys.
         density[bin] = owned === null ? before + count : Math.max(before, count)
       })
     }
@@ -72,10 +72,10 @@ export class Totals {
   }
 }
 
-/** Keys of which the nodes are the owners; null where each key has one copy, so that who holds it owns it. */
+/** The number of keys that the nodes own; null without replication, where the holder is the owner. */
 function ownedBy(nodes: readonly NodeView[]): number | null {
   let owned: number | null = null
-  // A hung node still believes in the views that others have taken over.
+  // A hung node still claims the views that other nodes have taken over.
   for (const { keys, views, state } of nodes)
     if (views !== undefined) owned = (owned ?? 0) + (state === 'hung' ? 0 : keys)
   return owned

@@ -1,6 +1,6 @@
 /**
- * A node of a process that is none of this lab's. Where it takes our token it is observed and commanded like one of ours;
- * else it is seen from outside: its neighbours are known, and nothing else is guessed.
+ * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
+ * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { NodeRef, NodeView } from '../../../shared/model'
@@ -20,7 +20,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   readonly ref: NodeRef
   view: NodeView
 
-  /** `first`: what it answered to whoever asked from outside. */
+  /** `first`: its reply to the `neighbours` call that discovered it. */
   constructor(ref: NodeRef, first: Neighbours, options: AttachedNodeOptions) {
     super(options)
     this.ref = ref
@@ -32,37 +32,40 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   get clock(): ClockOffset | null {
-    return this.line?.clock ?? null
+    return this.connection?.clock ?? null
   }
 
-  /** Begins to observe it; resolves when its first view has come, or when it refuses and stays seen from outside. */
+  /**
+   * Starts observing. Resolves when the first view arrives, or when the node refuses and stays visible only from
+   * outside.
+   */
   async open(): Promise<void> {
     const { credentials, zeroMs } = this.options
-    const line = new RemoteNode({
+    const connection = new RemoteNode({
       address: this.ref.address,
       credentials,
       zeroMs,
       batch: (batch, missed) => {
         this.isSilent = false
-        // Where we found it is where it can be reached from here.
+        // Keep the address that we reached it at.
         this.onBatch(batch, missed, { address: this.ref.address, port: this.view.port })
       },
       cut: (why) => this.silent(why.message),
       silence: (isSilent) => this.silence(isSilent)
     })
-    this.line = line
+    this.connection = connection
     try {
-      await line.ready()
+      await connection.ready()
     } catch {
-      line.close()
-      this.line = null
+      connection.close()
+      this.connection = null
       this.enter('running', undefined, true)
     }
   }
 
-  /** What it answered to whoever asked from outside. */
+  /** Applies its reply to a `neighbours` poll. */
   see(answer: Neighbours): void {
-    if (this.line !== null || this.isClosed) return
+    if (this.connection !== null || this.isClosed) return
     const seen = beliefsOf(answer)
     const { state, predecessor, successors, servedFrom } = this.view
     const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })
@@ -72,7 +75,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     else this.enter('running')
   }
 
-  /** It does not answer, and why. A refused connection is proof that nobody is there; of anything else nobody knows. */
+  /** Marks the node as unresponsive. A refused connection proves that it is gone; any other error is inconclusive. */
   silent(why: string): void {
     const { state } = this.view
     if (this.isClosed || DEAD_STATES.includes(state)) return
@@ -82,10 +85,10 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   async crash(): Promise<HostResponse<'crash'>> {
-    // With copies elsewhere, nobody here can say which of its records were the last.
+    // With replication, the lab cannot tell which of its records were the last replicas.
     const keysLost = this.view.views === undefined ? this.view.keys : 0
     await this.callProcess('crash', { node: this.ref.id }).catch((cause: unknown) => {
-      // The line may break before the answer has left: that is what was asked for.
+      // The connection may break before the reply is sent, which means that the crash worked.
       if (this.isSilent || !['cancelled', 'unavailable'].includes(failureOf(cause).code)) throw cause
     })
     this.enter('crashed')
@@ -109,18 +112,16 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   start(): Promise<NodeView> {
-    return Promise.reject(
-      new LabFailure('conflict', `process is none of this lab, which cannot start it: ${this.ref.id}`)
-    )
+    return Promise.reject(new LabFailure('conflict', `external process cannot be started by this lab: ${this.ref.id}`))
   }
 
   callProcess<O extends keyof ProcessOps>(
     op: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {
-    if (this.line !== null) return this.line.call(op, request)
+    if (this.connection !== null) return this.connection.call(op, request)
     return Promise.reject(
-      new LabFailure('conflict', `node is seen from outside, and takes no commands: ${this.ref.id}`)
+      new LabFailure('conflict', `node is only visible from outside and takes no commands: ${this.ref.id}`)
     )
   }
 }
@@ -134,7 +135,7 @@ function beliefsOf({
   return { predecessor: predecessor.id, successors: named.map(({ id }) => id), servedFrom }
 }
 
-/** A failure of a first look as a sentence that names the address. */
+/** Turns the failure of the first contact into an error that names the address. */
 export function noRingAt(address: string, cause: unknown): LabFailure {
   const { message } = failureOf(cause)
   const width = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
@@ -144,6 +145,6 @@ export function noRingAt(address: string, cause: unknown): LabFailure {
   const refuses = /^(?:token |role may not |certificate |it speaks )/.test(message)
   return new LabFailure(
     'unavailable',
-    `${refuses ? 'node refuses:' : 'no node of a ring answers at'} ${address}: ${message}`
+    `${refuses ? 'node refuses:' : 'no ring node answers at'} ${address}: ${message}`
   )
 }

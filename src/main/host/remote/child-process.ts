@@ -1,4 +1,4 @@
-/** A process that runs one node, started by this one and ended with it. */
+/** A child process that runs one node and ends with its parent. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import type { Id } from '../../../shared/ids'
@@ -14,7 +14,10 @@ export interface NodeProgram {
   readonly env?: NodeJS.ProcessEnv
 }
 
-/** A ring that asks its nodes for something: what the lab shows to it, and addresses of nodes that may vouch. */
+/**
+ * A ring that authenticates its nodes: the lab's credentials for it, and the addresses of nodes that can enroll new
+ * ones.
+ */
 export interface RingToEnter {
   nodes: readonly string[]
   token: string
@@ -26,14 +29,14 @@ export interface Listening {
   address: string
 }
 
-/** Lines of its errors that are kept, for whoever asks why it ended. */
+/** How many lines of stderr are retained to explain an exit. */
 const LAST_LINES = 8
 const MAX_LINE_CHARS = 500
 
 export class NodeChild {
-  /** What its observers show: a token of a secret that this process and its parent share. */
+  /** The token for its observers, derived from a secret that the child and its parent share. */
   readonly token: string
-  /** Resolves when the node may be observed; rejects with LabFailure when the process ended before. */
+  /** Resolves when the node can be observed. Rejects with LabFailure if the process exits first. */
   readonly listening: Promise<Listening>
   /** Resolves when the node is on the ring and serves; rejects like `listening`. */
   readonly running: Promise<void>
@@ -43,8 +46,8 @@ export class NodeChild {
   readonly #lines: string[] = []
 
   /**
-   * `secret`: what tokens of the node's observers are made with; one of its own when it is left out. `ring`: how it becomes a
-   * member of a ring that asks for something.
+   * `secret` signs the tokens of the node's observers; it is random by default. `ring`: how to enroll in a ring that
+   * authenticates its nodes.
    */
   constructor(
     program: NodeProgram,
@@ -60,29 +63,29 @@ export class NodeChild {
     })
     const { stdin, stdout, stderr, pid = 0 } = this.#child
     guard(pid)
-    // It reads the secret here, and sees by the end of this pipe that its parent is gone.
+    // The child reads the secret from stdin, and treats the end of that pipe as its parent's exit.
     stdin?.on('error', () => undefined)
     stdin?.write(`${ring === undefined ? secret : JSON.stringify({ secret, ring })}\n`)
     eachLine(stderr, (line) => this.#keep(line))
     this.ended = new Promise((resolve) => {
       this.#child.on('error', (cause) => {
         this.#keep(cause.message)
-        resolve('it cannot be started')
+        resolve('failed to start')
       })
-      // Its last words have been read then.
+      // By `close`, its last output has been read.
       this.#child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`))
     })
     this.#child.on('exit', () => release(pid))
-    const told = (event: string): Promise<Listening> =>
+    const waitFor = (event: string): Promise<Listening> =>
       new Promise((resolve, reject) => {
         eachLine(stdout, (line) => {
-          const said = readTold(line)
-          if (said?.event === event) resolve(said)
+          const message = parseLine(line)
+          if (message?.event === event) resolve(message)
         })
         void this.ended.then((how) => reject(new LabFailure('unavailable', this.why(how))))
       })
-    this.listening = told('listening')
-    this.running = told('running').then(() => undefined)
+    this.listening = waitFor('listening')
+    this.running = waitFor('running').then(() => undefined)
     this.listening.catch(() => undefined)
     this.running.catch(() => undefined)
   }
@@ -91,7 +94,7 @@ export class NodeChild {
     return this.#child.pid ?? 0
   }
 
-  /** Why it ended, with the last that it said. */
+  /** Why it exited, with its last lines of stderr. */
   why(how: string): string {
     const last = this.#lines.length === 0 ? '' : `: ${this.#lines.join(' / ')}`
     return `process ended: ${how}${last}`
@@ -101,14 +104,14 @@ export class NodeChild {
     this.#child.kill('SIGKILL')
   }
 
-  /** Stops the process as it stands (SIGSTOP). Throws LabFailure where the system has no such thing. */
+  /** Pauses the process (SIGSTOP). Throws LabFailure if the platform cannot do that. */
   suspend(): void {
     if (process.platform === 'win32')
-      throw new LabFailure('conflict', `process cannot be stopped on Windows: ${this.pid}`)
+      throw new LabFailure('conflict', `process cannot be paused on Windows: ${this.pid}`)
     this.#child.kill('SIGSTOP')
   }
 
-  /** Lets it go on (SIGCONT). */
+  /** Resumes the process (SIGCONT). */
   resume(): void {
     this.#child.kill('SIGCONT')
   }
@@ -119,7 +122,7 @@ export class NodeChild {
   }
 }
 
-function readTold(line: string): (Listening & { event: string }) | null {
+function parseLine(line: string): (Listening & { event: string }) | null {
   try {
     return JSON.parse(line) as Listening & { event: string }
   } catch {

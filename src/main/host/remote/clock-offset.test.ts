@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { correctionOf, offsetOf } from './clock-offset'
 
-test('the quickest question says best how far a clock is ahead', () => {
+test('the fastest probe gives the best estimate of the offset', () => {
   const slow = { sentMs: 0, theirMs: 5090, gotMs: 100 }
   const quick = { sentMs: 200, theirMs: 5203, gotMs: 204 }
   expect(offsetOf([slow, quick])).toEqual({ aheadMs: 5001, withinMs: 2 })

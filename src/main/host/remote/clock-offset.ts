@@ -1,14 +1,14 @@
-/** How far the clock of another machine is ahead of ours, from the times of questions and answers. */
+/** Estimates the offset of another machine's clock from the timestamps of requests and replies. */
 import type { ClockOffset } from '../../../shared/api/responses'
 
-/** One question: when it left and when its answer came, by our time of day, and the answer's own time between, ms. */
+/** One probe: when it was sent and when the reply arrived, on our wall clock, and the peer's time in between. */
 export interface ClockSample {
   sentMs: number
   theirMs: number
   gotMs: number
 }
 
-/** The estimate of the quickest question: the answer was given within its round trip. */
+/** The estimate from the fastest probe. The peer read its clock within that round trip. */
 export function offsetOf(samples: readonly ClockSample[]): ClockOffset {
   const [best = { sentMs: 0, theirMs: 0, gotMs: 0 }] = [...samples].sort(
     (a, b) => a.gotMs - a.sentMs - (b.gotMs - b.sentMs)
@@ -17,7 +17,10 @@ export function offsetOf(samples: readonly ClockSample[]): ClockOffset {
   return { aheadMs: theirMs - (sentMs + gotMs) / 2, withinMs: (gotMs - sentMs) / 2 }
 }
 
-/** What times are to be corrected by: an estimate that could as well be none, or the one before, changes nothing. */
+/**
+ * The correction to apply to times. An estimate that is consistent with the previous correction, or with none, keeps
+ * that.
+ */
 export function correctionOf({ aheadMs, withinMs }: ClockOffset, before: number): number {
   if (Math.abs(aheadMs - before) <= withinMs) return before
   return Math.abs(aheadMs) <= withinMs ? 0 : aheadMs

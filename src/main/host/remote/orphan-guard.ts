@@ -1,40 +1,40 @@
 /**
- * Holds child processes to this one. A child that runs sees by the end of a pipe that its parent is gone; one that stands still,
- * whoever stopped it, sees nothing. A shell waits for the same end, and kills those that are left.
+ * Makes sure that child processes die with this one. A running child notices its parent's exit when a pipe closes, but
+ * a paused child cannot. So a shell waits for a pipe to close too, and kills the remaining children.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 
-/** Each line is the list of processes that live now; the last one holds when the pipe ends. */
+/** Each line lists the live processes. The last line applies when the pipe closes. */
 const SCRIPT = 'while read -r line; do pids=$line; done; [ -z "$pids" ] || kill -KILL $pids 2>/dev/null'
 
 const pids = new Set<number>()
 let shell: ChildProcess | null = null
 
-/** The process ends with this one, even if it is stopped. */
+/** Kills the process when this one exits, even if it is paused. */
 export function guard(pid: number): void {
   if (process.platform === 'win32' || pid === 0) return
   pids.add(pid)
   shell ??= start()
-  tell()
+  sendPids()
 }
 
-/** The process has ended: its number may soon be that of another one. */
+/** Stops guarding a process that has exited, since its pid may be reused. */
 export function release(pid: number): void {
   if (!pids.delete(pid)) return
-  tell()
+  sendPids()
   if (pids.size > 0) return
   shell?.stdin?.end()
   shell = null
 }
 
-function tell(): void {
+function sendPids(): void {
   shell?.stdin?.write(`${[...pids].join(' ')}\n`)
 }
 
 function start(): ChildProcess {
   const child = spawn('/bin/sh', ['-c', SCRIPT], {
     stdio: ['pipe', 'ignore', 'ignore'],
-    // A signal of the terminal to this process and its group is not for it.
+    // Terminal signals to this process group must not reach the shell.
     detached: true
   })
   child.on('error', () => undefined)

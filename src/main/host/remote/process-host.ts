@@ -1,6 +1,6 @@
 /**
- * A node in a process of its own as a host of one node. What happens to a process happens to it for real: a crash is
- * SIGKILL, a hang is SIGSTOP. It stays on the list when its process has ended, and can be started again.
+ * A single-node host in a child process. Its faults are real: a crash is SIGKILL and a hang is SIGSTOP. The node stays
+ * listed after its process exits, and can be restarted.
  */
 import type { Id } from '../../../shared/ids'
 import type { ClockView, LabSettings, NodeView } from '../../../shared/model'
@@ -9,26 +9,26 @@ import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../failure'
 import type { ProcessOps } from '../observer/commands'
 import type { FaultsRequest, HostBatch, HostResponse } from '../protocol'
-import { RemoteHost, type RemoteHostOptions, type NodeOrder } from './remote-host'
+import { RemoteHost, type RemoteHostOptions, type NodeSpec } from './remote-host'
 import { type Listening, NodeChild, type NodeProgram } from './child-process'
 import { RemoteNode } from './remote-node'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
 
-/** A joiner is no longer waited for after this, ms: a paused ring moves no ranges. */
+/** How long to wait for a joining node. A paused ring moves no ranges. */
 const READY_TIMEOUT_MS = 10_000
-/** How long a process may take until it says where it is, ms. */
+/** How long a process may take to report its address. */
 const SPAWN_TIMEOUT_MS = 60_000
 
 export interface ProcessHostOptions extends RemoteHostOptions {
   readonly program: NodeProgram
-  /** What holds for all nodes at this moment. */
+  /** The current configuration of all nodes. */
   known(): { settings: LabSettings; clock?: ClockView; faults?: FaultsRequest }
-  /** Whether the ring has a node of this id. */
+  /** Whether the ring has a node with this id. */
   isTaken(id: Id): boolean
 }
 
-/** The id that a process came up with belongs to another node; another port may have another one. */
+/** A process started with the id of another node. Another port may hash to a free id. */
 export class TakenId extends LabFailure {
   constructor(id: Id) {
     super('conflict', `duplicate id: ${id}`)
@@ -36,60 +36,63 @@ export class TakenId extends LabFailure {
 }
 
 export class ProcessHost extends RemoteHost<ProcessHostOptions> {
-  /** It is of this machine, whose clock is ours. */
+  /** It runs on this machine, so it shares our clock. */
   readonly clock = null
   view: NodeView | null = null
   #child: NodeChild | null = null
 
-  /** Starts the process; resolves when its node serves. Rejects with LabFailure and the last that the process said. */
-  async start(order: NodeOrder): Promise<NodeView> {
+  /**
+   * Starts the process and resolves when its node serves. Rejects with a LabFailure that includes the process's last
+   * output.
+   */
+  async start(spec: NodeSpec): Promise<NodeView> {
     if (this.isClosed) throw new LabFailure('cancelled', 'lab was reset')
-    if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${order.id}`)
+    if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)
     const { options } = this
-    const child = new NodeChild(options.program, argsOf(order, options.known().settings), undefined, order.ring)
+    const child = new NodeChild(options.program, argsOf(spec, options.known().settings), undefined, spec.ring)
     this.#child = child
     const isFirst = this.view === null
-    const self = await soon(child, (id) => isFirst && options.isTaken(id)).catch((cause: unknown) => {
+    const self = await addressOf(child, (id) => isFirst && options.isTaken(id)).catch((cause: unknown) => {
       child.kill()
       this.#child = null
       throw cause
     })
-    this.view = { ...(this.view ?? newRow(self, options.atMs())), process: { pid: child.pid } }
+    this.view = { ...(this.view ?? newView(self, options.atMs())), process: { pid: child.pid } }
     this.reportedState = 'starting'
     this.enter('starting', undefined, isFirst)
-    const line = new RemoteNode({
+    const connection = new RemoteNode({
       address: self.address,
-      credentials: Credentials.showing(child.token, order.ring?.tls && new RingTls(order.ring.tls)),
+      credentials: Credentials.showing(child.token, spec.ring?.tls && new RingTls(spec.ring.tls)),
       zeroMs: options.zeroMs,
-      batch: (batch, missed) => this.#heardOf(child, batch, missed),
+      batch: (batch, missed) => this.#onChildBatch(child, batch, missed),
       silence: (isSilent) => this.silence(isSilent)
     })
-    this.line = line
+    this.connection = connection
     const over = child.ended.then((how) => {
       this.#ended(child, how)
       throw new LabFailure('unavailable', child.why(how))
     })
     over.catch(() => undefined)
-    await Promise.race([over, this.#join(child, line)])
+    await Promise.race([over, this.#join(child, connection)])
     return this.#seen()
   }
 
-  /** Each thing is looked up when it is told: it may have changed while the process started. */
-  async #join(child: NodeChild, line: RemoteNode): Promise<void> {
+  /** Reads each setting just before sending it, because it may have changed while the process started. */
+  async #join(child: NodeChild, connection: RemoteNode): Promise<void> {
     const { known } = this.options
-    await line.ready()
-    await line.call('feed', { threads: 2 })
-    await line.call('settings', { settings: known().settings })
+    await connection.ready()
+    await connection.call('feed', { threads: 2 })
+    await connection.call('settings', { settings: known().settings })
     for (const op of ['clock', 'faults'] as const) {
       const request = known()[op]
-      if (request !== undefined) await line.call(op, request)
+      if (request !== undefined) await connection.call(op, request)
     }
     await withTimeout(REAL_TIMER, child.running, READY_TIMEOUT_MS)
-    // This answer comes after all that the node did until then.
+    // This reply arrives after everything that the node has done so far.
     await this.callProcess('sync', {})
   }
 
-  /** SIGKILL. Resolves when the process is gone; the index of the ring knows what was lost. */
+  /** SIGKILL. Resolves when the process has exited. The ring index counts the lost keys. */
   async crash(): Promise<HostResponse<'crash'>> {
     const child = this.#up()
     child.kill()
@@ -113,7 +116,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     return this.#seen()
   }
 
-  /** The process ends when its keys are in other hands; it stays when nobody takes them. */
+  /** The process exits once its keys are handed off. It stays if no peer takes them. */
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
     const child = this.#up()
     const { id } = this.#seen()
@@ -122,22 +125,22 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     return { ...answer, node: this.#seen() }
   }
 
-  /** Leaves, or goes on leaving: Ctrl+C in a terminal reaches the process too. */
+  /** Leaves, or waits for a leave in progress: Ctrl+C in a terminal also reaches the child. */
   async handOver(): Promise<void> {
     const { ended } = this.#up()
     await this.leave(false).catch(() => ended)
   }
 
-  /** Rejects with LabFailure where the process does not answer. */
+  /** Rejects with LabFailure if the process does not answer. */
   callProcess<O extends keyof ProcessOps>(
     op: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {
-    if (this.line === null) return Promise.reject(this.#notUp())
-    return this.line.call(op, request)
+    if (this.connection === null) return Promise.reject(this.#notUp())
+    return this.connection.call(op, request)
   }
 
-  /** Ends the process at once, and tells nobody. */
+  /** Kills the process without reporting it. */
   override async close(): Promise<void> {
     void super.close()
     this.#child?.kill()
@@ -145,12 +148,12 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   }
 
   #seen(): NodeView {
-    if (this.view === null) throw new LabFailure('internal', 'process has not said who it is')
+    if (this.view === null) throw new LabFailure('internal', 'process has not reported its id')
     return this.view
   }
 
   #up(): NodeChild {
-    if (this.#child === null || this.line === null) throw this.#notUp()
+    if (this.#child === null || this.connection === null) throw this.#notUp()
     return this.#child
   }
 
@@ -158,18 +161,18 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     return new LabFailure('conflict', `node is ${this.view?.state ?? 'starting'}: ${this.view?.id ?? ''}`)
   }
 
-  #heardOf({ pid }: NodeChild, batch: HostBatch, missed: number): void {
+  #onChildBatch({ pid }: NodeChild, batch: HostBatch, missed: number): void {
     if (!this.isSilent) return this.onBatch(batch, missed, { process: { pid } })
-    // What it says while it is being stopped was true before.
+    // A state that it reports while being paused is out of date.
     const { state, sinceMs } = this.#seen()
     const events = batch.events.filter(({ type }) => type !== 'node-state')
     this.onBatch({ ...batch, events }, missed, { state, sinceMs, process: { pid } })
   }
 
-  /** The process is gone, whoever ended it. */
+  /** Handles the exit of the process, whatever caused it. */
   #ended(child: NodeChild, how: string): void {
-    this.line?.close()
-    this.line = null
+    this.connection?.close()
+    this.connection = null
     this.#child = null
     this.isSilent = false
     const { state } = this.#seen()
@@ -178,15 +181,15 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   }
 }
 
-/** Where the process listens. Rejects when it ended before, says nothing, or has the id of another node. */
-async function soon(child: NodeChild, isTaken: (id: Id) => boolean): Promise<Listening> {
+/** Waits for the process's address. Rejects if it exits first, stays silent, or has the id of another node. */
+async function addressOf(child: NodeChild, isTaken: (id: Id) => boolean): Promise<Listening> {
   const found = await withTimeout(REAL_TIMER, child.listening, SPAWN_TIMEOUT_MS)
-  if (found === null) throw new LabFailure('timeout', child.why(`it said nothing in ${SPAWN_TIMEOUT_MS / 1000} s`))
+  if (found === null) throw new LabFailure('timeout', child.why(`no output in ${SPAWN_TIMEOUT_MS / 1000} s`))
   if (isTaken(found.id)) throw new TakenId(found.id)
   return found
 }
 
-function argsOf({ id, port, contacts }: NodeOrder, settings: LabSettings): string[] {
+function argsOf({ id, port, contacts }: NodeSpec, settings: LabSettings): string[] {
   const { bits, successors, stabilizeIntervalMs, replicas = 1 } = settings
   return [
     ...['--listen', String(port), '--bits', String(bits), '--successors', String(successors)],
@@ -196,7 +199,7 @@ function argsOf({ id, port, contacts }: NodeOrder, settings: LabSettings): strin
   ]
 }
 
-function newRow({ id, address }: Listening, atMs: number): NodeView {
+function newView({ id, address }: Listening, atMs: number): NodeView {
   const port = Number(address.slice(address.lastIndexOf(':') + 1))
   const beliefs = { predecessor: id, successors: [], fingers: [], servedFrom: null }
   return {

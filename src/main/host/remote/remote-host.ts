@@ -1,4 +1,4 @@
-/** A process with one node, on this machine or another one: a host that is asked over the network. */
+/** The base class of single-node hosts that are called over the network, in a process on this or another machine. */
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { LossCounts, NodeState, NodeView } from '../../../shared/model'
 import type { Id } from '../../../shared/ids'
@@ -16,29 +16,29 @@ import type { RemoteNode } from './remote-node'
 import type { RingToEnter } from './child-process'
 
 export interface RemoteHostOptions {
-  /** Time of day at the zero of lab time, ms since 1970. */
+  /** The wall time at lab time zero, in ms since 1970. */
   readonly zeroMs: number
   atMs(): number
   send(batch: HostBatch): void
 }
 
 export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostOptions> {
-  /** A pool holds it beside threads, which are hosts as well. */
+  /** Makes it a PoolHost, like a thread. */
   readonly host = this
-  /** Until when it has told everything, lab time, ms. */
+  /** The lab time up to which it has reported everything. */
   reportedUntilMs = -Infinity
-  /** The node as it was last seen; null before it is known who it is. */
+  /** The latest view of the node; null until its identity is known. */
   abstract view: NodeView | null
-  /** Its clock, where another machine may have it. */
+  /** The offset of its clock, if it may be on another machine. */
   abstract readonly clock: ClockOffset | null
   protected readonly options: Options
-  protected line: RemoteNode | null = null
+  protected connection: RemoteNode | null = null
   protected isSilent = false
   protected isClosed = false
-  /** The state that the node itself told last. */
+  /** The last state that the node itself reported. */
   protected reportedState: NodeState = 'running'
-  /** What happens to the process itself; all else is asked of its node. */
-  readonly #own: Handlers = {
+  /** Operations on the process itself. All others are forwarded to its node. */
+  readonly #processHandlers: Handlers = {
     crash: () => this.crash(),
     crashMany: () => this.crash(),
     hang: async () => ({ node: await this.suspend() }),
@@ -55,34 +55,34 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     this.options = options
   }
 
-  /** Whether it answers commands at this moment. */
+  /** Whether it currently answers commands. */
   get answers(): boolean {
-    return this.line !== null && !this.isSilent && !DEAD_STATES.includes(this.view?.state ?? 'starting')
+    return this.connection !== null && !this.isSilent && !DEAD_STATES.includes(this.view?.state ?? 'starting')
   }
 
-  /** How far the times that it tells may be off from ours, ms. */
+  /** The maximum error of its timestamps relative to ours. */
   get errorMs(): number {
-    return this.line?.errorMs ?? 0
+    return this.connection?.errorMs ?? 0
   }
 
-  /** Stands before the names that the node gives to messages in hand. */
+  /** The prefix for the names of the node's held messages. */
   get prefix(): string {
     return `${this.view?.id.slice(0, 8) ?? ''}.`
   }
 
-  /** Rejects with LabFailure, also where it does not answer. */
+  /** Rejects with LabFailure, also if the process does not answer. */
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
-    const own = this.#own[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
-    return own?.(request) ?? (this.callProcess(op as keyof ProcessOps, request as never) as Promise<never>)
+    const handler = this.#processHandlers[op] as ((request: HostRequest<O>) => Promise<HostResponse<O>>) | undefined
+    return handler?.(request) ?? (this.callProcess(op as keyof ProcessOps, request as never) as Promise<never>)
   }
 
-  /** Nothing is told of it any more. */
+  /** Stops reporting on the node. */
   async close(): Promise<void> {
     this.isClosed = true
-    this.line?.close()
+    this.connection?.close()
   }
 
-  /** The process stands still, or goes on as it was: then it tells nothing by itself, because nothing has changed for it. */
+  /** The process has paused or resumed. It does not report a resume, because from its point of view nothing changed. */
   protected silence(isSilent: boolean): void {
     if (this.view === null || DEAD_STATES.includes(this.view.state)) return
     this.isSilent = isSilent
@@ -90,7 +90,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     else if (this.view.state === 'hung') this.enter(this.reportedState)
   }
 
-  /** Passes a batch of the node on, with its view as `seen` from here. */
+  /** Forwards a batch from the node. `seen` overrides fields of its view. */
   protected onBatch(batch: HostBatch, missed: number, seen: Partial<NodeView>): void {
     if (this.isClosed || this.view === null) return
     const { id } = this.view
@@ -103,7 +103,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     this.options.send({ ...batch, nodes: node === undefined ? [] : [this.view], events: [...batch.events, ...gap] })
   }
 
-  /** Tells of a state that is seen from here, and that the node cannot tell. `isFirst`: it is new on the list. */
+  /** Reports a state that the lab observed and the node cannot report. `isFirst`: the node is new to the list. */
   protected enter(state: NodeState, reason?: string, isFirst = false): void {
     if (this.view === null || this.isClosed || (this.view.state === state && !isFirst)) return
     const { reason: _, ...view } = this.view
@@ -115,7 +115,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     const before = isFirst ? null : view.state
     const { id: node, address, keys } = view
     const events: Timed[] = [{ type: 'node-state', node, address, before, after: state, atMs, ...why }]
-    // With one copy, the number that it told last is all that is known of what went with it.
+    // Without replication, its last reported key count is all that is known about the loss.
     if ((state !== 'crashed' && state !== 'hung') || view.views !== undefined || keys === 0) return this.emit(events)
     this.emit([...events, { type: 'keys-lost', node, cause: state, keys, sample: [], atMs }], { [state]: keys })
   }
@@ -127,7 +127,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
     this.options.send({ ...none, atMs: this.options.atMs(), nodes: [this.view], events, ...counts })
   }
 
-  abstract start(order: NodeOrder): Promise<NodeView>
+  abstract start(spec: NodeSpec): Promise<NodeView>
   protected abstract crash(): Promise<HostResponse<'crash'>>
   protected abstract suspend(): Promise<NodeView>
   protected abstract resume(): Promise<NodeView>
@@ -138,12 +138,12 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   ): Promise<ProcessOps[O]['response']>
 }
 
-/** What a process is to know before its first word. */
-export interface NodeOrder {
+/** The parameters that a node's process starts with. */
+export interface NodeSpec {
   id: Id | null
   port: number
-  /** Addresses of nodes whose ring it joins; none to begin one. */
+  /** The addresses to join through; empty to create a ring. */
   contacts: readonly string[]
-  /** The ring asks its nodes for something. */
+  /** Present if the ring authenticates its nodes. */
   ring?: RingToEnter | undefined
 }

@@ -1,4 +1,7 @@
-/** The line to a node's process: its batches in our lab's time, and commands. A line that is cut is taken up again. */
+/**
+ * The observer's connection to a node's process: sends commands, receives batches in our lab time, and reconnects when
+ * cut.
+ */
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { ChordError } from '../../chord/errors'
 import { columnsFromBytes } from '../../recorder/compression'
@@ -15,21 +18,23 @@ import { readShifted, shiftCalls, writeShifted } from './time-shift'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
 
-/** Pauses between attempts to take a line up again, ms. */
+/** The bounds of the reconnection backoff. */
 const FIRST_PAUSE_MS = 50
 const LONGEST_PAUSE_MS = 2000
-/** Questions by which the clocks are compared, at most, and how often they are, ms. */
-const CLOCK_QUESTIONS = 4
+/** The maximum number of probes per clock comparison, and the interval between comparisons. */
+const CLOCK_PROBES = 4
 const CLOCK_EVERY_MS = 30_000
-/** A question that is answered within this says enough, ms. */
+/** A probe with a round trip this short is accurate enough. */
 const QUICK_MS = 2
 const CLOCK_ANSWER_MS = 3000
-/** As far may two clocks run apart between two comparisons, ms: 50 parts in a million. */
+/** The maximum clock drift between two comparisons, at 50 ppm. */
 const DRIFT_MS = CLOCK_EVERY_MS * 50e-6
 
-/** A process that is frozen, or whose machine is gone, leaves the line open. So one that is quiet for this long is asked, ms. */
+/**
+ * A paused process or a dead machine leaves the connection open, so probe a process that has been quiet for this long.
+ */
 const QUIET_MS = 1000
-/** It is silent when its answer takes longer than this, ms. */
+/** A process is silent if it does not reply within this time. */
 const SILENT_MS = 3000
 
 const wallNow = (): number => performance.timeOrigin + performance.now()
@@ -37,13 +42,13 @@ const wallNow = (): number => performance.timeOrigin + performance.now()
 export interface RemoteNodeOptions {
   readonly address: string
   readonly credentials: Credentials
-  /** Time of day at the zero of our lab's time, ms since 1970. */
+  /** The wall time at our lab time zero, in ms since 1970. */
   readonly zeroMs: number
-  /** `missed`: batches before it that nobody can tell any more. */
+  /** `missed`: how many earlier batches are no longer available. */
   batch(batch: HostBatch, missed: number): void
-  /** The line was cut, and could not be taken up again at once; it is tried on. */
+  /** The connection broke and the first reconnect failed. Attempts continue. */
   cut?(why: ChordError): void
-  /** The line is open, and the process has stopped answering, or answers again. */
+  /** The connection is open, but the process has stopped answering, or answers again. */
   silence?(isSilent: boolean): void
 }
 
@@ -51,11 +56,11 @@ export class RemoteNode {
   readonly #options: RemoteNodeOptions
   readonly #client: ObserverClient
   #run = ''
-  #heard = 0
+  #lastNumber = 0
   #pauseMs = FIRST_PAUSE_MS
   #shiftMs = 0
   #pieces: Buffer[] = []
-  /** How far the clock there is ahead; null before it has been asked. */
+  /** The offset of the remote clock; null before the first comparison. */
   clock: ClockOffset | null = null
   #correctionMs = 0
   #clockTimer: NodeJS.Timeout | undefined
@@ -65,43 +70,43 @@ export class RemoteNode {
   #isSilent = false
   #isClosed = false
   #waiting: { number: number; done: () => void }[] = []
-  readonly #firstHeard: Promise<void>
-  #tellFirst: { heard: () => void; failed: (cause: Error) => void } = { heard: () => {}, failed: () => {} }
+  readonly #firstBatch: Promise<void>
+  #settleFirst: { resolve: () => void; reject: (cause: Error) => void } = { resolve: () => {}, reject: () => {} }
 
   constructor(options: RemoteNodeOptions) {
     this.#options = options
     this.#client = new ObserverClient(options.address, options.credentials)
-    this.#firstHeard = new Promise((heard, failed) => (this.#tellFirst = { heard, failed }))
-    this.#firstHeard.catch(() => undefined)
-    // Whoever refuses says so when it is listened to.
+    this.#firstBatch = new Promise((resolve, reject) => (this.#settleFirst = { resolve, reject }))
+    this.#firstBatch.catch(() => undefined)
+    // If the process refuses us, `#listen` reports it.
     void this.#compareClocks()
       .catch(() => undefined)
       .finally(() => this.#listen())
   }
 
-  /** How far times of there may be off from ours after their correction, ms. */
+  /** The maximum error of its timestamps after correction. */
   get errorMs(): number {
     const { clock } = this
     const correctionMs = this.#correctionMs
     return clock === null ? 0 : clock.withinMs + Math.abs(clock.aheadMs - correctionMs) + DRIFT_MS
   }
 
-  /** Resolves when the first batch has come; rejects when the process refuses us. */
+  /** Resolves when the first batch arrives. Rejects if the process refuses us. */
   ready(): Promise<void> {
-    return this.#firstHeard
+    return this.#firstBatch
   }
 
   /**
-   * Asks the process. When it answers, the batches with the effects have been given. Rejects with LabFailure, also when it has
-   * fallen silent: it does what was asked when it goes on.
+   * Calls the process. Resolves after the batches with the call's effects have been delivered. Rejects with LabFailure,
+   * also if the process goes silent; it then still runs the command when it resumes.
    */
   async call<O extends keyof ProcessOps>(
     command: O,
     request: ProcessOps[O]['request']
   ): Promise<ProcessOps[O]['response']> {
-    const asked = this.#wholeAnswerOf(command, writeShifted(request, this.#shiftMs))
+    const reply = this.#wholeAnswerOf(command, writeShifted(request, this.#shiftMs))
     do {
-      const text = await withTimeout(REAL_TIMER, asked, SILENT_MS)
+      const text = await withTimeout(REAL_TIMER, reply, SILENT_MS)
       if (text !== null) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
     } while (!this.#isSilent)
     throw new LabFailure('unavailable', `process is silent: ${this.#options.address}`)
@@ -115,7 +120,7 @@ export class RemoteNode {
       values.push(more.value)
       rest = more.rest
     }
-    await this.#heardUpTo(answer.number)
+    await this.#receivedUpTo(answer.number)
     return values.join('')
   }
 
@@ -135,13 +140,13 @@ export class RemoteNode {
     clearTimeout(this.#silenceTimer)
     this.#stop()
     this.#client.close()
-    this.#tellFirst.failed(new LabFailure('cancelled', `line is closed: ${this.#options.address}`))
-    this.#letGo(Infinity)
+    this.#settleFirst.reject(new LabFailure('cancelled', `connection is closed: ${this.#options.address}`))
+    this.#release(Infinity)
   }
 
   async #compareClocks(): Promise<void> {
     const samples: ClockSample[] = []
-    for (let i = 0; i < CLOCK_QUESTIONS; i++) {
+    for (let i = 0; i < CLOCK_PROBES; i++) {
       const sentMs = wallNow()
       const { wallMs } = await this.#client.call('use', '{}', CLOCK_ANSWER_MS)
       const gotMs = wallNow()
@@ -157,18 +162,18 @@ export class RemoteNode {
 
   #listen(): void {
     if (this.#isClosed) return
-    this.#stop = this.#client.observe(this.#run, this.#heard, {
-      onMessage: (told) => this.#take(told),
+    this.#stop = this.#client.observe(this.#run, this.#lastNumber, {
+      onMessage: (message) => this.#take(message),
       over: (why) => this.#cut(why)
     })
   }
 
   #cut(why: ChordError): void {
-    // Whoever refuses us now will go on doing so.
+    // A refusal is permanent.
     if (why.code === 'refused' || why.code === 'invalid')
-      return this.#tellFirst.failed(new LabFailure('conflict', why.message))
-    // What an answer promised comes with the next line, and nobody waits for that.
-    this.#letGo(Infinity)
+      return this.#settleFirst.reject(new LabFailure('conflict', why.message))
+    // Do not make callers wait for batches that will only arrive after a reconnect.
+    this.#release(Infinity)
     if (this.#isClosed) return
     if (this.#pauseMs > FIRST_PAUSE_MS) this.#options.cut?.(why)
     this.#timer = setTimeout(() => this.#listen(), this.#pauseMs)
@@ -177,10 +182,10 @@ export class RemoteNode {
   }
 
   #take({ number, run, zeroMs, missed, changes, calls }: Told__Output): void {
-    this.#spoke()
+    this.#onActivity()
     this.#pauseMs = FIRST_PAUSE_MS
     this.#run = run
-    this.#heard = number
+    this.#lastNumber = number
     this.#shiftMs = zeroMs - this.#correctionMs - this.#options.zeroMs
     const batch = readShifted(changes, this.#shiftMs) as HostBatch | CopyPiece
     if ('copyPiece' in batch) return void this.#pieces.push(Buffer.from(batch.copyPiece, 'base64'))
@@ -188,32 +193,32 @@ export class RemoteNode {
     batch.copyShiftMs = this.#shiftMs
     if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.#shiftMs)
     this.#options.batch(batch, missed)
-    this.#tellFirst.heard()
-    this.#letGo(number)
+    this.#settleFirst.resolve()
+    this.#release(number)
   }
 
-  #spoke(): void {
+  #onActivity(): void {
     const { silence } = this.#options
     if (silence === undefined || this.#isClosed) return
     if (this.#isSilent) silence((this.#isSilent = false))
-    const ask = (): void => {
+    const probe = (): void => {
       this.#silenceTimer = setTimeout(() => silence((this.#isSilent = true)), SILENT_MS).unref()
-      // A line that breaks is told by `cut`. It may be taken up again without a batch, so the asking goes on.
-      this.#client.call('use', '{}', Infinity).then(() => this.#spoke(), askLater)
+      // `cut` reports a broken connection. A reconnect may bring no batch, so keep probing.
+      this.#client.call('use', '{}', Infinity).then(() => this.#onActivity(), probeLater)
     }
-    const askLater = (): void => {
+    const probeLater = (): void => {
       clearTimeout(this.#silenceTimer)
-      if (!this.#isClosed) this.#silenceTimer = setTimeout(ask, QUIET_MS).unref()
+      if (!this.#isClosed) this.#silenceTimer = setTimeout(probe, QUIET_MS).unref()
     }
-    askLater()
+    probeLater()
   }
 
-  #heardUpTo(number: number): Promise<void> {
-    if (this.#heard >= number || this.#isClosed) return Promise.resolve()
+  #receivedUpTo(number: number): Promise<void> {
+    if (this.#lastNumber >= number || this.#isClosed) return Promise.resolve()
     return new Promise((done) => this.#waiting.push({ number, done }))
   }
 
-  #letGo(upTo: number): void {
+  #release(upTo: number): void {
     const ready = this.#waiting.filter(({ number }) => number <= upTo)
     this.#waiting = this.#waiting.filter(({ number }) => number > upTo)
     for (const { done } of ready) done()

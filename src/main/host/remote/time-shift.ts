@@ -1,7 +1,7 @@
-/** Times of another process in the time of this lab, and back. */
+/** Converts between the lab time of another process and ours. */
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 
-/** Fields of batches, requests and answers that hold a moment of lab time, ms. */
+/** The fields of batches, requests and replies that hold a lab time. */
 const MOMENTS: ReadonlySet<string> = new Set([
   'atMs',
   'startedMs',
@@ -13,21 +13,21 @@ const MOMENTS: ReadonlySet<string> = new Set([
   'toMs'
 ])
 
-/** Reads JSON whose lab began `byMs` later than ours. */
+/** Parses JSON from a lab that started `byMs` after ours. */
 export function readShifted(text: string, byMs: number): unknown {
   return JSON.parse(text, (name, value: unknown) =>
     typeof value === 'number' && MOMENTS.has(name) ? value + byMs : value
   )
 }
 
-/** Writes JSON for a lab that began `byMs` later than ours. */
+/** Serializes JSON for a lab that started `byMs` after ours. */
 export function writeShifted(value: object, byMs: number): string {
   return JSON.stringify(value, (name, one: unknown) =>
     typeof one === 'number' && MOMENTS.has(name) ? one - byMs : one
   )
 }
 
-/** Moves the calls in place. */
+/** Shifts the times of the calls in place. */
 export function shiftCalls(calls: RpcColumns, byMs: number): RpcColumns {
   for (const column of [calls.atMs, calls.startedMs])
     for (let row = 0; row < column.length; row++) column[row] = (column[row] as number) + byMs

@@ -20,11 +20,11 @@ const A: NodeRef = { id: '1'.repeat(40), address: '127.0.0.1:11' }
 const B: NodeRef = { id: '9'.repeat(40), address: '127.0.0.1:12' }
 const C: NodeRef = { id: 'c'.repeat(40), address: '127.0.0.1:13' }
 
-/** A network that works, as a list of what was asked of it. */
-function plain(asked: string[], clock: SystemClock): Transport {
+/** A working network that logs its calls. */
+function plain(calls: string[], clock: SystemClock): Transport {
   return {
     call(to, method, _request, timeoutMs) {
-      asked.push(`${method} ${to.id[0]} ${timeoutMs} at ${clock.now()}`)
+      calls.push(`${method} ${to.id[0]} ${timeoutMs} at ${clock.now()}`)
       return Promise.resolve({} as never)
     },
     probe: () => Promise.resolve('alive'),
@@ -35,7 +35,7 @@ function plain(asked: string[], clock: SystemClock): Transport {
   }
 }
 
-/** Steady delays as a table takes them. */
+/** Constant delays, in the form that the fault table takes. */
 function delays(...all: [from: string | null, to: string | null, ms: number][]): ActiveFault[] {
   return all.map(([from, to, ms]) => ({ fault: `${from}>${to} ${ms}`, what: steadyDelay(from, to, ms), flap: null }))
 }
@@ -47,18 +47,18 @@ function cut(from: string, to: string | null): ActiveFault {
 describe('faulty', () => {
   let faults: FaultTable
   let events: NodeEvent[]
-  let asked: string[]
+  let calls: string[]
   let clock: SystemClock
   let transport: Transport
 
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'clearImmediate', 'performance'] })
     events = []
-    asked = []
+    calls = []
     clock = new SystemClock()
     faults = new FaultTable(clock)
     const emit = (event: NodeEvent): unknown => events.push(event)
-    transport = faultyTransport(plain(asked, clock), { self: A, faults, clock, emit })
+    transport = faultyTransport(plain(calls, clock), { self: A, faults, clock, emit })
   })
   afterEach(() => {
     vi.useRealTimers()
@@ -72,7 +72,7 @@ describe('faulty', () => {
       (cause: ChordError) => `${cause.code} after ${Math.round(clock.now() - startedMs)}`
     )
     await vi.advanceTimersByTimeAsync(0)
-    // Also what comes too late.
+    // Include what arrives too late.
     for (let ms = 0; ms < 5000 && vi.getTimerCount() > 0; ms++) await vi.advanceTimersByTimeAsync(1)
     return ended
   }
@@ -83,14 +83,14 @@ describe('faulty', () => {
     expect(events).toEqual([])
   })
 
-  test('adds latency once each way, and tells the call before it leaves', async () => {
+  test('adds latency once each way, and reports the call before it leaves', async () => {
     faults.set(delays([A.id, B.id, 30], [B.id, A.id, 50]))
     expect(await ping()).toBe('ok after 80')
-    expect(asked).toEqual(['ping 9 970 at 30'])
+    expect(calls).toEqual(['ping 9 970 at 30'])
     expect(events).toEqual([{ type: 'rpc-started', from: A.id, to: B.id, method: 'ping', latencyMs: 30 }])
   })
 
-  test('tells how long an answer took that came too late, not of one that is lost', async () => {
+  test('reports the duration of a late reply, but not of a lost one', async () => {
     const late: number[] = []
     transport.onLateAnswer((_peer, tookMs) => late.push(Math.round(tookMs)))
     faults.set(delays([null, null, 50]))
@@ -105,11 +105,11 @@ describe('faulty', () => {
   test('counts latency against the deadline, there and back', async () => {
     faults.set(delays([A.id, B.id, 100]))
     expect(await ping(60)).toBe('timeout after 60')
-    // The peer is asked in vain, and has as long as the request said.
-    expect(asked.splice(0)).toEqual(['ping 9 60 at 100'])
+    // The peer is still called, with the timeout that the request specified.
+    expect(calls.splice(0)).toEqual(['ping 9 60 at 100'])
     faults.set(delays([A.id, B.id, 100], [B.id, A.id, 100]))
     expect(await ping(150)).toBe('timeout after 150')
-    expect(asked.length).toBe(1)
+    expect(calls.length).toBe(1)
   })
 
   test('the most specific rule wins, and the newest of two alike', () => {
@@ -125,7 +125,7 @@ describe('faulty', () => {
     expect(faults.quiet).toBe(true)
   })
 
-  test('a hung node is asked in vain, and asks in vain', async () => {
+  test('calls to and from a hung node get no answer', async () => {
     faults.hang(B.id)
     expect(await ping(40)).toBe('timeout after 40')
     expect(await outcome(transport.call(C, 'ping', {}, 40))).toBe('ok after 0')
@@ -140,7 +140,7 @@ describe('faulty', () => {
 transportContract('LinkTransport with decorators', async (handlers) => {
   const clock = new SystemClock()
   const faults = new FaultTable(clock)
-  // Some faults somewhere else: the slow path is taken, and must change nothing here.
+  // Faults elsewhere force the slow path, which must change nothing here.
   faults.set([...delays([C.id, C.id, 5]), { fault: 'slow', what: { kind: 'slow', nodes: C.id, ms: 5 }, flap: null }])
   const a = await testNode(A.id, handlers.a, { clock })
   const b = await testNode(B.id, handlers.b, { clock })

@@ -1,4 +1,4 @@
-/** When a process whose line is open counts as silent. */
+/** When a connected process counts as silent. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ChordError } from '../../chord/errors'
 import { Credentials } from '../../rpc/security/credentials'
@@ -7,11 +7,11 @@ import type { Told__Output } from '../../rpc/generated/toruslab/Told'
 import { ObserverClient } from '../../rpc/client/observer-client'
 import { RemoteNode } from '../remote/remote-node'
 
-test('a quiet process is asked again after a question that failed', async () => {
+test('a quiet process is probed again after a failed probe', async () => {
   vi.useFakeTimers()
-  const ask = vi.spyOn(ObserverClient.prototype, 'call').mockResolvedValue({ wallMs: Date.now() } as Answer__Output)
-  vi.spyOn(ObserverClient.prototype, 'observe').mockImplementation((_run, _after, { onMessage: told }) => {
-    told({ number: 1, run: 'a', zeroMs: 0, missed: 0, changes: '{}', calls: Buffer.alloc(0) } as Told__Output)
+  const call = vi.spyOn(ObserverClient.prototype, 'call').mockResolvedValue({ wallMs: Date.now() } as Answer__Output)
+  vi.spyOn(ObserverClient.prototype, 'observe').mockImplementation((_run, _after, { onMessage: reported }) => {
+    reported({ number: 1, run: 'a', zeroMs: 0, missed: 0, changes: '{}', calls: Buffer.alloc(0) } as Told__Output)
     return () => undefined
   })
   let isSilent = false
@@ -23,7 +23,7 @@ test('a quiet process is asked again after a question that failed', async () => 
     vi.useRealTimers()
   })
   await line.ready()
-  ask.mockRejectedValueOnce(new ChordError('unavailable', 'connection broke'))
+  call.mockRejectedValueOnce(new ChordError('unavailable', 'connection broke'))
   await vi.advanceTimersByTimeAsync(60_000)
   expect(isSilent).toBe(false)
 })

@@ -1,4 +1,4 @@
-/** Keys without names, which Torus's service left at a node, on rings of our own nodes. */
+/** Unnamed values, which the Torus service stored at a node, on rings of lab nodes. */
 import { afterEach, expect, test, vi } from 'vitest'
 import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -32,7 +32,7 @@ interface Kind {
 interface Node {
   readonly running: RunningNode
   readonly ref: NodeRef
-  /** Calls Torus's service of the node, with what its peers show. */
+  /** Calls the node's Torus service with the credentials of its peers. */
   call<M extends TorusMethod>(method: M, request: TorusRequest<M>): Promise<unknown>
 }
 
@@ -78,7 +78,7 @@ async function ring(count: number, kind: Kind = {}): Promise<[Node, Node, ...Nod
   return nodes as [Node, Node, ...Node[]]
 }
 
-/** Keys of which `count` lie in the range of the node. */
+/** Keys, `count` of which are in the node's range. */
 function keysOf({ running, ref }: Node, count: number): [string, ...string[]] {
   const start = running.node.beliefs().servedFrom as Id
   const found: string[] = []
@@ -105,7 +105,7 @@ test.each<[string, () => Kind | Promise<Kind>]>([
   ['a secret and a token of Torus', () => ({ credentials: secret, torusToken: 'word' })],
   ['TLS', tls],
   ['three copies', () => ({ replicas: 3 })]
-])('a leaver hands over a key without a name on a ring with %s', async (_, kind) => {
+])('a leaving node hands off an unnamed value on a ring with %s', async (_, kind) => {
   const [leaver, heir] = await ring(2, await kind())
   const [key] = keysOf(leaver, 1)
   await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.from('v') } })
@@ -113,7 +113,7 @@ test.each<[string, () => Kind | Promise<Kind>]>([
   expect(await get(heir, key)).toBe('v')
 })
 
-test('a key without a name does not keep three copies with TLS from going on after a crash', async () => {
+test('an unnamed value does not block a ring with three replicas and TLS after a crash', async () => {
   const [first, second, third] = await ring(3, { ...(await tls()), replicas: 3 })
   const [key, nameless] = keysOf(first, 2) as [string, string]
   await expect.poll(() => first.running.node.put(key, Buffer.from('v'), 0), WAIT).toMatchObject({ members: 3 })
@@ -122,27 +122,30 @@ test('a key without a name does not keep three copies with TLS from going on aft
   await expect.poll(() => get(third as Node, key), WAIT).toBe('v')
 })
 
-test('a mere member gets no keys without names, for it would send them back over newer ones', async () => {
+test('a non-coordinating member gets no unnamed values, because it would send them back over newer ones', async () => {
   const [first] = await ring(2, { replicas: 2 })
   const [key] = keysOf(first, 1)
   await first.call('BulkStore', { items: { [idOf(key)]: Buffer.from('v') } })
   first.running.node.setCopies(1)
   await expect.poll(() => first.running.node.views()[0]?.members.length, WAIT).toBe(1)
-  const asked = vi.spyOn(TorusClient.prototype, 'call')
-  cleanups.push(() => asked.mockRestore())
+  const request = vi.spyOn(TorusClient.prototype, 'call')
+  cleanups.push(() => request.mockRestore())
   first.running.node.setCopies(2)
   await expect.poll(() => first.running.node.views()[0]?.members.length, WAIT).toBe(2)
-  expect(asked).not.toHaveBeenCalled()
+  expect(request).not.toHaveBeenCalled()
 })
 
-test('a leaver hands over keys without names that take longer than a change of view waits', async () => {
+test('a leaving node hands off unnamed values that take longer than a view change waits', async () => {
   const [leaver, heir] = await ring(2)
   const keys = keysOf(leaver, 6)
   for (const key of keys) await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.alloc(1024 * 1024, 'v') } })
   const { call } = TorusClient.prototype
-  const slow = vi.spyOn(TorusClient.prototype, 'call').mockImplementation(async function (this: TorusClient, ...asked) {
+  const slow = vi.spyOn(TorusClient.prototype, 'call').mockImplementation(async function (
+    this: TorusClient,
+    ...request
+  ) {
     await new Promise((resolve) => setTimeout(resolve, 300))
-    return call.apply(this, asked)
+    return call.apply(this, request)
   })
   cleanups.push(() => slow.mockRestore())
   expect(await leaver.running.node.leave(30_000)).toMatchObject({ stays: false })

@@ -1,4 +1,4 @@
-/** Torus's service on real nodes, and rings of our nodes and Torus's: values, lives and deletes move both ways. */
+/** The Torus service on real nodes, and mixed rings of lab and Torus nodes: values, TTLs and deletes move both ways. */
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -51,7 +51,7 @@ async function node(contacts: readonly NodeRef[], torusToken = ''): Promise<Node
   return { running, ref }
 }
 
-/** Starts `count` of our nodes. */
+/** Starts `count` lab nodes. */
 async function ours(count: number): Promise<[Node, ...Node[]]> {
   const nodes: [Node, ...Node[]] = [await node([])]
   while (nodes.length < count) nodes.push(await node(nodes.map(({ ref }) => ref)))
@@ -73,9 +73,9 @@ const torusGet = async (address: string, key: string): Promise<string | null> =>
   return found ? value.toString() : null
 }
 
-/** Waits until every node, of either kind, names the next one as its successor and the one before as its predecessor. */
+/** Waits until every node, of either kind, has the correct successor and predecessor. */
 async function closed(nodes: readonly Node[], peers: readonly TestPeer[]): Promise<void> {
-  const places = (): { id: Id; before: Id | undefined; after: Id | undefined }[] =>
+  const positions = (): { id: Id; before: Id | undefined; after: Id | undefined }[] =>
     [
       ...nodes.map(({ ref, running }) => {
         const { predecessor, successors } = running.node.beliefs()
@@ -88,11 +88,11 @@ async function closed(nodes: readonly Node[], peers: readonly TestPeer[]): Promi
       }))
     ].sort((a, b) => (a.id < b.id ? -1 : 1))
   await expect
-    .poll(() => places().map(({ before, after }) => [before, after]), WAIT)
-    .toEqual(places().map((_, i, all) => [all.at(i - 1)?.id, all[(i + 1) % all.length]?.id]))
+    .poll(() => positions().map(({ before, after }) => [before, after]), WAIT)
+    .toEqual(positions().map((_, i, all) => [all.at(i - 1)?.id, all[(i + 1) % all.length]?.id]))
 }
 
-/** Keys of which `count` lie in (start, end]. */
+/** Keys, `count` of which are in (start, end]. */
 function keysIn(start: Id, end: Id, count: number): string[] {
   const found: string[] = []
   for (let i = 0; found.length < count; i++) if (inArc(start, torusHash(`key${i}`), end)) found.push(`key${i}`)
@@ -124,7 +124,7 @@ describe('the service of one node', () => {
     expect(await torusGet(ref.address, 'user:1')).toBeNull()
   })
 
-  test('keeps lives that Torus forgets', async () => {
+  test('keeps TTLs that Torus forgets', async () => {
     const [{ ref, running }] = await ours(1)
     const set = { key: 'brief', value: Buffer.from('v'), ttlSeconds: 100 }
     await client.call(ref.address, 'Set', set, TIMEOUT_MS)
@@ -147,7 +147,7 @@ describe('the service of one node', () => {
     expect(await found(id)).toBe(false)
   })
 
-  test('counts, and does not lose, what a stranger says to hold', async () => {
+  test('counts, and does not lose, what a foreign node claims to hold', async () => {
     const [{ ref }] = await ours(1)
     for (const key of ['a', 'b']) await client.call(ref.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
     const range = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
@@ -169,12 +169,12 @@ describe('the service of one node', () => {
     ['Notify', { node: { host: 'unix:/x', port: 1 } }, 'node has no host name: "unix:/x"'],
     ['Notify', { node: { host: '127.0.0.1', port: 0 } }, 'node has no port: 0'],
     ['NotifyNodeLeaving', {}, 'leaving_node is missing']
-  ] as const)('%s refuses %j', async (method, request, says) => {
+  ] as const)('%s refuses %j', async (method, request, message) => {
     const [{ ref }] = await ours(1)
-    await expect(client.call(ref.address, method, request as never, TIMEOUT_MS)).rejects.toThrow(says)
+    await expect(client.call(ref.address, method, request as never, TIMEOUT_MS)).rejects.toThrow(message)
   })
 
-  test('dials no name that nobody allowed', async () => {
+  test('dials only allowed host names', async () => {
     const [{ ref }] = await ours(1)
     const peer = await torus()
     const node = { ...nodeToWire(peer.self), host: 'localhost' }
@@ -183,13 +183,13 @@ describe('the service of one node', () => {
     )
   })
 
-  test('believes nobody who does not answer as the node that it says it is', async () => {
+  test('ignores a peer that does not answer as the node that it claims to be', async () => {
     const [{ ref, running }] = await ours(1)
     const peer = await torus()
     const liar = { node: { ...nodeToWire(peer.self), id: Buffer.alloc(20, 7) } }
     await expect(client.call(ref.address, 'Notify', liar, TIMEOUT_MS)).rejects.toThrow('another node lives at')
-    const nobody = { node: nodeToWire({ id: 'f'.repeat(40), address: '127.0.0.1:1' }) }
-    await expect(client.call(ref.address, 'Notify', nobody, TIMEOUT_MS)).rejects.toThrow(
+    const impostor = { node: nodeToWire({ id: 'f'.repeat(40), address: '127.0.0.1:1' }) }
+    await expect(client.call(ref.address, 'Notify', impostor, TIMEOUT_MS)).rejects.toThrow(
       'no node answers at: 127.0.0.1:1'
     )
     expect(running.node.beliefs().predecessor).toBe(ref.id)
@@ -216,7 +216,7 @@ describe('the service of one node', () => {
     await closed(nodes, [])
   })
 
-  test('wants the token where there is one', async () => {
+  test('requires the token if there is one', async () => {
     const { ref } = await node([], 'secret')
     await expect(client.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('missing auth token')
     const wrong = new TorusClient('wrong')
@@ -236,7 +236,7 @@ describe('a node of Torus on our ring', () => {
     const large = new Uint8Array(1024 * 1024).fill(7)
     const keys = Array.from({ length: 60 }, (_, i) => `key${i}`)
     for (const key of keys) await first.running.node.put(key, bytes(key), 0)
-    // Before it: who its predecessor will be is known from the ids.
+    // Beforehand, its future predecessor is known from the ids.
     const ids = nodes.map(({ ref }) => ref.id).sort()
     const before = ids.filter((id) => id < peer.self.id).at(-1) ?? (ids.at(-1) as Id)
     const heavy = keysIn(before, peer.self.id, 6)
@@ -364,7 +364,7 @@ describe('our nodes on a ring of Torus', () => {
     expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
   })
 
-  test('lose no key without a name when they leave to each other, or stay while nobody takes it', async () => {
+  test('lose no unnamed value when they hand off to each other, and stay while no node takes it', async () => {
     const [leaver, heir] = (await ours(2)) as [Node, Node]
     await closed([leaver, heir], [])
     const [key] = keysIn(heir.ref.id, leaver.ref.id, 1) as [string]

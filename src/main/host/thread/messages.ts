@@ -1,10 +1,10 @@
-/** The messages between the main thread and the thread of a host. */
+/** The messages between the main thread and a host's worker thread. */
 import type { Failure } from '../../../shared/api/contract'
 import type { HostBatch, HostOp, HostOptions, HostRequest } from '../protocol'
 
 export type ToHost =
   | { t: 'call'; id: number; op: HostOp; request: HostRequest<HostOp> }
-  /** A batch has been taken in. */
+  /** Acknowledges a batch. */
   | { t: 'taken' }
   | { t: 'close' }
 

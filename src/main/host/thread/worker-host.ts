@@ -1,4 +1,4 @@
-/** A host in a thread of its own, so that a storm of RPCs never freezes the main thread. */
+/** Runs a host in a worker thread, so that an RPC storm never blocks the main thread. */
 import { Worker } from 'node:worker_threads'
 import { messageOf } from '../../../shared/util/errors'
 import { LabFailure } from '../failure'
@@ -6,13 +6,15 @@ import { ChunkedPort } from '../../util/chunked-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
 import type { FromHost, ToHost } from './messages'
 
-/** Messages die young within this room. Half of it costs throughput; more costs memory, and makes each collection longer. */
+/**
+ * Large enough for messages to die young. Half of it costs throughput; more costs memory and lengthens each collection.
+ */
 const YOUNG_GENERATION_MB = 24
-/** With a bound above this V8 lets the old generation grow fourfold before it looks for garbage, below it twofold. */
+/** With a higher limit, V8 lets the old generation grow fourfold between collections instead of twofold. */
 const OLD_GENERATION_MB = 2000
 /**
- * The thread is ended by force when it has not closed by then, ms. It is the last resort: where requests still come in, Node
- * may not survive that (nodejs/node#38418), and a large ring on a busy machine needs seconds to close its servers.
+ * The thread is terminated if it has not closed by then. This is a last resort: Node.js may crash if requests are still
+ * arriving (nodejs/node#38418), and a large ring on a busy machine needs seconds to close its servers.
  */
 const CLOSE_BOUND_MS = 10_000
 
@@ -38,7 +40,7 @@ export class WorkerHost implements HostConnection {
       workerData: options,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB }
     })
-    // A reset must not come before the keys that somebody put until then.
+    // Keep messages in order: a reset must not overtake earlier puts.
     this.#thread = new ChunkedPort(this.#worker, (message) => this.#receive(message), true)
     this.#worker.on('error', (cause) => {
       this.#failure = messageOf(cause)
@@ -73,7 +75,7 @@ export class WorkerHost implements HostConnection {
     clearTimeout(timer)
   }
 
-  /** Ends the thread at once, as a fault in it would. */
+  /** Terminates the thread at once, as a fatal error would. */
   async kill(): Promise<void> {
     await this.#worker.terminate()
   }
@@ -84,7 +86,7 @@ export class WorkerHost implements HostConnection {
       for (const listener of this.#batchListeners) listener(message.batch)
       return
     }
-    // Sockets in their last second may keep the thread alive; its nodes have stopped.
+    // The nodes have stopped, but closing sockets may keep the thread alive.
     if (message.t === 'closed') return void this.#worker.terminate()
     const waiting = this.#waiting.get(message.id)
     this.#waiting.delete(message.id)
@@ -106,7 +108,7 @@ export class WorkerHost implements HostConnection {
   }
 }
 
-/** Hosts in threads of their own, from `entry`, the bundled src/main/host/thread/worker.ts. */
+/** Returns a factory of worker hosts. `entry` is the bundled src/main/host/thread/worker.ts. */
 export function threadedHost(entry: string): (options: HostOptions) => HostConnection {
   return (options) => new WorkerHost(entry, options)
 }

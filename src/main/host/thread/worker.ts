@@ -1,4 +1,4 @@
-/** Entry of the host thread: a Host behind messages. */
+/** The entry point of a host's worker thread: serves a Host over the message port. */
 import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
 import { failureOf } from '../failure'
@@ -11,27 +11,27 @@ import type { FromHost, HostThreadData, ToHost } from './messages'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
 
-/** How long the thread waits for its sockets, ms. */
+/** How long the thread waits for its sockets to close. */
 const SOCKETS_BOUND_MS = 300
-/** How long it waits for answers that were under way, ms: what became of the keys is asked for just before the end. */
+/** How long it waits for pending replies. The lab queries the key history just before it closes. */
 const ANSWERS_BOUND_MS = 2000
 
 function main(): void {
-  // A ring starts within the time that V8 would take to find out which functions are worth compiling: all of them, at
-  // their first call. It halves the time until a ring of 16 or 64 is right.
+  // A ring starts faster than V8 can find the hot functions, so compile all of them on their first call. This halves
+  // the time until a ring of 16 or 64 nodes is correct.
   setFlagsFromString('--always-sparkplug')
   const port = parentPort
   if (port === null) throw new Error('host thread has no parent: it is started by the lab')
   const options = workerData as HostThreadData
-  // They never wait for a long answer.
+  // Batches bypass the chunked port, so they never wait behind a long reply.
   const host = new Host(options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
-  const rehearsed = warmUp(options)
+  const warmedUp = warmUp(options)
   const answering = new Set<Promise<void>>()
 
-  const hear = (message: ToHost): void => {
+  const onMessage = (message: ToHost): void => {
     if (message.t === 'taken') return host.taken()
     if (message.t === 'close') {
-      void rehearsed
+      void warmedUp
         .then(() => host.close())
         .then(() => withTimeout(REAL_TIMER, Promise.all(answering), ANSWERS_BOUND_MS))
         .then(socketsGone)
@@ -43,7 +43,7 @@ function main(): void {
     }
     const { id } = message
     if (message.op === 'feed') STORED.share((message.request as HostRequest<'feed'>).threads)
-    const answer = rehearsed
+    const answer = warmedUp
       .then(() => host.call(message.op, message.request))
       .then(
         (value) => lab.send({ t: 'answer', id, value }),
@@ -52,10 +52,10 @@ function main(): void {
       .finally(() => answering.delete(answer))
     answering.add(answer)
   }
-  const lab = new ChunkedPort<FromHost, ToHost>(port, hear, false)
+  const lab = new ChunkedPort<FromHost, ToHost>(port, onMessage, false)
 }
 
-/** Waits until the last socket is closed: a thread that ends while one is read from takes the process with it. */
+/** Waits for the last socket to close. A thread that exits while a socket is being read crashes the process. */
 async function socketsGone(): Promise<void> {
   const endMs = performance.now() + SOCKETS_BOUND_MS
   const open = (): boolean => process.getActiveResourcesInfo().some((name) => name.startsWith('TCP'))
