@@ -95,10 +95,7 @@ export class BulkTasks {
     }
   }
 
-  /**
-   * Yields entries in id order, one lap at a time. Of duplicate keys in a lap, only the last is put, and it counts for
-   * all.
-   */
+  /** Yields entries in id order, lap by lap. Of a key's duplicates in a lap, the last is put and counts for all. */
   async *#around(entries: Iterable<BulkEntry>, from: Id | null): AsyncGenerator<Stop> {
     for (const lap of laps(entries)) {
       const byKey = new Map<string, { entry: BulkEntry; count: number; id: Id }>()

@@ -12,10 +12,7 @@ export class HostFaults {
   #watched = new Set<string>()
   #hits: WatchHit[] = []
 
-  /**
-   * `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals that `takeChanges` has something to
-   * return.
-   */
+  /** `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals work for `takeChanges`. */
   constructor(factory: NodeFactory, clockAtMs: number, changed: () => void) {
     this.#factory = factory
     this.#clockAtMs = clockAtMs

@@ -106,10 +106,7 @@ export class Lifecycle {
     })
   }
 
-  /**
-   * Restarts a dead node with its port and id, and empty memory. Resolves when it serves its range or is blocked by a
-   * paused clock.
-   */
+  /** Restarts a dead node with its port and id, and empty memory. Resolves when it serves or a pause blocks it. */
   async restart(id: Id): Promise<NodeView> {
     const { nodeTable, factory, reporter } = this.#deps
     await this.#stopped

@@ -13,10 +13,7 @@ export class Lifetime {
     this.#waiting.clear()
   }
 
-  /**
-   * Settles like `promise`, or rejects with LabFailure `cancelled` when the lifetime ends. `late` gets a result that
-   * arrives after that.
-   */
+  /** Settles like `promise`, but rejects with LabFailure `cancelled` at the end. `late` gets a later result. */
   unlessOver<T>(promise: Promise<T>, late: (value: T) => void = () => {}): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) reject(this.#ending)

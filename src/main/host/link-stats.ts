@@ -1,7 +1,4 @@
-/**
- * Recent round-trip times and loss rates between pairs of nodes. Bounded: only the most recently active pairs are
- * retained.
- */
+/** Recent round-trip times and loss rates between nodes. Only the most recently active pairs are retained. */
 import type { LabEvent } from '../../shared/events'
 import type { LinkView } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'

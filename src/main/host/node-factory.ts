@@ -200,9 +200,7 @@ export class NodeFactory {
     return isApplied
   }
 
-  /**
-   * Prepares for a new ring with these settings and no faults. `inMemory`: that ring leaves the data folder untouched.
-   */
+  /** Prepares for a new ring with these settings and no faults. `inMemory`: it does not use the data folder. */
   reset(settings: LabSettings, inMemory: boolean): void {
     this.#inMemory = inMemory
     this.settings = settings

@@ -1,6 +1,5 @@
 /**
- * The protocol between the lab and a host: commands in, batches out. Both are plain data, so a host can run in the
- * lab's thread or in its own.
+ * The protocol between the lab and a host: commands in, batches out. Both are plain data, so they can cross threads.
  */
 import type { Consistency } from '../../shared/consistency'
 import type { FailureCode, Failure } from '../../shared/api/contract'
@@ -228,10 +227,7 @@ interface DiskOps {
   session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
   kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
-  /**
-   * Removes forgotten nodes from the manifest. `erase`: also delete their data. `left`: which records stay on disk, and
-   * where.
-   */
+  /** Removes forgotten nodes from the manifest, and with `erase` their data. `left`: which records stay, and where. */
   unlist: { request: { nodes: Id[]; erase: boolean }; response: { left: string[] } }
   /**
    * Replaces the ring on disk, whose nodes have stopped. After `begin`, `end` deletes the old ring and `undo` restores
@@ -273,14 +269,9 @@ interface PoolOps {
     request: { address: string; token: string; tls?: TlsMaterial | undefined }
     response: { nodes: NodeView[]; settings: LabSettings }
   }
-  /**
-   * Sets the ring's live nodes in other hosts, which this host's first node joins through. `ports` of dead ones stay
-   * reserved.
-   */
+  /** Sets the live nodes of other hosts, as contacts to join through. `ports` of dead ones stay reserved. */
   others: { request: Others; response: Record<string, never> }
-  /**
-   * One step of a static bootstrap across threads. `founders`: the nodes that have a server or, at the end, that serve.
-   */
+  /** One step of a static bootstrap across threads. `founders`: the nodes that are bound or, at the end, serving. */
   found: { request: BootstrapStep; response: { founders: ViewMember[] } }
   /** Public. Reports all current replicas and then every change to them, for an index that spans `threads` threads. */
   feed: { request: { threads: number }; response: Record<string, never> }

@@ -1,7 +1,4 @@
-/**
- * Reports the calls that a node rejects, with a rate limit: the first at once, then periodic totals, however many
- * arrive.
- */
+/** Reports the calls that a node rejects, with a rate limit: the first at once, then periodic totals. */
 import type { NodeEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { Clock } from '../chord/ports'

@@ -266,9 +266,7 @@ export class RunningNode {
     this.#server.crash()
   }
 
-  /**
-   * Stops after flushing pending messages, and drops the records that it still holds. Returns how many keys were lost.
-   */
+  /** Stops after flushing pending messages, and drops its remaining records. Returns how many keys were lost. */
   async close(boundMs: number): Promise<number> {
     this.halt(`node stopped: ${this.id}`)
     await this.#links.close()

@@ -18,16 +18,11 @@ import type { Reporter } from './reporter'
 import type { NodeTable } from './node-table'
 import type { Unlock, CommandQueues } from './command-queue'
 
-/**
- * The maximum number of concurrent joins. More nodes would wait for each other's replies until they suspected each
- * other.
- */
+/** The limit on concurrent joins. More nodes would wait for each other's replies until they suspected each other. */
 const WAVE = 64
 /** How many servers are bound concurrently. */
 const BINDS_AT_ONCE = 32
-/**
- * How many founders per thread check their successors concurrently. Each opens connections, so more would only queue.
- */
+/** How many founders per thread check their successors at once. Each opens connections, so more would only queue. */
 const VERIFIED_AT_ONCE = 4
 /** Multiplies the founders' RPC timeout during the bootstrap, when the CPU is busy starting all of them. */
 const TIMEOUT_FACTOR = 5
@@ -70,10 +65,7 @@ export class Startup {
     this.#deps = deps
   }
 
-  /**
-   * Starts `count` nodes. The first ones get `ids`, and `ports` if those are free. Resolves when every node that came
-   * up is serving.
-   */
+  /** Starts nodes; the first get `ids`, and `ports` if free. Resolves when all that came up are serving. */
   async start(request: HostRequest<'start'>): Promise<HostResponse<'start'>> {
     const { count } = request
     const { nodeTable, factory } = this.#deps
@@ -94,10 +86,7 @@ export class Startup {
     return { nodes: up, ...(errors.length === 0 ? {} : { troubles: errors }) }
   }
 
-  /**
-   * Runs one step of a bootstrap across threads. `bind` returns the founders that have a server, `verify` those that
-   * serve.
-   */
+  /** Runs one step of a bootstrap across threads. `bind` returns the bound founders, `verify` the serving ones. */
   async found(request: BootstrapStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const queues = await this.#deps.begin()

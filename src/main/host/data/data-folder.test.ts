@@ -1,6 +1,4 @@
-/**
- * The data folder: whenever the program exits, and whatever options it starts with, the next run finds an intact ring.
- */
+/** Whenever the program exits, and whatever options it starts with, the next run finds an intact ring on disk. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -129,9 +129,7 @@ export class DataFolder {
     }
   }
 
-  /**
-   * An empty or new folder accepts any passphrase. After a wrong one, no passphrase would open all nodes of the ring.
-   */
+  /** An empty or new folder accepts any passphrase. After a wrong one, no start could open all nodes. */
   async #checkPassphrase(node: Id, options: FolderOptions): Promise<void> {
     const listed = (this.session?.nodes ?? []).map(({ id }) => id)
     // Try the node's own folder first: other threads may have theirs open.

@@ -12,9 +12,7 @@ const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)
 /** The start of the dynamic port range. A node picks another port if its own is in use. */
 const FIRST_PORT = 49_152
 
-/**
- * The names in the folder that do not belong to a lab. Empty if the folder already holds a lab, whatever else is there.
- */
+/** The names in the folder that do not belong to a lab. Always empty if the folder already holds a lab. */
 export function foreignFilesIn(folder: string): string[] {
   if (!existsSync(folder) || existsSync(join(folder, 'lab', 'CURRENT')) || idsIn(folder).length > 0) return []
   return readdirSync(folder).filter((name) => !OURS.test(name))

@@ -193,10 +193,7 @@ export class KeyIndex {
     this.#pending.begin(key)
   }
 
-  /**
-   * That write has ended. `write` is the acknowledged record without its value, or null if there was no
-   * acknowledgement.
-   */
+  /** That write has ended. `write` is the acknowledged record without its value; null if unacknowledged. */
   answered(key: string, write: StoredRecord | null): void {
     this.feed?.answered(key, write)
     const pending = this.#pending.end(key)

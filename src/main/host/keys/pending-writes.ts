@@ -1,7 +1,4 @@
-/**
- * Tracks writes that the lab has requested but that are not yet acknowledged: a node may hold them, but no client can
- * rely on them.
- */
+/** Tracks the lab's unacknowledged writes: a node may hold them, but no client can rely on them. */
 import type { StoredRecord } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import type { KeyEntry } from './key-lists'

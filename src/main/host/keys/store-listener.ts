@@ -63,10 +63,7 @@ export class StoreListener {
     this.#index.show(this.#node, this.#all())
   }
 
-  /**
-   * The node is gone with its memory, and its disk is unreachable until it restarts. Returns how many keys lost their
-   * newest write.
-   */
+  /** The node is gone; its disk is unreachable until a restart. Returns how many keys lost their newest write. */
   destroy(cause: LossCause): number {
     const records = [...this.#all()]
     this.store.close()

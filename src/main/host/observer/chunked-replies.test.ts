@@ -23,5 +23,5 @@ test('a remainder is returned once, and unfetched ones are evicted', () => {
   expect(() => answers.next({ rest })).toThrow(`rest of the reply is no longer available: ${rest}`)
   const first = answers.begin('the oldest one')
   for (let i = 0; i < 4; i++) answers.begin('one of the others')
-  expect(() => answers.next(first)).toThrow('not kept')
+  expect(() => answers.next(first)).toThrow('no longer available')
 })

@@ -1,6 +1,4 @@
-/**
- * Splits replies that are too long for one message into chunks. Chunks that are never fetched are eventually evicted.
- */
+/** Splits replies that are too long for one message into chunks. Unfetched chunks are eventually evicted. */
 import { randomUUID } from 'node:crypto'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
 import { LabFailure } from '../failure'

@@ -1,7 +1,4 @@
-/**
- * The commands that observers may send to a single-node process: the public host operations, and those on the process
- * itself.
- */
+/** The commands that observers may send to a node's process: the public host operations, and those on the process. */
 import type { ProcessUse } from '../../../shared/api/responses'
 import type { Role } from '../../rpc/security/roles'
 import type { HostOp, HostOps } from '../protocol'
@@ -37,10 +34,7 @@ export function isPassed(name: string): name is Passed {
   return (PASSED as readonly string[]).includes(name)
 }
 
-/**
- * Whether a role may call a command: every role may query, clients may also read and write keys, and admins may do
- * everything.
- */
+/** Whether a role may call a command. All roles may query, clients may also send requests, admins may do anything. */
 export function mayCall(role: Role, name: string): boolean {
   if (role === 'admin' || name === 'use' || name === 'rest' || (QUERIES as readonly string[]).includes(name))
     return true

@@ -1,6 +1,4 @@
-/**
- * Attaches to a ring of external processes: discovers its nodes from one address, and later ones from their neighbours.
- */
+/** Attaches to a ring of external processes, and keeps discovering its nodes through their neighbours. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'

@@ -27,9 +27,7 @@ export function keyCommands(deps: KeyCommandDeps): Handlers {
     const [own, others] = await Promise.all([queryLab(op, request), processes.call(op, request, processes.attached)])
     return [own, ...others]
   }
-  /**
-   * Whether a key counts. One that only hung nodes hold, in a range that another node serves, may have been deleted.
-   */
+  /** Whether a key counts. One held only by hung nodes, in a range that another serves, may have been deleted. */
   const counts = (): ((key: { id: Id; holders: string[] }) => boolean) => {
     const { live } = directory
     const ids = new Set(live.map(({ id }) => id))

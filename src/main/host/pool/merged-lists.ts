@@ -11,10 +11,7 @@ export function fromStart<Query extends { offset: number; limit: number }>(query
   return { ...query, offset: 0, limit: query.offset + query.limit }
 }
 
-/**
- * Builds one page from the responses to `fromStart`, with the keys that `counts` accepts. A key held by several hosts
- * is one row.
- */
+/** One page from the responses to `fromStart`, filtered by `counts`. A key held by several hosts is one row. */
 export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (row: KeyRow) => boolean): KeyPage {
   const rows = new Map<string, KeyRow>()
   for (const row of pages.flatMap((page) => page.rows)) {

@@ -1,6 +1,4 @@
-/**
- * The single-node processes of a pool: those that the lab starts, and those of an external ring that it is attached to.
- */
+/** A pool's single-node processes: those that the lab starts, and those of an attached external ring. */
 import { type Id, idSpace } from '../../../shared/ids'
 import { MAX_PROCESSES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'

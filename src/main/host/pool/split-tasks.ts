@@ -6,10 +6,7 @@ import type { PoolHost } from './threads'
 
 type Part = BulkRequest['source']
 
-/**
- * Splits a source into one part per host. Entries with the same key stay together, in order. `after`: the highest
- * number in use.
- */
+/** Splits a source by host, keeping each key's entries together and in order. `after`: the highest number in use. */
 function partsOf(source: Part, count: number, after: number): Part[] {
   if (source.kind === 'entries') {
     const parts = Array.from({ length: count }, (): BulkEntry[] => [])

@@ -35,10 +35,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     return this.connection?.clock ?? null
   }
 
-  /**
-   * Starts observing. Resolves when the first view arrives, or when the node refuses and stays visible only from
-   * outside.
-   */
+  /** Starts observing. Resolves on the first view, or when the node refuses and stays visible only from outside. */
   async open(): Promise<void> {
     const { credentials, zeroMs } = this.options
     const connection = new RemoteNode({

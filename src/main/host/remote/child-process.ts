@@ -14,10 +14,7 @@ export interface NodeProgram {
   readonly env?: NodeJS.ProcessEnv
 }
 
-/**
- * A ring that authenticates its nodes: the lab's credentials for it, and the addresses of nodes that can enroll new
- * ones.
- */
+/** A ring that authenticates its nodes: the lab's credentials, and the addresses of nodes that can enroll others. */
 export interface RingToEnter {
   nodes: readonly string[]
   token: string
@@ -45,10 +42,7 @@ export class NodeChild {
   readonly #child: ChildProcess
   readonly #lines: string[] = []
 
-  /**
-   * `secret` signs the tokens of the node's observers; it is random by default. `ring`: how to enroll in a ring that
-   * authenticates its nodes.
-   */
+  /** `secret` signs observer tokens; random by default. `ring`: how to enroll in a ring that requires it. */
   constructor(
     program: NodeProgram,
     args: readonly string[],

@@ -17,10 +17,7 @@ export function offsetOf(samples: readonly ClockSample[]): ClockOffset {
   return { aheadMs: theirMs - (sentMs + gotMs) / 2, withinMs: (gotMs - sentMs) / 2 }
 }
 
-/**
- * The correction to apply to times. An estimate that is consistent with the previous correction, or with none, keeps
- * that.
- */
+/** The correction to apply to times. It stays as before, or becomes zero, if that is within the estimate's error. */
 export function correctionOf({ aheadMs, withinMs }: ClockOffset, before: number): number {
   if (Math.abs(aheadMs - before) <= withinMs) return before
   return Math.abs(aheadMs) <= withinMs ? 0 : aheadMs

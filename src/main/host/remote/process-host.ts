@@ -41,10 +41,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   view: NodeView | null = null
   #child: NodeChild | null = null
 
-  /**
-   * Starts the process and resolves when its node serves. Rejects with a LabFailure that includes the process's last
-   * output.
-   */
+  /** Starts the process and resolves when its node serves. Rejects with a LabFailure that quotes its last output. */
   async start(spec: NodeSpec): Promise<NodeView> {
     if (this.isClosed) throw new LabFailure('cancelled', 'lab was reset')
     if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)

@@ -1,7 +1,4 @@
-/**
- * The observer's connection to a node's process: sends commands, receives batches in our lab time, and reconnects when
- * cut.
- */
+/** A connection to a node's process: sends commands, receives batches in our lab time, and reconnects when cut. */
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { ChordError } from '../../chord/errors'
 import { columnsFromBytes } from '../../recorder/compression'
@@ -30,9 +27,7 @@ const CLOCK_ANSWER_MS = 3000
 /** The maximum clock drift between two comparisons, at 50 ppm. */
 const DRIFT_MS = CLOCK_EVERY_MS * 50e-6
 
-/**
- * A paused process or a dead machine leaves the connection open, so probe a process that has been quiet for this long.
- */
+/** A paused process or a dead machine leaves the connection open, so probe after this much quiet. */
 const QUIET_MS = 1000
 /** A process is silent if it does not reply within this time. */
 const SILENT_MS = 3000

@@ -6,9 +6,7 @@ import { ChunkedPort } from '../../util/chunked-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
 import type { FromHost, ToHost } from './messages'
 
-/**
- * Large enough for messages to die young. Half of it costs throughput; more costs memory and lengthens each collection.
- */
+/** Large enough for messages to die young. Half of it costs throughput; more costs memory and longer GC pauses. */
 const YOUNG_GENERATION_MB = 24
 /** With a higher limit, V8 lets the old generation grow fourfold between collections instead of twofold. */
 const OLD_GENERATION_MB = 2000
