@@ -1,7 +1,7 @@
 // npm run bench: builds and runs bench/index.ts; its options follow after `--`. With `--against` it runs in turns with another.
 import { buildBench, compare } from './lib/against.mjs'
 import { ensureBuilt } from './lib/build.mjs'
-import { runApp } from './lib/child.mjs'
+import { runApp } from '../src/main/cli/launch/child.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { ROOT, runScript } from './lib/project.mjs'
 import { setUpChromium, setUpDisplay, setUpElectron } from './lib/setup.mjs'

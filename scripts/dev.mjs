@@ -1,13 +1,13 @@
 // npm run dev: the desktop lab with hot reload of the window and restart of the main process.
-import { runApp } from './lib/child.mjs'
-import { findElectron, missingDisplay, needsNoSandbox } from './lib/electron.mjs'
+import { runApp } from '../src/main/cli/launch/child.mjs'
+import { findElectron, missingDisplay, needsNoSandbox } from '../src/main/cli/launch/electron.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { ROOT, complain, inRoot, runScript, print } from './lib/project.mjs'
 
 await runScript(async () => {
   await ensureInstalled()
   const noDisplay = missingDisplay()
-  const { path, missing } = noDisplay === null ? await findElectron() : { missing: noDisplay }
+  const { path, missing } = noDisplay === null ? await findElectron(ROOT) : { missing: noDisplay }
   if (path === undefined) {
     complain(`No window to develop in: ${missing}. Use npm run build and npm run serve.`)
     return 1
@@ -20,6 +20,6 @@ await runScript(async () => {
   const tool = inRoot('node_modules/electron-vite/bin/electron-vite.js')
   const rest = process.argv.length > 2 ? ['--', ...process.argv.slice(2)] : []
   const env = { ...process.env, ELECTRON_EXEC_PATH: path }
-  const { code, wasAsked } = await runApp(process.execPath, [tool, ...flags, ...rest], { cwd: ROOT, env })
-  return wasAsked ? 0 : code
+  const { code, wasStopped } = await runApp(process.execPath, [tool, ...flags, ...rest], { cwd: ROOT, env })
+  return wasStopped ? 0 : code
 })

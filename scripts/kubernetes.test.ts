@@ -5,7 +5,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import { describe, expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { contactsOf, waitForContacts } from '../resources/kubernetes/start.mjs'
-import { buildProgram } from '../src/main/cli/program'
+import { nodeCommand } from '../src/main/cli/node/node'
 import { ran } from '../src/main/cli/test/testing'
 import { inRoot } from './lib/project.mjs'
 
@@ -98,8 +98,7 @@ describe('the manifests', () => {
     expect([serviceName, ...hosts].sort()).toEqual([serviceName, ...services].sort())
     const held = [...volumes, ...volumeClaimTemplates.map(({ metadata }) => metadata)]
     expect(volumeMounts.map(({ name }) => name).sort()).toEqual(held.map(({ name }) => name).sort())
-    const node = buildProgram(async () => undefined).commands.find((command) => command.name() === 'node')
-    const options = node?.options.map(({ long }) => long)
+    const options = Object.keys(nodeCommand.options).map((name) => `--${name}`)
     expect(options).toEqual(expect.arrayContaining(args.map((arg) => arg.split('=')[0])))
   })
 })
@@ -110,7 +109,7 @@ it.each(['10.0.0.0/33', '0.0.0.0/0', '10.0.0.1', '*.com', 'ring.example', 'fd00:
     const { code, err } = await ran('node', '--peers', network)
     expect([code, err.split('\n')[0]]).toEqual([
       2,
-      `torus-lab: --peers is no network such as 10.244.0.0/16 or *.ring.example: ${network}`
+      `torus-lab: --peers is not a network such as 10.244.0.0/16 or *.ring.example: ${network}`
     ])
   }
 )

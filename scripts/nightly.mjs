@@ -8,15 +8,18 @@ process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
 process.env.TORUS_LAB_CHURNS ??= '50'
 
 const app = inRoot('out/main/cli.cjs')
+/** A simulator search with a time limit. It fails if fewer than a tenth of its seeds were run. */
+const sim = (seeds, minutes, ...args) =>
+  [app, 'sim', ...args, '--seeds', seeds, '--min-seeds', seeds / 10, '--minutes', minutes].map(String)
 const SEARCHES = [
-  [app, 'sim', '--seeds', '5000', '--minutes', '30'],
-  [app, 'sim', '--seeds', '8000', '--replicas', 'drawn', '--clients', 'drawn', '--minutes', '30'],
-  [app, 'sim', '--seeds', '4000', '--replicas', '3', '--places', 'drawn', '--clients', 'drawn', '--minutes', '20'],
+  sim(5000, 30),
+  sim(8000, 30, '--replicas', 'drawn', '--clients', 'drawn'),
+  sim(4000, 20, '--replicas', '3', '--vnodes', 'drawn', '--clients', 'drawn'),
   [app, 'verify'],
   [app, 'verify', '--handoff'],
   [app, 'verify', '--views'],
   [app, 'verify', '--group', '--nightly'],
-  [app, 'sim', '--group', '--seeds', '100000', '--minutes', '60'],
+  sim(100000, 60, '--group'),
   [inRoot('scripts/fuzz.mjs'), '--messages', '1000000'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches', '--project=rings'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],

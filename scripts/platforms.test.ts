@@ -63,10 +63,10 @@ describe.each(['linux', 'darwin', 'win32'])('on %s', (platform) => {
 
   it('a lab that is asked to stop closes by itself', () => {
     const lab = `for (const wish of ['SIGTERM', 'disconnect']) process.on(wish, () => process.exit(0)); console.log('up')`
-    const text = `import { runApp } from './scripts/lib/child.mjs'
+    const text = `import { runApp } from './src/main/cli/launch/child.mjs'
 const onLine = () => process.emit('SIGINT', 'SIGINT')
 console.log(JSON.stringify(await runApp(process.execPath, ['--eval', ${JSON.stringify(lab)}], { onLine })))`
-    expect(JSON.parse(on(platform, text).split('\n')[1] ?? '')).toMatchObject({ code: 0, wasAsked: true })
+    expect(JSON.parse(on(platform, text).split('\n')[1] ?? '')).toMatchObject({ code: 0, wasStopped: true })
   })
 
   it('an Electron is found by the name that it has there', () => {
@@ -74,7 +74,7 @@ console.log(JSON.stringify(await runApp(process.execPath, ['--eval', ${JSON.stri
     const program = join(folder, platform, names[platform as keyof typeof names])
     mkdirSync(dirname(program), { recursive: true })
     writeFileSync(program, '', { mode: 0o755 })
-    const text = `import { findElectron } from './scripts/lib/electron.mjs'; console.log((await findElectron()).path)`
+    const text = `import { findElectron } from './src/main/cli/launch/electron.mjs'; console.log((await findElectron(process.cwd())).path)`
     expect(on(platform, text, { ELECTRON_OVERRIDE_DIST_PATH: platform })).toBe(`${program}\n`)
   })
 })

@@ -9,7 +9,7 @@ import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
 import { complain, inRoot, requireNode, run, print } from './lib/project.mjs'
 import { addResults, noResults, playwrightResults, searchFailure, slowestFiles, vitestResults } from './lib/results.mjs'
-import { setUpChromium, setUpDisplay, setUpElectron, setUpShells } from './lib/setup.mjs'
+import { setUpChromium, setUpDisplay, setUpElectron, setUpUnitTestTools } from './lib/setup.mjs'
 
 requireNode(20, 19)
 
@@ -29,7 +29,8 @@ const PARTS = {
 const isCi = Boolean(process.env.CI)
 
 async function unitSuite({ projects }, more) {
-  if (isCi && projects.includes('rings')) await setUpShells()
+  // An empty list means all projects.
+  if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpUnitTestTools()
   const report = inRoot('test-results/unit.json')
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
   const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
@@ -44,6 +45,8 @@ async function unitSuite({ projects }, more) {
  */
 async function simulatorSuite(_part, more) {
   const seeds = 100
+  // CI must run every seed, however slow its machine is. Elsewhere the time limit keeps the suite short.
+  const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
     [],
     ...['2', '3', 'drawn'].map((copies, i) => [
@@ -53,7 +56,7 @@ async function simulatorSuite(_part, more) {
   ]
   const results = await Promise.all(
     searches.map(async (search) => {
-      const args = [inRoot('out/main/cli.cjs'), 'sim', ...search, '--seeds', `${seeds}`, '--minutes', '3', ...more]
+      const args = [inRoot('out/main/cli.cjs'), 'sim', ...search, '--seeds', `${seeds}`, ...limits, ...more]
       const { code, output } = await run(process.execPath, args, { quiet: true })
       print(output)
       return code === 0 ? { ...noResults(), passed: 1 } : { ...noResults(), failed: [searchFailure(output)] }

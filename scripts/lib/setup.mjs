@@ -1,7 +1,7 @@
 /** What the end-to-end tests need of the machine: a Chromium, a display, an Electron. Says why where one is missing. */
 import { existsSync } from 'node:fs'
-import { findElectron } from './electron.mjs'
-import { inRoot, run, print } from './project.mjs'
+import { findElectron } from '../../src/main/cli/launch/electron.mjs'
+import { ROOT, inRoot, run, print } from './project.mjs'
 
 const isDebianRoot = () => process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/apt-get')
 
@@ -44,11 +44,21 @@ export async function setUpChromium() {
   return code === 0 ? {} : { missing: `Chromium cannot be downloaded: ${output.trim().split('\n').at(-1)}` }
 }
 
-/** The shells whose completion is tested, where they can be installed; without one its test is left out. */
-export async function setUpShells() {
-  const missing = []
-  for (const shell of ['zsh', 'fish']) if (!(await isOnPath(shell))) missing.push(shell)
-  if (missing.length > 0 && isDebianRoot()) await aptInstall(missing)
+/** Programs that unit tests run, with their Debian packages: shells for completion, the rest for `machines`. */
+const UNIT_TEST_TOOLS = {
+  zsh: 'zsh',
+  fish: 'fish',
+  ip: 'iproute2',
+  mount: 'mount',
+  nsenter: 'util-linux',
+  unshare: 'util-linux'
+}
+
+/** Installs the missing ones where possible. Each test reports a tool that it still lacks. */
+export async function setUpUnitTestTools() {
+  const missing = new Set()
+  for (const [program, name] of Object.entries(UNIT_TEST_TOOLS)) if (!(await isOnPath(program))) missing.add(name)
+  if (missing.size > 0 && isDebianRoot()) await aptInstall([...missing])
 }
 
 /** How a program gets a display: `{ wrap }` is the command to put in front, or `{ missing }` with the reason. */
@@ -74,6 +84,6 @@ export async function setUpElectron() {
       print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
     }
   }
-  const { missing } = await findElectron()
+  const { missing } = await findElectron(ROOT)
   return missing === undefined ? { folder: override ?? null } : { missing }
 }

@@ -1,6 +1,6 @@
 /** Composition root of the desktop app. */
 import { version } from '../../package.json'
-import { COMMANDS } from './cli/command-names'
+import { COMMANDS } from './cli/program'
 import { createLab } from './lab/create-lab'
 import type { Lab } from './lab/lab'
 import { threadedReader } from './lab/import/reader'
@@ -10,11 +10,11 @@ import { threadedHost } from './host/thread/worker-host'
 import { MAX_FORK_TOOK_MS } from '../shared/limits'
 import { runProgram } from './desktop/program'
 
-let made: Lab | null = null
+let created: Lab | null = null
 
 runProgram({
   createLab: (settingsFolder, { ring, threads, data, passphrase, torusToken }) =>
-    (made = createLab({
+    (created = createLab({
       connect: threadedHost(BUNDLE.hostEntry),
       threads: threads ?? 'auto',
       program: nodeProgram(),
@@ -27,18 +27,18 @@ runProgram({
       passphrase,
       torusToken
     })),
-  // Loaded only when asked for: the window starts sooner without.
+  // Loaded on demand, so that the window opens sooner.
   openApi: async (lab, { port, settings }) => {
     const { labRest } = await import('./gateway/rest/lab-rest')
     const rest = labRest(lab, {
       ...settings,
       host: '127.0.0.1',
       version,
-      onPorts: (ports) => void made?.setHttpPorts(ports)
+      onPorts: (ports) => void created?.setHttpPorts(ports)
     })
     return { port: await rest.listen(port), close: () => rest.close() }
   },
-  commands: () => COMMANDS,
-  // The same.
+  commands: COMMANDS,
+  // Also loaded on demand.
   runCommand: async (args) => (await import('./cli/run')).runCommandLine(args)
 })

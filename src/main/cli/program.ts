@@ -1,119 +1,99 @@
-/** All commands of `torus-lab`, as one tree that help and completion are made of. */
-import type { Command } from 'commander'
-import { EXIT } from '../startup/exit-codes'
-import { WINDOW_OPTIONS } from '../startup/lab-options'
-import { usageOf as explain } from '../startup/options'
-import { print } from '../startup/pipes'
-import { addCertCommand } from './commands/cert'
-import { addCheckNodeCommand } from './verify/check-node'
-import { addCompletionCommand } from './commands/completion'
-import { parser, refuseTwice } from './command'
-import { addImportCommand } from './commands/import'
-import { addKeyCommands } from './commands/keys'
-import { addNodeCommand } from './node/node'
-import { addNodeRingCommand } from './node/ring'
-import { addRingCommands } from './commands/ring'
-import { addGroupCommands } from './commands/group'
-import { addOrderCommand } from './commands/order'
-import { addTokenCommand } from './commands/token'
+/** The commands of `torus-lab`. This module imports none of them, so the desktop app can list them at no cost. */
+import type { Commands } from '../startup/options'
 
-type Finish = (code: Promise<number>) => Promise<void>
-
-/** A command that reads its arguments by a table of its own. It is loaded when it runs: the others start sooner without. */
-interface OwnReader {
-  readonly name: string
-  readonly description: string
-  readonly load: () => Promise<{ readonly USAGE: string; run(args: string[]): Promise<number> }>
-}
-
-const OWN_READERS: readonly OwnReader[] = [
-  { name: 'serve', description: 'start the lab and open it in the browser', load: () => import('./commands/serve') },
-  {
-    name: 'attach',
-    description: 'show the ring of other processes, found from one of its nodes, in the browser',
-    load: () => import('./commands/attach')
+export const COMMANDS: Commands = {
+  serve: {
+    description: 'start the lab and open it in the browser',
+    load: async () => (await import('./commands/serve')).serveCommand
   },
-  {
-    name: 'sim',
-    description: 'run rings under faults over simulated time and network',
-    load: () => import('./verify/sim')
+  node: {
+    description: 'run one node in this process until it is stopped',
+    load: async () => (await import('./node/node')).nodeCommand
   },
-  { name: 'verify', description: 'check the ring protocol exhaustively', load: () => import('./verify/verify') },
-  {
-    name: 'torture',
+  ring: {
+    description: 'run a ring of node processes until it is stopped',
+    load: async () => (await import('./node/ring')).ringCommand
+  },
+  token: {
+    description: 'create a token for a client of a ring',
+    load: async () => (await import('./commands/token')).tokenCommand
+  },
+  cert: {
+    description: "issue or revoke a certificate of a ring's certificate authority",
+    load: async () => (await import('./commands/cert')).certCommand
+  },
+  put: { description: 'store a value under a key', load: async () => (await import('./commands/keys')).putCommand },
+  get: {
+    description: 'print the value of a key; exit code 1 if there is none',
+    load: async () => (await import('./commands/keys')).getCommand
+  },
+  delete: { description: 'delete a key', load: async () => (await import('./commands/keys')).deleteCommand },
+  lookup: {
+    description: "print a key's owner and the route to it",
+    load: async () => (await import('./commands/keys')).lookupCommand
+  },
+  import: {
+    description: 'store the keys of a JSON or CSV file, after counting those that already exist',
+    load: async () => (await import('./commands/import')).importCommand
+  },
+  order: {
+    description: 'send a command to a service on a lab node, such as `time follow 12da`',
+    load: async () => (await import('./commands/order')).orderCommand
+  },
+  group: {
+    description: 'form and use a Raft group of lab nodes (docs/raft.md)',
+    load: async () => (await import('./commands/group')).groupCommand
+  },
+  status: {
+    description: "list the ring's nodes; exit code 1 if the ring is unhealthy",
+    load: async () => (await import('./commands/ring')).statusCommand
+  },
+  watch: {
+    description: "print the ring's events until stopped",
+    load: async () => (await import('./commands/ring')).watchCommand
+  },
+  snapshot: {
+    description: 'export, check or compare snapshots of a ring',
+    load: async () => (await import('./commands/ring')).snapshotCommand
+  },
+  'check-node': {
+    description: 'check that a custom node follows the protocol; exit code 1 if not',
+    load: async () => (await import('./verify/check-node')).checkNodeCommand
+  },
+  attach: {
+    description: 'show a running ring in the browser, given one of its nodes',
+    load: async () => (await import('./commands/attach')).attachCommand
+  },
+  sim: {
+    description: 'run rings under faults, with simulated time and network',
+    load: async () => (await import('./verify/sim')).simCommand
+  },
+  verify: {
+    description: 'model-check the ring protocol exhaustively',
+    load: async () => (await import('./verify/verify')).verifyCommand
+  },
+  torture: {
     description: 'kill, hang and cut off real nodes while clients read and write',
-    load: () => import('./verify/torture')
+    load: async () => (await import('./verify/torture')).tortureCommand
   },
-  {
-    name: 'machines',
-    description: 'kill, cut off and restart hosts of a ring in network namespaces while clients write',
-    load: () => import('./verify/machines')
+  machines: {
+    description: "kill, cut off and restart a ring's hosts (network namespaces) while clients write",
+    load: async () => (await import('./verify/machines')).machinesCommand
   },
-  {
-    name: 'scenario',
-    description: 'play scenario files on real nodes or in the simulator',
-    load: () => import('./commands/scenario')
+  scenario: {
+    description: 'run scenario files on real nodes or in the simulator',
+    load: async () => (await import('./commands/scenario')).scenarioCommand
   },
-  {
-    name: 'check',
-    description: 'play one scenario file and say whether its expectations were met',
-    load: () => import('./commands/check')
+  check: {
+    description: 'run one scenario file and report whether its expectations were met',
+    load: async () => (await import('./commands/scenario')).checkCommand
   },
-  { name: 'paper', description: 'reproduce the figures of the Chord papers', load: () => import('./verify/paper') }
-]
-
-const REST = `
-without a command the lab opens in its window, or where there is no Electron in the browser:
-${explain(WINDOW_OPTIONS)}
-
-exit codes: 0 done · 1 the answer is no, or the ring did not answer · 2 bad input, named in one sentence
-            sim and verify: 1 safety broken · 3 liveness broken · 4 crash; docs/command-line.md has all
-`
-
-/** The tree; `finish` is given the exit code of the command that runs. */
-export function buildProgram(finish: Finish): Command {
-  const program = parser('torus-lab')
-    .description('a laboratory for Chord rings; most commands work on any node of a ring, or on a lab')
-    .usage('[options] [FILE] | torus-lab COMMAND [options]')
-    .enablePositionalOptions()
-    .addHelpText('after', REST)
-  addOwnReader(program, finish, OWN_READERS[0] as OwnReader)
-  addNodeCommand(program, finish)
-  addNodeRingCommand(program, finish)
-  addTokenCommand(program, finish)
-  addCertCommand(program, finish)
-  addKeyCommands(program, finish)
-  addImportCommand(program, finish)
-  addOrderCommand(program, finish)
-  addGroupCommands(program, finish)
-  addRingCommands(program, finish)
-  addCheckNodeCommand(program, finish)
-  for (const one of OWN_READERS.slice(1)) addOwnReader(program, finish, one)
-  addCompletionCommand(program, usageOf, finish)
-  refuseTwice(program)
-  return program
-}
-
-/** The text that a command prints for --help, where it reads its arguments itself; null for all others. */
-async function usageOf(name: string): Promise<string | null> {
-  const reader = OWN_READERS.find((one) => one.name === name)
-  return reader === undefined ? null : (await reader.load()).USAGE
-}
-
-function addOwnReader(program: Command, finish: Finish, { name, description, load }: OwnReader): void {
-  const start = async (args: string[]): Promise<number> => {
-    const { USAGE, run } = await load()
-    if (!args.includes('--help') && !args.includes('-h')) return run(args)
-    print(USAGE)
-    return EXIT.done
+  paper: {
+    description: 'reproduce the figures of the Chord papers',
+    load: async () => (await import('./verify/paper')).paperCommand
+  },
+  completion: {
+    description: 'print a shell completion script',
+    load: async () => (await import('./commands/completion')).completionCommand(COMMANDS)
   }
-  program
-    .command(name)
-    .description(description)
-    .usage('[options]')
-    .helpOption(false)
-    .allowUnknownOption()
-    .passThroughOptions()
-    .argument('[args...]')
-    .action((args: string[]) => finish(start(args)))
 }

@@ -1,53 +1,67 @@
-/** Runs a command line, of the repository or of the installed program, and says what is wrong with it. */
+/** Runs a `torus-lab` command line, in Node or in the desktop app, and turns errors into messages and exit codes. */
 import { existsSync } from 'node:fs'
-import { type Command, CommanderError } from 'commander'
+import { CommanderError } from 'commander'
 import { messageOf } from '../../shared/util/errors'
-import { isLink } from '../startup/command-line'
-import { isBadInput } from '../startup/options'
+import { isLink, mainHelp } from '../startup/command-line'
+import { buildCommand, isBadInput } from '../startup/options'
 import { ClosedPipe, onClosedPipe } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
-import { buildProgram } from './program'
+import { COMMANDS } from './program'
 import { guardTerminal } from './terminal'
 
 /** Runs the command that `args` name; never throws. Returns the exit code. */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
-  // A reader that has seen enough (`| head -1`) ends a command; one that holds nodes is asked to stop (stop.ts).
+  // A closed pipe (`| head -1`) ends the command. Commands that run nodes shut down gracefully instead (stop.ts).
   onClosedPipe(() => process.exit(EXIT.unread))
   const unguard = [process.stdout, process.stderr].map(guardTerminal)
-  let code: number = EXIT.done
-  const program = buildProgram(async (running) => {
-    code = await running
-  })
   try {
-    if (asksForLab(args, program)) return await (await import('./commands/window')).openLab(args)
-    // `help` as people type it; the name of a command after it asks about that one.
-    const asked = args[0] === 'help' ? [...args.slice(1, 2), '--help'] : [...args]
-    await program.parseAsync(asked, { from: 'user' })
+    if (isForWindow(args)) return await (await import('./commands/window')).openLab(args, COMMANDS)
+    const code = await runCommand(args[0] === 'help' ? [...args.slice(1, 2), '--help'] : args)
     await written(process.stdout)
     return code
   } catch (cause) {
-    // Help that nobody asked for says that the command is not whole.
+    // Commander has printed help: on request, or because a subcommand is missing.
     if (cause instanceof CommanderError) return cause.exitCode === 0 ? EXIT.done : EXIT.badInput
     if (cause instanceof ClosedPipe) return EXIT.unread
     const message = messageOf(cause)
     const isUsage = isBadInput(cause)
     process.stderr.write(`torus-lab: ${message}\n`)
-    // For people: whoever started this process shows its last line as the reason.
+    // Only on a terminal: a parent process reports the last line as the reason.
     if (isUsage && process.stderr.isTTY)
-      process.stderr.write('torus-lab --help lists the commands, torus-lab COMMAND --help their options\n')
+      process.stderr.write('Run torus-lab --help for the commands, or torus-lab COMMAND --help for options.\n')
     return isUsage ? EXIT.badInput : EXIT.failed
   } finally {
     for (const undo of unguard) undo()
   }
 }
 
-/** Whether a command line names no command, but what the window takes: options, a file or a link. */
-function asksForLab([first = '--']: readonly string[], { commands }: Command): boolean {
-  if (first === '--help' || first === '-h' || commands.some((one) => one.name() === first)) return false
+/** Loads only the command that is named, and runs it. */
+async function runCommand([name = '', ...given]: readonly string[]): Promise<number> {
+  const spec = Object.hasOwn(COMMANDS, name) ? await COMMANDS[name]?.load() : undefined
+  let rest = given
+  if (spec !== undefined && 'strict' in spec) {
+    // As released, these commands ignore a leading `--`, and print help whatever else is given.
+    if (rest[0] === '--') rest = rest.slice(1)
+    if (rest.includes('--help') || rest.includes('-h')) rest = ['--help']
+  }
+  // The other commands are listed so that commander can suggest one for a typo.
+  const commands = Object.fromEntries(
+    Object.entries(COMMANDS).map(([one, { description }]) => [one, { description, ...(one === name ? spec : {}) }])
+  )
+  let code: number = EXIT.done
+  const program = buildCommand('torus-lab', { commands }, rest, (result) => void (code = result))
+  program.helpInformation = () => mainHelp(COMMANDS)
+  await program.parseAsync([name, ...rest], { from: 'user' })
+  return code
+}
+
+/** Whether the command line starts with a window option, a file or a link rather than a command. */
+function isForWindow([first = '--']: readonly string[]): boolean {
+  if (['--help', '-h'].includes(first) || Object.hasOwn(COMMANDS, first)) return false
   return first.startsWith('-') || isLink(first) || /[./\\]/.test(first) || existsSync(first)
 }
 
-/** Resolves when all of the answer has left, which on a pipe may be later than its writing. */
+/** Resolves when the output is flushed; writes to a pipe can be asynchronous. */
 function written(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => stream.write('', () => resolve()))
 }

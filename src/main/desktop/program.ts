@@ -5,15 +5,15 @@ import { MAX_SNAPSHOT_CHARS } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
 import { type Start, readCommandLine } from '../startup/command-line'
 import { EXIT } from '../startup/exit-codes'
-import { isBadInput } from '../startup/options'
+import { type Commands, isBadInput } from '../startup/options'
 import { onClosedPipe } from '../startup/pipes'
 import { checkRegular } from '../util/regular-file'
 import { type DesktopParts, runDesktop } from './desktop'
 
 /** The parts that belong to other rooms. */
 export interface Program extends DesktopParts {
-  /** The names of the commands that need no window. */
-  commands(): readonly string[]
+  /** The commands that need no window. */
+  readonly commands: Commands
   /** Runs one of them, its name first; resolves with the exit code. */
   runCommand(args: string[]): Promise<number>
 }
@@ -22,8 +22,8 @@ export interface Program extends DesktopParts {
 export function runProgram({ commands, runCommand, ...parts }: Program): void {
   // The window goes on when the terminal that started it is gone.
   onClosedPipe(() => undefined)
-  const start = commandLine(commands())
-  if (start.kind === 'say') {
+  const start = commandLine(commands)
+  if (start.kind === 'print') {
     process.stdout.write(start.text)
     return process.exit(EXIT.done)
   }
@@ -40,7 +40,7 @@ export function runProgram({ commands, runCommand, ...parts }: Program): void {
 }
 
 /** Ends the program when the command line cannot be followed. */
-function commandLine(commands: readonly string[]): Start {
+function commandLine(commands: Commands): Start {
   try {
     const start = readCommandLine(ownArguments(), app.getVersion(), commands)
     if (start.kind === 'window' && start.file !== null) checkRegular(start.file, MAX_SNAPSHOT_CHARS)
@@ -85,7 +85,7 @@ function fail(sentence: string, code: number): never {
 }
 
 /** Chromium wants a display even where it shows nothing; without one it would end with no word of ours. */
-function missingDisplay(start: Exclude<Start, { kind: 'say' }>): string | null {
+function missingDisplay(start: Exclude<Start, { kind: 'print' }>): string | null {
   const hasPlatform = app.commandLine.hasSwitch('ozone-platform')
   if (process.platform !== 'linux' || hasPlatform || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'])
     return null

@@ -1,31 +1,30 @@
-/** What the command line says of the REST door, for whoever opens one. */
+/** Command-line options of the REST API, shared by the desktop app, `serve` and `node`. */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { writeNew } from '../util/write-whole'
 import { flag, OptionError, type Options, valued } from './options'
 import { secretIn } from './secret-file'
 
-/** Shortest token that is taken: anything less can be guessed. */
+/** A shorter token could be guessed. */
 const MIN_TOKEN_CHARS = 16
-/** Names the token without writing it on a command line, where every program of the machine can read it. */
+/** Keeps the token off the command line, which every process on the computer can read. */
 const TOKEN_VARIABLE = 'TORUS_LAB_TOKEN'
 
-/** Options of the REST door. */
 export const API_OPTIONS = {
   'token-file': valued(
     'FILE',
-    `token of the REST door; the file is made when it is missing (${TOKEN_VARIABLE}, or a new one that is printed)`
+    `file with the API token, created if missing (default: ${TOKEN_VARIABLE}, or a new token that is printed)`
   ),
-  'allow-origin': { ...valued('URL', 'let pages of this origin call the REST door with the token'), multiple: true },
-  'trust-origin': { ...valued('URL', "let pages of this origin use Torus's routes without a token"), multiple: true },
-  'allow-host': { ...valued('NAME', 'let the REST door answer to this name too'), multiple: true },
-  'node-ports': flag('an HTTP port for each node, as Torus has them'),
+  'allow-origin': valued('URL', 'let pages from this origin call the API with the token', { multiple: true }),
+  'trust-origin': valued('URL', 'let pages from this origin use the Torus routes without a token', { multiple: true }),
+  'allow-host': valued('NAME', 'also accept API requests for this host name', { multiple: true }),
+  'node-ports': flag('open an HTTP port for each node, as Torus does'),
   otlp: valued('URL', 'send traces to this OpenTelemetry collector')
 } as const satisfies Options
 
 export interface ApiSettings {
   token: string
-  /** Where the token comes from, for whoever has to find it; null when it is new and nobody knows it yet. */
+  /** The file or variable that holds the token; null for a newly generated one. */
   tokenFrom: string | null
   allowOrigins: string[]
   trustOrigins: string[]
@@ -37,7 +36,7 @@ export interface ApiSettings {
 
 type Values = { [K in keyof typeof API_OPTIONS]?: string | string[] | boolean | undefined }
 
-/** Reads the options of the REST door; throws OptionError that names the bad one. */
+/** Checks the API options. Throws OptionError. */
 export function apiSettings(values: Values, env: NodeJS.ProcessEnv = process.env): ApiSettings {
   const file = values['token-file']
   return {
@@ -50,10 +49,10 @@ export function apiSettings(values: Values, env: NodeJS.ProcessEnv = process.env
   }
 }
 
-/** Where programs ask and with what, in a sentence. */
+/** The line that tells the user the API's address and token. */
 export function apiAnnouncement(host: string, port: number, { token, tokenFrom }: ApiSettings): string {
   const name = host.includes(':') ? `[${host}]` : host
-  return `Programs ask http://${name}:${port}/api with the token ${tokenFrom === null ? token : `of ${tokenFrom}`}`
+  return `REST API: http://${name}:${port}/api (token${tokenFrom === null ? `: ${token}` : ` from ${tokenFrom}`})`
 }
 
 type Token = Pick<ApiSettings, 'token' | 'tokenFrom'>
@@ -68,9 +67,9 @@ function tokenOfFile(file: string): Token {
   return { token: fileToken(file, 'token'), tokenFrom: file }
 }
 
-/** The token or secret in `file`, which is made when it is missing; `noun` names it in errors. Throws OptionError or FileError. */
+/** Reads the token or secret in `file`, creating it if missing; `noun` names it in errors. Throws OptionError or FileError. */
 export function fileToken(file: string, noun: 'token' | 'secret'): string {
-  // Nobody else may read it.
+  // Readable by the owner only.
   if (!existsSync(file)) writeNew(file, `${newToken()}\n`, true)
   return checked(secretIn(file, noun), file, noun)
 }
@@ -78,12 +77,11 @@ export function fileToken(file: string, noun: 'token' | 'secret'): string {
 function checked(token: string, where: string, noun = 'token'): string {
   if (token.length < MIN_TOKEN_CHARS)
     throw new OptionError(`${noun} too short: ${token.length} characters in ${where} (at least ${MIN_TOKEN_CHARS})`)
-  if (!/^[\x21-\x7e]+$/.test(token))
-    throw new OptionError(`${noun} holds spaces or other than ASCII characters: ${where}`)
+  if (!/^[\x21-\x7e]+$/.test(token)) throw new OptionError(`${noun} contains spaces or non-ASCII characters: ${where}`)
   return token
 }
 
-/** A token as good as any password: 256 random bits. */
+/** 256 random bits. */
 function newToken(): string {
   return randomBytes(32).toString('base64url')
 }

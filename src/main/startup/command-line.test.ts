@@ -5,7 +5,8 @@ import { describe, expect, test } from 'vitest'
 import { OptionError } from './options'
 import { readCommandLine } from './command-line'
 
-const COMMANDS = ['serve', 'get']
+const command = { description: '', load: () => Promise.reject(new Error('not loaded here')) }
+const COMMANDS = { serve: command, get: command }
 const read = (...args: string[]) => readCommandLine(args, '1.2.3', COMMANDS)
 
 describe('command line of the installed program', () => {
@@ -13,7 +14,7 @@ describe('command line of the installed program', () => {
     expect(read()).toEqual({ kind: 'window', ring: {}, file: null, link: null, profile: null, api: null })
   })
 
-  test('opens an HTTP door when it is asked for one', () => {
+  test('opens the REST API on request', () => {
     const api = { port: 8080, settings: { allowOrigins: ['http://localhost:3000'], nodePorts: true, otlp: null } }
     expect(read('--api-port', '8080', '--allow-origin=http://localhost:3000', '--node-ports')).toMatchObject({ api })
     expect(() => read('--otlp', 'http://127.0.0.1:4318')).toThrow(new OptionError('--otlp needs --api-port'))
@@ -59,7 +60,7 @@ describe('command line of the installed program', () => {
       new OptionError('more than one link: torus-lab://node/8f22')
     )
     expect(read('file:///tmp/a%20b.torus.json')).toMatchObject({ file: resolve('/tmp/a b.torus.json') })
-    expect(() => read('file://elsewhere/%')).toThrow(new OptionError('no file of this machine: file://elsewhere/%'))
+    expect(() => read('file://elsewhere/%')).toThrow(new OptionError('not a local file: file://elsewhere/%'))
   })
 
   test('hands what follows a command to it, and nothing that is for Chromium', () => {
@@ -74,9 +75,32 @@ describe('command line of the installed program', () => {
     expect(() => read('--nodes=3', '--nodes=4')).toThrow(new OptionError('option given twice: --nodes'))
   })
 
-  test('says version and usage', () => {
-    expect(read('--version')).toEqual({ kind: 'say', text: 'torus-lab 1.2.3\n' })
-    expect(read('--help')).toMatchObject({ kind: 'say', text: expect.stringContaining('--open FILE') })
+  test('takes --places as the old name of --vnodes', () => {
+    expect(read('--vnodes', '4')).toMatchObject({ ring: { places: 4 } })
+    expect(read('--places=4')).toEqual(read('--vnodes', '4'))
+    expect(() => read('--vnodes=4', '--places=4')).toThrow(new OptionError('option given twice: --places'))
+  })
+
+  test('takes one value for each use of a repeatable option', () => {
+    const origins = ['http://localhost:1', 'http://localhost:2']
+    const args = origins.flatMap((origin) => ['--allow-origin', origin])
+    expect(read('--api-port=0', ...args, 'a.torus.json')).toMatchObject({
+      api: { settings: { allowOrigins: origins } },
+      file: resolve('a.torus.json')
+    })
+  })
+
+  test('tells values from options', () => {
+    expect(read('--open=-a')).toMatchObject({ file: resolve('-a') })
+    expect(read('--', '--nodes')).toMatchObject({ file: resolve('--nodes') })
+    expect(() => read('--open', '--nodes=3')).toThrow(new OptionError('--open is missing its value'))
+    expect(() => read('--nodes', '-1')).toThrow('--nodes is not a whole number from 0 to 1024: -1')
+    expect(() => read('--version=2')).toThrow(new OptionError('--version takes no value: 2'))
+  })
+
+  test('prints version and usage', () => {
+    expect(read('--version')).toEqual({ kind: 'print', text: 'torus-lab 1.2.3\n' })
+    expect(read('--help')).toMatchObject({ kind: 'print', text: expect.stringContaining('--open FILE') })
   })
 
   test('names what it does not know', () => {

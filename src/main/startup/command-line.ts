@@ -1,19 +1,19 @@
-/** The command line of the program with the window. Chromium reads the same one: its switches pass, anything else is named. */
+/** The desktop app's command line. Chromium reads it too, so its switches are skipped; any other unknown option is an error. */
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LINK_SCHEME } from '../../shared/limits'
 import { API_OPTIONS, type ApiSettings, apiSettings } from './api-options'
 import { type LabStart, labStart, WINDOW_OPTIONS } from './lab-options'
-import { OptionError, readOptions, usageOf, type Values, wholeNumber } from './options'
+import { buildCommand, type Commands, OptionError, parseArguments, type Values, wholeNumber } from './options'
 
 /** What the command line asks for. */
 export type Start =
-  | { kind: 'say'; text: string }
-  /** A command that needs no window; `args` are its name and what follows. */
+  | { kind: 'print'; text: string }
+  /** A command that needs no window; `args` starts with its name. */
   | { kind: 'command'; args: string[] }
   | ({ kind: 'window' } & WindowStart)
 
-/** `file` is the snapshot to open, `link` what to show of the ring; `profile` the folder of settings and logs. */
+/** `file` is the snapshot to open, `link` a torus-lab: link to follow, `profile` the folder for settings and logs. */
 export interface WindowStart extends LabStart {
   readonly file: string | null
   readonly link: string | null
@@ -21,24 +21,30 @@ export interface WindowStart extends LabStart {
   readonly api: ApiStart | null
 }
 
-/** The HTTP door beside the window, where somebody asked for one. */
+/** The REST API that `--api-port` opens beside the window. */
 export interface ApiStart {
-  /** 0 picks a free one. */
+  /** 0 picks a free port. */
   port: number
   settings: ApiSettings
 }
 
-const USAGE = `usage: torus-lab [options] [FILE]
-
-  FILE                   open a snapshot, as --open does
-  torus-lab:LINK         show what a copied link names
-${usageOf(WINDOW_OPTIONS)}
-
-torus-lab COMMAND        what needs no window: serve, node, put, get, status and more;
-                         torus-lab COMMAND --help explains each, docs/command-line.md all
+/** The text of `torus-lab --help`, in the desktop app and on the command line. */
+export function mainHelp(commands: Commands): string {
+  const help = buildCommand('torus-lab', {
+    description:
+      'a laboratory for Chord rings; without a command, it opens the lab in a window, or in the browser if there is no Electron',
+    arguments: { '[FILE]': 'a snapshot to open, as with --open', '[LINK]': 'a copied torus-lab: link to follow' },
+    options: WINDOW_OPTIONS,
+    commands: Object.fromEntries(Object.entries(commands).map(([name, { description }]) => [name, { description }]))
+  }).usage('[options] [FILE] [LINK] | torus-lab COMMAND [options]')
+  return `${help.helpInformation()}
+torus-lab COMMAND --help explains a command; docs/command-line.md covers all.
+Exit codes: 0 success, 1 negative result or no answer, 2 bad input.
+sim and verify: 1 safety violation, 3 liveness violation, 4 crash.
 `
+}
 
-/** Switches of Chromium and Electron that people or systems give to a desktop program. */
+/** Chromium and Electron switches that users or desktop environments pass to an app. */
 const CHROMIUM_SWITCHES = new Set(
   `allow-file-access-from-files auto-detect class disable-dev-shm-usage disable-features disable-gpu
   disable-gpu-compositing disable-gpu-sandbox disable-hang-monitor disable-seccomp-filter-sandbox
@@ -57,15 +63,27 @@ const isForChromium = (arg: string): boolean =>
 /** Whether an argument is one of our links rather than a file. */
 export const isLink = (text: string): boolean => text.toLowerCase().startsWith(LINK_SCHEME)
 
-/** Reads the arguments after the program's name. `commands` are the words that ask for no window. Throws OptionError. */
-export function readCommandLine(args: readonly string[], version: string, commands: readonly string[]): Start {
+function withoutChromium(args: readonly string[]): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length
-  const ours = args.filter((arg, i) => i > end || !isForChromium(arg))
-  // What follows a command is judged by it.
-  if (ours[0] !== undefined && commands.includes(ours[0])) return { kind: 'command', args: ours }
-  const { values, rest } = readOptions(ours, WINDOW_OPTIONS)
-  if (values.help === true) return { kind: 'say', text: USAGE }
-  if (values.version === true) return { kind: 'say', text: `torus-lab ${version}\n` }
+  return args.filter((arg, i) => i > end || !isForChromium(arg))
+}
+
+/** Parses the arguments after the program's name, leaving those of a command to that command. Throws OptionError. */
+export function readCommandLine(args: readonly string[], version: string, commands: Commands): Start {
+  const ours = withoutChromium(args)
+  const isCommand = ours[0] === 'help' || Object.hasOwn(commands, ours[0] ?? '')
+  return isCommand ? { kind: 'command', args: ours } : readWindowArguments(args, version, commands)
+}
+
+/** Parses a command line that names no command; `commands` are only listed in the help. Throws OptionError. */
+export function readWindowArguments(
+  args: readonly string[],
+  version: string,
+  commands: Commands
+): Exclude<Start, { kind: 'command' }> {
+  const { values, rest } = parseArguments(withoutChromium(args), WINDOW_OPTIONS)
+  if (values.help === true) return { kind: 'print', text: mainHelp(commands) }
+  if (values.version === true) return { kind: 'print', text: `torus-lab ${version}\n` }
   const links = rest.filter(isLink)
   if (links.length > 1) throw new OptionError(`more than one link: ${links[1]}`)
   const files = [values.open, ...rest.filter((arg) => !isLink(arg))].filter((file) => file !== undefined)
@@ -89,12 +107,12 @@ function apiStart(values: Values<typeof WINDOW_OPTIONS>): ApiStart | null {
   return null
 }
 
-/** Systems hand a file over as its path or as its URL. */
+/** The operating system passes a file as a path or as a URL. */
 function pathOf(file: string): string {
   if (!file.startsWith('file:')) return resolve(file)
   try {
     return fileURLToPath(file)
   } catch {
-    throw new OptionError(`no file of this machine: ${file}`)
+    throw new OptionError(`not a local file: ${file}`)
   }
 }

@@ -1,4 +1,4 @@
-/** The options of a lab, whoever opens it: the window, `torus-lab serve`, and npm's scripts, which are those two. */
+/** Command-line options of a lab, shared by the desktop app and `torus-lab serve`. */
 import { resolve } from 'node:path'
 import { MAX_THREADS } from '../../shared/limits'
 import { API_OPTIONS } from './api-options'
@@ -15,59 +15,57 @@ import {
 import { secretIn, torusTokenOf } from './secret-file'
 
 const RING = {
-  nodes: valued('N', 'nodes to start with (16; 0 for an empty lab)'),
-  places: valued('N', 'nodes of each machine (1); --nodes is the number of machines then'),
-  'sample-keys': valued('N', 'generated keys to start with (200)'),
-  replicas: valued('N', 'copies of each record (3; 1 for a ring that nodes of Torus and your own may join)'),
-  threads: valued('N', 'threads for the nodes (as many as the settings say)'),
-  data: valued('DIR', 'keep nodes and keys in DIR, and start with what is kept there'),
-  'passphrase-file': valued('FILE', 'encrypt the keys in that folder with the passphrase in this file'),
-  'torus-token': valued('FILE', 'token that nodes of Torus show each other (their -auth-token)')
+  nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16)'),
+  vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)', { alias: 'places' }),
+  'sample-keys': valued('N', 'sample keys to start with (default: 200)'),
+  replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join (default: 3)'),
+  threads: valued('N', 'threads that run the nodes (default: from the settings)'),
+  data: valued('DIR', 'save nodes and keys in DIR, and restore them from it'),
+  'passphrase-file': valued('FILE', 'encrypt the keys in the data folder with the passphrase in FILE'),
+  'torus-token': valued('FILE', 'file with the token that Torus nodes share (their -auth-token)')
 } as const satisfies Options
 
-const ENDS = {
-  version: flag('print the version and end'),
-  help: { type: 'boolean', short: 'h', description: 'print this and end' }
-} as const satisfies Options
+const version = flag('print the version and exit')
 
-/** What `torus-lab serve` takes. */
+/** Options of `torus-lab serve`. */
 export const SERVE_OPTIONS = {
-  port: valued('N', 'listen on this port of 127.0.0.1 (a free one)'),
-  'no-open': flag('print the link and open no browser'),
+  port: valued('N', 'listen on this port of 127.0.0.1 (default: a free port)'),
+  'no-open': flag('print the link without opening a browser'),
   ...RING,
-  host: valued('ADDRESS', 'let programs in at this address (127.0.0.1)'),
+  host: valued('ADDRESS', 'serve the REST API on this address (default: 127.0.0.1)'),
   ...API_OPTIONS,
-  ...ENDS
+  version
 } as const satisfies Options
 
-/** What the program with the window takes. */
+/** Options of `torus-lab` without a command. */
 export const WINDOW_OPTIONS = {
-  open: valued('FILE', 'open a snapshot (.torus.json) read-only beside the living ring'),
-  'user-data-dir': valued('DIR', 'keep settings and logs in DIR'),
+  open: valued('FILE', 'open a snapshot (.torus.json) read-only beside the live ring'),
+  'user-data-dir': valued('DIR', 'store settings and logs in DIR'),
   ...RING,
-  'api-port': valued('N', 'answer programs over HTTP at this port of 127.0.0.1 (docs/rest.md); what follows is for it'),
+  'api-port': valued('N', 'serve the REST API (docs/rest.md) on this port of 127.0.0.1; the next six options need it'),
   ...API_OPTIONS,
-  ...ENDS
+  version,
+  help: { ...flag('print this help and exit'), short: 'h' }
 } as const satisfies Options
 
-/** What the command line says of the lab itself. */
+/** The lab that the command line asks for. */
 export interface LabStart {
   readonly ring: RingFlags
   readonly threads: number | undefined
-  /** Folder in which nodes and keys are kept. */
+  /** Folder in which nodes and keys are saved. */
   readonly data: string | undefined
   readonly passphrase: string | undefined
-  /** What nodes of Torus show each other. */
+  /** The token that Torus nodes share. */
   readonly torusToken: string | undefined
 }
 
-/** Reads it; throws OptionError. */
+/** Checks the lab options. Throws OptionError. */
 export function labStart(values: Values<typeof RING>): LabStart {
   const { data, 'passphrase-file': file } = values
   if (file !== undefined && data === undefined)
-    throw new OptionError(`--passphrase-file wants a data folder: --data (${file})`)
+    throw new OptionError(`--passphrase-file needs a data folder: --data (${file})`)
   return {
-    ring: ringOptions(values.nodes, values['sample-keys'], values.replicas, values.places),
+    ring: ringOptions(values.nodes, values['sample-keys'], values.replicas, values.vnodes),
     threads: wholeNumber('threads', values.threads, { least: 1, most: MAX_THREADS, fallback: undefined }),
     data: data === undefined ? undefined : resolve(data),
     passphrase: file === undefined ? undefined : secretIn(file, 'passphrase'),

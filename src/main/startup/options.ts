@@ -1,81 +1,215 @@
-import { parseArgs } from 'node:util'
+/**
+ * The command-line parser. Each command has one option table, from which commander parses its arguments and prints its help,
+ * and from which shell completion is generated.
+ */
+import { Command, type CommanderError, Option as CommanderOption } from 'commander'
 import { MAX_BULK_KEYS, MAX_NODES, MAX_REPLICAS } from '../../shared/limits'
 import { FileError } from '../util/regular-file'
+import { print } from './pipes'
 
 /** A bad command line: the message names the option and its value. */
 export class OptionError extends Error {
   override name = 'OptionError'
 }
 
-/** Whether whoever typed the command line can mend it: a bad option, or a file that it names. */
+/** Whether the user can fix the error: a bad option, or a bad file named by one. */
 export function isBadInput(cause: unknown): boolean {
   return cause instanceof OptionError || cause instanceof FileError
 }
 
-/** An option as `parseArgs` takes it, with what the help says of it. */
+/** One row of an option table. */
 export interface Option {
   readonly type: 'string' | 'boolean'
-  readonly multiple?: boolean
-  readonly short?: string
-  /** The word that stands for its value. */
-  readonly value?: string
   readonly description?: string
+  /** Placeholder for the value in the help. */
+  readonly value?: string
+  readonly short?: string
+  /** A former name that still works. */
+  readonly alias?: string
+  readonly default?: string | boolean
+  readonly choices?: readonly string[]
+  readonly required?: boolean
+  /** May be repeated, with one value each time. */
+  readonly multiple?: boolean
+  /** May be repeated, and takes every word up to the next option. */
+  readonly variadic?: boolean
+  /** Accepted, but left out of help and completion. */
+  readonly hidden?: boolean
 }
 
+/** An option table, keyed by long name. */
 export type Options = Readonly<Record<string, Option>>
 
-/** An option that takes a value; `value` is the word that stands for it. */
-export const valued = (value: string, description: string) => ({ type: 'string', value, description }) as const
+/** An option that takes a value. */
+export const valued = <const T extends Partial<Option> = object>(value: string, description: string, more?: T) =>
+  ({ type: 'string', value, description, ...(more as T) }) as const
 
-/** An option that takes none. */
+/** An option that takes no value. */
 export const flag = (description: string) => ({ type: 'boolean', description }) as const
 
-/** What was given for each option. */
-export type Values<T extends Options> = ReturnType<typeof parseArgs<{ options: T }>>['values']
+type ValueOf<T extends Option> = T extends { type: 'boolean' }
+  ? boolean
+  : T extends { multiple: true } | { variadic: true }
+    ? string[]
+    : T extends { choices: readonly (infer Choice)[] }
+      ? Choice
+      : string
+type AlwaysSet = { default: string | boolean } | { required: true }
 
-/**
- * The options among `args`, all of which must be of `options`, and the `rest`. Throws OptionError that names the one that is
- * not, that lacks its value, or that is given twice: nobody should have to guess which of two values holds.
- */
-export function readOptions<T extends Options>(
-  args: readonly string[],
-  options: T
-): { values: Values<T>; rest: string[] } {
-  const config = { args: [...args], options, strict: false, allowPositionals: true, tokens: true } as const
-  const { values, positionals, tokens } = parseArgs(config)
-  const given = new Set<string>()
-  for (const token of tokens) {
-    if (token.kind !== 'option') continue
-    const { name, rawName, value, inlineValue } = token
-    const option = Object.hasOwn(options, name) ? options[name] : undefined
-    if (option === undefined) throw new OptionError(`unknown option: ${rawName}`)
-    if (option.type === 'boolean' && value !== undefined) throw new OptionError(`${rawName} takes no value: ${value}`)
-    // A number below zero is a value, if a wrong one.
-    if (option.type === 'string' && (!value || (inlineValue === false && /^-[^\d]/.test(value))))
-      throw new OptionError(`${rawName} is missing its value`)
-    if (given.has(name) && option.multiple !== true) throw new OptionError(`option given twice: ${rawName}`)
-    given.add(name)
-  }
-  return { values: values as Values<T>, rest: positionals }
+/** The parsed values of a table. */
+export type Values<T extends Options> = { [K in keyof T]?: ValueOf<T[K]> } & {
+  [K in keyof T as T[K] extends AlwaysSet ? K : never]: ValueOf<T[K]>
 }
 
-/** The same for a command that takes nothing but options. */
-export function parseOptions<T extends Options>(args: readonly string[], options: T): Values<T> {
-  const { values, rest } = readOptions(args, options)
-  if (rest[0] !== undefined) throw new OptionError(`unexpected argument: ${rest[0]}`)
+/** A command: what it accepts, its help, and its code. */
+export interface CommandSpec<T extends Options = Options> {
+  readonly description?: string
+  /** Descriptions of the positional arguments, keyed `<REQUIRED>`, `[OPTIONAL]` or `<LIST...>`. */
+  readonly arguments?: Readonly<Record<string, string>>
+  /** Values of the first argument, for completion. */
+  readonly completions?: readonly string[]
+  readonly options: T
+  /** Printed at the end of the help. */
+  readonly notes?: string
+  /** Refuses an option value that is empty or looks like an option. The other commands were released without this check. */
+  readonly strict?: boolean
+  /** Returns the exit code. Throws OptionError. */
+  run(values: Values<T>, ...args: string[]): Promise<number> | number
+}
+
+/** A command that only has subcommands. */
+export interface CommandGroup {
+  readonly commands: Readonly<Record<string, Partial<CommandSpec & CommandGroup>>>
+}
+
+/** Checks `run` against the table, then erases the table's type so that commands fit in one list. */
+export const defineCommand = <T extends Options>(spec: CommandSpec<T>) => spec as unknown as CommandSpec
+
+/** The top-level commands by name. Each loads its module only when it runs, to keep startup fast. */
+export type Commands = Readonly<
+  Record<string, { readonly description: string; load(): Promise<CommandSpec | CommandGroup> }>
+>
+
+/** Shows `<KEY>` as `KEY`, as the docs do. */
+const bare = (term: string): string => term.replaceAll(/[<>]/g, '')
+const argumentsOf = (command: Command): string[] =>
+  command.registeredArguments.map((one) => {
+    const name = one.name() + (one.variadic ? '...' : '')
+    return one.required ? name : `[${name}]`
+  })
+
+/** Rewrites an error of commander in our form: lower case, noun first, value last. */
+function rephrase(text: string, { options = {}, strict }: Partial<CommandSpec>): string {
+  const [, name, value] = /^error: unknown option '--([^=]+)=([^]*)'/.exec(text) ?? []
+  if (name !== undefined)
+    return Object.hasOwn(options, name) ? `--${name} takes no value: ${value}` : `unknown option: --${name}`
+  return text
+    .replace(/^error: /, '')
+    .replaceAll(/\s+/g, ' ')
+    .replace(/^(unknown command|unknown option|missing required argument) '([^']+)'/, '$1: $2')
+    .replace(/^option '(\S+) .*' argument missing$/, '$1 is missing its value')
+    .replace(/^required option '(\S+) .*/, 'missing required option: $1')
+    .replace(/^unknown option: -[^-].*$/, strict ? '$&' : '$& (put -- before an argument that starts with a dash)')
+}
+
+/** Registers the options of a table. Returns the object that parsing `args` fills in. */
+function addOptions(command: Command, { options = {}, strict }: Partial<CommandSpec>, args: readonly string[]) {
+  const values: Record<string, string | string[] | boolean> = {}
+  const given = new Set<string>()
+  for (const [key, option] of Object.entries(options)) {
+    const { type, short, value = 'VALUE', description = '', alias, multiple, variadic, choices } = option
+    if (option.default !== undefined) values[key] = option.default
+    const help = [
+      description,
+      choices === undefined ? '' : `: ${choices.join(', ')}`,
+      typeof option.default === 'string' ? ` (default: ${option.default})` : '',
+      alias === undefined ? '' : `\n(also --${alias})`
+    ].join('')
+    for (const name of alias === undefined ? [key] : [key, alias]) {
+      const operand = type === 'string' ? ` <${value}${variadic ? '...' : ''}>` : ''
+      const flags = `${short === undefined ? '' : `-${short}, `}--${name}${operand}`
+      const isHidden = option.hidden === true || name === alias
+      command.addOption(
+        new CommanderOption(flags, help).hideHelp(isHidden).makeOptionMandatory(option.required === true)
+      )
+      command.on(`option:${name}`, (text?: string) => {
+        // A negative number is a value, so that the range check can name it.
+        const isOption = /^-[^\d]/.test(text ?? '') && !args.includes(`--${name}=${text}`)
+        if (strict && (text === '' || isOption)) throw new OptionError(`--${name} is missing its value`)
+        if (multiple || variadic) return void (values[key] = [...((values[key] ?? []) as string[]), text as string])
+        // Commander would silently take the last value.
+        if (given.has(key)) throw new OptionError(`option given twice: --${name}`)
+        given.add(key)
+        values[key] = text === undefined ? true : choices === undefined ? text : oneOf(name, text, choices)
+      })
+    }
+  }
   return values
 }
 
-const EXPLAINED_FROM = 25
-
-/** What the help says of the options, a line or more for each. */
-export function usageOf(options: Options): string {
-  return Object.entries(options)
-    .map(([name, { value, description = '' }]) => {
-      const head = `  --${name}${value === undefined ? '' : ` ${value}`}`
-      return head.length < EXPLAINED_FROM ? head.padEnd(EXPLAINED_FROM) + description : `${head}  ${description}`
+/**
+ * Builds a command and its subcommands, to parse `args`. It throws OptionError for bad input, and CommanderError once it has
+ * printed its help. `onExit` receives the exit code of the command that ran.
+ */
+export function buildCommand(
+  name: string,
+  spec: Partial<CommandSpec & CommandGroup>,
+  args: readonly string[] = [],
+  onExit: (code: number) => void = () => {}
+): Command {
+  const command = new Command(name)
+    .description(spec.description ?? '')
+    .exitOverride((cause: CommanderError) => {
+      throw cause.exitCode === 0 || cause.code === 'commander.help'
+        ? cause
+        : new OptionError(rephrase(cause.message, spec))
     })
-    .join('\n')
+    .configureOutput({ writeOut: print, outputError: () => undefined })
+    .configureHelp({
+      styleTitle: (title) => title.toLowerCase(),
+      styleUsage: bare,
+      optionTerm: (option) => bare(option.flags),
+      subcommandTerm: (child) => [child.name(), ...argumentsOf(child)].join(' ')
+    })
+    .helpCommand(false)
+    .enablePositionalOptions()
+    .allowExcessArguments()
+  // A table with its own `help` leaves the printing to its caller.
+  if (spec.options?.['help'] === undefined) command.helpOption('-h, --help', 'print this help and exit')
+  else command.helpOption(false)
+  if (spec.notes !== undefined) command.addHelpText('after', `\n${spec.notes}`)
+  for (const [term, description] of Object.entries(spec.arguments ?? {})) command.argument(term, description)
+  const values = addOptions(command, spec, args)
+  for (const [child, childSpec] of Object.entries(spec.commands ?? {}))
+    command.addCommand(buildCommand(child, childSpec, args, onExit))
+  if (spec.commands !== undefined) return command.usage('COMMAND [options]')
+  return command.action(async () => {
+    const declared = command.registeredArguments
+    const extra = declared.at(-1)?.variadic ? undefined : command.args[declared.length]
+    if (extra !== undefined) throw new OptionError(`unexpected argument: ${extra}`)
+    onExit((await spec.run?.(values as Values<Options>, ...command.args)) ?? 0)
+  })
+}
+
+/** Parses `args` strictly against a table, without running a command. Throws OptionError. */
+export function parseArguments<T extends Options>(
+  args: readonly string[],
+  options: T
+): { values: Values<T>; rest: string[] } {
+  let parsed = { values: {} as Values<T>, rest: [] as string[] }
+  const run = (values: unknown, ...rest: string[]): number => {
+    parsed = { values: values as Values<T>, rest }
+    return 0
+  }
+  buildCommand('', { options, arguments: { '[ARG...]': '' }, strict: true, run }, args).parse(args, { from: 'user' })
+  return parsed
+}
+
+/** Like `parseArguments`, for a program that takes only options. */
+export function parseOptions<T extends Options>(args: readonly string[], options: T): Values<T> {
+  const { values, rest } = parseArguments(args, options)
+  if (rest[0] !== undefined) throw new OptionError(`unexpected argument: ${rest[0]}`)
+  return values
 }
 
 /** Reads a whole number in `least`..`most` from an option's text; `fallback` when the option was not given. */
@@ -91,41 +225,41 @@ export function wholeNumber<T extends number | undefined>(
   return value
 }
 
-/** Reads one of some words from an option's text. */
+/** Checks that an option's text is one of `words`. */
 export function oneOf<T extends string>(name: string, text: string, words: readonly T[]): T {
   const found = words.find((word) => word === text)
-  if (found === undefined) throw new OptionError(`--${name} is none of ${words.join(', ')}: ${text}`)
+  if (found === undefined) throw new OptionError(`--${name} is not one of ${words.join(', ')}: ${text}`)
   return found
 }
 
-/** What the command line says of the ring to start; what it leaves out is as kept in the settings. */
+/** The ring to start. Values that the command line leaves out come from the saved settings. */
 export interface RingFlags {
   nodes: number | undefined
   sampleKeys: number | undefined
-  /** Copies of each record. */
+  /** Replication factor. */
   replicas: number | undefined
-  /** Nodes of each machine. */
+  /** Virtual nodes per machine. */
   places?: number | undefined
 }
 
-/** Reads the options of the ring. No nodes and no keys is an empty lab. */
+/** Checks the ring options. Zero nodes and no keys give an empty lab. */
 export function ringOptions(
   nodes: string | undefined,
   sampleKeys: string | undefined,
   replicas: string | undefined,
-  places?: string
+  vnodes?: string
 ): RingFlags {
   const count = wholeNumber('nodes', nodes, { least: 0, most: MAX_NODES, fallback: undefined })
   const keys = wholeNumber('sample-keys', sampleKeys, { least: 0, most: MAX_BULK_KEYS, fallback: undefined })
   if (count === 0 && keys !== undefined && keys > 0)
     throw new OptionError(`--sample-keys needs at least one node to hold them: ${keys}`)
-  const each = wholeNumber('places', places, { least: 1, most: MAX_NODES, fallback: undefined })
+  const each = wholeNumber('vnodes', vnodes, { least: 1, most: MAX_NODES, fallback: undefined })
   const total = (count ?? 1) * (each ?? 1)
-  if (total > MAX_NODES) throw new OptionError(`--places makes more than ${MAX_NODES} nodes: ${count} × ${each}`)
-  return { nodes: count, sampleKeys: keys, replicas: copiesIn(replicas), places: each }
+  if (total > MAX_NODES) throw new OptionError(`--vnodes makes more than ${MAX_NODES} nodes: ${count} × ${each}`)
+  return { nodes: count, sampleKeys: keys, replicas: replicasOf(replicas), places: each }
 }
 
 /** Reads `--replicas`. */
-export function copiesIn(text: string | undefined): number | undefined {
+export function replicasOf(text: string | undefined): number | undefined {
   return wholeNumber('replicas', text, { least: 1, most: MAX_REPLICAS, fallback: undefined })
 }

@@ -1,34 +1,33 @@
-/** `attach`: the window over a ring of other processes, which is found from one of its nodes. */
+/** `attach`: opens the lab on a ring that runs in other processes, discovered from one of its nodes. */
 import { resolve } from 'node:path'
 import type { Accepted } from '../../../shared/api/contract'
 import { plural } from '../../../shared/util/words'
 import type { Lab } from '../../lab/lab'
 import { SERVE_OPTIONS } from '../../startup/lab-options'
-import { OptionError, readOptions, usageOf, valued } from '../../startup/options'
+import { defineCommand, OptionError, valued, type Values } from '../../startup/options'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
 import { serveOptionsOf, serveLab } from './serve'
 
-const { port, 'no-open': noOpen, help } = SERVE_OPTIONS
-const OWN = {
-  tls: valued('DIR', 'folder with a certificate, for a ring that speaks TLS (torus-lab cert)')
+const hidden = Object.entries(SERVE_OPTIONS).map(([name, option]) => [name, { ...option, hidden: true }])
+const OPTIONS = {
+  // Every option of `serve` is accepted, but the help lists only those that matter here.
+  ...(Object.fromEntries(hidden) as typeof SERVE_OPTIONS),
+  port: SERVE_OPTIONS.port,
+  'no-open': SERVE_OPTIONS['no-open'],
+  tls: valued('DIR', 'folder with a certificate from `torus-lab cert`, for a ring that uses TLS')
 }
 
-export const USAGE = `usage: torus-lab attach HOST:PORT [options]
+export const attachCommand = defineCommand({
+  arguments: { '<HOST:PORT>': 'any node of the ring' },
+  options: OPTIONS,
+  notes: `Set TORUS_LAB_RING_TOKEN to the token that the nodes require of observers. Nodes
+that refuse it are seen from outside only. The ring outlives the lab.`,
+  strict: true,
+  run: attach
+})
 
-  HOST:PORT              any node of the ring
-${usageOf({ ...OWN, port, 'no-open': noOpen, help })}
-
-The variable TORUS_LAB_RING_TOKEN holds the token that the nodes ask of observers; those that refuse it are seen from
-outside. The ring goes on when the lab ends.
-`
-
-/** Opens the lab on the ring until a signal ends it. Returns the exit code. Throws OptionError. */
-export async function run(args: string[]): Promise<number> {
-  const { values, rest } = readOptions(args, { ...OWN, ...SERVE_OPTIONS })
-  const [at, more] = rest
-  if (at === undefined) throw new OptionError('attach needs the address of a node: host:port')
-  if (more !== undefined) throw new OptionError(`unexpected argument: ${more}`)
+function attach(values: Values<typeof OPTIONS>, at: string): Promise<number> {
   const address = addressOf(parseAddress('address', at))
   const tls = values.tls === undefined ? '' : resolve(values.tls)
   const token = process.env['TORUS_LAB_RING_TOKEN'] ?? ''

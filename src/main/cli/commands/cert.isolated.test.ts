@@ -61,7 +61,7 @@ test('bad input is named, and nothing is written', async () => {
     [[], 'cert wants --out or --revoke, one of them'],
     [['--revoke', 'xyz'], '--revoke is no serial number: xyz'],
     [['--out', other, '--role', 'peer'], '--role peer wants the address of its node: --for'],
-    [['--out', other, '--role', 'king'], '--role is none of peer, client, observer, admin: king']
+    [['--out', other, '--role', 'king'], '--role is not one of peer, client, observer, admin: king']
   ]
   for (const [args, says] of cases) {
     const { code, err } = await ran('cert', '--tls', ring, ...args)

@@ -1,6 +1,5 @@
-/** `cert`: certificates for programs, and for nodes that do not hold the ring's authority. */
-import type { Command } from 'commander'
-import { oneOf, OptionError } from '../../startup/options'
+/** `cert`: issues certificates for clients, and for nodes that do not hold the ring's certificate authority. */
+import { defineCommand, flag, oneOf, OptionError, valued, type Values } from '../../startup/options'
 import { ROLES } from '../../rpc/security/roles'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress, parseDuration } from '../address'
@@ -9,53 +8,39 @@ import { printLine, printJson } from '../terminal'
 
 const MAX_CERTIFICATE_MS = 3650 * 86_400_000
 
-interface CertFlags {
-  tls: string
-  out?: string
-  role: string
-  for?: string
-  expires: string
-  revoke?: string
-  json?: boolean
+const OPTIONS = {
+  tls: valued('DIR', "folder with the ring's certificate authority, created if missing", { required: true }),
+  out: valued('DIR', "write the certificate, its key and the authority's certificate to DIR"),
+  role: valued('ROLE', `what the holder may do: ${ROLES.join(', ')}`, { default: 'client' }),
+  for: valued('ADDRESS', 'host:port of the node that the certificate is for'),
+  expires: valued('TIME', 'how long the certificate is valid', { default: '30d' }),
+  revoke: valued('SERIAL', 'revoke this certificate'),
+  json: flag('print the result as JSON')
 }
 
-/** Adds the command to a parser; `finish` takes the exit code. */
-export function addCertCommand(program: Command, finish: (code: Promise<number>) => Promise<void>): void {
-  program
-    .command('cert')
-    .description("make or revoke a certificate of a ring's own authority")
-    .requiredOption('--tls <folder>', "the folder with the ring's authority; made when it is missing")
-    .option('--out <folder>', 'write the certificate, its key and the authority here')
-    .option('--role <role>', 'what its holder may do: peer, client, observer, admin', 'client')
-    .option('--for <address>', 'host:port of the node that it is for')
-    .option('--expires <time>', 'how long it holds', '30d')
-    .option('--revoke <serial>', 'let this certificate hold no more')
-    .option('--json', 'print the answer as JSON')
-    .action((flags: CertFlags) => finish(cert(flags)))
-}
+export const certCommand = defineCommand({ options: OPTIONS, run: cert })
 
-async function cert(flags: CertFlags): Promise<number> {
+async function cert(flags: Values<typeof OPTIONS>): Promise<number> {
   const { tls, out, revoke: revoked } = flags
-  if ((out === undefined) === (revoked === undefined))
-    throw new OptionError('cert wants --out or --revoke, one of them')
+  if ((out === undefined) === (revoked === undefined)) throw new OptionError('cert needs either --out or --revoke')
   const role = oneOf('role', flags.role, ROLES)
   const address = flags.for === undefined ? null : addressOf(parseAddress('--for', flags.for))
-  if (role === 'peer' && address === null) throw new OptionError('--role peer wants the address of its node: --for')
+  if (role === 'peer' && address === null) throw new OptionError('--role peer needs the address of its node: --for')
   const forMs = parseDuration('--expires', flags.expires, MAX_CERTIFICATE_MS)
-  // The library takes a while to load, which every other command would wait for.
+  // Loaded on demand: the certificate library is slow to load.
   const { authorityIn, revoke, writeCertificate } = await import('./certificates')
   const { issue, serialOf } = await import('../../rpc/security/authority')
   const authority = await authorityIn(tls)
-  if (authority === null) throw new OptionError(`no authority, only a certificate, in folder: ${tls}`)
+  if (authority === null) throw new OptionError(`folder has a certificate but no authority: ${tls}`)
   if (revoked !== undefined) {
     revoke(tls, revoked)
     if (flags.json === true) printJson({ revoked })
-    else printLine(`revoked ${revoked}: nodes with this folder turn it away within seconds`)
+    else printLine(`revoked ${revoked}: nodes that use this folder will reject it within seconds`)
     return EXIT.done
   }
-  const own = await issue(authority, { role, address }, forMs)
-  writeCertificate(out as string, authority.certificate, own)
-  const serial = serialOf(own.certificate)
+  const issued = await issue(authority, { role, address }, forMs)
+  writeCertificate(out as string, authority.certificate, issued)
+  const serial = serialOf(issued.certificate)
   if (flags.json === true) printJson({ serial, role, address, folder: out, expiresAt: Date.now() + forMs })
   else printLine(`certificate ${serial} (${role}) is in ${out}`)
   return EXIT.done

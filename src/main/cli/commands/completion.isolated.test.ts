@@ -1,15 +1,15 @@
-/** What the commands say of themselves, and what a press of Tab makes of a line in each shell. */
+/** The help of every command, and Tab completion in each shell. */
 import { execFile, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { COMMANDS } from '../command-names'
-import { buildProgram } from '../program'
+import { readCommandLine } from '../../startup/command-line'
+import { COMMANDS } from '../program'
 import { ran } from '../test/testing'
 
-/** Whether a shell is not on this machine; says so. */
+/** Whether a shell is missing; prints a notice if so. */
 function missing(shell: string): boolean {
   const isMissing = spawnSync(shell, ['--version']).error !== undefined
   if (isMissing) process.stderr.write(`Completion by ${shell} is left out: it is not installed\n`)
@@ -17,14 +17,35 @@ function missing(shell: string): boolean {
 }
 
 describe('help and completion', () => {
-  test('every command explains itself, and the program knows each by name', async () => {
-    const names = buildProgram(async () => undefined).commands.map((command) => command.name())
-    expect(COMMANDS).toEqual(['help', ...names])
-    for (const name of names) {
-      const help = await ran(name, '--help')
-      expect([name, help.code, help.err]).toEqual([name, 0, ''])
-      expect(help.out, name).toMatch(/^usage: /)
+  test('every help has the same layout', async () => {
+    const paths: string[][] = [[]]
+    for (const [name, { load }] of Object.entries(COMMANDS)) {
+      const spec = await load()
+      paths.push([name], ...Object.keys('commands' in spec ? spec.commands : {}).map((child) => [name, child]))
     }
+    const section = (title: string): string => `\n${title}:\n(  .+\n)+`
+    const body = `(${section('arguments')})?${section('options')}(${section('commands')})?`
+    for (const path of paths) {
+      const name = ['torus-lab', ...path].join(' ')
+      const { code, out, err } = await ran(...path, '--help')
+      expect([name, code, err]).toEqual([name, 0, ''])
+      // Usage, description, sections, notes.
+      expect(out, name).toMatch(new RegExp(`^usage: ${name} .+\n\n(\\S.*\n)+${body}(\n(\\S.*\n)+)?$`))
+      const rows = /\noptions:\n((?: {2}.+\n)+)/.exec(out)?.[1]?.match(/^ {2}\S.*/gm) ?? []
+      const columns = rows.map((row) => /^ {2}(-h, )?--[a-z-]+( [A-Z,.]+)? {2,}(?=\S)/.exec(row)?.[0].length)
+      expect([...new Set(columns)], name).toEqual([expect.any(Number)])
+      expect(rows.at(-1), name).toMatch(/^ {2}-h, --help +print this help and exit$/)
+    }
+  })
+
+  test('the desktop app prints the same help', async () => {
+    const { out } = await ran('--help')
+    expect(readCommandLine(['--help'], '1.2.3', COMMANDS)).toEqual({ kind: 'print', text: out })
+    for (const name of Object.keys(COMMANDS)) expect(out).toContain(`\n  ${name} `)
+  })
+
+  test('help is printed on request, and for a missing subcommand', async () => {
+    expect((await ran('sim', '--seeds', '--help')).out).toContain('(also --places)')
     expect((await ran('help', 'put')).out).toContain('usage: torus-lab put')
     expect((await ran('--help')).out).toContain('--user-data-dir DIR')
     expect((await ran('snapshot')).code).toBe(2)
@@ -33,8 +54,8 @@ describe('help and completion', () => {
   test('the scripts offer commands and options', async () => {
     const script = (await ran('completion', 'bash')).out
     const complete = (...words: string[]): string[] => {
-      const asked = words.map((word) => `'${word}'`).join(' ')
-      const text = `${script}\nCOMP_WORDS=(${asked}); COMP_CWORD=${words.length - 1}; _torus_lab; printf '%s\\n' "\${COMPREPLY[@]}"`
+      const typed = words.map((word) => `'${word}'`).join(' ')
+      const text = `${script}\nCOMP_WORDS=(${typed}); COMP_CWORD=${words.length - 1}; _torus_lab; printf '%s\\n' "\${COMPREPLY[@]}"`
       return spawnSync('bash', ['--norc', '-c', text], { encoding: 'utf8' }).stdout.trim().split('\n')
     }
     expect(complete('torus-lab', 'sta')).toEqual(['status'])
@@ -43,11 +64,11 @@ describe('help and completion', () => {
     expect(complete('torus-lab', 'snapshot', 'ex')).toEqual(['export'])
     for (const shell of ['zsh', 'fish']) {
       const { out } = await ran('completion', shell)
-      for (const word of [...COMMANDS.slice(1), 'leave-within', 'first-seed']) expect(out, shell).toContain(word)
+      for (const word of [...Object.keys(COMMANDS), 'leave-within', 'first-seed']) expect(out, shell).toContain(word)
     }
   })
 
-  /** Lines with what a press of Tab makes of them. */
+  /** Command lines before and after Tab. */
   const COMPLETED = [
     ['torus-lab sta', 'torus-lab status'],
     ['torus-lab node --lis', 'torus-lab node --listen'],
@@ -60,7 +81,7 @@ describe('help and completion', () => {
     const folder = mkdtempSync(join(tmpdir(), 'torus-zsh-'))
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
     writeFileSync(join(folder, 'script'), out)
-    // At a terminal of its own; Ctrl+X says what stands in the line, and clears it.
+    // Runs in a pseudo-terminal; Ctrl+X prints the line and clears it.
     const show = `show() { print -r -- "<$BUFFER>"; BUFFER= }; zle -N show; bindkey '^X' show`
     writeFileSync(join(folder, 'rc'), `autoload -Uz compinit; compinit -u -D; source ${folder}/script; ${show}\n`)
     const press = COMPLETED.map(
@@ -83,8 +104,8 @@ describe('help and completion', () => {
     }
   })
 
-  test('the page of the documents lists every command', () => {
+  test('docs/command-line.md lists every command', () => {
     const page = readFileSync(join(import.meta.dirname, '../../../../docs/command-line.md'), 'utf8')
-    for (const name of COMMANDS.slice(1)) expect(page).toContain(`torus-lab ${name}`)
+    for (const name of Object.keys(COMMANDS)) expect(page).toContain(`torus-lab ${name}`)
   })
 })

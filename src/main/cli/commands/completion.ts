@@ -1,55 +1,37 @@
-/** `completion`: scripts that let a shell complete commands and options, made from the tree of commands. */
-import { type Command, Argument } from 'commander'
-import { SHELLS, type CompletionEntry, type Shell, scriptFor } from './completion-scripts'
+/** `completion`: prints a shell completion script, generated from the option tables of all commands. */
 import { EXIT } from '../../startup/exit-codes'
+import { type CommandGroup, type Commands, type CommandSpec, defineCommand, OptionError } from '../../startup/options'
+import { type CompletionEntry, scriptFor, SHELLS } from './completion-scripts'
 
-/** Adds the command; `usageOf` gives the help text of a command that reads its arguments itself. */
-export function addCompletionCommand(
-  program: Command,
-  usageOf: (name: string) => Promise<string | null>,
-  finish: (code: Promise<number>) => Promise<void>
-): void {
-  program
-    .command('completion')
-    .description('print a script that completes commands and options in a shell')
-    .addArgument(new Argument('<shell>', 'the shell').choices(SHELLS))
-    .addHelpText(
-      'after',
-      `
-bash  torus-lab completion bash > ~/.local/share/bash-completion/completions/torus-lab
+/** Takes the list of commands as an argument, because that list imports this module. */
+export const completionCommand = (commands: Commands): CommandSpec =>
+  defineCommand({
+    arguments: { '<SHELL>': SHELLS.join(', ') },
+    completions: SHELLS,
+    options: {},
+    notes: `bash  torus-lab completion bash > ~/.local/share/bash-completion/completions/torus-lab
 zsh   torus-lab completion zsh > "\${fpath[1]}/_torus-lab"
-fish  torus-lab completion fish > ~/.config/fish/completions/torus-lab.fish`
-    )
-    .action((shell: Shell) => finish(print(shell, program, usageOf)))
-}
+fish  torus-lab completion fish > ~/.config/fish/completions/torus-lab.fish`,
+    async run(_, name) {
+      const shell = SHELLS.find((one) => one === name)
+      if (shell === undefined) throw new OptionError(`unknown shell: ${name} (${SHELLS.join(', ')})`)
+      const entries = Object.entries(commands).map(async ([one, { description, load }]) =>
+        entryOf(one, description, await load())
+      )
+      process.stdout.write(scriptFor(shell, await Promise.all(entries)))
+      return EXIT.done
+    }
+  })
 
-async function print(
-  shell: Shell,
-  program: Command,
-  usageOf: (name: string) => Promise<string | null>
-): Promise<number> {
-  const entries = await Promise.all(program.commands.map((command) => entryOf(command, usageOf)))
-  process.stdout.write(scriptFor(shell, entries))
-  return EXIT.done
-}
-
-async function entryOf(command: Command, usageOf: (name: string) => Promise<string | null>): Promise<CompletionEntry> {
-  const usage = await usageOf(command.name())
-  const own = command.options.flatMap(({ long }) => (long == null ? [] : [long]))
-  const children = command.commands.map((child) => child.name())
-  const words = command.registeredArguments.flatMap((argument) => argument.argChoices ?? [])
-  // The options of `export` and `check` come after their names; offered at the parent's they do no harm.
-  const below = command.commands.flatMap((child) => child.options.flatMap(({ long }) => (long == null ? [] : [long])))
-  const options = usage === null ? [...own, ...below] : optionsIn(usage)
+function entryOf(name: string, description: string, spec: Partial<CommandSpec & CommandGroup>): CompletionEntry {
+  const { commands = {}, completions = [] } = spec
+  // The scripts look only at the first word, so they offer the options of all its subcommands.
+  const rows = [spec, ...Object.values(commands)].flatMap(({ options = {} }) => Object.entries(options))
+  const options = rows.filter(([, { hidden }]) => hidden !== true).map(([option]) => `--${option}`)
   return {
-    name: command.name(),
-    description: command.description(),
+    name,
+    description,
     options: [...new Set([...options, '--help'])],
-    words: [...children, ...words]
+    words: [...Object.keys(commands), ...completions]
   }
-}
-
-/** The options that a help text explains. */
-function optionsIn(usage: string): string[] {
-  return [...usage.matchAll(/^\s+(--[a-z][a-z-]*)/gm)].map((match) => match[1] as string)
 }

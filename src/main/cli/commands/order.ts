@@ -1,28 +1,23 @@
-/** `order`: asks nodes of a lab for something that a protocol beside the ring does. */
-import type { Command } from 'commander'
+/** `order`: sends a command to a service (clocks, Raft, Kademlia) on a lab node. */
 import { type Order, orderSchema, SERVICES } from '../../../shared/services'
 import { describeIssue } from '../../../shared/api/contract'
 import { EXIT } from '../../startup/exit-codes'
-import { OptionError } from '../../startup/options'
-import { onLab, type TargetFlags, withTarget } from '../target/open'
+import { defineCommand, OptionError } from '../../startup/options'
+import { onLab, TARGET_OPTIONS, type TargetFlags } from '../target/open'
 import { printLine, printJson } from '../terminal'
 
-type Finish = (code: Promise<number>) => Promise<void>
+export const orderCommand = defineCommand({
+  arguments: {
+    '<NODE>': 'a node id, or a unique prefix of it',
+    '<SERVICE>': SERVICES.join(', '),
+    '<WHAT>': 'the command (docs/clocks.md)',
+    '[WITH...]': 'nodes, and other fields as name=value'
+  },
+  options: TARGET_OPTIONS,
+  run: (flags, node, service, what, ...more) => send(node, orderOf(service, what, more), flags)
+})
 
-/** Adds the command to a parser; `finish` takes the exit code. */
-export function addOrderCommand(program: Command, finish: Finish): void {
-  withTarget(program.command('order'))
-    .description('ask a node of a lab for something that runs beside the ring, such as `time follow 12da`')
-    .argument('<node>', 'its id, as far as it is unambiguous')
-    .argument('<service>', SERVICES.join(', '))
-    .argument('<what>', 'what it is to do (docs/clocks.md)')
-    .argument('[with...]', 'nodes, and further fields as name=value')
-    .action((node: string, service: string, what: string, more: string[], flags: TargetFlags) =>
-      finish(order(node, orderOf(service, what, more), flags))
-    )
-}
-
-/** Throws OptionError that names what no service knows. */
+/** Builds and validates the command. Throws OptionError. */
 export function orderOf(service: string, what: string, more: readonly string[]): Order {
   const fields = more.filter((one) => one.includes('=')).map((one) => one.split(/=(.*)/s).slice(0, 2))
   const nodes = more.filter((one) => !one.includes('='))
@@ -34,8 +29,8 @@ export function orderOf(service: string, what: string, more: readonly string[]):
   throw new OptionError(describeIssue(`order to ${service}`, parsed.error, { [service]: given }))
 }
 
-async function order(node: string, asked: Order, flags: TargetFlags): Promise<number> {
-  const { node: view, answer } = await onLab(flags, (lab) => lab.call('node.order', { node, order: asked }))
+async function send(node: string, order: Order, flags: TargetFlags): Promise<number> {
+  const { node: view, answer } = await onLab(flags, (lab) => lab.call('node.order', { node, order }))
   if (flags.json === true) printJson({ node: view.id, answer, services: view.services ?? {} })
   else for (const [name, value] of Object.entries(answer)) printLine(`${name} ${JSON.stringify(value)}`)
   return EXIT.done

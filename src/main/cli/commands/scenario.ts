@@ -1,11 +1,11 @@
-/** `scenario`: plays scenario files without a window. */
+/** `scenario` and `check` (one file, for graders): run scenario files without a window. */
 import { basename } from 'node:path'
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
 import { messageOf } from '../../../shared/util/errors'
 import { createLab } from '../../lab/create-lab'
 import { labClient } from '../../lab/lab-client'
-import { flag, OptionError, readOptions, usageOf, valued, wholeNumber } from '../../startup/options'
+import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { ValidationError, describeIssue } from '../../util/commented-json'
 import { FileError, readTextFile, whyUnread } from '../../util/regular-file'
@@ -20,56 +20,53 @@ import { untilStopRequested } from '../stop'
 import { remark, printLine, shown } from '../terminal'
 
 const OPTIONS = {
-  sim: flag('on simulated nodes, network and time'),
-  seeds: valued('N', "with so many seeds, from the file's own on (1)"),
-  junit: valued('FILE', 'writes a JUnit report'),
-  html: valued('FILE', 'writes a page for people, with the film of each failure')
+  sim: flag('use simulated nodes, network and time'),
+  seeds: valued('N', "run N seeds, starting with the file's (default: 1)"),
+  junit: valued('FILE', 'write a JUnit report'),
+  html: valued('FILE', 'write an HTML report, with a film of each failure')
 }
-const TAIL = `${usageOf(OPTIONS)}
+const notes = `docs/scenarios.md describes the file format.
+Exit codes: 0 all expectations met, 1 some not met, 2 a file is invalid (errors
+give line and column) or a report cannot be written.`
+const SHARED = { options: OPTIONS, notes, strict: true, run }
 
-docs/scenarios.md says what stands in a scenario. Exit code: 0 when every expectation was met, 1 when not, 2 when a file
-cannot be played (each flaw is named with its line and column) or a report not be written.
-`
-export const USAGE = `usage: scenario [options] FILE...\n\n${TAIL}`
+export const scenarioCommand = defineCommand({ ...SHARED, arguments: { '<FILE...>': 'scenario files' } })
+export const checkCommand = defineCommand({ ...SHARED, arguments: { '<FILE>': 'a scenario file' } })
 
 interface Read {
   readonly file: string
   readonly scenario: Scenario
 }
 
-/** Plays at most so many files, and returns the exit code. Throws OptionError. */
-export async function run(args: string[], most = Infinity): Promise<number> {
-  const { values, rest: files } = readOptions(args, OPTIONS)
-  if (files.length === 0) throw new OptionError('no scenario file')
-  if (files.length > most) throw new OptionError(`more than one scenario file: ${files[1]}`)
+async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<number> {
   const { sim = false, junit, html } = values
   const seeds = wholeNumber('seeds', values.seeds, { least: 1, most: 100_000, fallback: 1 })
   const scenarios: Read[] = []
-  let isFlawed = false
+  let hasErrors = false
   for (const file of files) {
     const read = await readFile(file)
     if (Array.isArray(read)) {
-      isFlawed = true
-      for (const flaw of read) remark(shown(flaw, process.stderr))
+      hasErrors = true
+      for (const issue of read) remark(shown(issue, process.stderr))
     } else scenarios.push({ file, scenario: read })
   }
-  // Nothing is played when one of them cannot be.
-  if (isFlawed) return EXIT.badInput
+  // Run nothing if any file is invalid.
+  if (hasErrors) return EXIT.badInput
   const seeded = scenarios.flatMap(({ file, scenario }) =>
     Array.from({ length: seeds }, (_, i) => ({ file, scenario: { ...scenario, seed: scenario.seed + i } }))
   )
   const runs = await (sim ? simulateAll(seeded, html !== undefined) : playAll(seeded))
   const countOf = (outcome: RunReport['outcome']): number => runs.filter((run) => run.outcome === outcome).length
   const [passed, failed] = [countOf('passed'), countOf('failed')]
-  // Those that never began were stopped as well.
+  // Runs that never started count as stopped.
   const stopped = seeded.length - passed - failed
   printLine(`${passed} passed, ${failed} failed${stopped === 0 ? '' : `, ${stopped} stopped`}`)
-  const isReported = [keepReport(junit, () => junitOf(runs)), keepReport(html, () => htmlOf(runs))].every(Boolean)
+  const isReported = [writeReport(junit, () => junitOf(runs)), writeReport(html, () => htmlOf(runs))].every(Boolean)
   if (stopped > 0) return EXIT.interrupted
   return failed > 0 ? EXIT.failed : isReported ? EXIT.done : EXIT.badInput
 }
 
-/** Plays one after the other in the simulator, which leaves no turn to a listener: Ctrl+C ends the process. */
+/** Runs the scenarios in the simulator. It never yields to a signal handler, so Ctrl+C simply ends the process. */
 async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promise<RunReport[]> {
   const runs: RunReport[] = []
   for (const { file, scenario } of scenarios) {
@@ -80,7 +77,7 @@ async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promis
   return runs
 }
 
-/** Plays one after the other on real nodes. Ctrl+C ends the run that is under way, and all that would follow. */
+/** Runs the scenarios on real nodes, one at a time. Ctrl+C stops the current run and skips the rest. */
 async function playAll(scenarios: readonly Read[]): Promise<RunReport[]> {
   const runs: RunReport[] = []
   const stop = new AbortController()
@@ -96,8 +93,8 @@ async function playAll(scenarios: readonly Read[]): Promise<RunReport[]> {
 
 const printRun = (run: RunReport): void => textOf([run]).forEach((line) => printLine(shown(line)))
 
-/** Writes a report that was asked for; false when it cannot be written, which has nothing to do with the verdict. */
-function keepReport(file: string | undefined, report: () => string): boolean {
+/** Writes a report if one was requested. Returns false if that fails, which does not affect the verdict. */
+function writeReport(file: string | undefined, report: () => string): boolean {
   if (file === undefined) return true
   try {
     writeNamed(file, report(), { makesFolder: true })
@@ -117,12 +114,12 @@ async function playReal(scenario: Scenario, file: string, stop: AbortSignal): Pr
   }
 }
 
-/** The scenario, or what is wrong with its file. */
+/** Returns the scenario, or the errors in its file. */
 async function readFile(file: string): Promise<Scenario | string[]> {
   try {
     return readScenario(await readTextFile(file, MAX_SCENARIO_CHARS))
   } catch (cause) {
-    if (cause instanceof ValidationError) return cause.issues.map((flaw) => `${file}: ${describeIssue(flaw)}`)
+    if (cause instanceof ValidationError) return cause.issues.map((issue) => `${file}: ${describeIssue(issue)}`)
     if (cause instanceof TextError || cause instanceof FileError) return [whyUnread(file, cause)]
     throw cause
   }

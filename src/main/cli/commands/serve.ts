@@ -1,3 +1,4 @@
+/** `serve`: runs the lab and serves it to the browser until a signal stops it. */
 import { existsSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
@@ -9,7 +10,7 @@ import { threadedReader } from '../../lab/import/reader'
 import { apiAnnouncement, type ApiSettings, apiSettings } from '../../startup/api-options'
 import { EXIT } from '../../startup/exit-codes'
 import { type LabStart, labStart, SERVE_OPTIONS } from '../../startup/lab-options'
-import { OptionError, parseOptions, usageOf, type Values, wholeNumber } from '../../startup/options'
+import { defineCommand, OptionError, type Values, wholeNumber } from '../../startup/options'
 import { nodeProgram } from '../../startup/node-program'
 import { BUNDLE } from '../../startup/paths'
 import { startRing } from '../../api/start-ring'
@@ -23,20 +24,17 @@ import { openInBrowser } from '../open-browser'
 import { untilStopRequested } from '../stop'
 import { printLine } from '../terminal'
 
-export const USAGE = `usage: torus-lab serve [options]
+export const serveCommand = defineCommand({
+  options: SERVE_OPTIONS,
+  strict: true,
+  run(values) {
+    if (values.version !== true) return serveLab(serveOptionsOf(values))
+    printLine(`torus-lab ${version}`)
+    return EXIT.done
+  }
+})
 
-${usageOf(SERVE_OPTIONS)}
-`
-
-/** `serve`: the lab behind the browser's door, until a signal ends it. Returns the exit code. Throws OptionError. */
-export async function run(args: string[]): Promise<number> {
-  const values = parseOptions(args, SERVE_OPTIONS)
-  if (values.version !== true) return serveLab(serveOptionsOf(values))
-  printLine(`torus-lab ${version}`)
-  return EXIT.done
-}
-
-/** What the options of `serve` ask for. Throws OptionError. */
+/** Checks the options of `serve`. Throws OptionError. */
 export function serveOptionsOf(values: Values<typeof SERVE_OPTIONS>): ServeOptions {
   return {
     ...labStart(values),
@@ -47,25 +45,27 @@ export function serveOptionsOf(values: Values<typeof SERVE_OPTIONS>): ServeOptio
   }
 }
 
-/** A lab for the browser, as a command line asks for it. */
 export interface ServeOptions extends LabStart {
   readonly port: number
   readonly host: string
   readonly api: ApiSettings
   readonly opens: boolean
-  /** Where its settings lie, if not where those of `serve` do. */
+  /** Overrides the default settings folder. */
   readonly settingsFolder?: string | undefined
 }
 
 /**
- * Serves it until a signal ends it, and returns the exit code. `begin` takes the place of the ring that the options name; it is
- * done before anybody is let in, and says what came of it.
+ * Serves the lab until a signal stops it, and returns the exit code. If given, `begin` runs instead of starting a ring, before
+ * any client is accepted, and returns a message to print.
  */
 export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Promise<string>): Promise<number> {
-  if (options.data !== undefined) checkPlace(options.data)
+  if (options.data !== undefined) checkDataFolder(options.data)
   const isAttached = begin !== undefined
-  const asked = untilStopRequested(() => (isAttached ? 'the ring goes on' : 'the nodes did not leave')).then(
-    () => `Stopping: ${isAttached ? 'the lab closes, and the ring goes on' : 'every node leaves and the lab closes'}.`
+  const stopRequested = untilStopRequested(() =>
+    isAttached ? 'the ring keeps running' : 'the nodes did not leave'
+  ).then(
+    () =>
+      `Stopping: ${isAttached ? 'the lab closes, and the ring keeps running' : 'every node leaves and the lab closes'}.`
   )
   const lab = createLab({
     connect: threadedHost(BUNDLE.hostEntry),
@@ -82,7 +82,7 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
   })
   try {
     const begun = await begin?.(lab)
-    return await openToBrowsers(lab, options, asked, begun)
+    return await openToBrowsers(lab, options, stopRequested, begun)
   } finally {
     await lab.close()
   }
@@ -91,36 +91,36 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
 async function openToBrowsers(
   lab: Lab,
   options: ServeOptions,
-  asked: Promise<string>,
+  stopRequested: Promise<string>,
   begun?: string
 ): Promise<number> {
   const { port, host, ring, opens, api } = options
   const rest = labRest(lab, { ...api, host, version, onPorts: (ports) => void lab.setHttpPorts(ports) })
-  // The window is at 127.0.0.1 whatever the host: an address of another kind is for programs.
-  const isOfBoth = host === '0.0.0.0' || host === '127.0.0.1'
+  // The window is always served on 127.0.0.1; any other address serves only the REST API.
+  const isShared = host === '0.0.0.0' || host === '127.0.0.1'
   const gateway = await openGateway({
     lab,
     rendererDir: BUNDLE.rendererDir,
     port,
     rest,
-    ...(isOfBoth ? { host } : {})
+    ...(isShared ? { host } : {})
   }).catch((cause: Error) => {
-    // As for a node: the command line names an address that is not to be had.
+    // An unavailable address is bad input, as it is for `node`.
     throw new OptionError(cause.message)
   })
-  if (!isOfBoth) await listenToo(rest, gateway)
+  if (!isShared) await listenToo(rest, gateway)
   const started = begun === undefined ? startRing(lab, ring) : Promise.resolve(begun)
   const link = gateway.newLink()
   printLine(`Torus Lab is at ${link}`)
   const another = process.stdin.isTTY ? '; press Enter for another' : ''
-  printLine(`The link lets one browser in, once${another}. Ctrl+C stops the lab.`)
-  printLine(apiAnnouncement(isOfBoth ? '127.0.0.1' : host, gateway.port, api))
+  printLine(`The link works once, for one browser${another}. Ctrl+C stops the lab.`)
+  printLine(apiAnnouncement(isShared ? '127.0.0.1' : host, gateway.port, api))
   if (opens) openInBrowser(link)
   const stopListening = onEnter(() => printLine(`Torus Lab is at ${gateway.newLink()}`))
   try {
-    const first = await Promise.race([started, asked])
+    const first = await Promise.race([started, stopRequested])
     printLine(first)
-    const last = await asked
+    const last = await stopRequested
     if (last !== first) printLine(last)
   } finally {
     stopListening()
@@ -129,7 +129,7 @@ async function openToBrowsers(
   return EXIT.done
 }
 
-/** Programs come in by another address than the window, at the same port. */
+/** Serves the REST API on its own address, at the window's port. */
 async function listenToo(rest: Rest, gateway: Gateway): Promise<void> {
   await rest.listen(gateway.port).catch(async (cause: Error) => {
     await gateway.close()
@@ -137,14 +137,14 @@ async function listenToo(rest: Rest, gateway: Gateway): Promise<void> {
   })
 }
 
-/** Whoever names the wrong folder hears of it before anything starts. */
-function checkPlace(folder: string): void {
-  if (existsSync(folder) && !statSync(folder).isDirectory()) throw new OptionError(`--data is no folder: ${folder}`)
-  const strangers = foreignFilesIn(folder)
-  if (strangers.length > 0) throw new OptionError(`--data: ${foreign(folder, strangers)}`)
+/** Reports a wrong folder before anything starts. */
+function checkDataFolder(folder: string): void {
+  if (existsSync(folder) && !statSync(folder).isDirectory()) throw new OptionError(`--data is not a folder: ${folder}`)
+  const foreignFiles = foreignFilesIn(folder)
+  if (foreignFiles.length > 0) throw new OptionError(`--data: ${foreign(folder, foreignFiles)}`)
 }
 
-/** Where a lab without Electron keeps its settings: by the XDG rules, on every system. */
+/** The settings folder of a lab without Electron: the XDG location, on every system. */
 function settingsFolder(): string {
   const { XDG_CONFIG_HOME } = process.env
   const base =
@@ -152,7 +152,7 @@ function settingsFolder(): string {
   return join(base, 'torus-lab')
 }
 
-/** Calls `listener` for each line typed at a terminal; elsewhere nobody types. */
+/** Calls `listener` for each line typed at a terminal. Does nothing without a terminal. */
 function onEnter(listener: () => void): () => void {
   if (!process.stdin.isTTY) return () => {}
   process.stdin.on('data', listener)

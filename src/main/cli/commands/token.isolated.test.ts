@@ -68,7 +68,9 @@ test('whoever shows no token of the ring is turned away in one sentence', async 
 
 test('a bad role, time or secret is named', async () => {
   const own = ['token', '--ring-secret', secret]
-  expect((await ran(...own, '--role', 'king')).err).toContain('--role is none of peer, client, observer, admin: king')
+  expect((await ran(...own, '--role', 'king')).err).toContain(
+    '--role is not one of peer, client, observer, admin: king'
+  )
   expect((await ran(...own, '--expires', 'soon')).err).toContain('--expires is not a time')
   const short = join(folder, 'short')
   writeFileSync(short, 'abc')

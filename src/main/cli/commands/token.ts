@@ -1,7 +1,6 @@
-/** `token`: what a program shows to the nodes of a ring that asks for tokens. */
-import type { Command } from 'commander'
+/** `token`: creates a token for a ring that requires one. Also builds a node's own credentials. */
 import { fileToken } from '../../startup/api-options'
-import { oneOf } from '../../startup/options'
+import { defineCommand, flag, oneOf, valued, type Values } from '../../startup/options'
 import { LabFailure } from '../../host/failure'
 import type { Enroll } from '../../host/observer/observed-host'
 import { parseAddress as parseHostPort } from '../../rpc/security/address'
@@ -14,23 +13,23 @@ import { printLine, printJson } from '../terminal'
 
 const MAX_TOKEN_MS = 10 * 365 * 86_400_000
 
-/** What a ring asks of its callers, as options say it. */
+/** The options that make a ring authenticate its callers. */
 export interface RingFlags {
   ringSecret?: string
   tls?: string
 }
 
-/** The credentials of a node. Secret and certificates are made when they are missing. Throws OptionError. */
+/** A node's credentials. Creates the secret and certificates if they are missing. Throws OptionError. */
 export function ringCredentials({ ringSecret, tls }: RingFlags): Credentials | undefined {
   if (ringSecret === undefined && tls === undefined) return undefined
   const secret = ringSecret === undefined ? null : fileToken(ringSecret, 'secret')
   if (tls === undefined) return Credentials.ofRing(secret)
-  // The library takes a while to load, which every other command would wait for.
+  // Loaded on demand: the certificate library is slow to load.
   return Credentials.ofRing(secret, async (address) => (await import('./certificates')).nodeTls(tls, address))
 }
 
-/** How a node of the ring vouches for those of a lab; undefined where its nodes ask each other for nothing. */
-export function enrollOf({ tls }: RingFlags, credentials: Credentials | undefined): Enroll | undefined {
+/** Issues credentials to lab nodes that join this ring; undefined if the ring needs none. */
+export function enrollOf({ tls }: Pick<RingFlags, 'tls'>, credentials: Credentials | undefined): Enroll | undefined {
   if (credentials === undefined) return undefined
   return async ({ certify }) => {
     const { token } = credentials
@@ -40,35 +39,25 @@ export function enrollOf({ tls }: RingFlags, credentials: Credentials | undefine
     if (parseHostPort(String(address)) === null)
       throw new LabFailure('invalid', `address is not host:port: ${String(address).slice(0, 80)}`)
     const { certifyIn } = await import('./certificates')
-    const { revoked, ...own } = await certifyIn(tls, address, String(publicKey))
-    return { token, tls: { ...own, revoked: [...revoked] } }
+    const { revoked, ...issued } = await certifyIn(tls, address, String(publicKey))
+    return { token, tls: { ...issued, revoked: [...revoked] } }
   }
 }
 
-interface TokenFlags {
-  ringSecret: string
-  role: string
-  expires?: string
-  json?: boolean
+const OPTIONS = {
+  'ring-secret': valued('FILE', "file with the secret that the ring's nodes share", { required: true }),
+  role: valued('ROLE', `what the holder may do: ${ROLES.join(', ')}`, { default: 'client' }),
+  expires: valued('TIME', 'how long the token is valid, such as 12h (default: as long as the secret)'),
+  json: flag('print the result as JSON')
 }
 
-/** Adds the command to a parser; `finish` takes the exit code. */
-export function addTokenCommand(program: Command, finish: (code: Promise<number>) => Promise<void>): void {
-  program
-    .command('token')
-    .description('make a token for a program that asks the nodes of a ring')
-    .requiredOption('--ring-secret <file>', 'the secret that the nodes of the ring share')
-    .option('--role <role>', `what the program may do: ${ROLES.join(', ')}`, 'client')
-    .option('--expires <time>', 'how long the token holds, such as 12h; without it as long as the secret')
-    .option('--json', 'print the answer as JSON')
-    .action((flags: TokenFlags) => finish((async () => makeToken(flags))()))
-}
+export const tokenCommand = defineCommand({ options: OPTIONS, run: makeToken })
 
-function makeToken(flags: TokenFlags): number {
+function makeToken(flags: Values<typeof OPTIONS>): number {
   const role = oneOf('role', flags.role, ROLES)
   const { expires } = flags
   const expiresAt = expires === undefined ? null : Date.now() + parseDuration('--expires', expires, MAX_TOKEN_MS)
-  const secret = fileToken(flags.ringSecret, 'secret')
+  const secret = fileToken(flags['ring-secret'], 'secret')
   const token = mintToken(secret, role, expiresAt)
   if (flags.json === true) printJson({ token, role, ring: ringName(secret), expiresAt })
   else printLine(token)

@@ -1,5 +1,4 @@
-/** `node`: one node in this process, alone or on the ring of others, until a signal ends it. */
-import type { Command } from 'commander'
+/** `node`: runs one node in this process, in a new or an existing ring, until a signal stops it. */
 import { type Id, idSpace, isId, type IdSpace, parseId } from '../../../shared/ids'
 import { DEFAULT_REPLICAS, MAX_PERIOD_MS, MIN_PERIOD_MS } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
@@ -7,7 +6,7 @@ import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordError } from '../../chord/errors'
 import { apiAnnouncement } from '../../startup/api-options'
-import { copiesIn, OptionError, wholeNumber } from '../../startup/options'
+import { defineCommand, flag, OptionError, replicasOf, valued, type Values, wholeNumber } from '../../startup/options'
 import { Enrollment } from '../../host/remote/enrollment'
 import { LabFailure } from '../../host/failure'
 import { hashId } from '../../rpc/wire/hash'
@@ -21,7 +20,7 @@ import { DiskError } from '../../store/disk-error'
 import { openOrRecover } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { version } from '../../../../package.json'
-import { type ApiFlags, readApi, withApi } from '../api-flags'
+import { NODE_API_OPTIONS, readApi } from '../api-flags'
 import { parseAddress, parseDuration, parseListen } from '../address'
 import { findContacts } from './contacts'
 import { secretIn, torusTokenOf } from '../../startup/secret-file'
@@ -29,94 +28,62 @@ import { untilStopRequested } from '../stop'
 import { NodeProcess, type NodeNotice } from './process'
 import { readObservers } from './observers'
 import { coloured, remark, printLine, printJson } from '../terminal'
-import { enrollOf, type RingFlags, ringCredentials } from '../commands/token'
+import { enrollOf, ringCredentials } from '../commands/token'
 
 const MAX_LEAVE_MS = 3_600_000
 
-interface NodeFlags extends RingFlags {
-  listen: string
-  join?: string[]
-  peers?: string[]
-  id?: string
-  hashedIds?: boolean
-  bits: string
-  successors: string
-  stabilize: string
-  leaveWithin: string
-  replicas?: string
-  data?: string
-  passphraseFile?: string
-  torusToken?: string
-  observers?: string
-  json?: boolean
+const OPTIONS = {
+  listen: valued('ADDRESS', 'host:port, or a port of 127.0.0.1; port 0 picks a free one', { default: '127.0.0.1:0' }),
+  join: valued('ADDRESS', 'host:port of nodes in the ring to join (default: start a new ring)', { variadic: true }),
+  peers: valued('NETWORK', 'also accept peers in these networks, such as 10.244.0.0/16 or *.ring.example', {
+    variadic: true
+  }),
+  id: valued('HEX', "position on the ring (default: the hash of the node's address)"),
+  'hashed-ids': flag('accept only peers whose id is the hash of their address'),
+  bits: valued('N', 'width of ids, the same for all nodes of a ring', { default: '160' }),
+  successors: valued('N', 'length of the successor list', { default: '8' }),
+  replicas: valued('N', `copies of each record (default: as in the ring it joins; ${DEFAULT_REPLICAS} in a new ring)`),
+  stabilize: valued('TIME', 'interval between stabilization rounds in a quiet ring', { default: '2s' }),
+  'leave-within': valued('TIME', 'time limit for handing over the keys when the node stops', { default: '10s' }),
+  data: valued('DIR', "save the node's keys and id in DIR (default: in memory only)"),
+  'passphrase-file': valued('FILE', 'encrypt the data folder with the passphrase in FILE'),
+  'ring-secret': valued('FILE', 'reject callers without a token of the secret in FILE, created if missing'),
+  observers: valued(
+    'FILE',
+    'accept observers with a token of the secret in FILE; - reads it from standard input and stops the node when that closes'
+  ),
+  tls: valued('DIR', "require TLS, with the ring's certificate authority in DIR, created if missing"),
+  'torus-token': valued('FILE', 'file with the token that Torus nodes share (their -auth-token)'),
+  json: flag('print events as JSON, one object per line'),
+  ...NODE_API_OPTIONS
 }
+type Flags = Values<typeof OPTIONS>
 
-type Flags = NodeFlags & ApiFlags
-
-/** Adds the command to a parser; `finish` takes the exit code. */
-export function addNodeCommand(program: Command, finish: (code: Promise<number>) => Promise<void>): void {
-  const command = program
-    .command('node')
-    .description('run one node in this process until a signal ends it')
-    .option(
-      '--listen <address>',
-      'host:port to serve at, or a port of 127.0.0.1; port 0 is any free one',
-      '127.0.0.1:0'
-    )
-    .option('--join <address...>', 'host:port of nodes whose ring to join; without it the node begins a ring')
-    .option(
-      '--peers <network...>',
-      'also take nodes of these networks for peers, such as 10.244.0.0/16 or *.ring.example'
-    )
-    .option('--id <hex>', "id on the circle (the hash of the node's address)")
-    .option('--hashed-ids', 'take only nodes for peers whose id is the hash of their address')
-    .option('--bits <n>', 'width of ids, the same for all nodes of a ring', '160')
-    .option('--successors <n>', 'length of the successor list', '8')
-    .option(
-      '--replicas <n>',
-      `copies of each record (as many as the ring that it joins; ${DEFAULT_REPLICAS} for a new one)`
-    )
-    .option('--stabilize <time>', 'pause between rounds of a quiet ring', '2s')
-    .option('--leave-within <time>', 'how long handing the keys over may take when it stops', '10s')
-    .option('--data <folder>', 'keep its keys in this folder, and its id with them; without it they are in memory')
-    .option('--passphrase-file <file>', 'encrypt what the data folder holds with the passphrase in this file')
-    .option('--ring-secret <file>', 'turn away whoever shows no token of this secret; made when it is missing')
-    .option(
-      '--observers <file>',
-      'let whoever shows a token of this secret observe the node; - reads it from standard input, whose end ends the node'
-    )
-    .option(
-      '--tls <folder>',
-      "speak TLS alone, with certificates of the ring's authority in this folder; made when missing"
-    )
-    .option('--torus-token <file>', 'token that nodes of Torus show each other (their -auth-token)')
-    .option('--json', 'say what happens as one JSON object a line')
-  withApi(command).action((flags: Flags) => finish(runNode(flags)))
-}
+export const nodeCommand = defineCommand({ options: OPTIONS, run: runNode })
 
 async function runNode(flags: Flags): Promise<number> {
-  if (flags.observers !== undefined && flags.ringSecret !== undefined)
-    throw new OptionError('--observers cannot stand beside --ring-secret, which holds for observers too')
-  if (flags.hashedIds === true && flags.id !== undefined)
-    throw new OptionError('--hashed-ids cannot stand beside --id, which chooses one')
+  if (flags.observers !== undefined && flags['ring-secret'] !== undefined)
+    throw new OptionError('--observers cannot be combined with --ring-secret, which also covers observers')
+  if (flags['hashed-ids'] === true && flags.id !== undefined)
+    throw new OptionError('--hashed-ids cannot be combined with --id')
   const options = read(flags)
   allowPeers(flags.peers ?? [])
   const api = readApi(flags)
   const { torusToken } = options
-  const told = flags.observers === undefined ? undefined : await readObservers(flags.observers)
+  const observation = flags.observers === undefined ? undefined : await readObservers(flags.observers)
   const running: { node?: NodeProcess } = {}
-  const asked = untilStopRequested(() => running.node?.describeKeysAtRisk ?? 'the node was not on a ring yet')
-  const server = await listen(options, told?.ring)
+  const stopRequested = untilStopRequested(() => running.node?.describeKeysAtRisk ?? 'the node was not on a ring yet')
+  const server = await listen(options, observation?.ring)
   const { credentials } = server
-  const observers = told?.observers ?? credentials
+  const observers = observation?.observers ?? credentials
   let self: NodeRef
   let contacts: NodeRef[]
   let replicas: number
   let store: ManagedStore | undefined
   try {
-    const kept = await openData(flags, options, server.address)
-    store = kept?.store
-    self = { id: kept?.id ?? options.id ?? hashId(options.space, server.address), address: server.address }
+    const saved = await openData(flags, options, server.address)
+    store = saved?.store
+    self = { id: saved?.id ?? options.id ?? hashId(options.space, server.address), address: server.address }
     const found = await findContacts(options.join, self, options.space, credentials, torusToken)
     contacts = found.refs
     replicas = options.replicas ?? found.copies ?? DEFAULT_REPLICAS
@@ -125,7 +92,7 @@ async function runNode(flags: Flags): Promise<number> {
     await store?.end()
     throw cause
   }
-  const tell = flags.json === true ? printJson : sayPlainly
+  const report = flags.json === true ? printJson : printNotice
   const process = new NodeProcess(
     server,
     self,
@@ -136,17 +103,17 @@ async function runNode(flags: Flags): Promise<number> {
       store,
       observers,
       enroll: enrollOf(flags, credentials),
-      hashedIds: flags.hashedIds
+      hashedIds: flags['hashed-ids']
     },
-    tell
+    report
   )
   running.node = process
   const rest = api === null ? null : nodeRest(process.source, { ...api.settings, host: api.host, version })
-  // The door first: a node whose door cannot be had joins nobody.
+  // Open the API first, so that a node whose HTTP port is unavailable never joins.
   try {
     if (rest !== null && api !== null) await process.setHttpPort(await openRest(rest, api))
-    if (observers !== undefined) tell({ event: 'listening', ...self })
-    const over = Promise.race([asked, process.ended])
+    if (observers !== undefined) report({ event: 'listening', ...self })
+    const over = Promise.race([stopRequested, process.ended])
     const joined = await Promise.race([process.start(contacts), over.then(() => 'over' as const)])
     if (joined !== 'over') await over
     return await process.stop(options.leaveMs)
@@ -159,15 +126,15 @@ async function runNode(flags: Flags): Promise<number> {
   }
 }
 
-/** Binds the server, for a ring whose nodes have to vouch with what they give. Throws OptionError. */
+/** Binds the server. With `ring`, first obtains credentials from that ring's nodes. Throws OptionError. */
 async function listen(
   { space, credentials, torusToken, listen: at }: Options,
   ring?: RingToEnter
 ): Promise<RingServer> {
   const shown = { token: ring?.token ?? '', tls: ring?.tls && { ...ring.tls, revoked: new Set<string>() } }
   try {
-    const seat = ring === undefined ? {} : await new Enrollment(ring.nodes, shown).nextCredentials()
-    return await RingServer.bind({ space, credentials, torusToken, ...at, ...seat })
+    const enrolled = ring === undefined ? {} : await new Enrollment(ring.nodes, shown).nextCredentials()
+    return await RingServer.bind({ space, credentials, torusToken, ...at, ...enrolled })
   } catch (cause) {
     if (cause instanceof OptionError) throw cause
     throw new OptionError(
@@ -176,41 +143,41 @@ async function listen(
   }
 }
 
-/** The folder's records and the id that they belong to, which is this node's from its first start on. */
+/** Opens the data folder. Returns its store and the node's id, which is fixed at the first start. */
 async function openData(
-  { data: folder, passphraseFile }: NodeFlags,
+  { data: folder, 'passphrase-file': passphraseFile }: Flags,
   { id, space }: Options,
   address: string
 ): Promise<{ store: ManagedStore; id: Id } | null> {
   if (folder === undefined) {
     if (passphraseFile === undefined) return null
-    throw new OptionError(`--passphrase-file wants a data folder: --data (${passphraseFile})`)
+    throw new OptionError(`--passphrase-file needs a data folder: --data (${passphraseFile})`)
   }
   const passphrase = passphraseFile === undefined ? undefined : secretIn(passphraseFile, 'passphrase')
   try {
-    const kept = await openOrRecover(folder, id ?? undefined, {
+    const saved = await openOrRecover(folder, id ?? undefined, {
       onError: (text) => remark(`torus-lab node: ${text}`),
       passphrase
     })
-    const own = kept.node ?? hashId(space, address)
-    if (!isId(space, own)) {
-      await kept.store.end()
-      throw new OptionError(`data folder belongs to a node of another ring: ${own}: ${folder}`)
+    const nodeId = saved.node ?? hashId(space, address)
+    if (!isId(space, nodeId)) {
+      await saved.store.end()
+      throw new OptionError(`data folder belongs to a node of another ring: ${nodeId}: ${folder}`)
     }
-    // Ids of several widths have as many digits; those of the keys tell them apart.
-    const [first] = kept.store.range('', '')
+    // Ids of several widths have as many digits; those of the keys report them apart.
+    const [first] = saved.store.range('', '')
     if (first !== undefined && first.keyId !== hashId(space, first.key)) {
-      await kept.store.end()
-      throw new OptionError(`data folder holds keys of a ring with other --bits than ${space.bits}: ${folder}`)
+      await saved.store.end()
+      throw new OptionError(`data folder holds keys of a ring whose --bits is not ${space.bits}: ${folder}`)
     }
-    await kept.store.claim(own)
-    return { store: kept.store, id: own }
+    await saved.store.claim(nodeId)
+    return { store: saved.store, id: nodeId }
   } catch (cause) {
     throw cause instanceof DiskError ? new OptionError(cause.message) : cause
   }
 }
 
-/** Opens the node's HTTP door, and says where it is. */
+/** Starts the node's REST API and prints its address. */
 async function openRest(
   rest: Rest,
   { host, port, settings }: NonNullable<ReturnType<typeof readApi>>
@@ -235,7 +202,7 @@ interface Options {
   readonly torusToken: string | undefined
 }
 
-function read(flags: NodeFlags): Options {
+function read(flags: Flags): Options {
   const space = idSpace(wholeNumber('bits', flags.bits, { least: 3, most: 160, fallback: 160 }))
   const stabilizeMs = parseDuration('--stabilize', flags.stabilize, MAX_PERIOD_MS)
   if (stabilizeMs < MIN_PERIOD_MS) {
@@ -247,18 +214,18 @@ function read(flags: NodeFlags): Options {
     space,
     id: flags.id === undefined ? null : idOf(space, flags.id),
     successors: wholeNumber('successors', flags.successors, { least: 1, most: 64, fallback: 8 }),
-    replicas: copiesIn(flags.replicas),
+    replicas: replicasOf(flags.replicas),
     stabilizeMs,
-    leaveMs: parseDuration('--leave-within', flags.leaveWithin, MAX_LEAVE_MS),
-    credentials: ringCredentials(flags),
-    torusToken: torusTokenOf(flags.torusToken)
+    leaveMs: parseDuration('--leave-within', flags['leave-within'], MAX_LEAVE_MS),
+    credentials: ringCredentials({ ringSecret: flags['ring-secret'], tls: flags.tls }),
+    torusToken: torusTokenOf(flags['torus-token'])
   }
 }
 
 function allowPeers(networks: readonly string[]): void {
   for (const network of networks) {
     if (!allowNetwork(network))
-      throw new OptionError(`--peers is no network such as 10.244.0.0/16 or *.ring.example: ${network}`)
+      throw new OptionError(`--peers is not a network such as 10.244.0.0/16 or *.ring.example: ${network}`)
   }
 }
 
@@ -270,20 +237,24 @@ function idOf(space: IdSpace, text: string): Id {
   }
 }
 
-function sayPlainly(told: NodeNotice): void {
-  if (told.event === 'running') {
-    printLine(`Node ${told.id} ${told.joined ? 'has joined the ring' : 'begins a ring'}: ${told.address}`)
-    printLine('Ctrl+C hands its keys over and stops it.')
-  } else if (told.event === 'listening') {
-    printLine(`Observers find node ${told.id} at ${told.address}`)
-  } else if (told.event === 'stopped') {
-    printLine(`Handed over ${plural(told.handedOver, 'key')}.`)
-    if (told.kept > 0) printLine(`Kept ${plural(told.kept, 'key')} on disk: ${told.reason}`)
-    if (told.lost > 0)
-      remark(coloured(`${plural(told.lost, 'key')} could not be handed over: ${told.reason}`, 'red', process.stderr))
-  } else if (told.event === 'peer-dead') printLine(`${told.peer} does not answer (${told.evidence})`)
-  else if (told.event === 'refused') {
-    const times = told.count === 1 ? '' : ` (${told.count} times)`
-    printLine(`refused ${told.method === '' ? 'a connection' : told.method} from ${told.from}: ${told.reason}${times}`)
-  } else printLine(`${told.event} ${told.now}`)
+function printNotice(notice: NodeNotice): void {
+  if (notice.event === 'running') {
+    printLine(`Node ${notice.id} ${notice.joined ? 'has joined the ring' : 'begins a ring'}: ${notice.address}`)
+    printLine('Press Ctrl+C to hand over its keys and stop.')
+  } else if (notice.event === 'listening') {
+    printLine(`Observers find node ${notice.id} at ${notice.address}`)
+  } else if (notice.event === 'stopped') {
+    printLine(`Handed over ${plural(notice.handedOver, 'key')}.`)
+    if (notice.kept > 0) printLine(`Kept ${plural(notice.kept, 'key')} on disk: ${notice.reason}`)
+    if (notice.lost > 0)
+      remark(
+        coloured(`${plural(notice.lost, 'key')} could not be handed over: ${notice.reason}`, 'red', process.stderr)
+      )
+  } else if (notice.event === 'peer-dead') printLine(`${notice.peer} does not answer (${notice.evidence})`)
+  else if (notice.event === 'refused') {
+    const times = notice.count === 1 ? '' : ` (${notice.count} times)`
+    printLine(
+      `refused ${notice.method === '' ? 'a connection' : notice.method} from ${notice.from}: ${notice.reason}${times}`
+    )
+  } else printLine(`${notice.event} ${notice.now}`)
 }

@@ -286,7 +286,7 @@ describe('what nobody can follow', () => {
   const cases: [args: () => string[], says: () => string][] = [
     [() => ['fly'], () => 'unknown command: fly'],
     [() => ['put', 'k', 'v', '--fast', ...at], () => 'unknown option: --fast'],
-    [() => ['get', ...at], () => "missing required argument 'key'"],
+    [() => ['get', ...at], () => 'missing required argument: KEY'],
     [() => ['get', 'k', ...at, ...at], () => 'option given twice: --at'],
     [() => ['sim', '--seeds', '2', '--seeds', '3'], () => 'option given twice: --seeds'],
     [() => ['verify', '--ids=4', '--ids=5'], () => 'option given twice: --ids'],

@@ -1,8 +1,9 @@
-/** The short form of `machines`, in namespaces of its own; skipped with the reason where there can be none. */
+/** The short form of `machines`, in its own namespaces. Skipped where those cannot be created, except in CI. */
 import { spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { EXIT } from '../../startup/exit-codes'
 import { buildCli } from './built-cli'
 import { ran } from './testing'
 
@@ -18,7 +19,7 @@ test('no acknowledged write is lost while hosts are killed, cut off and restarte
   child.stdout.on('data', (chunk) => (out += String(chunk)))
   child.stderr.on('data', (chunk) => (errors += String(chunk)))
   const code = await new Promise((resolve) => child.on('close', resolve))
-  if (code === 4) return context.skip(errors.trim())
+  if (code === EXIT.notHere && !process.env['CI']) return context.skip(errors.trim())
   expect([code, errors], out).toEqual([0, ''])
   for (const what of ['was killed', 'is back', 'is cut off', 'is healed', 'were restarted']) expect(out).toContain(what)
   expect(out).toMatch(/\n[1-9]\d* writes acknowledged, \d+ failed, 0 keys lost\n$/)

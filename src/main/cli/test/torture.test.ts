@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_REPLICAS } from '../../../shared/limits'
 import { judgeKey } from '../../verify/torture/judge'
-import { readTorture } from '../verify/torture-options'
+import { parseOptions } from '../../startup/options'
+import { readTorture, TORTURE_OPTIONS } from '../verify/torture-options'
 import { report } from '../../verify/torture/report'
 
 test('the last answer of a key is judged by all that was acknowledged', () => {
@@ -56,7 +57,8 @@ test('the last lines say what counts, and a ring that does not come to rest has 
 })
 
 test('options are read, and a bad one is named', () => {
-  expect(readTorture([])).toEqual({
+  const read = (args: string[]) => readTorture(parseOptions(args, TORTURE_OPTIONS))
+  expect(read([])).toEqual({
     minutes: 5,
     seed: 1,
     nodes: 24,
@@ -66,13 +68,13 @@ test('options are read, and a bad one is named', () => {
     rates: { kills: 30, joins: 10, leaves: 10, hangs: 5, freezes: 5, cuts: 2 },
     links: { delayMs: 100, lossPercent: 5 }
   })
-  expect(readTorture(['--minutes', '0.5', '--hangs=30', '--kills=0'])).toMatchObject({
+  expect(read(['--minutes', '0.5', '--hangs=30', '--kills=0'])).toMatchObject({
     minutes: 0.5,
     rates: { hangs: 30, kills: 0 }
   })
-  expect(readTorture(['--delay', '0', '--loss=20'])).toMatchObject({ links: { delayMs: 0, lossPercent: 20 } })
-  expect(() => readTorture(['--loss', '51'])).toThrow('--loss is not a whole number from 0 to 50: 51')
-  expect(() => readTorture(['--minutes', '0'])).toThrow('--minutes is not in 0 to 1440: 0')
-  expect(() => readTorture(['--kills', '-1'])).toThrow('--kills')
-  expect(() => readTorture(['--nodes', '5'])).toThrow('--nodes is not a whole number from 6 to 128: 5')
+  expect(read(['--delay', '0', '--loss=20'])).toMatchObject({ links: { delayMs: 0, lossPercent: 20 } })
+  expect(() => read(['--loss', '51'])).toThrow('--loss is not a whole number from 0 to 50: 51')
+  expect(() => read(['--minutes', '0'])).toThrow('--minutes is not in 0 to 1440: 0')
+  expect(() => read(['--kills', '-1'])).toThrow('--kills')
+  expect(() => read(['--nodes', '5'])).toThrow('--nodes is not a whole number from 6 to 128: 5')
 })

@@ -1,7 +1,6 @@
-/** `check-node`: what somebody's own node does wrong, for its author and for an autograder. */
-import type { Command } from 'commander'
+/** `check-node`: runs the conformance checks against a custom node, for its author or an autograder. */
 import { ChordError } from '../../chord/errors'
-import { OptionError } from '../../startup/options'
+import { defineCommand, flag, OptionError } from '../../startup/options'
 import { addressOf, allowNetworkOf } from '../../rpc/security/address'
 import { RingClient } from '../../rpc/client/client'
 import { parseAddress } from '../address'
@@ -11,25 +10,21 @@ import { coloured, oneLine, ProgressLine, printLine, printJson } from '../termin
 import { ConformanceSession } from '../../interop/conformance/session'
 import { runChecks } from '../../interop/conformance/run-checks'
 
-/** A node is no worse for a busy machine: it may take so long for anything, ms. */
-const PATIENCE_MS = 15_000
+/** Generous, so that a busy computer does not fail a correct node. */
+const TIMEOUT_MS = 15_000
 
-/** Adds the command to a parser; `finish` takes the exit code. */
-export function addCheckNodeCommand(program: Command, finish: (code: Promise<number>) => Promise<void>): void {
-  program
-    .command('check-node')
-    .description('say what a node of your own does wrong; exit code 1 when there is something')
-    .argument('<host:port>', 'the node, alone or as a member of a ring')
-    .option('--json', 'print the answer as JSON')
-    .action((address: string, flags: { json?: boolean }) => finish(checkNode(address, flags.json === true)))
-}
+export const checkNodeCommand = defineCommand({
+  arguments: { '<HOST:PORT>': 'the node, alone or in a ring' },
+  options: { json: flag('print the result as JSON') },
+  run: ({ json = false }, address) => checkNode(address, json)
+})
 
 async function checkNode(text: string, isJson: boolean): Promise<number> {
-  const place = parseAddress('address', text)
-  const address = addressOf(place)
-  allowNetworkOf(place.host)
-  await meet(address)
-  const session = new ConformanceSession(address, { answerMs: PATIENCE_MS, doesWithinMs: PATIENCE_MS })
+  const parsed = parseAddress('address', text)
+  const address = addressOf(parsed)
+  allowNetworkOf(parsed.host)
+  await requireReachable(address)
+  const session = new ConformanceSession(address, { answerMs: TIMEOUT_MS, doesWithinMs: TIMEOUT_MS })
   const progress = new ProgressLine()
   try {
     await runChecks(session, (name) => progress.show(`checking ${name}`))
@@ -37,27 +32,27 @@ async function checkNode(text: string, isJson: boolean): Promise<number> {
     progress.end()
     session.close()
   }
-  const { violations: flaws, done, node } = session
-  if (isJson) printJson({ ok: flaws.length === 0, node, checked: done, flaws })
+  const { violations, done, node } = session
+  if (isJson) printJson({ ok: violations.length === 0, node, checked: done, flaws: violations })
   else {
-    for (const { says, method, field, expected, got } of flaws) {
+    for (const { says, method, field, expected, got } of violations) {
       printLine(`${coloured('wrong', 'red')}  ${method}: ${oneLine(says)}`)
       printLine(`       ${field}: expected ${oneLine(expected)}, got ${oneLine(got)}`)
     }
-    const sum = flaws.length === 0 ? coloured('right', 'green') : coloured(`${flaws.length} wrong`, 'red')
+    const sum = violations.length === 0 ? coloured('right', 'green') : coloured(`${violations.length} wrong`, 'red')
     printLine(`${sum}  ${node.address} · checked: ${done.join(', ')}`)
   }
-  return flaws.length === 0 ? EXIT.done : EXIT.failed
+  return violations.length === 0 ? EXIT.done : EXIT.failed
 }
 
-/** Throws OptionError when nobody answers there. */
-async function meet(address: string): Promise<void> {
-  const client = new RingClient(address, { timeoutMs: PATIENCE_MS })
+/** Throws OptionError if no node answers at the address. */
+async function requireReachable(address: string): Promise<void> {
+  const client = new RingClient(address, { timeoutMs: TIMEOUT_MS })
   try {
     await client.ping()
   } catch (cause) {
     const error = ChordError.from(cause)
-    // What speaks gRPC is a node that is wrong; anything else is none.
+    // A server that speaks gRPC counts as a faulty node; anything else is not a node.
     if (noNode(error).kind === 'silent' || error.message.includes('no connection: '))
       throw new OptionError(`no node answers at address: ${address}`)
   } finally {

@@ -3,7 +3,7 @@ import { execFile, spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { SPACE_160 } from '../../../shared/ids'
-import { flag, OptionError, parseOptions, usageOf } from '../../startup/options'
+import { defineCommand, flag, OptionError, type Values } from '../../startup/options'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
 import { remark, printLine } from '../terminal'
@@ -26,32 +26,34 @@ const SANDBOX = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount
 
 const OPTIONS = {
   short: flag('4 nodes and two restarts, for CI'),
-  inside: flag('used by the command itself, in the namespaces that it made')
+  inside: flag('internal: the command is already running in its namespaces')
 }
 
-export const USAGE = `usage: machines [options]
+export const machinesCommand = defineCommand({
+  options: OPTIONS,
+  notes: `Runs twelve node processes on four hosts: network namespaces with their own
+addresses, joined by a bridge. While clients write, one host is killed and comes
+back, another is cut off and reconnected, and every node is restarted in turn.
+With three copies of each record on three hosts, no acknowledged write may be
+lost, and the ring must be ideal within 60 s of each step. Needs Linux, iproute2
+and permission to create namespaces.
+Exit codes: 0 passed, 1 failed, 2 bad option, 4 this system cannot create the
+hosts (the reason is printed).`,
+  strict: true,
+  run
+})
 
-${usageOf(OPTIONS)}
-
-Twelve node processes on four hosts, each a network namespace with an address of its own, joined by a bridge. Clients write
-all the while. A host is killed and comes back, another one is cut off and healed, and every node is restarted, one after the
-other. With three copies of each record on three hosts no acknowledged write may be lost, and the ring has 60 s to be as it
-should be after each of these. Linux alone, with iproute2 and the right to make namespaces.
-Exit code: 0 when that holds, 1 when not, 2 bad option, 4 where the system does not allow it, with the reason.
-`
-
-/** Runs the command line `args`; returns the exit code. Throws OptionError. */
-export async function run(args: string[]): Promise<number> {
-  const { short = false, inside } = parseOptions(args, OPTIONS)
+async function run({ short = false, inside }: Values<typeof OPTIONS>): Promise<number> {
   if (inside === true) {
-    if (process.getuid?.() !== 0) throw new OptionError('--inside is for the command itself')
+    if (process.getuid?.() !== 0) throw new OptionError('--inside is for internal use')
     return play(short)
   }
   const reason = await whyNot()
   if (reason !== null) {
-    remark(`machines: not here: ${reason}`)
+    remark(`machines: cannot run here: ${reason}`)
     return EXIT.notHere
   }
+  const args = short ? ['--short'] : []
   const child = spawn('unshare', [...SANDBOX, ...program(), 'machines', '--inside', ...args], { stdio: 'inherit' })
   return new Promise((resolve) => child.on('close', (code) => resolve(code ?? EXIT.failed)))
 }
@@ -64,7 +66,7 @@ function program(): string[] {
 /** What the system lacks, or null. */
 async function whyNot(): Promise<string | null> {
   if (process.platform !== 'linux') return `no network namespaces on ${process.platform}`
-  if (process.getuid?.() !== 0) return 'making network namespaces is for root'
+  if (process.getuid?.() !== 0) return 'only root can create network namespaces'
   const tries: [string, string[]][] = [
     ['ip', ['-V']],
     ['nsenter', ['--version']],
@@ -153,11 +155,11 @@ class Ring {
     for (const node of nodes) {
       const code = await end(node, 'SIGTERM')
       // What it could not hand over has copies elsewhere: the keys say in the end whether that was enough.
-      if (code !== EXIT.done) printLine(`${node.address} went before all was handed over: ${node.lines.at(-1)}`)
+      if (code !== EXIT.done) printLine(`${node.address} exited before handing over all keys: ${node.lines.at(-1)}`)
       await this.#start(node)
       await this.#wait(node.address)
     }
-    await this.#ideal(`${nodes.length} nodes were restarted, one after the other`, startedMs)
+    await this.#ideal(`${nodes.length} nodes were restarted in turn`, startedMs)
   }
 
   async #start(node: NetnsHost): Promise<void> {

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { SPACE_160 } from '../../../shared/ids'
 import { EXIT } from '../../startup/exit-codes'
-import { flag, parseOptions, usageOf, valued, wholeNumber } from '../../startup/options'
+import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
 import { print } from '../../startup/pipes'
 import { writeNamed } from '../../util/write-whole'
 import { hashId } from '../../rpc/wire/hash'
@@ -11,25 +11,22 @@ import { pageOf } from '../../verify/paper/page'
 import { checksOf, runExperiments } from '../../verify/paper/run'
 
 const OPTIONS = {
-  seed: valued('N', 'seed of all draws (1)'),
-  out: valued(
-    'DIR',
-    'folder for paper.md and its pictures (docs; with --quick nothing is written unless a folder is given)'
-  ),
-  quick: flag('a small budget and wider bounds, for a first look')
+  seed: valued('N', 'random seed (default: 1)'),
+  out: valued('DIR', 'folder for paper.md and its figures (default: docs; with --quick, nothing is written)'),
+  quick: flag('run smaller experiments with wider bounds')
 }
-
-export const USAGE = `usage: paper [options]
-
-${usageOf(OPTIONS)}
-
-Exit code: 0 every figure within bounds, 1 a figure out of bounds, 2 bad option, or a folder that cannot be written.
-`
 const MAX_SEED = 2 ** 32 - 1
 
-/** Runs the experiments that `argv` asks for, prints each figure beside the paper's, and returns the exit code. Throws OptionError or FileError. */
-export async function run(argv: string[]): Promise<number> {
-  const values = parseOptions(argv, OPTIONS)
+export const paperCommand = defineCommand({
+  options: OPTIONS,
+  notes: `Exit codes: 0 all figures within bounds, 1 a figure out of bounds, 2 bad option
+or a folder that cannot be written.`,
+  strict: true,
+  run
+})
+
+/** Runs the experiments and prints each figure beside the paper's. Throws OptionError or FileError. */
+async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const seed = wholeNumber('seed', values.seed, { least: 0, most: MAX_SEED, fallback: 1 })
   const { quick = false, out = quick ? null : 'docs' } = values
   const startedMs = performance.now()

@@ -1,45 +1,27 @@
 /** The options of `sim`. */
 import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MIN_RPC_TIMEOUT_MS } from '../../../shared/limits'
-import {
-  flag,
-  OptionError,
-  oneOf,
-  parseOptions,
-  usageOf,
-  valued,
-  type Values,
-  wholeNumber
-} from '../../startup/options'
+import { flag, OptionError, oneOf, valued, type Values, wholeNumber } from '../../startup/options'
 import { type ClientKind, CLIENTS, DEFAULT_CLIENTS } from '../../verify/simulation/profile'
 
-const OPTIONS = {
-  seeds: valued('N', 'seeds to run (100)'),
-  'first-seed': valued('N', 'the first of them (1)'),
-  replicas: valued('N', 'copies of each record, 1 to 8, or drawn: what each seed says (1)'),
-  places: valued('N', 'nodes of each machine, 1 to 8, or drawn: machines with several crash and leave as a whole (1)'),
-  clients: valued(
-    'KIND',
-    'who asks: usual, busy (many clients at few keys, which try again elsewhere), or drawn (usual)'
-  ),
-  group: flag('groups that keep a log by Raft instead; with --seeds, --first-seed, --seed and --minutes alone'),
-  deadline: valued('MS', 'deadline of one call between nodes (500)'),
-  events: valued('N', 'events under faults in each run (5000)'),
-  minutes: valued('N', 'stop after this time; the seeds that were not run are told'),
+export const SIM_OPTIONS = {
+  seeds: valued('N', 'number of seeds to run (default: 100)'),
+  'first-seed': valued('N', 'seed to start with (default: 1)'),
+  replicas: valued('N', 'copies of each record: 1 to 8, or "drawn" to let each seed choose (default: 1)'),
+  vnodes: valued('N', 'virtual nodes per machine, which crash and leave together: 1 to 8, or "drawn" (default: 1)', {
+    alias: 'places'
+  }),
+  clients: valued('KIND', 'usual, busy (many clients on few keys, retrying at other nodes) or drawn (default: usual)'),
+  group: flag('simulate Raft groups instead; uses only the seed options, --minutes and --json'),
+  deadline: valued('MS', 'timeout of one call between nodes (default: 500)'),
+  events: valued('N', 'events under faults in each run (default: 5000)'),
+  minutes: valued('N', 'stop after this time, and report how many seeds were not run'),
+  'min-seeds': valued('N', 'fail if fewer than N seeds were run when --minutes is up'),
   seed: valued('N', 'run one seed and print its trace hash'),
-  save: valued('FILE', "with --seed: write the run's schedule as a trace file, the smallest failing one if it fails"),
-  replay: valued('FILE', 'run a trace file again and compare its trace hash'),
-  log: flag('print what happened in the run, event by event'),
-  json: flag('print the figures as JSON')
+  save: valued('FILE', "with --seed: write the run's schedule to a trace file, shrunk if the run fails"),
+  replay: valued('FILE', 'replay a trace file and compare the trace hash'),
+  log: flag('print every event of the run'),
+  json: flag('print the results as JSON')
 }
-
-export const USAGE = `usage: sim [options]
-
-${usageOf(OPTIONS)}
-
-The same seed is the same run, always. A failure prints its seed, event and predicate, the command that replays it, and
-the fewest faults that it takes.
-Exit code: 0 clean, 1 safety broken, 2 bad option, 3 the ring did not heal, 4 the code under test crashed.
-`
 
 const DEFAULT_SEEDS = 100
 const DEFAULT_EVENTS = 5000
@@ -48,19 +30,21 @@ const MAX_SEED = 2 ** 31
 export const MAX_EVENTS = 10_000_000
 
 export interface SimOptions {
-  /** Runs of groups, not of rings. */
+  /** Simulate Raft groups instead of rings. */
   readonly group: boolean
   readonly first: number
   readonly count: number
-  /** One seed, told in full. */
+  /** Running fewer seeds than this is a failure. */
+  readonly minSeeds: number
+  /** One seed, reported in full. */
   readonly single: boolean
   readonly events: number
-  /** Copies of each record; null for what each seed says. */
+  /** Replication factor; null lets each seed choose. */
   readonly replicas: number | null
-  /** Nodes of each machine; null for what each seed says. */
-  readonly places: number | null
+  /** Virtual nodes per machine; null lets each seed choose. */
+  readonly vnodes: number | null
   readonly clients: ClientKind
-  /** Deadline of one call, ms; the usual one when not given. */
+  /** Timeout of one call; undefined for the default. */
   readonly deadlineMs: number | undefined
   readonly json: boolean
   readonly log: boolean
@@ -70,26 +54,27 @@ export interface SimOptions {
   readonly replay: string | null
 }
 
-/** Reads a command line; throws OptionError. */
-export function readOptions(argv: string[]): SimOptions {
-  const values = parseOptions(argv, OPTIONS)
+/** Checks the options. Throws OptionError. */
+export function readOptions(values: Values<typeof SIM_OPTIONS>): SimOptions {
   const seed = { least: 0, most: MAX_SEED }
   const single = values.seed !== undefined
   refuseTogether(values)
   const minutes = values.minutes === undefined ? Number.POSITIVE_INFINITY : Number(values.minutes)
   if (!(minutes > 0)) throw new OptionError(`--minutes is not a number above 0: ${values.minutes}`)
-  const drawnOr = (name: 'replicas' | 'places', most: number): number | null =>
+  const drawnOr = (name: 'replicas' | 'vnodes', most: number): number | null =>
     values[name] === 'drawn' ? null : wholeNumber(name, values[name], { least: 1, most, fallback: 1 })
+  const count = single ? 1 : wholeNumber('seeds', values.seeds, { least: 1, most: MAX_SEED, fallback: DEFAULT_SEEDS })
   return {
     group: values.group === true,
     first: single
       ? wholeNumber('seed', values.seed, { ...seed, fallback: 0 })
       : wholeNumber('first-seed', values['first-seed'], { ...seed, fallback: 1 }),
-    count: single ? 1 : wholeNumber('seeds', values.seeds, { least: 1, most: MAX_SEED, fallback: DEFAULT_SEEDS }),
+    count,
+    minSeeds: wholeNumber('min-seeds', values['min-seeds'], { least: 0, most: count, fallback: 0 }),
     single,
     events: wholeNumber('events', values.events, { least: 1, most: MAX_EVENTS, fallback: DEFAULT_EVENTS }),
     replicas: drawnOr('replicas', MAX_REPLICAS),
-    places: drawnOr('places', MAX_VIRTUAL_NODES),
+    vnodes: drawnOr('vnodes', MAX_VIRTUAL_NODES),
     clients: oneOf('clients', values.clients ?? DEFAULT_CLIENTS, CLIENTS),
     deadlineMs: wholeNumber('deadline', values.deadline, {
       least: MIN_RPC_TIMEOUT_MS,
@@ -104,20 +89,21 @@ export function readOptions(argv: string[]): SimOptions {
   }
 }
 
-function refuseTogether(values: Values<typeof OPTIONS>): void {
+function refuseTogether(values: Values<typeof SIM_OPTIONS>): void {
   const { seed, save, replay } = values
   if (seed !== undefined && (values.seeds !== undefined || values['first-seed'] !== undefined))
-    throw new OptionError(`--seed goes alone, without --seeds and --first-seed: ${seed}`)
-  if (save !== undefined && seed === undefined) throw new OptionError(`--save needs --seed, one run to write: ${save}`)
+    throw new OptionError(`--seed cannot be combined with --seeds or --first-seed: ${seed}`)
+  if (save !== undefined && seed === undefined) throw new OptionError(`--save needs --seed: ${save}`)
   const chosen =
     seed ??
     values.seeds ??
     values['first-seed'] ??
+    values['min-seeds'] ??
     values.events ??
     values.replicas ??
-    values.places ??
+    values.vnodes ??
     values.clients ??
     values.deadline
   if (replay !== undefined && chosen !== undefined)
-    throw new OptionError(`--replay goes alone, the file says which run: ${replay}`)
+    throw new OptionError(`--replay cannot be combined with options that choose a run: ${replay}`)
 }

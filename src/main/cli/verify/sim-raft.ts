@@ -1,11 +1,13 @@
-/** `sim --group`: random runs of groups that keep one log by Raft. */
+/** `sim --group`: seeded simulations of Raft groups. */
+import { plural } from '../../../shared/util/words'
 import { EXIT } from '../../startup/exit-codes'
 import { runGroup } from '../../verify/simulation/raft/run'
 import type { SimOptions } from './sim-options'
-import { printLine } from './sim-report'
+import { exitCodeOfCleanRuns, printLine } from './sim-report'
 
-/** Runs the seeds, tells each that failed, and returns the exit code. */
-export async function runGroups({ first, count, limitMs, json }: SimOptions): Promise<number> {
+/** Runs the seeds, prints each failure, and returns the exit code. */
+export async function runGroups(options: SimOptions): Promise<number> {
+  const { first, count, limitMs, json } = options
   const startedMs = performance.now()
   const sum = { seeds: 0, elections: 0, asked: 0, answered: 0 }
   const failures: object[] = []
@@ -22,10 +24,10 @@ export async function runGroups({ first, count, limitMs, json }: SimOptions): Pr
   const seconds = Math.round((performance.now() - startedMs) / 1000)
   if (json) printLine(JSON.stringify({ ...sum, seconds, failures }, null, 2))
   else {
-    printLine(`${sum.seeds} seeds from ${first} in ${seconds} s: ${sum.elections} leaders elected`)
-    printLine(`${sum.answered} of ${sum.asked} requests answered, all judged`)
-    if (sum.seeds < count) printLine(`out of time: ${count - sum.seeds} seeds not run`)
+    printLine(`${plural(sum.seeds, 'seed')} from ${first} in ${seconds} s: ${sum.elections} leaders elected`)
+    printLine(`${sum.answered} of ${sum.asked} requests answered, all checked`)
+    if (sum.seeds < count) printLine(`out of time: ${plural(count - sum.seeds, 'seed')} not run`)
     printLine(`${failures.length} failed`)
   }
-  return failures.length === 0 ? EXIT.done : EXIT.failed
+  return failures.length === 0 ? exitCodeOfCleanRuns(sum.seeds, options) : EXIT.failed
 }

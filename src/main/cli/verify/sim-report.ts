@@ -1,7 +1,10 @@
-/** What `sim` tells of its runs: one run in full, each failure with all that it takes to see it again, and the sum. */
+/** The output of `sim`: a single run in full, each failure with what is needed to reproduce it, and the summary. */
 import { execFileSync } from 'node:child_process'
+import { plural } from '../../../shared/util/words'
+import { EXIT } from '../../startup/exit-codes'
 import { print } from '../../startup/pipes'
 import type { FailureKind, RunResult } from '../../verify/simulation/simulation'
+import { remark } from '../terminal'
 
 export interface FailureReport {
   readonly seed: number
@@ -12,11 +15,11 @@ export interface FailureReport {
   readonly event: number
   readonly atMs: number
   readonly replay: string
-  /** What was done to the ring, in the smallest run found that fails in the same way. */
+  /** The faults of the smallest run found that fails in the same way. */
   readonly faults: readonly string[]
 }
 
-/** `smallest` fails like `result` with fewer faults; `replay` is the command that shows it again. */
+/** `smallest` fails like `result` with fewer faults; `replay` is the command that reproduces it. */
 export function reportOf(result: RunResult, smallest: RunResult, replay: string): FailureReport {
   const { seed } = result
   const { kind, predicate, detail, event, atMs } = result.failure as NonNullable<RunResult['failure']>
@@ -83,24 +86,33 @@ export function printFailure(report: FailureReport): void {
   printLine(`  seed ${report.seed}, commit ${report.commit}, event ${report.event}, ${report.atMs.toFixed(1)} ms`)
   printLine(`  ${report.detail}`)
   printLine(`  replay: ${report.replay}`)
-  printLine('  faults that are enough:')
+  printLine('  faults that reproduce it:')
   for (const line of report.faults) printLine(`    ${line}`)
 }
 
-export function printSummary(summary: SimSummary, asked: { first: number; count: number }, failed: number): void {
+export function printSummary(summary: SimSummary, planned: { first: number; count: number }, failed: number): void {
   const { seeds, events, seconds, eventsPerSecond } = summary
-  printLine(`${seeds} seeds from ${asked.first}: ${events} events in ${seconds} s, ${eventsPerSecond} a second`)
   printLine(
-    `${summary.cleanSeeds} seeds under the theorem's assumptions, ${summary.faults} faults, ` +
-      `${summary.acknowledgedWrites} acknowledged writes, ${summary.judgedReads} reads judged, ` +
+    `${plural(seeds, 'seed')} from ${planned.first}: ${events} events in ${seconds} s, ${eventsPerSecond} per second`
+  )
+  printLine(
+    `${plural(summary.cleanSeeds, 'seed')} under the theorem's assumptions, ${summary.faults} faults, ` +
+      `${summary.acknowledgedWrites} acknowledged writes, ${summary.judgedReads} reads checked, ` +
       `${summary.doubleOwners} moments with two owners`
   )
   printLine(
     `slowest to heal: ${summary.mostRounds} rounds (${Math.round(summary.mostRoundsShare * 100)} % of the bound at most), ` +
       `${summary.slowestHealMs} ms`
   )
-  if (seeds < asked.count) printLine(`out of time: ${asked.count - seeds} seeds not run`)
+  if (seeds < planned.count) printLine(`out of time: ${plural(planned.count - seeds, 'seed')} not run`)
   printLine(failed === 0 ? '0 failed' : `${failed} failed`)
+}
+
+/** The exit code of a search without failures, which proves nothing if it ran fewer seeds than `--min-seeds`. */
+export function exitCodeOfCleanRuns(seeds: number, { minSeeds }: { minSeeds: number }): number {
+  if (seeds >= minSeeds) return EXIT.done
+  remark(`torus-lab: too few seeds run before the time limit: ${seeds} (--min-seeds ${minSeeds})`)
+  return EXIT.undecided
 }
 
 export function printLine(line: string): void {

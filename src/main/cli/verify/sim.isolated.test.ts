@@ -19,9 +19,11 @@ test.each([
   [['--events', '-1'], '--events is not a whole number from 1 to 10000000: -1'],
   [['--events', '0'], '--events is not a whole number from 1 to 10000000: 0'],
   [['--minutes', 'soon'], '--minutes is not a number above 0: soon'],
-  [['--seed', '1', '--seeds', '2'], '--seed goes alone, without --seeds and --first-seed: 1'],
-  [['--save', 'x.json'], '--save needs --seed, one run to write: x.json'],
-  [['--replay', 'x.json', '--seed', '3'], '--replay goes alone, the file says which run: x.json'],
+  [['--seed', '1', '--seeds', '2'], '--seed cannot be combined with --seeds or --first-seed: 1'],
+  [['--save', 'x.json'], '--save needs --seed: x.json'],
+  [['--replay', 'x.json', '--seed', '3'], '--replay cannot be combined with options that choose a run: x.json'],
+  [['--seeds', '5', '--min-seeds', '6'], '--min-seeds is not a whole number from 0 to 5: 6'],
+  [['--vnodes', '2', '--places', '2'], 'option given twice: --places'],
   [['--mutant', 'pad-self'], 'unknown option: --mutant']
 ])('a bad option is named: %j', async (argv, message) => {
   const { code, out, err } = await run(...argv)
@@ -34,6 +36,17 @@ test('seeds are run and summed up', async () => {
   expect(code).toBe(0)
   expect(out).toMatch(/^3 seeds from 7: \d+ events/)
   expect(out).toMatch(/0 failed\n$/)
+})
+
+test.each([[[]], [['--group']]])('running out of time fails only below --min-seeds: %j', async (mode) => {
+  // 0.06 ms: at most one seed starts.
+  const hurried = [...mode, '--events', '200', '--minutes', '0.000001']
+  expect(await run(...hurried)).toMatchObject({ code: 0, out: expect.stringContaining('seeds not run') })
+  expect(await run(...hurried, '--min-seeds', '100')).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/^torus-lab: too few seeds run before the time limit: [01] \(--min-seeds 100\)\n$/)
+  })
+  expect(await run(...mode, '--events', '200', '--seeds', '2', '--min-seeds', '2')).toMatchObject({ code: 0, err: '' })
 })
 
 test('one seed prints its trace, the same again', async () => {
@@ -67,11 +80,11 @@ test('a trace file of the first release is replayed', async () => {
   writeFileSync(file, JSON.stringify(old))
   expect(await run('--replay', file)).toMatchObject({
     code: 0,
-    out: expect.stringContaining('another run than in the file')
+    out: expect.stringContaining('a different run from the file')
   })
 })
 
-test('a trace file that is none, of another version, or malformed is named', async () => {
+test('a file that is not a trace, has another version or is malformed is named', async () => {
   const file = join(folder, 'run.json')
   await run('--seed', '4', '--events', '300', '--save', file)
   const good = JSON.parse(readFileSync(file, 'utf8'))
@@ -89,7 +102,7 @@ test('a trace file that is none, of another version, or malformed is named', asy
   expect((await run('--replay', join(folder, 'none.json'))).err).toContain('trace file cannot be read')
 })
 
-test('--help tells the options and exit codes', async () => {
+test('--help lists the options and exit codes', async () => {
   const { code, out } = await run('--help')
   expect(code).toBe(0)
   expect(out).toContain('--first-seed N')

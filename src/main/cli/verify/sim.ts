@@ -1,24 +1,39 @@
-/** `sim`: runs rings over a simulated clock and network and reports the first thing that goes wrong in each. */
+/** `sim`: runs rings on a simulated clock and network, and reports the first violation in each run. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
+import { defineCommand } from '../../startup/options'
 import { copiesOf, DEFAULT_CLIENTS, virtualNodesOf } from '../../verify/simulation/profile'
 import { shrink } from '../../verify/simulation/shrink'
 import { type RunOptions, type RunResult, simulate } from '../../verify/simulation/simulation'
-import { type SimOptions, readOptions } from './sim-options'
+import { readOptions, SIM_OPTIONS, type SimOptions } from './sim-options'
 import { runGroups } from './sim-raft'
-import { type FailureReport, reportOf, printLine, summaryOf, printFailure, printRun, printSummary } from './sim-report'
+import {
+  exitCodeOfCleanRuns,
+  type FailureReport,
+  reportOf,
+  printLine,
+  summaryOf,
+  printFailure,
+  printRun,
+  printSummary
+} from './sim-report'
 import { loadTrace, saveTrace } from './sim-trace'
 
-export { USAGE } from './sim-options'
-
-/** Failures shrunk in one call; each takes about as long as a hundred runs. */
+/** Shrinking one failure takes about as long as a hundred runs. */
 const MAX_SHRUNK = 3
 
-/** Runs the command line `argv`; returns the exit code. Throws OptionError. */
-export async function run(argv: string[]): Promise<number> {
-  const options = readOptions(argv)
-  if (options.group) return runGroups(options)
-  return options.replay === null ? runSeeds(options) : replayTrace(options.replay, options)
-}
+export const simCommand = defineCommand({
+  options: SIM_OPTIONS,
+  notes: `A seed always gives the same run. A failure prints its seed, event and predicate,
+the command that replays it, and the fewest faults found that reproduce it.
+Exit codes: 0 clean, 1 safety violation, 2 bad option or fewer than --min-seeds
+run, 3 the ring did not heal, 4 the code under test crashed.`,
+  strict: true,
+  run(values) {
+    const options = readOptions(values)
+    if (options.group) return runGroups(options)
+    return options.replay === null ? runSeeds(options) : replayTrace(options.replay, options)
+  }
+})
 
 async function runSeeds(options: SimOptions): Promise<number> {
   const startedMs = performance.now()
@@ -28,16 +43,16 @@ async function runSeeds(options: SimOptions): Promise<number> {
     if (performance.now() - startedMs > options.limitMs) break
     const replicas = options.replicas ?? copiesOf(seed)
     const { events, clients, deadlineMs } = options
-    const places = options.places ?? virtualNodesOf(seed)
-    const asked = { events, replicas, clients, places, rpcTimeoutMs: deadlineMs }
-    const result = await simulate(seed, { ...asked, logsAll: options.log })
+    const vnodes = options.vnodes ?? virtualNodesOf(seed)
+    const runOptions = { events, replicas, clients, places: vnodes, rpcTimeoutMs: deadlineMs }
+    const result = await simulate(seed, { ...runOptions, logsAll: options.log })
     runs.push(result)
     if (options.single && !options.json) printRun(result, options.log)
     const shrinks = result.failure !== null && failures.length < MAX_SHRUNK
-    const smallest = shrinks ? await shrink(result, asked) : result
-    if (options.save !== null) saveTrace(options.save, smallest, asked)
+    const smallest = shrinks ? await shrink(result, runOptions) : result
+    if (options.save !== null) saveTrace(options.save, smallest, runOptions)
     if (result.failure === null) continue
-    const report = reportOf(result, smallest, commandOf(seed, asked))
+    const report = reportOf(result, smallest, commandOf(seed, runOptions))
     failures.push(report)
     if (!options.json) printFailure(report)
   }
@@ -46,29 +61,29 @@ async function runSeeds(options: SimOptions): Promise<number> {
     printLine(JSON.stringify({ ...summary, trace: options.single ? runs[0]?.trace : undefined, failures }, null, 2))
   else if (!options.single) printSummary(summary, options, failures.length)
   const [first] = failures
-  return first === undefined ? EXIT.done : EXIT_OF[first.kind]
+  return first === undefined ? exitCodeOfCleanRuns(runs.length, options) : EXIT_OF[first.kind]
 }
 
-/** The command line that runs a seed again. */
+/** The command line that replays a seed. */
 function commandOf(seed: number, { events, replicas = 1, clients, places = 1, rpcTimeoutMs }: RunOptions): string {
   const copies = replicas === 1 ? '' : ` --replicas ${replicas}`
-  const asking = clients === DEFAULT_CLIENTS ? '' : ` --clients ${clients}`
-  const machines = places === 1 ? '' : ` --places ${places}`
+  const workload = clients === DEFAULT_CLIENTS ? '' : ` --clients ${clients}`
+  const machines = places === 1 ? '' : ` --vnodes ${places}`
   const deadline = rpcTimeoutMs === undefined ? '' : ` --deadline ${rpcTimeoutMs}`
-  return `npm run sim -- --seed ${seed} --events ${events}${copies}${machines}${asking}${deadline}`
+  return `npm run sim -- --seed ${seed} --events ${events}${copies}${machines}${workload}${deadline}`
 }
 
 async function replayTrace(path: string, options: SimOptions): Promise<number> {
-  const { trace, seed, ...asked } = loadTrace(path)
-  const { events } = asked
-  const result = await simulate(seed, { ...asked, logsAll: options.log })
+  const { trace, seed, ...runOptions } = loadTrace(path)
+  const { events } = runOptions
+  const result = await simulate(seed, { ...runOptions, logsAll: options.log })
   const same = result.trace === trace
   const failure = result.failure && reportOf(result, result, `npm run sim -- --replay ${path}`)
   if (options.json) printLine(JSON.stringify({ seed, events, trace: result.trace, same, failure }, null, 2))
   else {
     printRun(result, options.log)
     printLine(
-      same ? 'the same run as in the file' : `another run than in the file, which has trace ${trace}: the code changed`
+      same ? 'the same run as in the file' : `a different run from the file, which has trace ${trace}: the code changed`
     )
     if (failure !== null) printFailure(failure)
   }

@@ -1,37 +1,35 @@
 /** The options of `torture`. */
 import type { Links, Rates } from '../../verify/torture/nemesis'
 import { DEFAULT_REPLICAS, MAX_REPLICAS } from '../../../shared/limits'
-import { OptionError, parseOptions, usageOf, valued, wholeNumber } from '../../startup/options'
+import { OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 
-const OPTIONS = {
-  minutes: valued('N', 'how long the ring is tortured (5)'),
-  seed: valued('N', 'chooses victims and moments (1); real time makes every run another one'),
-  nodes: valued('N', 'nodes of the ring, 6 to 128 (24)'),
-  kills: valued('N', 'nodes killed a minute, which start again empty (30)'),
-  joins: valued('N', 'nodes added a minute (10)'),
-  leaves: valued('N', 'nodes that leave a minute (10)'),
-  hangs: valued('N', 'nodes that hang a minute, for 0.2 to 6 s (5)'),
-  freezes: valued('N', 'nodes that stand still a minute, for 0.2 to 6 s, and do afterwards what came meanwhile (5)'),
-  cuts: valued('N', 'nodes a minute from and to which no message gets, for 1 to 4 s (2)'),
-  delay: valued('N', 'what each message between nodes takes, one way, ms, 0 to 1000 (100)'),
-  loss: valued('N', 'messages between nodes that are lost, of a hundred, 0 to 50 (5)'),
-  clients: valued('N', 'clients, each with one request at a time (8)'),
-  keys: valued('N', 'keys that they read, write and delete (400)'),
-  replicas: valued('N', 'copies of each record, 1 to 8 (the usual setting)')
+export const TORTURE_OPTIONS = {
+  minutes: valued('N', 'duration of the run (default: 5)'),
+  seed: valued('N', 'chooses victims and timing; runs still differ, since time is real (default: 1)'),
+  nodes: valued('N', 'nodes in the ring, 6 to 128 (default: 24)'),
+  kills: valued('N', 'nodes killed per minute; they restart empty (default: 30)'),
+  joins: valued('N', 'nodes added per minute (default: 10)'),
+  leaves: valued('N', 'nodes that leave per minute (default: 10)'),
+  hangs: valued('N', 'nodes hung per minute, for 0.2 to 6 s (default: 5)'),
+  freezes: valued('N', 'nodes paused per minute, for 0.2 to 6 s; they then process their backlog (default: 5)'),
+  cuts: valued('N', 'nodes cut off from all others per minute, for 1 to 4 s (default: 2)'),
+  delay: valued('MS', 'one-way delay between nodes, 0 to 1000 (default: 100)'),
+  loss: valued('N', 'percentage of messages between nodes that are lost, 0 to 50 (default: 5)'),
+  clients: valued('N', 'clients, each with one request at a time (default: 8)'),
+  keys: valued('N', 'keys that the clients read, write and delete (default: 400)'),
+  replicas: valued('N', `copies of each record, 1 to 8 (default: ${DEFAULT_REPLICAS})`)
 }
 
-export const USAGE = `usage: torture [options]
-
-${usageOf(OPTIONS)}
-
-Real nodes behind real sockets, as in the lab. Half of the writes go through a node of the lab; the others go to the nodes
-themselves, and are sent again under the same operation when no answer is heard, which happens to one in five.
-The last lines count: verdicts on nodes that lived; whether the ring came to rest within a minute of the last fault; writes
-that were acknowledged, keys whose newest acknowledged write is missing in the end, reads that returned an older one, keys
-whose history is not linearizable, and how long a key was out of reach. A kill excuses what only that node held, which with
-one copy is all of it: counted apart.
-Exit code: 0 when nothing was lost, every history is linearizable and the ring came to rest, 1 when not, 2 bad option.
-`
+export const TORTURE_NOTES = `Uses real nodes and sockets, as the lab does. Half of the writes go through the
+lab. The others go directly to the nodes and are retried with the same operation
+id when the reply is lost, which happens to one in five.
+The summary reports: live nodes suspected dead; whether the ring settled within
+a minute of the last fault; acknowledged writes; keys that lost their newest
+acknowledged write; stale reads; keys whose history is not linearizable; and how
+long a key was unavailable. Data that only a killed node held (with one copy,
+all of its data) is counted separately and is not a failure.
+Exit codes: 0 nothing lost, all histories linearizable and the ring settled,
+1 otherwise, 2 bad option.`
 
 export interface TortureOptions {
   readonly minutes: number
@@ -39,7 +37,7 @@ export interface TortureOptions {
   readonly nodes: number
   readonly clients: number
   readonly keys: number
-  /** Copies of each record. */
+  /** Replication factor. */
   readonly replicas: number
   /** Per minute. */
   readonly rates: Rates
@@ -48,9 +46,8 @@ export interface TortureOptions {
 
 const MAX_RATE = 600
 
-/** Reads a command line; throws OptionError. */
-export function readTorture(args: readonly string[]): TortureOptions {
-  const values = parseOptions(args, OPTIONS)
+/** Checks the options. Throws OptionError. */
+export function readTorture(values: Values<typeof TORTURE_OPTIONS>): TortureOptions {
   const minutes = values.minutes === undefined ? 5 : Number(values.minutes)
   if (!(minutes > 0 && minutes <= 1440)) throw new OptionError(`--minutes is not in 0 to 1440: ${values.minutes}`)
   const rate = (name: keyof Rates, fallback: number): number =>

@@ -5,6 +5,7 @@ import { inArc, shortId, SPACE_160 } from '../../../shared/ids'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
 import { EXIT } from '../../startup/exit-codes'
+import { defineCommand } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { hashId } from '../../rpc/wire/hash'
 import { threadedHost } from '../../host/thread/worker-host'
@@ -14,19 +15,22 @@ import { labClient } from '../../lab/lab-client'
 import { Churn } from '../../verify/torture/nemesis'
 import { Clients } from '../../verify/torture/clients'
 import { judgeKey, type KeyVerdict } from '../../verify/torture/judge'
-import { readTorture, type TortureOptions } from './torture-options'
+import { readTorture, TORTURE_NOTES, TORTURE_OPTIONS, type TortureOptions } from './torture-options'
 import { type TortureOutcome, report, type QuietPhase } from '../../verify/torture/report'
 import { Verdicts } from '../../verify/torture/false-suspicions'
-
-export { USAGE } from './torture-options'
 
 /** The ring has so long to come to rest, and each key to answer then, ms. */
 const QUIET_LIMIT_MS = 60_000
 const READ_LIMIT_MS = 15_000
 
-/** Runs the command line `args`; returns the exit code. Throws OptionError. */
-export async function run(args: string[]): Promise<number> {
-  const options = readTorture(args)
+export const tortureCommand = defineCommand({
+  options: TORTURE_OPTIONS,
+  notes: TORTURE_NOTES,
+  strict: true,
+  run: (values) => run(readTorture(values))
+})
+
+async function run(options: TortureOptions): Promise<number> {
   const settings = { replicas: options.replicas }
   const lab = createLab({ connect: threadedHost(BUNDLE.hostEntry), protoDir: BUNDLE.protoDir, settings })
   try {

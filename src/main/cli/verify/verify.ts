@@ -1,15 +1,6 @@
-/** `verify`: the exhaustive check of the ring protocol, or of a mutant of it, from the command line. */
+/** `verify`: model-checks the ring protocol, or a mutant of it, exhaustively. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
-import {
-  flag,
-  OptionError,
-  oneOf,
-  parseOptions,
-  usageOf,
-  valued,
-  type Values,
-  wholeNumber
-} from '../../startup/options'
+import { defineCommand, flag, OptionError, oneOf, valued, type Values, wholeNumber } from '../../startup/options'
 import { print } from '../../startup/pipes'
 import { check, type CheckReport, defaultStart, type CheckOutcome } from '../../model-check/check'
 import { verifyGroup } from './verify-raft'
@@ -22,27 +13,28 @@ import { PREDICATE_NAMES } from '../../invariants/predicates'
 import { MUTANTS } from '../../model-check/mutants/ring'
 
 const OPTIONS = {
-  ids: valued('N', 'identifiers on the circle, 3 to 6 (5)'),
-  r: valued('N', 'length of the successor list, 1 to 4 and below ids (2)'),
-  guard: valued('G', 'when nodes may fail: principals, window, invariant, joins, or both (principals and window)'),
-  network: valued('N', "how notifications travel: slot (Zave's model) or queue (as our driver sends them)"),
-  start: valued('A,B,C', 'nodes of the Ideal ring to start from (0,1,3); fewer than r + 1 only with --guard joins'),
-  mutant: valued('NAME', 'check a deliberate fault in place of the protocol'),
-  mutants: flag('list the deliberate faults'),
-  handoff: flag('check how a key with one copy goes from node to node instead'),
-  views: flag('the same with three copies'),
-  group: flag('check a group that keeps one log by Raft instead'),
-  nightly: flag('the larger checks too: ids mod 6, r = 3, the queue network (about 10 minutes, 2 GB)'),
+  ids: valued('N', 'size of the id space, 3 to 6 (default: 5)'),
+  r: valued('N', 'length of the successor list, 1 to 4 and less than --ids (default: 2)'),
+  guard: valued('GUARD', 'when nodes may fail: principals, window, invariant, joins, or both (principals and window)'),
+  network: valued('KIND', "how notifications travel: slot (Zave's model) or queue (as the implementation sends them)"),
+  start: valued('A,B,C', 'nodes of the initial ideal ring; fewer than r + 1 need --guard joins (default: 0,1,3)'),
+  mutant: valued('NAME', 'check a mutant (the protocol with a deliberate bug) instead'),
+  mutants: flag('list the mutants'),
+  handoff: flag('check the handoff of a key with one copy instead'),
+  views: flag('check the handoff of a key with three copies instead'),
+  group: flag('check a Raft group instead'),
+  nightly: flag('add the large checks: ids mod 6, r = 3, the queue network (about 10 minutes, 2 GB)'),
   json: flag('print the reports as JSON')
 }
 
-export const USAGE = `usage: verify [options]
-
-${usageOf(OPTIONS)}
-
-Without options: ids mod 5, r = 2, both guards, and the growth of a ring from one node.
-Exit code: 0 clean, 1 safety broken, 2 bad option, 3 Ideal out of reach, 4 the code under test crashed.
-`
+export const verifyCommand = defineCommand({
+  options: OPTIONS,
+  notes: `Without options: ids mod 5, r = 2, both guards, and a ring growing from one node.
+Exit codes: 0 clean, 1 safety violation, 2 bad option, 3 the ideal ring is
+unreachable, 4 the code under test crashed.`,
+  strict: true,
+  run: verify
+})
 
 const NAMES = { ...PREDICATE_NAMES, ...PREDECESSOR_NAMES }
 const EXIT_CODES: Record<CheckOutcome, number> = { ...EXIT_OF, undecided: EXIT.undecided }
@@ -55,9 +47,7 @@ interface Run {
   readonly network: Network
 }
 
-/** Runs the checks that `argv` asks for, prints their figures, and returns the exit code. Throws OptionError. */
-export async function run(argv: string[]): Promise<number> {
-  const values = parseOptions(argv, OPTIONS)
+async function verify(values: Values<typeof OPTIONS>): Promise<number> {
   const { nightly = false, json = false, mutant } = values
   if (values.handoff === true) return verifyViews({ copies: 1, nightly, json })
   if (values.views === true) return verifyViews({ copies: 3, nightly, json })
@@ -115,7 +105,7 @@ function verdict(run: Run, report: CheckReport): string[] {
     case 'crash':
       return [`the step crashed: ${String(report.error)}`, ...shown]
     case 'undecided':
-      return ['given up before all states were seen']
+      return ['gave up before visiting all states']
     case 'clean':
       return [
         ...(run.start.length > run.r ? ['0 violations of I1, I2, D1 to D7, P1, P2'] : []),
@@ -135,8 +125,8 @@ function runsOf(values: Values<typeof OPTIONS>): Run[] {
   const runs: Run[] = (guards ?? ['principals', 'window']).map((guard: Guard) => ({ ids, r, start, guard, network }))
   if (start.length <= r && runs.some((run) => run.guard !== 'joins'))
     throw new OptionError(`start has fewer than r + 1 nodes, which needs --guard joins: ${start.join()}`)
-  const isPlain = mutant === undefined && values.guard === undefined && values.start === undefined
-  if (isPlain) runs.push({ ids, r, start: [0], guard: 'joins', network })
+  const isDefault = mutant === undefined && values.guard === undefined && values.start === undefined
+  if (isDefault) runs.push({ ids, r, start: [0], guard: 'joins', network })
   if (values.nightly === true) runs.push(...NIGHTLY)
   return runs
 }

@@ -1,8 +1,8 @@
-/** Finds an Electron that can run here, or says in a sentence why there is none. */
+/** Finds an Electron that can run here. Plain JavaScript, because the development scripts import it unbuilt. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
-import { complain, inRoot, run } from './project.mjs'
+import { runApp } from './child.mjs'
 
 const REACHABLE_WITHIN_MS = 4000
 const DOWNLOAD_WITHIN_MS = 10 * 60_000
@@ -12,7 +12,7 @@ const BINARY = {
   win32: 'electron.exe'
 }
 
-/** The executable inside a folder of Electron. */
+/** The executable in an Electron distribution. */
 function binaryIn(folder) {
   return join(folder, BINARY[process.platform] ?? 'electron')
 }
@@ -26,18 +26,18 @@ function isExecutable(path) {
   }
 }
 
-/** The folder of the package `electron`: beside ours, or else in the project that somebody is in. Null: there is none. */
-function electronPackage() {
-  for (const from of [inRoot('package.json'), join(process.cwd(), 'package.json')])
+/** The folder of the `electron` package, resolved from `root` or else the working directory; null if there is none. */
+function electronPackage(root) {
+  for (const from of [join(root, 'package.json'), join(process.cwd(), 'package.json')])
     try {
       return dirname(createRequire(from).resolve('electron/package.json'))
     } catch {
-      // Not from there.
+      // Try the next folder.
     }
   return null
 }
 
-/** Where Electron's own download comes from: a mirror when one is configured. */
+/** A URL on Electron's download server, or on the configured mirror. */
 function downloadUrl(version) {
   const mirror =
     process.env.ELECTRON_MIRROR ??
@@ -56,16 +56,18 @@ async function isReachable(url) {
 }
 
 /**
- * `{ path }` of an executable, or `{ missing }` with the reason. `ELECTRON_OVERRIDE_DIST_PATH` comes first, then the
- * installed one; where that was not downloaded yet it is, once, if its source answers. The download is Electron's own.
+ * Returns `{ path }` of the executable, or `{ missing }` with the reason. `ELECTRON_OVERRIDE_DIST_PATH` takes precedence over the
+ * installed package. If that has no binary yet and the server is reachable, Electron's installer downloads it.
+ *
+ * @param {string} root the folder of this project's package.json
  */
-export async function findElectron() {
+export async function findElectron(root) {
   const override = process.env.ELECTRON_OVERRIDE_DIST_PATH
   if (override) {
     const path = binaryIn(resolve(override))
     return isExecutable(path) ? { path } : { missing: `ELECTRON_OVERRIDE_DIST_PATH holds no Electron: ${override}` }
   }
-  const folder = electronPackage()
+  const folder = electronPackage(root)
   if (folder === null) return { missing: 'Electron is not installed (npm install electron)' }
   const installed = binaryIn(join(folder, 'dist'))
   if (isExecutable(installed) && existsSync(join(folder, 'path.txt'))) return { path: installed }
@@ -74,13 +76,13 @@ export async function findElectron() {
   const url = downloadUrl(version)
   if (!(await isReachable(url)))
     return { missing: `Electron ${version} cannot be downloaded: no answer from ${new URL(url).host}` }
-  complain(`Downloading Electron ${version}, once (about 120 MB)…`)
-  const { code, output } = await run(process.execPath, [join(folder, 'install.js')], {
-    quiet: true,
-    timeoutMs: DOWNLOAD_WITHIN_MS
-  })
-  if (code === 0 && isExecutable(installed)) return { path: installed }
-  const reason = output.split('\n').find((line) => /error/i.test(line)) ?? `exit code ${code}`
+  process.stderr.write(`Downloading Electron ${version}, once (about 120 MB)…\n`)
+  const timeout = AbortSignal.timeout(DOWNLOAD_WITHIN_MS)
+  const options = { cwd: root, timeout, hide: () => true }
+  const { code, wasStopped, lines } = await runApp(process.execPath, [join(folder, 'install.js')], options)
+  if (wasStopped && !timeout.aborted) throw new Error('stopped: the download of Electron')
+  if (code === 0 && !wasStopped && isExecutable(installed)) return { path: installed }
+  const reason = wasStopped ? 'timed out' : (lines.find((line) => /error/i.test(line)) ?? `exit code ${code}`)
   return { missing: `Electron ${version} cannot be downloaded: ${reason.trim()}` }
 }
 
@@ -90,7 +92,7 @@ export function missingDisplay() {
   return 'there is no display'
 }
 
-/** Chromium refuses to run its sandbox as root on Linux; anywhere else it stays on. */
+/** Chromium refuses to run its sandbox as root on Linux; everywhere else the sandbox stays on. */
 export function needsNoSandbox() {
   return process.platform === 'linux' && process.getuid?.() === 0
 }
