@@ -1,4 +1,4 @@
-// npm run bench: builds and runs bench/index.ts; its options follow after `--`. With `--against` it runs in turns with another.
+// npm run bench: builds and runs bench/index.ts; options follow `--`. `--against` alternates it with another commit's.
 import { buildBench, compare } from './lib/against.mjs'
 import { ensureBuilt } from './lib/build.mjs'
 import { runApp } from '../src/main/cli/launch/child.mjs'
@@ -10,7 +10,7 @@ await runScript(async () => {
   await ensureInstalled()
   await ensureBuilt()
   const bench = await buildBench()
-  // The figures of the window need all three; without them the benchmark says that it left them out.
+  // The window benchmarks need all three. Without them, the benchmark reports that it skipped those.
   const [{ path }, { folder }, { wrap = [] }] = [await setUpChromium(), await setUpElectron(), await setUpDisplay()]
   const env = { ...process.env }
   if (path) env.CHROMIUM_PATH = path

@@ -1,4 +1,4 @@
-// npm run build: makes out/ from the sources, whether or not they changed.
+// npm run build: builds out/, even if the sources have not changed.
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { runScript, print } from './lib/project.mjs'

@@ -1,9 +1,9 @@
-// npm run check: everything that must hold before a commit. `--no-tests` leaves the unit tests to somebody else.
+// npm run check: everything that must pass before a commit. `--no-tests` skips the unit tests.
 import { ensureInstalled } from './lib/install.mjs'
 import { complain, inRoot, run, runNpm, runScript, print } from './lib/project.mjs'
 
 const STEPS = [
-  { name: 'format', tool: 'oxfmt/bin/oxfmt', args: ['--check', '.'], hint: 'npm run format mends it' },
+  { name: 'format', tool: 'oxfmt/bin/oxfmt', args: ['--check', '.'], hint: 'npm run format fixes it' },
   { name: 'lint', tool: 'oxlint/bin/oxlint', args: ['--deny-warnings'] },
   { name: 'types', tool: 'typescript/bin/tsc', args: ['-p', '.'] },
   { name: 'types of the window', tool: 'typescript/bin/tsc', args: ['-p', 'src/renderer'] },
@@ -15,9 +15,9 @@ const STEPS = [
     args: [],
     hint: 'node scripts/complete-lock.mjs completes the lock file'
   },
-  { name: 'icons', script: 'scripts/icons.mjs', args: ['--check'], hint: 'npm run icons draws them anew' },
+  { name: 'icons', script: 'scripts/icons.mjs', args: ['--check'], hint: 'npm run icons regenerates them' },
   { name: 'dead code', tool: 'knip/bin/knip.js', args: [] },
-  { name: 'code for tests alone', tool: 'knip/bin/knip.js', args: ['--production', '--exports'] },
+  { name: 'code used only by tests', tool: 'knip/bin/knip.js', args: ['--production', '--exports'] },
   {
     name: 'quick unit tests',
     tool: 'vitest/vitest.mjs',
@@ -26,14 +26,14 @@ const STEPS = [
   }
 ]
 
-/** What npm says when it does not reach the keys: the log of signatures lies outside of most closed networks. */
+/** npm's errors when it cannot fetch the signing keys, which most closed networks cannot reach. */
 const OUT_OF_REACH = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|not found any.*keys/
 
-/** Whether the packages are the ones that their registry signed. Returns false when one is not. */
+/** Verifies the registry signatures of the packages. Returns false if one is invalid. */
 async function checkSignatures() {
   const { code, output } = await runNpm(['audit', 'signatures', '--fetch-retries=0'], { quiet: true })
   if (code === 0) print('ok     signatures of the packages')
-  else if (OUT_OF_REACH.test(output)) print('skip   signatures of the packages: their keys are out of reach here')
+  else if (OUT_OF_REACH.test(output)) print('skip   signatures of the packages: the signing keys are unreachable')
   else {
     print('FAILED signatures of the packages')
     print(output)

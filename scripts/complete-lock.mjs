@@ -1,6 +1,6 @@
-// node scripts/complete-lock.mjs: gives every package in package-lock.json its checksum, the optional ones of other
-// platforms included. npm leaves out those that its registry did not serve when the lock was written; asked again for what
-// has no checksum, it writes them whole.
+// node scripts/complete-lock.mjs: adds the missing checksums to package-lock.json, including those of optional packages
+// for other platforms. npm omits the ones that its registry did not serve when the lock was written. Removing those
+// entries makes npm resolve them again in full.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { complain, inRoot, runNpm, print } from './lib/project.mjs'
 import { missingOptionals, withoutIntegrity } from './lib/lock.mjs'

@@ -1,4 +1,4 @@
-// npm run fuzz: the fuzz suite with more messages or another seed. `--messages 1000000` is what a night is for.
+// npm run fuzz: runs the fuzz suite with more messages or another seed. The nightly run uses `--messages 1000000`.
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { runScript, runTool } from './lib/project.mjs'

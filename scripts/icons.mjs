@@ -1,4 +1,4 @@
-// npm run icons: draws resources/icon.svg in all sizes. `--check` only says which files are not what it would draw.
+// npm run icons: renders resources/icon.svg in all sizes. `--check` only lists the stale files.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { iconFiles } from './lib/icons.mjs'
@@ -15,5 +15,5 @@ if (isCheck) {
     mkdirSync(dirname(inRoot(path)), { recursive: true })
     writeFileSync(inRoot(path), bytes)
   }
-  print(`${stale.length} of ${files.length} icon files drawn anew.`)
+  print(`${stale.length} of ${files.length} icon files regenerated.`)
 }

@@ -1,4 +1,4 @@
-/** The manifests in resources/kubernetes: against the API's own schemas, and against what the command line takes. */
+/** Checks the manifests in resources/kubernetes against the Kubernetes API schemas and our command-line options. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Ajv2020 } from 'ajv/dist/2020.js'
@@ -25,7 +25,7 @@ interface Container {
   readonly securityContext: Record<string, unknown>
 }
 
-/** What is looked at here; of a StatefulSet, where it has a spec. */
+/** The fields that these tests read. `spec` is that of a StatefulSet. */
 interface Manifest {
   readonly apiVersion: string
   readonly kind: string
@@ -49,7 +49,7 @@ function manifestsOf(folder: string): Manifest[] {
   return listed.flatMap((name) => documents(join(folder, name)))
 }
 
-/** What the schema of its kind finds wrong with a manifest. */
+/** The schema errors of a manifest. */
 function wrongWith(manifest: Manifest): string[] {
   const [group, version] = manifest.apiVersion.includes('/') ? manifest.apiVersion.split('/') : ['core', 'v1']
   const name = `io.k8s.api.${group?.replace('.k8s.io', '')}.${version}.${manifest.kind}`
@@ -80,7 +80,7 @@ const [set] = ring.filter(({ kind }) => kind === 'StatefulSet') as [Manifest]
 const withTls = patched(set, 'tls/tls.yaml')
 
 describe('the manifests', () => {
-  it('are what the API takes, and a misspelt field is found', () => {
+  it('match the API schemas, and a misspelt field is detected', () => {
     for (const manifest of [...ring, withTls, ...manifestsOf('window')]) expect(wrongWith(manifest)).toEqual([])
     const misspelt = structuredClone(set)
     misspelt.spec.template.spec.containers[0].securityContext.readOnlyRootFileSystem = true
@@ -89,7 +89,7 @@ describe('the manifests', () => {
     )
   })
 
-  it('name services, volumes and options that there are', () => {
+  it('name only services, volumes and options that exist', () => {
     const { containers, volumes } = withTls.spec.template.spec
     const [{ args, env, volumeMounts }] = containers
     const services = ring.filter(({ kind }) => kind === 'Service').map(({ metadata }) => metadata.name)
@@ -124,23 +124,23 @@ describe('the node of a pod', () => {
   const contacts = (pod: string, ready: string[]) =>
     contactsOf({ pod, domain, readyService: 'ready' }, async (name) => (name === 'ready' ? ready : (names[name] ?? [])))
 
-  it('begins the ring as the first pod, where no other is ready', async () => {
+  it('starts the ring as the first pod if no other is ready', async () => {
     expect(await contacts('node-0', [])).toEqual([])
     expect(await contacts('node-0', ['10.0.0.1'])).toEqual([])
     expect(await contacts('node-1', [])).toBeNull()
   })
 
-  it('joins by those that are ready, the first pod as well', async () => {
+  it('joins through the ready pods, even as the first pod', async () => {
     expect(await contacts('node-0', ['10.0.2.1', '10.0.1.1'])).toEqual(['node-1.ring.test', 'node-2.ring.test'])
     expect(await contacts('node-2', ['10.0.0.1'])).toEqual(['node-0.ring.test'])
   })
 
-  it('waits where only a pod that has gone is said to be ready', async () => {
+  it('waits if the only pod listed as ready has gone', async () => {
     expect(await contacts('node-0', ['10.0.9.9'])).toBeNull()
   })
 
-  it('says why it waits once, and again when the reason is another', async () => {
-    const said: string[] = []
+  it('logs why it waits once, and again when the reason changes', async () => {
+    const lines: string[] = []
     const answers = [new Error('EAI_AGAIN'), new Error('EAI_AGAIN'), null, null, ['node-1.ring.test']]
     const find = async () => {
       const answer = answers.shift() ?? null
@@ -148,8 +148,8 @@ describe('the node of a pod', () => {
       return answer
     }
     const place = { pod: 'node-2', domain, readyService: 'ready' }
-    const waits = { find, sleep: async () => undefined, say: (line: string) => said.push(line) }
+    const waits = { find, sleep: async () => undefined, say: (line: string) => lines.push(line) }
     expect(await waitForContacts(place, waits)).toEqual(['node-1.ring.test'])
-    expect(said).toEqual(['names cannot be looked up: EAI_AGAIN', 'waiting for a node that is ready: ready'])
+    expect(lines).toEqual(['names cannot be looked up: EAI_AGAIN', 'waiting for a node that is ready: ready'])
   })
 })

@@ -1,9 +1,9 @@
-// npm run nightly: searches that look for what nobody thought of, for some hours. Each goes on when another found something.
+// npm run nightly: several hours of searches for unknown bugs. A failure in one search does not stop the others.
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { inRoot, run, runScript, print } from './lib/project.mjs'
 
-// Draws of its own; a test that fails by them names the seed.
+// A fresh seed each night; a test that fails with it prints it.
 process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
 process.env.TORUS_LAB_CHURNS ??= '50'
 

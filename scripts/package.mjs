@@ -1,6 +1,6 @@
-// npm run package: what people install, for the system that this runs on, in dist/.
-//   -- --dir                    the unpacked folder only
-//   -- --targets deb,tar.gz     some of the files
+// npm run package: builds the installers for this system in dist/.
+// `-- --dir` builds only the unpacked folder.
+// `-- --targets deb,tar.gz` builds only some installers.
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensureBuilt } from './lib/build.mjs'
@@ -22,7 +22,7 @@ const megabytes = (path) => `${(statSync(path).size / 1e6).toFixed(1)} MB`
 
 async function main() {
   await ensureInstalled()
-  // Only now is what they import there.
+  // Imported late, because it needs the installed dependencies.
   const { TARGETS, asarFile, packFolder, packTarget } = await import('./lib/package.mjs')
   const targets = readArgs(TARGETS[process.platform])
   await ensureBuilt()

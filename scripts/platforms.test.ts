@@ -1,4 +1,4 @@
-/** The project's scripts as they run on each system: what they start has to be something that the system can start. */
+/** Runs the project's scripts as if on each platform, to check that they start only what that platform can start. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 
 const ROOT = resolve(import.meta.dirname, '..')
 
-/** Makes a process believe that it runs elsewhere, and start only what could be started there. */
+/** Makes a process behave as if on another platform, and refuses to start what could not be started there. */
 const ELSEWHERE = `
 import childProcess from 'node:child_process'
 import { syncBuiltinESMExports } from 'node:module'
@@ -16,13 +16,13 @@ const platform = process.env.TORUS_LAB_TEST_PLATFORM
 Object.defineProperty(process, 'platform', { value: platform })
 const { spawn } = childProcess
 childProcess.spawn = (command, args, options) => {
-  // Since Node 20.12 a script of cmd.exe takes a shell, and npm is one; a bare name is looked for as a program alone.
+  // Since Node 20.12, a cmd.exe script such as npm needs a shell, and a bare name matches only an executable.
   if (platform === 'win32' && /\\.(cmd|bat)$/i.test(command) && !options.shell)
     throw Object.assign(new Error('spawn EINVAL'), { code: 'EINVAL' })
   if (platform === 'win32' && command === 'npm') command = 'no-such-program'
   return spawn(command, args, options)
 }
-// There are no signals either: whoever sends one ends the process.
+// Windows has no signals either: sending one kills the process.
 const { kill } = childProcess.ChildProcess.prototype
 if (platform === 'win32') childProcess.ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL') }
 syncBuiltinESMExports()
@@ -32,6 +32,7 @@ let folder = ''
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'torus-lab-platforms-'))
   cpSync(join(ROOT, 'scripts'), join(folder, 'scripts'), { recursive: true })
+  cpSync(join(ROOT, 'src/main/cli/launch'), join(folder, 'src/main/cli/launch'), { recursive: true })
   writeFileSync(join(folder, 'elsewhere.mjs'), ELSEWHERE)
   const about = { name: 'x', version: '1.0.0' }
   writeFileSync(join(folder, 'package.json'), JSON.stringify(about))
@@ -42,14 +43,14 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Runs a module's text in a project of its own, on another system; returns what it prints. */
+/** Runs a module's source in a temporary project, as if on `platform`, and returns its output. */
 function on(platform: string, text: string, more: Record<string, string> = {}): string {
   const npm = realpathSync(execFileSync('which', ['npm'], { encoding: 'utf8' }).trim())
   return execFileSync(process.execPath, ['--import', './elsewhere.mjs', '--input-type=module', '--eval', text], {
     cwd: folder,
     env: { ...process.env, TORUS_LAB_TEST_PLATFORM: platform, npm_execpath: npm, ...more },
     encoding: 'utf8',
-    // One that hangs would hold the whole run.
+    // A hang would block the whole run.
     timeout: 60_000,
     killSignal: 'SIGKILL'
   })
@@ -69,7 +70,7 @@ console.log(JSON.stringify(await runApp(process.execPath, ['--eval', ${JSON.stri
     expect(JSON.parse(on(platform, text).split('\n')[1] ?? '')).toMatchObject({ code: 0, wasStopped: true })
   })
 
-  it('an Electron is found by the name that it has there', () => {
+  it('Electron is found under its name on that platform', () => {
     const names = { linux: 'electron', darwin: 'Electron.app/Contents/MacOS/Electron', win32: 'electron.exe' }
     const program = join(folder, platform, names[platform as keyof typeof names])
     mkdirSync(dirname(program), { recursive: true })
@@ -82,7 +83,7 @@ console.log(JSON.stringify(await runApp(process.execPath, ['--eval', ${JSON.stri
 describe('what is packed', () => {
   const config = createRequire(import.meta.url)('../electron-builder.config.cjs')
 
-  it('starts on Apple silicon: flipping fuses breaks a signature, which is made anew', () => {
+  it('starts on Apple silicon: flipping fuses breaks the signature, so it is signed again', () => {
     expect(config.electronFuses).toMatchObject({ runAsNode: false, resetAdHocDarwinSignature: true })
   })
 

@@ -1,8 +1,8 @@
-// npm calls this before it packs the project, and where somebody installs it from git: a package holds what is built.
+// npm runs this before packing the project and when installing it from git, so that the package contains the build.
 import { existsSync } from 'node:fs'
 import { complain, inRoot } from './lib/project.mjs'
 
-// `npm install --omit=dev` brings nothing to build with.
+// `npm install --omit=dev` installs no build tools.
 if (existsSync(inRoot('node_modules/electron-vite')) || process.env.npm_command === 'pack') {
   const { ensureBuilt } = await import('./lib/build.mjs')
   await ensureBuilt().catch((error) => {

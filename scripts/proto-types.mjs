@@ -25,7 +25,7 @@ async function generate(folder) {
   if (code !== 0) throw new Error(`the types cannot be generated:\n${output}`)
 }
 
-/** The files of a folder as text, by path. */
+/** The contents of a folder's TypeScript files, by path. */
 function textsIn(folder) {
   const files = readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.ts'))
   return new Map(files.sort().map((name) => [name, readFileSync(join(folder, name), 'utf8')]))
@@ -35,9 +35,9 @@ async function check() {
   const folder = mkdtempSync(join(tmpdir(), 'proto-types-'))
   try {
     await generate(folder)
-    const [fresh, kept] = [textsIn(folder), textsIn(OUT)]
-    const stale = [...new Set([...fresh.keys(), ...kept.keys()])].filter((name) => fresh.get(name) !== kept.get(name))
-    if (stale.length > 0) throw new Error(`types are not what proto/ says: ${stale.join(', ')} (npm run proto:types)`)
+    const [fresh, saved] = [textsIn(folder), textsIn(OUT)]
+    const stale = [...new Set([...fresh.keys(), ...saved.keys()])].filter((name) => fresh.get(name) !== saved.get(name))
+    if (stale.length > 0) throw new Error(`types do not match proto/: ${stale.join(', ')} (npm run proto:types)`)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -15,6 +15,6 @@ test.each([
   expect(new Set(named)).toEqual(new Set([version]))
 })
 
-test('the changelog tells of the version', () => {
+test('the changelog mentions the version', () => {
   expect(readFileSync('CHANGELOG.md', 'utf8')).toContain(`\n## ${version}\n`)
 })

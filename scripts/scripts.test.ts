@@ -38,7 +38,7 @@ describe('the options of a script', () => {
 })
 
 describe('a script that is asked to stop', () => {
-  it('ends what it started with all that this started, and leaves no half file', async () => {
+  it('stops its whole process tree, and leaves no partial file', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'whole-')), 'made')
     const made = makeWhole(file, (part: string) =>
       // The inner shell holds the pipe: the run is over when that one has ended too.
@@ -55,7 +55,7 @@ describe('a script that is asked to stop', () => {
 })
 
 // What `npm run check` finds in the lock file and the workflows.
-describe('what comes from elsewhere', () => {
+describe('a third-party dependency', () => {
   it('lacks the optional dependencies of a platform', () => {
     const packages = {
       'node_modules/a': { optionalDependencies: { 'a-linux': '1.0.0', 'a-win32': '1.0.0' } },

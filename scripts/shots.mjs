@@ -1,5 +1,6 @@
-// npm run shots: the pictures and the film of README.md and docs/tour.md, taken of a real lab by e2e/shots/*.spec.ts.
-// npm run shots -- --pictures: those that e2e/appearance/pictures.spec.ts compares the window with. Other arguments go to Playwright.
+// npm run shots: captures the screenshots and film for README.md and docs/tour.md from a real lab
+// (e2e/shots/*.spec.ts).
+// With `-- --pictures`, captures the baselines of e2e/appearance/pictures.spec.ts. Other arguments go to Playwright.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
@@ -28,7 +29,7 @@ await runScript(async () => {
   return code
 })
 
-/** Writes each PNG of a folder anew where that makes it smaller; not a pixel changes. */
+/** Losslessly recompresses each PNG in a folder, if that makes it smaller. */
 async function shrink(folder) {
   const { default: sharp } = await import('sharp')
   let saved = 0

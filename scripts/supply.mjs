@@ -1,4 +1,4 @@
-// node scripts/supply.mjs: whether everything from elsewhere is pinned. Packages by checksum, actions of workflows by commit.
+// node scripts/supply.mjs: checks that third-party code is pinned: packages by checksum, workflow actions by commit.
 import { readFileSync, readdirSync } from 'node:fs'
 import { complain, inRoot } from './lib/project.mjs'
 import { missingOptionals, unpinnedActions, withoutIntegrity } from './lib/lock.mjs'

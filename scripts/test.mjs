@@ -1,7 +1,8 @@
-// npm test: what a change breaks first, in a few minutes: quick unit tests, one real ring, the window's main job.
-//   --rest   everything else; .ci/run runs both
-//   --only unit|simulator|e2e|browser|electron|packaged   all of these
-// Anything else goes to the runner: npm test -- --only browser nodes.spec
+// npm test: the tests most likely to catch a mistake, in a few minutes: quick unit tests, one real ring, the window's
+// basics.
+// `--rest` runs everything else; .ci/run runs both.
+// `--only unit|simulator|e2e|browser|electron|packaged` runs one whole suite.
+// Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
@@ -19,13 +20,13 @@ const GROUPS = {
   ...Object.fromEntries(ALL.map((suite) => [suite, [suite]])),
   e2e: ['browser', 'electron', 'packaged']
 }
-/** What each part takes of the unit tests (projects of vitest.config.ts) and of the end-to-end tests (a tag). */
+/** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
   first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
   rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first|@night'] },
   whole: { suites: ALL, projects: [], tag: [] }
 }
-/** In CI nothing may be left out for want of its tools. */
+/** In CI, a missing tool fails a suite instead of skipping it. */
 const isCi = Boolean(process.env.CI)
 
 async function unitSuite({ projects }, more) {
@@ -40,8 +41,8 @@ async function unitSuite({ projects }, more) {
 }
 
 /**
- * The simulator's searches, with one copy of each record and with several, count as a test each; `npm run nightly` has
- * more seeds. A search keeps one processor busy, so they run side by side.
+ * Each simulator search, with one replica or several, counts as one test; `npm run nightly` runs more seeds. A search
+ * uses one CPU, so they run in parallel.
  */
 async function simulatorSuite(_part, more) {
   const seeds = 100
@@ -75,7 +76,7 @@ async function playwright(project, { wrap = [], env = {} }, { tag }, more) {
   return settled(playwrightResults(report), code)
 }
 
-/** A runner that failed without a failed test (a crash, an error outside of tests) counts as one. */
+/** A runner that fails without a failed test (a crash, or an error outside the tests) counts as one failure. */
 function settled(results, code) {
   if (code === 0 || results.failed.length > 0) return results
   return { ...results, failed: [`the runner ended with code ${code}, and no test failed`] }
@@ -83,7 +84,7 @@ function settled(results, code) {
 
 /** A suite whose tools are missing: skipped with the reason, or in CI failed. */
 function withoutTools(suite, reason) {
-  print(`The ${suite} suite is ${isCi ? 'failed' : 'skipped'}: ${reason}.`)
+  print(`The ${suite} suite ${isCi ? 'failed' : 'was skipped'}: ${reason}.`)
   return isCi ? { ...noResults(), failed: [`${suite} suite: ${reason}`] } : { ...noResults(), skipped: 1 }
 }
 

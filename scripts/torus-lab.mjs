@@ -1,13 +1,13 @@
 #!/usr/bin/env node
-// torus-lab of the package and of the work tree, where npm's scripts call it too: the built command line, run in this very
-// process, so that input, output and signals are its own.
+// The `torus-lab` executable of the package and the work tree, also used by the npm scripts. It loads the built command
+// line into this process, so that input, output and signals reach it directly.
 import { existsSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { ROOT, complain, inRoot, requireNode } from './lib/project.mjs'
 
 requireNode(20, 19)
 
-/** A package holds what is built already. */
+/** Installs and builds in a work tree. A package is already built. */
 async function makeReady() {
   if (!existsSync(inRoot('src'))) return
   const { ensureInstalled } = await import('./lib/install.mjs')
@@ -16,7 +16,10 @@ async function makeReady() {
   await ensureBuilt()
 }
 
-/** `npm run` puts us into the project's folder, whichever the person is in, and may end without a word to us. */
+/**
+ * `npm run` changes to the project's folder and may exit without signalling us, so undo the one and watch for the
+ * other.
+ */
 function underNpmRun() {
   const { npm_package_json: manifest, INIT_CWD: typedIn } = process.env
   if (manifest !== inRoot('package.json') || process.cwd() !== ROOT || !typedIn) return

@@ -1,4 +1,7 @@
-/** Measures this build and another commit's in turns, each with its own benchmark, and compares what both call alike. */
+/**
+ * Benchmarks this build and another commit alternately, each with its own benchmark, and compares figures of the same
+ * name.
+ */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,7 +11,7 @@ import { ROOT, inRoot, run, runTool, print } from './project.mjs'
 
 const OPTIONS = { against: { type: 'string' }, pairs: { type: 'string', default: '3' }, only: { type: 'string' } }
 
-/** Bundles the benchmark of a checkout that is built, and returns its file. */
+/** Bundles the benchmark of a built checkout, and returns its path. */
 export async function buildBench(root = ROOT) {
   await build('vite/bin/vite.js', ['--config', 'bench/vite.config.ts'], root)
   return join(root, 'out/bench/bench.cjs')
@@ -22,9 +25,9 @@ async function build(tool, more, root) {
 /**
  * Prints the figures of both builds pair by pair, and the median of each one's ratios.
  *
- * @param {string[]} args `--against COMMIT`, and perhaps `--pairs N` and `--only a,b`
+ * @param {string[]} args `--against COMMIT`, and optionally `--pairs N` and `--only a,b`
  * @param {string} ownBench the benchmark of this checkout
- * @param {{ wrap: readonly string[], env: NodeJS.ProcessEnv }} launch what goes before a benchmark, and what it inherits
+ * @param {{ wrap: readonly string[], env: NodeJS.ProcessEnv }} launch the benchmark's command prefix and environment
  */
 export async function compare(args, ownBench, { wrap, env }) {
   const { against, pairs, only } = parseOnce({ args, options: OPTIONS }).values
@@ -55,7 +58,7 @@ export async function compare(args, ownBench, { wrap, env }) {
   })
 }
 
-/** What a file of `--json` says, by names with slashes. */
+/** Flattens a `--json` report into figures with slash-separated names. */
 export function* figuresOf(tree, path = '') {
   for (const [name, value] of Object.entries(tree ?? {}))
     if (typeof value === 'number') yield [path + name, value]
@@ -67,7 +70,7 @@ const row = (name, ...cells) => name.padEnd(28) + cells.map((cell) => String(cel
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]
 
 /**
- * Checks a commit out into a folder of its own, with the packages of this checkout, and removes it after `use`.
+ * Checks a commit out into a temporary folder that shares this checkout's packages, and removes it after `use`.
  *
  * @param {string} commit
  * @param {string} root the repository
@@ -90,7 +93,7 @@ export async function inWorktree(commit, root, use) {
     symlinkSync(inRoot('node_modules'), join(folder, 'node_modules'), 'junction')
     await use(folder)
   } finally {
-    // Detached, for a second Ctrl+C must not reach it.
+    // Detached, so that a second Ctrl+C does not reach it.
     spawnSync('git', ['worktree', 'remove', '--force', folder], { cwd: root, detached: true })
     rmSync(folder, { recursive: true, force: true })
   }

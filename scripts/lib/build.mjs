@@ -1,4 +1,4 @@
-/** Builds `out/` when the sources are not the ones that it was built from. */
+/** Builds `out/` if the sources have changed since the last build. */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -31,7 +31,7 @@ function* filesUnder(path) {
   }
 }
 
-/** A digest of everything that the bundle is made from: a content hash, so that a checkout does not look like a change. */
+/** A digest of the bundle's sources. It hashes contents, so a checkout does not look like a change. */
 export function sourceDigest() {
   const hash = createHash('sha256')
   for (const source of SOURCES)
@@ -49,8 +49,8 @@ function isFresh(digest) {
 }
 
 /**
- * Builds main, preload and renderer into `out/`. With `force`, also when nothing changed. The new build takes the old
- * one's place when it is whole: an app that runs from `out/` meanwhile, or another build, never meets half of it.
+ * Builds main, preload and renderer into `out/`; with `force`, even if nothing changed. The new build replaces the old
+ * one only when complete, so a running app or another build never sees half of it.
  */
 export async function ensureBuilt({ force = false, quiet = true } = {}) {
   const digest = sourceDigest()
@@ -63,13 +63,13 @@ export async function ensureBuilt({ force = false, quiet = true } = {}) {
     const { code, output } = await runTool('electron-vite/bin/electron-vite.js', args, { quiet, env })
     if (code !== 0) throw new Error(`the build failed with exit code ${code}:\n${output}`)
     writeFileSync(join(next, STAMP), digest)
-    takePlace(next)
+    replaceOut(next)
   } finally {
     rmSync(next, { recursive: true, force: true })
   }
 }
 
-function takePlace(next) {
+function replaceOut(next) {
   const old = inRoot(`out.old-${process.pid}`)
   if (existsSync(inRoot('out'))) renameSync(inRoot('out'), old)
   renameSync(next, inRoot('out'))

@@ -1,6 +1,6 @@
 /**
- * Makes the .deb with dpkg-deb out of the unpacked app. electron-builder makes debs with a tool of its own that it
- * downloads; dpkg-deb is on every Debian, and what the tests install is what people get.
+ * Builds the .deb from the unpacked app with dpkg-deb. electron-builder would download its own tool for this, while
+ * dpkg-deb is on every Debian system, so the tests install the same package that users get.
  */
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { writeFileSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { inRoot, run } from './project.mjs'
 
 const HOME = 'opt/torus-lab'
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' }
-/** Libraries that Electron is linked against. Since 2024 some have another name (64-bit time). */
+/** Libraries that Electron links against. Some were renamed in 2024 for 64-bit time. */
 const DEPENDS = [
   'libasound2 | libasound2t64',
   'libatk-bridge2.0-0 | libatk-bridge2.0-0t64',
@@ -24,7 +24,7 @@ const DEPENDS = [
   'libxkbcommon0'
 ]
 
-/** Builds the package from `folder`; `quick` packs for a test rather than small. Resolves like `packTarget`. */
+/** Builds the package from `folder`; `quick` favours speed over size, for tests. Resolves like `packTarget`. */
 export async function buildDeb(folder, { quick = false } = {}) {
   const architecture = ARCHITECTURES[process.arch]
   if (architecture === undefined) return { missing: `Debian has no Electron for ${process.arch}` }
@@ -47,7 +47,7 @@ export async function buildDeb(folder, { quick = false } = {}) {
   }
 }
 
-/** What the package says of itself: from package.json and the configuration, nothing twice. */
+/** The package's metadata, taken from package.json and the electron-builder configuration. */
 function productFacts() {
   const { version, description } = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
   const { linux, productName, protocols } = createRequire(import.meta.url)(inRoot('electron-builder.config.cjs'))
@@ -57,7 +57,7 @@ function productFacts() {
 
 async function stageFiles(stage, folder, product) {
   mkdirSync(join(stage, 'opt'), { recursive: true })
-  // Hard links: 200 MB need not be copied to be packed.
+  // Hard links avoid copying 200 MB.
   const { code, output } = await run('cp', ['-al', folder, join(stage, HOME)], { quiet: true })
   if (code !== 0) throw new Error(`files not staged: ${output.trim()}`)
   mkdirSync(join(stage, 'usr/bin'), { recursive: true })
@@ -119,7 +119,7 @@ StartupWMClass=torus-lab
 `
 }
 
-/** Beats the glob of plain JSON by its length, and opens with a text editor too. */
+/** The longer glob takes precedence over `*.json`. As a subclass of JSON, the file also opens in a text editor. */
 function mimeType({ ext, mimeType: type, description }) {
   return `<?xml version="1.0" encoding="UTF-8"?>
 <mime-info xmlns="http://www.freedesktop.org/standards/shared-mime-info">
@@ -133,7 +133,7 @@ function mimeType({ ext, mimeType: type, description }) {
 `
 }
 
-/** Ubuntu from 24.04 on lets only programs with a profile make the namespaces that Chromium's sandbox is built of. */
+/** Since Ubuntu 24.04, a program needs an AppArmor profile to create the namespaces that Chromium's sandbox uses. */
 const APPARMOR = `abi <abi/4.0>,
 include <tunables/global>
 

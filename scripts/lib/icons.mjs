@@ -1,16 +1,16 @@
-/** The icon in every size and container that a system asks for, out of the one drawing in resources/icon.svg. */
+/** Renders resources/icon.svg in every size and container format that the platforms need. */
 import { readFileSync } from 'node:fs'
 import { Resvg } from '@resvg/resvg-js'
 import { inRoot } from './project.mjs'
 
 const LINUX_SIZES = [16, 24, 32, 48, 64, 128, 256, 512]
 const WINDOWS_SIZES = [16, 24, 32, 48, 64, 128, 256]
-/** Apple's names of the PNG entries, by pixels. */
+/** Apple's type codes for PNG entries, by size in pixels. */
 const APPLE_TYPES = { 16: 'icp4', 32: 'icp5', 64: 'icp6', 128: 'ic07', 256: 'ic08', 512: 'ic09', 1024: 'ic10' }
-/** The picture that the running window carries. */
+/** Size of the running window's icon. */
 const WINDOW_SIZE = 256
 
-/** Every file made from the drawing, as pairs of its path in the project and its bytes. */
+/** All generated files, as pairs of project path and bytes. */
 export function iconFiles() {
   const svg = readFileSync(inRoot('resources/icon.svg'), 'utf8')
   const drawn = new Map()
@@ -26,7 +26,7 @@ export function iconFiles() {
   ]
 }
 
-/** Windows' container: a directory of 16 bytes an entry, then the pictures. */
+/** The Windows container: a directory with 16 bytes per entry, then the images. */
 function ico(entries) {
   const head = Buffer.alloc(6 + 16 * entries.length)
   head.writeUInt16LE(1, 2)
@@ -34,7 +34,7 @@ function ico(entries) {
   let offset = head.length
   for (const [index, [size, picture]] of entries.entries()) {
     const at = 6 + 16 * index
-    // A byte holds no 256: 0 stands for it.
+    // A size of 256 is stored as 0.
     head.writeUInt8(size % 256, at)
     head.writeUInt8(size % 256, at + 1)
     head.writeUInt16LE(1, at + 4)

@@ -1,4 +1,4 @@
-/** Installs the dependencies when they are not the ones that the lock file names. */
+/** Installs the dependencies if they differ from the lock file. */
 import { readFileSync } from 'node:fs'
 import { complain, inRoot, runNpm } from './project.mjs'
 
@@ -10,7 +10,7 @@ function packagesOf(path) {
   }
 }
 
-/** The first difference between the lock file and what npm says it installed, in words, or null. */
+/** Describes the first difference between the lock file and the installed packages; null if there is none. */
 export function installedDiffers(lock, installed) {
   if (installed === undefined) return 'nothing is installed yet'
   for (const [path, wanted] of Object.entries(lock ?? {})) {
@@ -21,7 +21,7 @@ export function installedDiffers(lock, installed) {
   return null
 }
 
-/** Makes `node_modules` what the lock file says, by `npm ci`; does nothing when it already is. */
+/** Runs `npm ci` unless `node_modules` already matches the lock file. */
 export async function ensureInstalled() {
   const difference = installedDiffers(
     packagesOf(inRoot('package-lock.json')),

@@ -1,16 +1,16 @@
-/** The licence texts of everything that the package brings along besides Electron, which has its own beside it. */
+/** Collects the licence texts of all shipped dependencies except Electron, which ships its own. */
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { inRoot } from './project.mjs'
 
 const BUNDLES = ['main', 'preload', 'renderer']
 const LICENCE_FILE = /^(licen[cs]e|copying|notice)(\.|-|$)/i
 
-/** What the build wrote down of each bundle. */
+/** The licences that the build listed for each bundle. */
 function bundled() {
   return BUNDLES.flatMap((name) => JSON.parse(readFileSync(inRoot('out', name, 'licenses.json'), 'utf8')))
 }
 
-/** The packages that are installed for running, not for building. */
+/** The installed runtime dependencies. */
 function installed() {
   const { packages } = JSON.parse(readFileSync(inRoot('package-lock.json'), 'utf8'))
   return Object.entries(packages)
@@ -36,12 +36,12 @@ export function licences() {
   return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
 }
 
-/** The file that goes into the package. A licence without a text is named by its identifier, which has one at SPDX. */
+/** The licence file for the package. A dependency without a licence text gets a link to its SPDX entry. */
 export function licenceText() {
   const all = licences()
   const parts = all.map(
     ({ name, version, identifier, text }) =>
-      `${name} ${version} (${identifier ?? 'no identifier'})\n\n${text ?? `The package brings no text: https://spdx.org/licenses/${identifier}.html`}`
+      `${name} ${version} (${identifier ?? 'no identifier'})\n\n${text ?? `The package has no licence text: https://spdx.org/licenses/${identifier}.html`}`
   )
   const head = `Torus Lab contains these ${all.length} packages. Its own licence is in LICENSE.txt, those of Electron and Chromium are in\nLICENSE.electron.txt and LICENSES.chromium.html.`
   return `${[head, ...parts].join(`\n\n${'-'.repeat(100)}\n\n`)}\n`

@@ -14,7 +14,7 @@ function isResolved(packages, path, name) {
   }
 }
 
-/** The packages of a lock file that come from a registry without a checksum: what is installed there, nobody can tell. */
+/** The registry packages in a lock file that have no checksum, and so cannot be verified. */
 export function withoutIntegrity(packages) {
   return Object.entries(packages)
     .filter(([path, { link, integrity }]) => path !== '' && link !== true && integrity === undefined)

@@ -1,6 +1,6 @@
 import { renameSync, rmSync } from 'node:fs'
 
-/** Makes a file under another name, and gives it its own when it is whole. `make` resolves like `run`. */
+/** Creates a file under a temporary name, and renames it once it is complete. `make` resolves like `run`. */
 export async function makeWhole(file, make) {
   const part = `${file}.part`
   try {

@@ -1,7 +1,7 @@
 /** Reads the options of the project's own scripts. */
 import { parseArgs } from 'node:util'
 
-/** What `parseArgs` reads, where no option may be given twice: nobody should have to guess which of two values holds. */
+/** Like `parseArgs`, but refuses an option that is given twice instead of taking the last value. */
 export function parseOnce(config) {
   const { values, positionals, tokens } = parseArgs({ ...config, tokens: true })
   const names = tokens.filter(({ kind }) => kind === 'option').map(({ name }) => name)

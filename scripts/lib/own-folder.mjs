@@ -1,14 +1,14 @@
-/** One folder for all that a run of tests puts among the temporary files, removed with its end. */
+/** Gives a test run its own temporary folder, which is removed when the run ends. */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** Processes that start from now on inherit it. Returns what removes it; Vitest calls both by itself. */
+/** Processes started afterwards inherit the folder. Returns the teardown function; Vitest calls both. */
 export function setup() {
   const folder = mkdtempSync(join(tmpdir(), 'torus-tests-'))
-  // Some tests start programs as another user, whose home lies in it.
+  // Some tests run programs as another user, whose home is inside this folder.
   chmodSync(folder, 0o755)
-  // Windows goes by the last two.
+  // Windows uses the last two.
   for (const name of ['TMPDIR', 'TEMP', 'TMP']) process.env[name] = folder
   return () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
 }

@@ -8,7 +8,7 @@ import { inRoot, run, runTool, print } from './project.mjs'
 
 export { buildDeb }
 
-/** What is built for each system when nobody says otherwise. */
+/** The default targets of each platform. */
 export const TARGETS = {
   linux: ['tar.gz', 'deb', 'AppImage'],
   darwin: ['dmg', 'zip'],
@@ -25,30 +25,32 @@ export function unpackedApp() {
   return { folder, program: join(folder, BINARIES[process.platform]) }
 }
 
-/** The archive of our own part inside the unpacked app. */
+/** The app.asar archive in the unpacked app. */
 export function asarFile() {
   const resources = process.platform === 'darwin' ? 'Contents/Resources' : 'resources'
   return join(unpackedApp().folder, resources, 'app.asar')
 }
 
-/** The version of an unpacked Electron, which says so in a file, or null. */
+/** The version of an unpacked Electron, from its `version` file; null if there is none. */
 export function electronVersionIn(folder) {
   const file = join(folder, 'version')
   return existsSync(file) ? readFileSync(file, 'utf8').trim().replace(/^v/, '') : null
 }
 
-/** The environment that the configuration reads: from which Electron to pack. Null: the pinned one, downloaded. */
+/**
+ * The environment that tells the configuration which Electron to pack. A null folder means downloading the pinned one.
+ */
 function builderEnv(electronFolder) {
   if (electronFolder === null) return process.env
   const version = electronVersionIn(electronFolder)
-  if (version === null) throw new Error(`folder of Electron does not say its version: ${electronFolder}`)
+  if (version === null) throw new Error(`Electron folder has no version file: ${electronFolder}`)
   return { ...process.env, TORUS_LAB_ELECTRON_DIST: electronFolder, TORUS_LAB_ELECTRON_VERSION: version }
 }
 
 async function electronBuilder(args, electronFolder) {
   const base = ['--config', 'electron-builder.config.cjs', '--publish', 'never']
   const env = builderEnv(electronFolder)
-  // Packing takes minutes: what it is at stands in lines with a bullet.
+  // Packing takes minutes, so show its progress lines, which start with a bullet.
   const onLine = (line) => /^\s*•/.test(line) && print(line.trimEnd())
   return runTool('electron-builder/cli.js', [...args, ...base], { quiet: true, env, onLine })
 }
@@ -66,14 +68,14 @@ export async function packFolder(electronFolder) {
 }
 
 /**
- * Makes one kind of file for people to install. Resolves with `{ files }`, or `{ missing }` with the reason, which is
- * mostly a tool that electron-builder could not download.
+ * Builds one kind of installer. Resolves with `{ files }`, or `{ missing }` with the reason, usually a tool that
+ * electron-builder could not download.
  */
 export async function packTarget(target, electronFolder) {
   if (target === 'deb') return buildDeb(unpackedApp().folder)
   if (target === 'tar.gz') return buildTarball(unpackedApp().folder)
   const before = listing()
-  // A Mac gets both kinds of processor, each packed anew; elsewhere the unpacked folder is what was tested.
+  // macOS is packed afresh for both CPU architectures. Elsewhere, reuse the unpacked folder that was tested.
   const from = process.platform === 'darwin' ? ['--x64', '--arm64'] : ['--prepackaged', unpackedApp().folder]
   const made = () => [...listing()].filter(([name, changedMs]) => before.get(name) !== changedMs).map(([name]) => name)
   let isWhole = false
@@ -88,7 +90,7 @@ export async function packTarget(target, electronFolder) {
   }
 }
 
-/** electron-builder would download a packer for this. */
+/** Uses tar, because electron-builder would download an archiver. */
 async function buildTarball(folder) {
   const { version } = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
   const name = `torus-lab-${version}-${process.arch}`
@@ -100,7 +102,7 @@ async function buildTarball(folder) {
   return code === 0 ? { files: [`${name}.tar.gz`] } : { missing: `tar ended with exit code ${code}: ${output.trim()}` }
 }
 
-/** What electron-builder made, with the time of it: a second run makes the same names. */
+/** electron-builder's output files with their modification times, since a second run reuses the names. */
 function listing() {
   const names = readdirSync(inRoot('dist')).filter((name) => /\.(AppImage|dmg|zip|exe)$/.test(name))
   return new Map(names.map((name) => [name, statSync(inRoot('dist', name)).mtimeMs]))

@@ -1,12 +1,12 @@
-/** What holds for all unit tests, whatever else the machine has to do. */
+/** Setup for all unit tests, so that they are repeatable and pass on a busy computer. */
 import fc from 'fast-check'
 import { vi } from 'vitest'
 
-/** The same draws each time; `npm run nightly` has others. */
+/** A fixed seed by default; `npm run nightly` uses others. */
 fc.configureGlobal({ seed: Number(process.env['FUZZ_SEED'] ?? 1) })
 
-/** Vitest gives up after a second unless a test says otherwise; a condition that never comes true is found all the same, later. */
-const PATIENCE_MS = 60_000
+/** Vitest's default is one second. A condition that never holds still fails, only later. */
+const TIMEOUT_MS = 60_000
 
 const { waitFor, waitUntil } = vi
 
@@ -16,7 +16,7 @@ interface Wait {
 }
 
 const patient = (options: number | Wait = {}): Wait => ({
-  ...{ timeout: PATIENCE_MS, interval: 20 },
+  ...{ timeout: TIMEOUT_MS, interval: 20 },
   ...(typeof options === 'number' ? { timeout: options } : options)
 })
 

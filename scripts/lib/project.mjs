@@ -1,4 +1,7 @@
-/** Where things are, and how this project speaks on a terminal. Plain Node: runs before anything is installed. */
+/**
+ * Paths, output and child processes for the project's scripts. Uses only Node, because it runs before anything is
+ * installed.
+ */
 import { spawn } from 'node:child_process'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,7 +11,7 @@ export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 // A closed pipe, as after `| head -1`, would end us with a stack trace.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
 
-/** How a system asks a program to stop. */
+/** The signals that onStop a program to stop. */
 const STOPS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 /** A path inside the project. */
@@ -16,17 +19,17 @@ export function inRoot(...parts) {
   return join(ROOT, ...parts)
 }
 
-/** Tells a person what is going on. */
-export function print(sentence) {
-  process.stdout.write(`${sentence}\n`)
+/** Prints a line to standard output. */
+export function print(message) {
+  process.stdout.write(`${message}\n`)
 }
 
-/** Tells a person what went wrong, or what goes on beside the answer. */
-export function complain(sentence) {
-  process.stderr.write(`${sentence}\n`)
+/** Prints an error or a progress note to standard error. */
+export function complain(message) {
+  process.stderr.write(`${message}\n`)
 }
 
-/** Ends with a sentence and an exit code when `Node` is too old to run what follows. */
+/** Exits with a message if Node is too old. */
 export function requireNode(major, minor) {
   const [haveMajor = 0, haveMinor = 0] = process.versions.node.split('.').map(Number)
   if (haveMajor > major || (haveMajor === major && haveMinor >= minor)) return
@@ -35,8 +38,7 @@ export function requireNode(major, minor) {
 }
 
 /**
- * Runs a script of the project, once this Node is new enough: its exit code is what `work` resolves to, or 1 and a sentence where
- * that fails.
+ * Checks the Node version, then runs a script. The exit code is the result of `work`, or 1 with a message if it throws.
  *
  * @param {() => Promise<number | void> | number | void} work
  */
@@ -50,7 +52,7 @@ export async function runScript(work) {
   }
 }
 
-/** Ends a program with all that it started itself. */
+/** Stops a process and all its descendants. */
 function endTree({ pid }) {
   if (pid === undefined) return
   try {
@@ -62,9 +64,9 @@ function endTree({ pid }) {
 }
 
 /**
- * Runs a program to its end. `quiet` keeps its output and returns it instead of showing it; `onLine` sees each line of it as it
- * comes. Never throws for a failing program: look at `code` (127 when it could not be started). When we are asked to stop, the
- * program ends first, with what it started, and then the promise rejects: whoever began something puts it away.
+ * Runs a program to its end. With `quiet`, the output is returned instead of shown, and `onLine` receives each line. A failing
+ * program does not throw: check `code` (127 if it could not start). On a stop signal, the program and its descendants are stopped
+ * first, and then the promise rejects so that the caller can clean up.
  *
  * @param {string} command
  * @param {readonly string[]} args
@@ -73,7 +75,7 @@ function endTree({ pid }) {
  */
 export function run(command, args, { cwd = ROOT, env = process.env, quiet = false, timeoutMs = 0, onLine } = {}) {
   return new Promise((resolve, reject) => {
-    // A group of its own can be ended as a whole; one that talks to the terminal has to stay in ours.
+    // A separate process group can be stopped as a whole, but a child that uses the terminal must stay in ours.
     const hasGroup = quiet && process.platform !== 'win32'
     const stdio = quiet ? ['ignore', 'pipe', 'pipe'] : 'inherit'
     const child = spawn(command, args, { cwd, env, stdio, detached: hasGroup, windowsHide: true })
@@ -89,16 +91,16 @@ export function run(command, args, { cwd = ROOT, env = process.env, quiet = fals
       })
     const end = () => (hasGroup || process.platform === 'win32' ? endTree(child) : child.kill('SIGTERM'))
     const timer = timeoutMs > 0 ? setTimeout(end, timeoutMs) : undefined
-    let wasAsked = false
-    const ask = () => {
-      wasAsked = true
+    let wasStopped = false
+    const onStop = () => {
+      wasStopped = true
       end()
     }
-    for (const signal of STOPS) process.on(signal, ask)
+    for (const signal of STOPS) process.on(signal, onStop)
     const settle = (code, signal) => {
       clearTimeout(timer)
-      for (const stop of STOPS) process.off(stop, ask)
-      if (wasAsked) reject(new Error(`stopped: ${basename(command)}`))
+      for (const stop of STOPS) process.off(stop, onStop)
+      if (wasStopped) reject(new Error(`stopped: ${basename(command)}`))
       else resolve({ code, signal, output })
     }
     child.on('error', (error) => {
@@ -115,8 +117,8 @@ export function runTool(file, args, options) {
 }
 
 /**
- * npm as a command and its first arguments. On Windows `npm` is a script, which only a shell can start: its program is beside
- * this Node there, or where the npm is that called us.
+ * The command and leading arguments that run npm. On Windows `npm` is a script that only a shell can start, so run
+ * npm-cli.js instead: the one that started us, or the one next to this Node.
  */
 export function npmCommand() {
   if (process.platform !== 'win32') return ['npm']

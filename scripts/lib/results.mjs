@@ -1,10 +1,10 @@
-/** Reads what the test runners counted. */
+/** Reads the reports of the test runners. */
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { ROOT } from './project.mjs'
 
-/** Counts of passed and skipped tests, and a line for each failed one: file, name, and how its error begins. */
+/** Counts of passed and skipped tests, and one line per failed test: file, name and the first line of its error. */
 export function noResults() {
   return { passed: 0, failed: [], skipped: 0 }
 }
@@ -44,14 +44,14 @@ function failuresOfFile({ name, status, message, assertionResults }) {
   return failed.map(({ fullName, failureMessages }) => failure(`${file} > ${fullName.trim()}`, failureMessages[0]))
 }
 
-/** The files of Vitest's report that took longest, with their seconds: where the time of the whole goes. */
+/** The slowest files in Vitest's report, with their durations. */
 export function slowestFiles(path, count = 10) {
   const took = ({ startTime, endTime }) => (endTime - startTime) / 1000
   const files = (read(path)?.testResults ?? []).sort((a, b) => took(b) - took(a)).slice(0, count)
   return files.map((file) => `${relative(ROOT, file.name)} ${took(file).toFixed(0)} s`)
 }
 
-/** Playwright's JSON report; tests that passed on a retry passed. */
+/** Playwright's JSON report. A test that passed on a retry counts as passed. */
 export function playwrightResults(path) {
   const report = read(path)
   if (report?.stats === undefined) return { ...noResults(), failed: [failure('end-to-end tests', 'no report')] }
@@ -70,7 +70,7 @@ function failuresOfSuite({ specs, suites = [] }, folder) {
   return [...failed, ...suites.flatMap((suite) => failuresOfSuite(suite, folder))]
 }
 
-/** What a search of the simulator printed that failed: the commands that run its seeds again, or how it ended. */
+/** Summarizes a failed simulator search: the commands that replay its failing seeds, or else its last line. */
 export function searchFailure(output) {
   const replays = [...output.matchAll(/^ *replay: (.+)$/gm)].map(([, command]) => command)
   return failure('simulator', replays.join('; ') || output.trim().split('\n').at(-1))

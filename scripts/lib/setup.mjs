@@ -1,4 +1,6 @@
-/** What the end-to-end tests need of the machine: a Chromium, a display, an Electron. Says why where one is missing. */
+/**
+ * Finds or installs what the tests need: Chromium, a display, Electron and system tools. Reports why if one is missing.
+ */
 import { existsSync } from 'node:fs'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
 import { ROOT, inRoot, run, print } from './project.mjs'
@@ -18,7 +20,7 @@ async function aptInstall(packages) {
   return install.code === 0 ? null : `${update.output}${install.output}`.trim().split('\n').at(-1)
 }
 
-/** Those of the system, the best first: the one without a window takes half the processor time for the same pictures. */
+/** System Chromiums, best first. The headless shell renders the same pictures in half the CPU time. */
 const CHROMIUMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map(
   (name) => `/usr/bin/${name}`
 )
@@ -31,7 +33,7 @@ export async function setUpChromium() {
   const found = CHROMIUMS.find(existsSync)
   if (found !== undefined) return { path: found }
   if (isDebianRoot()) {
-    // Older systems have no package of it alone.
+    // Older systems have no separate package for the headless shell.
     const failure = await aptInstall(['chromium'])
     const installed = CHROMIUMS.find(existsSync)
     return installed === undefined ? { missing: `Chromium cannot be installed: ${failure}` } : { path: installed }
@@ -61,7 +63,7 @@ export async function setUpUnitTestTools() {
   if (missing.size > 0 && isDebianRoot()) await aptInstall([...missing])
 }
 
-/** How a program gets a display: `{ wrap }` is the command to put in front, or `{ missing }` with the reason. */
+/** Returns `{ wrap }`, a command prefix that provides a display, or `{ missing }` with the reason. */
 export async function setUpDisplay() {
   if (process.platform !== 'linux' || process.env.DISPLAY || process.env.WAYLAND_DISPLAY) return { wrap: [] }
   if (!(await isOnPath('xvfb-run')) && isDebianRoot()) await aptInstall(['xvfb', 'xauth'])
@@ -70,8 +72,8 @@ export async function setUpDisplay() {
 }
 
 /**
- * An Electron to test as `{ folder }` (null: the installed one), or `{ missing }` with the reason. A script beside the
- * project, named by TORUS_LAB_ELECTRON_RUNTIME, may print the folder of one.
+ * Returns the Electron to test as `{ folder }` (null for the installed one), or `{ missing }` with the reason. A script
+ * named by TORUS_LAB_ELECTRON_RUNTIME may print the folder to use.
  */
 export async function setUpElectron() {
   const override = process.env.ELECTRON_OVERRIDE_DIST_PATH

@@ -1,4 +1,4 @@
-/** For test files that share a process. A file that leaves something behind fails itself, not the one that happens to come next. */
+/** Setup for test files that share a process. A file that leaks state fails itself instead of the next file. */
 import { afterAll, expect, vi } from 'vitest'
 import { forgetNetworks } from '../../src/main/rpc/security/address'
 
@@ -16,7 +16,7 @@ afterAll(() => {
   forgetNetworks()
   vi.restoreAllMocks()
   const after = ofProcess()
-  // Names alone: the environment may hold secrets.
+  // Names only, because the environment may hold secrets.
   const changed = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name])
   expect(changed, 'what the file leaves behind').toEqual([])
 })

@@ -1,4 +1,4 @@
-/** The window's only way out of its sandbox: one object, `window.torusLab`. */
+/** The preload script. It exposes one object to the sandboxed page, `window.torusLab`. */
 import { contextBridge, ipcRenderer } from 'electron'
 import type { OpenedFile, OpenedLink, Reply } from '../shared/api/contract'
 import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/api/channels'
@@ -7,7 +7,7 @@ import { type LongReply, wholeReply } from '../shared/api/long-reply'
 import { messageOf } from '../shared/util/errors'
 import { type PageGlobals, keepPage } from './keep-page'
 
-const door = createConnection((events) => {
+const connection = createConnection((events) => {
   let port: MessagePort | null = null
   ipcRenderer.on(PORT_CHANNEL, (event) => {
     port = event.ports[0] ?? null
@@ -29,7 +29,7 @@ const door = createConnection((events) => {
   }
 })
 
-/** Asks for one file or link after the other. Null means that a newer page asks now. */
+/** Fetches opened files and links one at a time. Null means that a newer page has taken over. */
 async function passOpened(listener: (opened: OpenedFile | OpenedLink) => void): Promise<void> {
   for (;;) {
     const opened = (await ipcRenderer.invoke(FILE_CHANNEL)) as OpenedFile | OpenedLink | null
@@ -41,6 +41,6 @@ async function passOpened(listener: (opened: OpenedFile | OpenedLink) => void): 
 keepPage(globalThis as unknown as PageGlobals)
 
 contextBridge.exposeInMainWorld('torusLab', {
-  ...door,
+  ...connection,
   onFile: (listener: (opened: OpenedFile | OpenedLink) => void) => void passOpened(listener)
 })

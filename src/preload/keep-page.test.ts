@@ -17,7 +17,7 @@ function denied(url: string, downloadRequest: string | null = null): boolean {
   return prevented
 }
 
-it('lets the page go nowhere but to itself', () => {
+it('blocks navigation to any other origin', () => {
   for (const url of [
     'about:blank',
     'about:srcdoc',

@@ -1,6 +1,6 @@
-/** Keeps the window on its page: `about:blank` and its like pass Electron's own guards, which watch what is loaded. */
+/** Blocks navigation away from the app. Electron's guards only see loads, so they miss URLs such as `about:blank`. */
 
-/** What of a page's globals is needed; older engines and tests have no `navigation`. */
+/** The page globals used here. Older engines and tests have no `navigation`. */
 export interface PageGlobals {
   location?: { href: string }
   navigation?: { addEventListener(type: 'navigate', listener: (event: NavigateEvent) => void): void }
@@ -8,13 +8,13 @@ export interface PageGlobals {
 
 interface NavigateEvent {
   readonly cancelable: boolean
-  /** The name of a file to be saved; then the page stays. */
+  /** The file name of a download, which does not leave the page. */
   readonly downloadRequest?: string | null
   readonly destination: { readonly url: string }
   preventDefault(): void
 }
 
-/** Denies the page's scripts every navigation of the frame to another origin. Runs before any script of the page. */
+/** Stops the page's scripts from navigating the frame to another origin. Runs before any of them. */
 export function keepPage({ location, navigation }: PageGlobals): void {
   navigation?.addEventListener('navigate', (event) => {
     const stays = (event.downloadRequest ?? null) !== null
@@ -23,7 +23,7 @@ export function keepPage({ location, navigation }: PageGlobals): void {
   })
 }
 
-/** Of schemes that `URL` does not know it says "null" for an origin. */
+/** `URL.origin` is "null" for custom schemes. */
 function originOf(address: string): string {
   try {
     const { protocol, host } = new URL(address)

@@ -1,4 +1,4 @@
-/** Addresses and other values as people type them; each error names the value. */
+/** Parsers for addresses and durations on the command line. Each error names the value. */
 import { OptionError } from '../startup/options'
 import { type HostPort, parseAddress as partsOf } from '../rpc/security/address'
 
@@ -6,11 +6,11 @@ import { type HostPort, parseAddress as partsOf } from '../rpc/security/address'
 export function parseAddress(what: string, text: string): HostPort {
   const parts = partsOf(text.trim().toLowerCase())
   if (parts === null) throw new OptionError(`${what} is not host:port: ${text}`)
-  // One name for this machine: a node compares addresses as text.
+  // Nodes compare addresses as text, so the loopback address needs a single spelling.
   return parts.host === 'localhost' ? { ...parts, host: '127.0.0.1' } : parts
 }
 
-/** Reads where to listen: `host:port`, or a port of 127.0.0.1; port 0 is any free one. Throws OptionError. */
+/** Reads a listen address: `host:port`, or a port of 127.0.0.1. Port 0 picks a free one. Throws OptionError. */
 export function parseListen(text: string, what = '--listen'): HostPort {
   const [, host = '127.0.0.1', digits = ''] = /^(?:(.*):)?(\d{1,5})$/.exec(text.trim()) ?? []
   const port = Number(digits)
@@ -23,7 +23,9 @@ export function parseListen(text: string, what = '--listen'): HostPort {
 
 const UNITS_MS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** Reads a duration such as `500ms`, `30s`, `10m`, `2h`, `7d`, or plain seconds; answers ms. Throws OptionError. */
+/**
+ * Reads a duration such as `500ms`, `30s`, `10m`, `2h`, `7d`, or a number of seconds. Returns ms. Throws OptionError.
+ */
 export function parseDuration(what: string, text: string, mostMs: number): number {
   const [, digits = '', unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text.trim()) ?? []
   const ms = Number(digits) * (UNITS_MS[unit] ?? 1)

@@ -1,4 +1,4 @@
-/** Standard input, as far as it is wanted: whoever writes to it may never end. */
+/** Reads standard input, but stops once it exceeds `maxBytes`: the writer may never finish. */
 export async function readInput(maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = []
   let bytes = 0

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 
-/** Opens a link in the system's browser where there is one; the link stands on the terminal in any case. */
+/** Opens a link in the system's browser. Best effort: the link is also printed. */
 export function openInBrowser(link: string): void {
   const hasDisplay = Boolean(process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'])
   const [command, args] =

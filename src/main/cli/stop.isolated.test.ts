@@ -3,48 +3,48 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { untilStopRequested } from './stop'
 
 let nowMs = 0
-let said = ''
+let output = ''
 let exited: unknown[] = []
 const before = new Map(
-  ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'].map((wish) => [wish, process.listeners(wish as 'SIGINT')])
+  ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'].map((signal) => [signal, process.listeners(signal as 'SIGINT')])
 )
 
 beforeEach(() => {
-  said = ''
+  output = ''
   exited = []
   nowMs = 0
   vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
-  vi.spyOn(process.stderr, 'write').mockImplementation((text) => ((said += String(text)), true))
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => ((output += String(text)), true))
   vi.spyOn(process, 'exit').mockImplementation(((code: unknown) => exited.push(code)) as never)
 })
 
 afterEach(() => {
   vi.restoreAllMocks()
-  for (const [wish, ours] of before)
-    for (const listener of process.listeners(wish as 'SIGINT'))
-      if (!ours.includes(listener)) process.off(wish, listener)
+  for (const [signal, ours] of before)
+    for (const listener of process.listeners(signal as 'SIGINT'))
+      if (!ours.includes(listener)) process.off(signal, listener)
 })
 
 const press = () => process.emit('SIGINT', 'SIGINT')
 
-test('one press of Ctrl+C that comes twice, as npm passes it on, only asks to stop', async () => {
-  const asked = untilStopRequested(() => '42 keys not handed over')
+test('one Ctrl+C that arrives twice, as npm forwards it, only requests a stop', async () => {
+  const stopRequested = untilStopRequested(() => '42 keys not handed over')
   press()
   nowMs += 300
   press()
-  await asked
-  expect([said, exited]).toEqual(['', []])
+  await stopRequested
+  expect([output, exited]).toEqual(['', []])
   nowMs += 2000
   press()
-  expect([said, exited]).toEqual(['Ended at once: 42 keys not handed over.\n', [130]])
+  expect([output, exited]).toEqual(['Stopped immediately: 42 keys not handed over.\n', [130]])
 })
 
-test('a wish to stop that is none of Ctrl+C never ends the process at once', async () => {
-  const asked = untilStopRequested()
+test('a stop request other than Ctrl+C never exits immediately', async () => {
+  const stopRequested = untilStopRequested()
   process.emit('SIGTERM', 'SIGTERM')
   nowMs += 2000
   process.emit('SIGTERM', 'SIGTERM')
   press()
-  await asked
+  await stopRequested
   expect(exited).toEqual([])
 })

@@ -4,43 +4,43 @@ import { onClosedPipe } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
 import { remark } from './terminal'
 
-/** Ctrl+C reaches us from the terminal, and once more from npm or whoever else started us: so close together it is one press. */
+/** One Ctrl+C can arrive twice, from the terminal and from a parent such as npm. Signals this close count as one. */
 const ONE_PRESS_MS = 1000
-/** How often it is looked whether somebody still reads the output. */
-const LOOK_MS = 1000
+/** How often to check whether the output still has a reader. */
+const POLL_MS = 1000
 
 /**
- * Resolves when somebody asks this process to stop: Ctrl+C, SIGTERM, a closed terminal or pipe, or the end of the process that
- * started it. A second press of Ctrl+C ends the process at once; `leaves` says what becomes then of what it did not put away.
+ * Resolves when this process is asked to stop: Ctrl+C, SIGTERM, a closed terminal or pipe, or the parent's exit. A
+ * second Ctrl+C exits immediately, and prints what `leaves` says was left unfinished.
  */
-export function untilStopRequested(leaves: () => string = () => 'not all was put away'): Promise<void> {
+export function untilStopRequested(leaves: () => string = () => 'shutdown was incomplete'): Promise<void> {
   return new Promise((resolve) => {
     let pressedMs: number | null = null
     const press = () => {
       const nowMs = performance.now()
       if (pressedMs !== null && nowMs - pressedMs > ONE_PRESS_MS) {
-        remark(`Ended at once: ${leaves()}.`)
+        remark(`Stopped immediately: ${leaves()}.`)
         process.exit(EXIT.interrupted)
       }
       pressedMs ??= nowMs
       resolve()
     }
     process.on('SIGINT', press)
-    for (const wish of ['SIGTERM', 'SIGHUP', 'disconnect']) process.on(wish, () => resolve())
-    // Nobody reads the link any more.
+    for (const signal of ['SIGTERM', 'SIGHUP', 'disconnect']) process.on(signal, () => resolve())
+    // The reader of the output has gone.
     onClosedPipe(resolve)
-    const look = setInterval(() => {
+    const poll = setInterval(() => {
       if (!isUnread()) return
-      clearInterval(look)
+      clearInterval(poll)
       resolve()
-    }, LOOK_MS)
-    look.unref()
+    }, POLL_MS)
+    poll.unref()
   })
 }
 
 /**
- * Whether the output is a pipe without a reader. Whoever has nothing to say would not learn of it by writing. Linux alone tells:
- * it opens such a pipe for nobody.
+ * Whether the output is a pipe without a reader, which a silent process would not notice. Works on Linux only, where
+ * opening such a pipe fails with ENXIO.
  */
 function isUnread(): boolean {
   try {

@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { coloured, guardTerminal, hasColours, oneLine, ProgressLine, remark, table, visible } from './terminal'
 
 describe('for people', () => {
-  test('tables are as wide as they need to be, and show what others wrote on one line', () => {
+  test('tables fit their content, and show untrusted text on one line', () => {
     expect(
       table(
         ['name', 'n'],
@@ -25,7 +25,7 @@ describe('for people', () => {
     expect(hasColours({ isTTY: false } as typeof terminal, {})).toBe(false)
   })
 
-  test('what others wrote keeps its lines, and commands nothing', () => {
+  test('untrusted text keeps its lines but cannot control the terminal', () => {
     expect(visible('a\r\nb\tc\n')).toBe('a\r\nb\tc\n')
     expect(visible('\u001b]0;title\u0007\u009b2J\rover\u202e')).toBe(
       '\\u001b]0;title\\u0007\\u009b2J\\u000dover\\u202e'
@@ -41,7 +41,7 @@ describe('a stream of the process', () => {
     return made
   }
 
-  test('that is a terminal gets colours and progress of ours, and no command of others', () => {
+  test('that is a terminal gets our colours and progress, but no other control sequences', () => {
     vi.stubEnv('NO_COLOR', '')
     vi.stubEnv('TERM', 'xterm')
     onTestFinished(() => void vi.unstubAllEnvs())
@@ -62,7 +62,7 @@ describe('a stream of the process', () => {
     expect(to.text).toBe('\u001b[2J\r')
   })
 
-  test('a line of progress is gone before the next line', () => {
+  test('the progress line is cleared before the next line', () => {
     const terminal = Object.assign(new PassThrough(), { isTTY: true, columns: 80 })
     const written = vi.spyOn(process.stderr, 'write').mockImplementation((text) => terminal.write(text))
     const progress = new ProgressLine(terminal)

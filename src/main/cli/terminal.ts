@@ -1,18 +1,18 @@
-/** How the command line talks to people: tables, colours where they help, and progress that leaves no trace. */
+/** Terminal output: tables, colours, escaping of untrusted text, and a transient progress line. */
 import type { Writable } from 'node:stream'
 
-/** What a stream of the process has that a plain stream has not. */
+/** A writable stream that may be a terminal. */
 type Terminal = Writable & { isTTY?: boolean; columns?: number }
 
 const CODES = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33, cyan: 36 } as const
 export type Colour = keyof typeof CODES
 
-/** Colours belong on a terminal, and not there either when NO_COLOR is set (no-color.org). */
+/** Colours are used only on a terminal, and not if NO_COLOR is set (no-color.org). */
 export function hasColours(stream: Terminal, environment: NodeJS.ProcessEnv = process.env): boolean {
   return stream.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb'
 }
 
-/** `text` in a colour, or as it is. */
+/** Colours `text` if the stream supports it. */
 export function coloured(text: string, colour: Colour, stream: Terminal = process.stdout): string {
   return hasColours(stream) ? `\u001b[${CODES[colour]}m${text}\u001b[0m` : text
 }
@@ -22,30 +22,30 @@ function escapeOf(char: string): string {
   return code < 0x10000 ? `\\u${code.toString(16).padStart(4, '0')}` : `\\u{${code.toString(16)}}`
 }
 
-/** Text of others on one line: what would move the cursor or break a row is written as its escape. */
+/** Makes untrusted text safe for one line, by escaping characters that move the cursor or break the line. */
 export function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escapeOf)
 }
 
-/** Text of others as it is, lines and tabs included; what would command a terminal or turn the text round is written as its escape. */
+/** Escapes terminal controls and bidirectional overrides in untrusted text, but keeps newlines and tabs. */
 export function visible(text: string): string {
   return text.replaceAll(/\r?\n|[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (found) =>
     found.endsWith('\n') || found === '\t' ? found : escapeOf(found)
   )
 }
 
-/** Text of others as it is, or as `visible` shows it where `stream` is a terminal. */
+/** Applies `visible` if `stream` is a terminal. */
 export function shown(text: string, stream: Terminal = process.stdout): string {
   return stream.isTTY === true ? visible(text) : text
 }
 
-/** What this program itself says to a terminal: colours, and the line of `Progress`. */
+/** The escape sequences that this program uses: colours, and those of `ProgressLine`. */
 const ESC = '\u001b'
 const OWN = new RegExp(`(\\r?${ESC}\\[(?:[0-9]{1,2}m|K))`)
 
 /**
- * Lets no command through to a terminal that is not of this program, whoever wrote the text. A pipe or a file gets every
- * byte. Returns how to undo it.
+ * Escapes all other control sequences written to a terminal, wherever the text came from. A pipe or a file gets every
+ * byte. Returns a function that removes the guard.
  */
 export function guardTerminal(stream: NodeJS.WriteStream): () => void {
   if (stream.isTTY !== true) return () => undefined
@@ -58,7 +58,7 @@ export function guardTerminal(stream: NodeJS.WriteStream): () => void {
   return () => void (stream.write = write)
 }
 
-/** Rows under their heads, each column as wide as its widest cell; numbers stand to the right. */
+/** Formats a table. Each column is as wide as its widest cell, and numbers are right-aligned. */
 export function table(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   const cells = rows.map((row) => row.map((cell) => oneLine(String(cell))))
   const widths = heads.map((head, i) => Math.max(head.length, ...cells.map((row) => (row[i] ?? '').length)))
@@ -71,28 +71,28 @@ export function table(heads: readonly string[], rows: readonly (readonly (string
   return [coloured(line(heads), 'bold'), ...cells.map(line)].map((text) => `${text}\n`).join('')
 }
 
-/** The line of progress that stands on the terminal: whatever else is said takes its place. */
+/** Clears the progress line, if one is showing, so that other output can replace it. */
 let endStanding: (() => void) | null = null
 
-/** A sentence on standard output. */
+/** Prints a line to standard output. */
 export function printLine(text: string): void {
   endStanding?.()
   process.stdout.write(`${text}\n`)
 }
 
-/** A value for programs, as one line of JSON. */
+/** Prints a value as one line of JSON. */
 export function printJson(value: unknown): void {
   endStanding?.()
   process.stdout.write(`${JSON.stringify(value)}\n`)
 }
 
-/** A sentence beside the answer, on standard error. */
+/** Prints a line to standard error. */
 export function remark(text: string): void {
   endStanding?.()
   process.stderr.write(`${text}\n`)
 }
 
-/** A line that says how far long work has come; it is shown on a terminal only, and gone when the work ends. */
+/** A progress line, shown only on a terminal and cleared when the work ends. */
 export class ProgressLine {
   readonly #stream: Terminal
   #shown = false

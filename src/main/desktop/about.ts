@@ -1,6 +1,6 @@
 import { app, clipboard, dialog } from 'electron'
 
-/** The versions that a report of trouble needs, one a line. */
+/** The versions that a bug report needs, one per line. */
 export function versions(): string {
   const { electron, chrome, node, v8 } = process.versions
   const parts = {
@@ -15,14 +15,14 @@ export function versions(): string {
     .join('\n')
 }
 
-/** Shows what this is, and of which version. */
+/** Shows the About dialog. */
 export async function showAbout(): Promise<void> {
   const title = `Torus Lab ${app.getVersion()}`
   const { response } = await dialog.showMessageBox({
     type: 'info',
     title: 'About Torus Lab',
     message: title,
-    detail: `${versions()}\n\nMIT licensed. It sends nothing anywhere, and looks for no updates.`,
+    detail: `${versions()}\n\nMIT licensed. It sends no data and does not check for updates.`,
     buttons: ['Close', 'Copy'],
     defaultId: 0,
     cancelId: 0

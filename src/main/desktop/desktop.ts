@@ -20,7 +20,7 @@ import { declareAppScheme, isOwnPage, serveAppScheme } from './protocol'
 import { quitInOrder } from './quit'
 import { openWindow, watchWindow } from './window'
 
-/** The lab as the desktop app owns it. */
+/** The lab, as the desktop app uses it. */
 export interface DesktopLab extends LabApi {
   close(): Promise<void>
 }
@@ -28,24 +28,24 @@ export interface DesktopLab extends LabApi {
 /** As in electron-builder.config.cjs. */
 const APP_ID = 'lab.torus.desktop'
 
-/** The parts that belong to other rooms. */
+/** The parts that other modules provide. */
 export interface DesktopParts {
-  createLab(settingsFolder: string, asked: LabStart): DesktopLab
-  /** Opens the HTTP door of a lab. Rejects with a sentence when the port cannot be had. */
+  createLab(settingsFolder: string, options: LabStart): DesktopLab
+  /** Starts the lab's REST API. Rejects if the port is unavailable. */
   openApi(lab: LabApi, api: ApiStart): Promise<{ port: number; close(): Promise<void> }>
 }
 
 /**
- * Runs the desktop app: the lab and the window start side by side, and end together. Settings lie in the profile.
- * `onShown` is called when the window is there. Throws when the profile cannot be used.
+ * Runs the desktop app. The lab and the window start in parallel and stop together; settings are stored in the profile.
+ * Calls `onShown` when the window appears. Throws if the profile is unusable.
  */
 export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopParts, onShown: () => void): void {
-  if (start.profile !== null) keepIn(start.profile)
-  // Without these folders the lock below is refused as if another lab had it.
+  if (start.profile !== null) setProfile(start.profile)
+  // Without these folders, the lock below fails as if another instance held it.
   prepareProfile(app.getPath('userData'))
   const { file, link } = start
   if (!app.requestSingleInstanceLock(packed({ file, link }))) {
-    process.stdout.write('Torus Lab already runs: its window comes to the front.\n')
+    process.stdout.write('Torus Lab is already running: bringing its window to the front.\n')
     app.exit(0)
     return
   }
@@ -53,16 +53,16 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
   const { electron, chrome, node } = process.versions
   log.info(`Torus Lab ${app.getVersion()} starts; Electron ${electron}, Chromium ${chrome}, Node ${node}`)
   process.on('uncaughtExceptionMonitor', (error) => log.error(`uncaught: ${error.stack ?? error.message}`))
-  // Windows puts a program's windows and its entry in the menu together by this name.
+  // Windows uses this id to group the app's windows with its Start menu entry.
   if (process.platform === 'win32') app.setAppUserModelId(APP_ID)
   const devServer = app.isPackaged ? undefined : process.env['ELECTRON_RENDERER_URL']
   declareAppScheme()
   lockDownContents(devServer)
   stayOffline()
   const lab = createLab(app.getPath('userData'), start)
-  const api = start.api === null ? null : openConnection(openApi(lab, start.api), start.api, log)
+  const api = start.api === null ? null : announceApi(openApi(lab, start.api), start.api, log)
   quitInOrder(async () => {
-    await api?.then((door) => door?.close())
+    await api?.then((server) => server?.close())
     await lab.close()
   }, log)
   logLab(lab, log)
@@ -76,29 +76,29 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
   comeForward(shown, files)
 }
 
-/** The HTTP door, and a sentence that says where it is; a window without it is better than none. */
-function openConnection<T extends { port: number }>(
+/** Waits for the REST API and prints its address. If it fails to start, the window still opens. */
+function announceApi<T extends { port: number }>(
   opening: Promise<T>,
   { settings }: ApiStart,
   log: Logger
 ): Promise<T | null> {
   return opening.then(
-    (door) => {
-      process.stdout.write(`${apiAnnouncement('127.0.0.1', door.port, settings)}\n`)
-      log.info(`HTTP door at port ${door.port}`)
-      return door
+    (server) => {
+      process.stdout.write(`${apiAnnouncement('127.0.0.1', server.port, settings)}\n`)
+      log.info(`REST API on port ${server.port}`)
+      return server
     },
     (cause: unknown) => {
-      const sentence = `HTTP door did not open: ${messageOf(cause)}`
-      process.stderr.write(`torus-lab: ${sentence}\n`)
-      log.error(sentence)
+      const message = `REST API did not start: ${messageOf(cause)}`
+      process.stderr.write(`torus-lab: ${message}\n`)
+      log.error(message)
       return null
     }
   )
 }
 
-/** Everything that the app keeps lies in this folder. */
-function keepIn(folder: string): void {
+/** Makes `folder` the profile, which holds everything that the app saves. */
+function setProfile(folder: string): void {
   app.setPath('userData', folder)
   app.setAppLogsPath(join(folder, 'logs'))
 }
@@ -120,7 +120,7 @@ function whenReady(log: Logger, devServer: string | undefined, onShown: () => vo
   })
 }
 
-/** Another start, or a file or link that the system wants opened, brings the window to the front. */
+/** Brings the window to the front on a second start, or when the system opens a file or link. */
 function comeForward(shown: Promise<BrowserWindow>, files: OpenedFiles): void {
   const focus = () =>
     void shown.then((window) => {
@@ -133,7 +133,7 @@ function comeForward(shown: Promise<BrowserWindow>, files: OpenedFiles): void {
     if (link !== null) files.follow(link)
     focus()
   })
-  // On a Mac neither comes by the command line.
+  // On macOS, files and links arrive as events instead of arguments.
   app.on('open-file', (event, path) => {
     event.preventDefault()
     void files.open(path)
@@ -146,7 +146,7 @@ function comeForward(shown: Promise<BrowserWindow>, files: OpenedFiles): void {
   })
 }
 
-/** Links of ours lead here. On Linux the entry in the menu says so, and the choice among several is the person's. */
+/** Registers the app for torus-lab: links. On Linux the desktop entry does that, and the user picks the handler. */
 function claimLinks(): void {
   const scheme = LINK_SCHEME.slice(0, -1)
   if (app.isPackaged && process.platform !== 'linux' && !app.isDefaultProtocolClient(scheme))
@@ -155,9 +155,9 @@ function claimLinks(): void {
 
 function startLab(lab: LabApi, { ring }: WindowStart, log: Logger): void {
   startRing(lab, ring).then(
-    (sentence) => {
-      process.stdout.write(`${sentence}\n`)
-      log.info(sentence)
+    (message) => {
+      process.stdout.write(`${message}\n`)
+      log.info(message)
     },
     (cause: unknown) => {
       process.stderr.write(`torus-lab: ring did not start: ${String(cause)}\n`)

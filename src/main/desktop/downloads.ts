@@ -2,8 +2,8 @@ import { basename, join, resolve } from 'node:path'
 import { type Session, app } from 'electron'
 
 /**
- * Exports leave the window as downloads: each asks where to save. `TORUS_LAB_DOWNLOADS` names a folder that takes them
- * without asking.
+ * The window exports files as downloads, each with a save dialog. If `TORUS_LAB_DOWNLOADS` names a folder, they are
+ * saved there without one.
  */
 export function handleDownloads(session: Session): void {
   const folder = process.env['TORUS_LAB_DOWNLOADS']

@@ -27,15 +27,15 @@ const { OpenedFiles } = await import('./opened-files')
 
 const frame = (url: string) => ({ url, postMessage: () => {} })
 const own = frame('app://lab/')
-const STRANGERS = {
+const UNTRUSTED = {
   'another page': { senderFrame: frame('https://example.com/'), sender: {} },
   'a frame inside our page': { senderFrame: frame('app://lab/'), sender: { mainFrame: own } },
   'a frame that is gone': { senderFrame: null, sender: { mainFrame: own } }
 }
-// A page of another origin in the main frame is as much a stranger.
-Object.assign(STRANGERS['another page'].sender, { mainFrame: STRANGERS['another page'].senderFrame })
+// A page of another origin is untrusted even in the main frame.
+Object.assign(UNTRUSTED['another page'].sender, { mainFrame: UNTRUSTED['another page'].senderFrame })
 
-for (const [who, event] of Object.entries(STRANGERS))
+for (const [who, event] of Object.entries(UNTRUSTED))
   test(`${who} gets no answer, no updates and no files`, async () => {
     const lab = new FakeLab()
     serveIpc(lab, new OpenedFiles(), (url) => url.startsWith('app://lab/'))
@@ -49,7 +49,7 @@ for (const [who, event] of Object.entries(STRANGERS))
     expect(() => call(CONNECT_CHANNEL)).not.toThrow()
   })
 
-test('a document comes in parts, and whole to the window; of a page that is gone nothing is kept', async () => {
+test('a document is sent in parts and reassembled; the parts for a page that is gone are dropped', async () => {
   const text = '"😀\n"'.repeat(500_000)
   const lab = new FakeLab()
   lab.handle = async () => ({ ok: true, value: { text: new LongText([text, 'end']) } }) as never
@@ -58,15 +58,15 @@ test('a document comes in parts, and whole to the window; of a page that is gone
   const event = { senderFrame: own, sender: { mainFrame: own } }
   const call = (channel: string, ...args: unknown[]) => wire.handlers.get(channel)?.(event, ...args)
   call(CONNECT_CHANNEL)
-  const ask = () => call(CALL_CHANNEL, 'record.export', { format: 'csv' }) as Promise<Reply | LongReply>
+  const request = () => call(CALL_CHANNEL, 'record.export', { format: 'csv' }) as Promise<Reply | LongReply>
   const parts: (string | null)[] = []
   const next = async (number: number): Promise<string | null> => {
     parts.push((await call(PART_CHANNEL, number)) as string | null)
     return parts.at(-1) ?? null
   }
-  expect(await wholeReply(await ask(), next)).toEqual({ ok: true, value: { text: `${text}end` } })
+  expect(await wholeReply(await request(), next)).toEqual({ ok: true, value: { text: `${text}end` } })
   expect(parts.length).toBeGreaterThan(3)
-  const { parts: begun } = (await ask()) as LongReply
+  const { parts: begun } = (await request()) as LongReply
   expect(await next(begun)).not.toBeNull()
   call(CONNECT_CHANNEL)
   expect(await next(begun)).toBeNull()

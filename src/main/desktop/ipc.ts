@@ -1,4 +1,4 @@
-/** The desktop door's end in the main process, and the only place that touches raw IPC. */
+/** The main process's end of the window's connection, and the only code here that uses raw IPC. */
 import {
   type IpcMainEvent,
   type IpcMainInvokeEvent,
@@ -24,7 +24,7 @@ export function serveIpc(lab: LabApi, files: OpenedFiles, isOwnPage: (url: strin
     return frame !== null && frame === event.sender.mainFrame && isOwnPage(frame.url)
   }
 
-  /** Of each window: what its page of now has begun to fetch. */
+  /** For each window, the long replies that its current page is fetching. */
   const long = new WeakMap<WebContents, LongReplies>()
 
   ipcMain.handle(CALL_CHANNEL, async (event, command: unknown, request: unknown) => {
@@ -44,11 +44,11 @@ export function serveIpc(lab: LabApi, files: OpenedFiles, isOwnPage: (url: strin
     long.set(event.sender, new LongReplies())
     const { port1, port2 } = new MessageChannelMain()
     frameOf(event)?.postMessage(PORT_CHANNEL, null, [port2])
-    feedPort(port1, lab)
+    streamToPort(port1, lab)
   })
 }
 
-/** Who sent a message; null when that page is gone: Electron throws then, or says null. */
+/** The frame that sent a message; null if its page is gone, in which case Electron throws or returns null. */
 function frameOf(event: IpcMainEvent | IpcMainInvokeEvent): WebFrameMain | null {
   try {
     return event.senderFrame
@@ -57,15 +57,18 @@ function frameOf(event: IpcMainEvent | IpcMainInvokeEvent): WebFrameMain | null 
   }
 }
 
-/** Sends the lab's updates over a port until its other end is gone. Sent by clone: transfers are lost on these ports. */
-function feedPort(port: MessagePortMain, lab: LabApi): void {
-  const feed = new Subscription(lab, { send: (message) => port.postMessage(message), isCongested: () => false })
+/**
+ * Sends the lab's updates over a port until it closes. Messages are cloned, because these ports drop transferred
+ * objects.
+ */
+function streamToPort(port: MessagePortMain, lab: LabApi): void {
+  const subscription = new Subscription(lab, { send: (message) => port.postMessage(message), isCongested: () => false })
   port.on('message', ({ data }) => {
     const message = parseFromWindow(data)
-    if (message?.t === 'ack') feed.acknowledge(message.n)
-    else if (message?.t === 'resync') feed.restart()
+    if (message?.t === 'ack') subscription.acknowledge(message.n)
+    else if (message?.t === 'resync') subscription.restart()
   })
-  port.on('close', () => feed.stop())
+  port.on('close', () => subscription.stop())
   port.start()
-  feed.restart()
+  subscription.restart()
 }

@@ -1,18 +1,18 @@
 import { type Session, type WebContents, app } from 'electron'
 import { APP_ORIGIN, isOwnPage } from './protocol'
 
-/** The only permission that a page gets: writing text to the clipboard after a click, for its copy buttons. */
+/** The only permission that a page gets: writing to the clipboard after a click, for the copy buttons. */
 const ALLOWED_PERMISSIONS = new Set(['clipboard-sanitized-write'])
 
-/** Denies every page navigation, new windows, embedded pages and permissions. Must run before the first window. */
+/** Blocks navigation, new windows and embedded pages. Must run before the first window opens. */
 export function lockDownContents(devServer: string | undefined): void {
   app.on('web-contents-created', (_event, contents: WebContents) => {
     contents.on('will-navigate', (event, url) => {
-      // A reload of our own page is the one navigation that leads nowhere else.
+      // Allow only a reload of our own page.
       if (!isOwnPage(url, devServer)) event.preventDefault()
     })
-    // What is not loaded from anywhere (about:blank) is not announced above. The page's own guard stops it
-    // (preload/keep-page.ts); a page that got round that is brought back.
+    // URLs that load nothing, such as about:blank, raise no will-navigate event. preload/keep-page.ts blocks them; if a
+    // page gets past that, load the app again.
     contents.on('did-navigate', (_navigated, url) => {
       if (!isOwnPage(url, devServer)) void contents.loadURL(devServer ?? `${APP_ORIGIN}/`)
     })
@@ -23,8 +23,8 @@ export function lockDownContents(devServer: string | undefined): void {
 }
 
 /**
- * Lets Chromium find no host but this machine, whatever part of it might want to call out. Must run before Electron is
- * ready. The nodes are not concerned: they talk through Node.
+ * Stops every part of Chromium from resolving any host but this computer. Must run before Electron is ready. Nodes are
+ * not affected, because they use Node's network stack.
  */
 export function stayOffline(): void {
   app.commandLine.appendSwitch('host-resolver-rules', 'MAP * ~NOTFOUND , EXCLUDE 127.0.0.1 , EXCLUDE localhost')

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { openLog } from './log'
 
-test('lines carry time and level; a full file gives way to a new one, and two are kept', () => {
+test('lines carry time and level; a full file is rotated, and two files remain', () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-log-'))
   const log = openLog(folder)
   log.info('first line')
@@ -23,13 +23,13 @@ test('lines carry time and level; a full file gives way to a new one, and two ar
   rmSync(folder, { recursive: true })
 })
 
-test.runIf(process.platform !== 'win32')('a pipe in the place of the log is told, and waited for by nobody', () => {
+test.runIf(process.platform !== 'win32')('a named pipe at the log path is reported, and does not block', () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-log-'))
   const file = join(folder, 'torus-lab.log')
   execFileSync('mkfifo', [file])
-  const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   openLog(folder).info('a line')
-  expect(told).toHaveBeenCalledWith(`torus-lab: nothing is logged: not a regular file: ${file}\n`)
-  told.mockRestore()
+  expect(stderr).toHaveBeenCalledWith(`torus-lab: nothing is logged: not a regular file: ${file}\n`)
+  stderr.mockRestore()
   rmSync(folder, { recursive: true })
 })

@@ -1,13 +1,13 @@
-/** The log file of the desktop app. It stays on this machine. */
+/** The desktop app's log file. It is never sent anywhere. */
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import log from 'electron-log/node'
 import type { LabApi } from '../api/lab-api'
 
-/** At this size the file becomes `torus-lab.old.log` and a new one begins. */
+/** At this size the file is renamed to `torus-lab.old.log` and a new one is started. */
 const ROTATE_AT_BYTES = 1024 * 1024
 
-/** Lines of the app's log, each with its time. */
+/** Writes timestamped lines to the log. */
 export interface Logger {
   readonly file: string
   info(text: string): void
@@ -18,9 +18,9 @@ export interface Logger {
 export function openLog(folder: string): Logger {
   const file = join(folder, 'torus-lab.log')
   log.transports.console.level = false
-  // It looks for the name on its way to a path of its own, which is not used, and does not find it everywhere.
+  // electron-log looks up the app name for its default path, even though that is unused, and the lookup can fail.
   log.transports.file.setAppName('Torus Lab')
-  // Writing to a pipe would wait for somebody to read it.
+  // Writing to a named pipe would block until it has a reader.
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) {
     log.transports.file.level = false
     process.stderr.write(`torus-lab: nothing is logged: not a regular file: ${file}\n`)
@@ -31,7 +31,7 @@ export function openLog(folder: string): Logger {
   return { file, info: (text) => log.info(text), error: (text) => log.error(text) }
 }
 
-/** Writes down what a person did in the lab and what went wrong there. */
+/** Logs the user's actions and the lab's errors. */
 export function logLab(lab: LabApi, { info, error }: Logger): void {
   lab.subscribe((update) => {
     if (update.kind !== 'batch') return

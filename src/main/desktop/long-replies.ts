@@ -1,24 +1,24 @@
-/** The lab's end of long replies: what a page has not fetched yet. */
+/** Splits long replies into parts, and holds them until the page fetches them. */
 import type { CommandName, Reply } from '../../shared/api/contract'
 import { jsonParts } from '../../shared/formats/json-parts'
 import type { LongReply } from '../../shared/api/long-reply'
 import { paced } from '../util/pace'
 
-/** Commands that answer with whole documents. */
+/** Commands that return whole documents. */
 const LONG: ReadonlySet<unknown> = new Set<CommandName>([
   'record.export',
   'record.open',
   'snapshot.export',
   'snapshot.read'
 ])
-/** Characters that travel together. */
+/** Characters per part. */
 const PART_CHARS = 1024 * 1024
 
 export class LongReplies {
   readonly #unread = new Map<number, AsyncGenerator<string>>()
   #count = 0
 
-  /** What travels in place of the reply to a command. */
+  /** What to send for a reply: the reply itself, or a handle for fetching its parts. */
   of(command: unknown, reply: Reply): Reply | LongReply {
     if (!LONG.has(command)) return reply
     this.#unread.set(++this.#count, partsOf(reply))

@@ -3,8 +3,8 @@ import { showAbout } from './about'
 import type { Logger } from './log'
 
 /**
- * The native menu. The window's own keys (single letters, Ctrl+K, Ctrl+E, Ctrl+Enter) have no accelerator here, or
- * the menu would swallow them.
+ * The native menu. It must not use the window's shortcuts (single letters, Ctrl+K, Ctrl+E, Ctrl+Enter) as accelerators,
+ * or it would swallow them.
  */
 export function installMenu(log: Logger): void {
   const isMac = process.platform === 'darwin'

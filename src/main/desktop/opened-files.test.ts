@@ -9,7 +9,7 @@ let folder = ''
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-open-'))))
 afterEach(() => rmSync(folder, { recursive: true }))
 
-test('keeps files for a window that is not there yet, in their order', async () => {
+test('queues files in order until the window is ready', async () => {
   const files = new OpenedFiles()
   for (const name of ['a', 'b']) {
     writeFileSync(join(folder, name), `text ${name}`)
@@ -29,7 +29,7 @@ test('a page that was reloaded gets the file, the one before it does not', async
   expect(await after).toEqual({ name: 'a', text: 'text' })
 })
 
-test('hands links on, and names what cannot be one', async () => {
+test('passes links on, and reports invalid ones', async () => {
   const files = new OpenedFiles()
   files.follow('torus-lab://node/8f22')
   files.follow('https://torus-lab.invalid/')

@@ -1,4 +1,4 @@
-/** What the system asks the app to open, files and links: named at the start, clicked later, or handed over by a second start. */
+/** Files and links that the app is asked to open: on the command line, by the system later, or by a second instance. */
 import { basename } from 'node:path'
 import type { OpenedFile, OpenedLink } from '../../shared/api/contract'
 import { LINK_SCHEME, MAX_LINK_CHARS, MAX_SNAPSHOT_CHARS } from '../../shared/limits'
@@ -7,20 +7,22 @@ import { messageOf } from '../../shared/util/errors'
 import { isLink } from '../startup/command-line'
 import { readTextFile } from '../util/regular-file'
 
-/** More than these are not kept for a window that asks for none. */
+/** Queue limit, in case the window never fetches them. */
 const MOST_WAITING = 100
 
-/** Keeps them until the window asks for the next one. */
+/** Queues them until the window fetches the next one. */
 export class OpenedFiles {
   readonly #waiting: (OpenedFile | OpenedLink)[] = []
   #deliver: ((opened: OpenedFile | OpenedLink | null) => void) | null = null
 
-  /** Reads a file for the window; one that cannot be read arrives with the reason. */
+  /** Reads a file for the window. An unreadable file is delivered as an error. */
   async open(path: string): Promise<void> {
     this.#pass(await readOpened(path))
   }
 
-  /** Hands a link to the window, which knows what it names; one that cannot be a link of ours arrives as an error. */
+  /**
+   * Passes a link to the window, which interprets it. A link with the wrong scheme or length is delivered as an error.
+   */
   follow(link: string): void {
     const name = `${link.slice(0, 60)}${link.length > 60 ? '…' : ''}`
     if (!isLink(link)) this.#pass({ name, error: `scheme is not ${LINK_SCHEME}` })
@@ -29,7 +31,7 @@ export class OpenedFiles {
     else this.#pass({ link })
   }
 
-  /** The next one, once there is one. A later call takes the place of an earlier one, whose page may be gone. */
+  /** Waits for the next file or link. A new call supersedes a pending one, whose page may be gone. */
   next(): Promise<OpenedFile | OpenedLink | null> {
     this.#deliver?.(null)
     return new Promise((resolve) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { prepareProfile } from './profile'
 
-test('a profile is made where it can be, and the true reason told where not', () => {
+test('a profile is created where possible, and the real reason is reported otherwise', () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-profile-'))
   const profile = join(folder, 'a', 'b')
   prepareProfile(profile)
@@ -15,7 +15,7 @@ test('a profile is made where it can be, and the true reason told where not', ()
   expect(() => prepareProfile(join(file, 'profile'))).toThrow(
     `profile folder cannot be written: ${join(file, 'profile')}: ENOTDIR`
   )
-  expect(() => prepareProfile(profile, file)).toThrow(`folder of temporary files cannot be written: ${file}: ENOTDIR`)
+  expect(() => prepareProfile(profile, file)).toThrow(`temporary folder cannot be written: ${file}: ENOTDIR`)
   expect(existsSync(file)).toBe(true)
   rmSync(folder, { recursive: true })
 })

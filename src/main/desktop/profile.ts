@@ -5,13 +5,13 @@ import { messageOf } from '../../shared/util/errors'
 import { makeFolders } from '../util/make-folders'
 
 /**
- * Makes the profile's folder, and sees that it and the folder of temporary files can be written. Throws an error that says
- * why not.
+ * Creates the profile folder, and checks that it and the temporary folder are writable. Throws an error with the
+ * reason.
  */
 export function prepareProfile(folder: string, temporary = tmpdir()): void {
   writable('profile folder', folder, () => makeFolders(folder))
-  // The socket by which a second start reaches the first lies there.
-  writable('folder of temporary files', temporary)
+  // It holds the socket through which a second instance reaches the first.
+  writable('temporary folder', temporary)
 }
 
 function writable(what: string, folder: string, make = () => {}): void {

@@ -1,4 +1,4 @@
-/** What the program does with its command line: says something, runs a command, or opens the window. */
+/** Acts on the desktop app's command line: prints help or the version, runs a command, or opens the window. */
 import { resolve } from 'node:path'
 import { app } from 'electron'
 import { MAX_SNAPSHOT_CHARS } from '../../shared/limits'
@@ -10,17 +10,17 @@ import { onClosedPipe } from '../startup/pipes'
 import { checkRegular } from '../util/regular-file'
 import { type DesktopParts, runDesktop } from './desktop'
 
-/** The parts that belong to other rooms. */
+/** The parts that other modules provide. */
 export interface Program extends DesktopParts {
   /** The commands that need no window. */
   readonly commands: Commands
-  /** Runs one of them, its name first; resolves with the exit code. */
+  /** Runs a command; `args` starts with its name. Resolves with the exit code. */
   runCommand(args: string[]): Promise<number>
 }
 
 /** Runs the program. */
 export function runProgram({ commands, runCommand, ...parts }: Program): void {
-  // The window goes on when the terminal that started it is gone.
+  // The window stays open when the terminal that started it closes.
   onClosedPipe(() => undefined)
   const start = commandLine(commands)
   if (start.kind === 'print') {
@@ -29,9 +29,9 @@ export function runProgram({ commands, runCommand, ...parts }: Program): void {
   }
   const missing = missingDisplay(start)
   if (missing !== null) return fail(missing, EXIT.failed)
-  if (start.kind === 'window') return runDesktop(start, parts, sentenceUntilShown())
+  if (start.kind === 'window') return runDesktop(start, parts, exitOnErrorUntilShown())
   app.dock?.hide()
-  // What stops it is told to the command, which ends the program when all is closed.
+  // The command handles stop signals itself, and exits once it has shut down.
   app.on('before-quit', (event) => event.preventDefault())
   app.whenReady().then(
     () => runCommand(start.args).then((code) => app.exit(code), report),
@@ -39,7 +39,7 @@ export function runProgram({ commands, runCommand, ...parts }: Program): void {
   )
 }
 
-/** Ends the program when the command line cannot be followed. */
+/** Exits if the command line is invalid. */
 function commandLine(commands: Commands): Start {
   try {
     const start = readCommandLine(ownArguments(), app.getVersion(), commands)
@@ -50,17 +50,17 @@ function commandLine(commands: Commands): Start {
   }
 }
 
-/** In the work tree the folder of the app comes first, and before it what Electron and its drivers say to each other. */
+/** In the work tree, our arguments follow the app's folder. Those before it belong to Electron and its test drivers. */
 function ownArguments(): string[] {
   const folder = app.isPackaged ? 0 : process.argv.findIndex((arg, i) => i > 0 && resolve(arg) === app.getAppPath())
   return process.argv.slice(folder + 1)
 }
 
 /**
- * Ends the program with a sentence when anything fails before there is a window: Electron would wait behind a dialog that
- * nobody may see. The returned function says that the window is there.
+ * Exits with a message if anything fails before the window is shown. Otherwise Electron would block on a dialog that
+ * the user may never see. Call the returned function once the window is shown.
  */
-function sentenceUntilShown(): () => void {
+function exitOnErrorUntilShown(): () => void {
   const end = (cause: unknown) => report(cause)
   process.on('uncaughtException', end)
   process.on('unhandledRejection', end)
@@ -79,12 +79,12 @@ function report(cause: unknown): never {
   )
 }
 
-function fail(sentence: string, code: number): never {
-  process.stderr.write(`torus-lab: ${sentence}\n`)
+function fail(message: string, code: number): never {
+  process.stderr.write(`torus-lab: ${message}\n`)
   process.exit(code)
 }
 
-/** Chromium wants a display even where it shows nothing; without one it would end with no word of ours. */
+/** Chromium needs a display even when it shows nothing. Without one it would exit before we could explain why. */
 function missingDisplay(start: Exclude<Start, { kind: 'print' }>): string | null {
   const hasPlatform = app.commandLine.hasSwitch('ozone-platform')
   if (process.platform !== 'linux' || hasPlatform || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'])

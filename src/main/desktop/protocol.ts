@@ -22,7 +22,7 @@ export function serveAppScheme(rendererDir: string): void {
   })
 }
 
-/** Whether a URL is a page of ours: the app's origin, or in `npm run dev` the development server's. */
+/** Whether a URL belongs to the app's origin or, under `npm run dev`, to the development server. */
 export function isOwnPage(url: string, devServer: string | undefined): boolean {
   const origin = originOf(url)
   return origin === APP_ORIGIN || (devServer !== undefined && origin === originOf(devServer))

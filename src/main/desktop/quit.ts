@@ -3,14 +3,14 @@ import { messageOf } from '../../shared/util/errors'
 import type { Logger } from './log'
 
 /**
- * How long the lab may take to close before the app goes without it. It takes less than 2 s but for large rings on a busy
- * machine, and to go while their servers are open may end the program with an error.
+ * How long to wait for the lab to close before quitting anyway. Closing takes under 2 s except for large rings on a
+ * busy computer, and quitting while their servers are open can crash the program.
  */
 const CLOSE_BOUND_MS = 10_000
 
 /**
- * Quits in order: the first wish to quit is put off until the lab is closed (its nodes have left, its thread is gone),
- * then the app goes. `close` is called once.
+ * Quits gracefully: delays the first quit request until the lab has closed (its nodes have left and its thread has
+ * ended). Calls `close` once.
  */
 export function quitInOrder(close: () => Promise<void>, log: Logger): void {
   let stage: 'running' | 'closing' | 'closed' = 'running'
@@ -19,11 +19,11 @@ export function quitInOrder(close: () => Promise<void>, log: Logger): void {
     event.preventDefault()
     if (stage === 'closing') return
     stage = 'closing'
-    void bounded(close()).then((sentence) => {
-      if (sentence === null) log.info('lab is closed')
+    void bounded(close()).then((message) => {
+      if (message === null) log.info('lab is closed')
       else {
-        process.stderr.write(`torus-lab: ${sentence}\n`)
-        log.error(sentence)
+        process.stderr.write(`torus-lab: ${message}\n`)
+        log.error(message)
       }
       stage = 'closed'
       app.quit()
@@ -31,7 +31,7 @@ export function quitInOrder(close: () => Promise<void>, log: Logger): void {
   })
   app.on('window-all-closed', () => app.quit())
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => app.quit())
-  // The process that started us is gone: nobody is left to end us.
+  // The parent process has gone, so nothing else would stop us.
   process.on('disconnect', () => app.quit())
 }
 
@@ -44,7 +44,7 @@ async function bounded(closing: Promise<void>): Promise<string | null> {
     () => null,
     (cause: unknown) => `lab did not close: ${messageOf(cause)}`
   )
-  const sentence = await Promise.race([closed, late])
+  const message = await Promise.race([closed, late])
   clearTimeout(timer)
-  return sentence
+  return message
 }

@@ -11,9 +11,9 @@ const sent = (data: unknown): unknown => {
 }
 
 test('a letter beyond Latin-1 and a space arrive', () => {
-  const said = { file: '/home/я/я 1.torus.json', link: null }
-  expect(sent(said)).toBeUndefined()
-  expect(unpacked(sent(packed(said)))).toEqual(said)
+  const message = { file: '/home/я/я 1.torus.json', link: null }
+  expect(sent(message)).toBeUndefined()
+  expect(unpacked(sent(packed(message)))).toEqual(message)
 })
 
 test('every path and link arrives', () => {

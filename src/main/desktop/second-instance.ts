@@ -1,22 +1,25 @@
-/** What a second start hands to the lab that runs already. */
+/** The message that a second instance sends to the running app. */
 
 export interface HandOver {
-  /** The snapshot to open, and the link to follow. */
+  /** The snapshot to open and the link to follow. */
   file: string | null
   link: string | null
 }
 
+/** The running app may be an older release, so this name must not change. */
+const FIELD = 'said'
+
 /**
- * Packs it as base64: on its way the message is cut at each zero byte, and a text with a letter beyond Latin-1 is sent in
- * two bytes a letter, of which every second one of a space or a digit is zero.
+ * Encodes the message as base64. In transit it is truncated at a zero byte, and text with any character beyond Latin-1
+ * is sent as two bytes per character, so each space or digit would contain one.
  */
-export function packed({ file, link }: HandOver): { said: string } {
-  return { said: Buffer.from(JSON.stringify({ file, link })).toString('base64') }
+export function packed({ file, link }: HandOver): { [FIELD]: string } {
+  return { [FIELD]: Buffer.from(JSON.stringify({ file, link })).toString('base64') }
 }
 
-/** What `packed` made; nothing of anything else. */
+/** Decodes the result of `packed`. Anything else gives no file and no link. */
 export function unpacked(data: unknown): HandOver {
-  const found = (data as { said?: unknown } | null | undefined)?.said
+  const found = (data as { [FIELD]?: unknown } | null | undefined)?.[FIELD]
   try {
     const { file, link } = JSON.parse(Buffer.from(String(found), 'base64').toString()) as Record<string, unknown>
     return { file: typeof file === 'string' ? file : null, link: typeof link === 'string' ? link : null }

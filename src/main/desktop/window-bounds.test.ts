@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { broughtOn, saveBounds, readBounds } from './window-bounds'
+import { fitOnScreen, saveBounds, readBounds } from './window-bounds'
 
 const PLACE = { x: 10, y: 20, width: 1000, height: 700, maximized: false }
 const SCREEN = { x: 0, y: 0, width: 1920, height: 1080 }
 
-test('a place is read as it was kept; anything else is none', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
+test('saved bounds are read back; anything else gives null', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-bounds-'))
   const file = join(folder, 'window.json')
   expect(readBounds(file)).toBeNull()
   expect(saveBounds(file, PLACE)).toBeNull()
@@ -18,12 +18,12 @@ test('a place is read as it was kept; anything else is none', () => {
   expect(readBounds(file)).toBeNull()
   rmSync(folder, { recursive: true })
   writeFileSync(folder, '')
-  expect(saveBounds(file, PLACE)).toContain('place of the window not kept')
+  expect(saveBounds(file, PLACE)).toContain('window position not saved')
   rmSync(folder)
 })
 
-describe('a place is brought onto a screen', () => {
-  const cases: [name: string, place: Partial<typeof PLACE>, screens: (typeof SCREEN)[], brought: object | null][] = [
+describe('bounds are fitted onto a screen', () => {
+  const cases: [name: string, bounds: Partial<typeof PLACE>, screens: (typeof SCREEN)[], brought: object | null][] = [
     ['stays where it is', {}, [SCREEN], {}],
     ['may lie beside the edge in part', { x: 1820 }, [SCREEN], {}],
     ['and below it', { y: 980 }, [SCREEN], {}],
@@ -42,25 +42,28 @@ describe('a place is brought onto a screen', () => {
     ['stays on the second screen', { x: 1900 }, [SCREEN, { ...SCREEN, x: 1920 }], {}],
     ['needs a screen', {}, [], null]
   ]
-  test.each(cases)('%s', (_name, place, screens, brought) => {
-    const from = { ...PLACE, ...place }
-    expect(broughtOn(from, screens)).toEqual(brought === null ? null : { ...from, ...brought })
+  test.each(cases)('%s', (_name, bounds, screens, brought) => {
+    const from = { ...PLACE, ...bounds }
+    expect(fitOnScreen(from, screens)).toEqual(brought === null ? null : { ...from, ...brought })
   })
 })
 
-test.runIf(process.platform !== 'win32')('a place that is a pipe, no text, or twice the same name is none', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-place-'))
-  const file = join(folder, 'window.json')
-  execFileSync('mkfifo', [file])
-  expect(readBounds(file)).toBeNull()
-  expect(saveBounds(file, PLACE)).toBeNull()
-  expect(readBounds(file)).toEqual(PLACE)
-  const text = JSON.stringify(PLACE)
-  writeFileSync(file, Buffer.from([0xff, ...Buffer.from(text)]))
-  expect(readBounds(file)).toBeNull()
-  writeFileSync(file, text.replace('{', '{"x":1,'))
-  expect(readBounds(file)).toBeNull()
-  writeFileSync(file, `\ufeff${text}`)
-  expect(readBounds(file)).toEqual(PLACE)
-  rmSync(folder, { recursive: true })
-})
+test.runIf(process.platform !== 'win32')(
+  'a bounds file that is a pipe, is not text, or has a duplicate key gives null',
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'torus-lab-bounds-'))
+    const file = join(folder, 'window.json')
+    execFileSync('mkfifo', [file])
+    expect(readBounds(file)).toBeNull()
+    expect(saveBounds(file, PLACE)).toBeNull()
+    expect(readBounds(file)).toEqual(PLACE)
+    const text = JSON.stringify(PLACE)
+    writeFileSync(file, Buffer.from([0xff, ...Buffer.from(text)]))
+    expect(readBounds(file)).toBeNull()
+    writeFileSync(file, text.replace('{', '{"x":1,'))
+    expect(readBounds(file)).toBeNull()
+    writeFileSync(file, `\ufeff${text}`)
+    expect(readBounds(file)).toEqual(PLACE)
+    rmSync(folder, { recursive: true })
+  }
+)

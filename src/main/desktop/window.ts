@@ -2,29 +2,29 @@ import { existsSync } from 'node:fs'
 import { BrowserWindow, app, nativeTheme, screen } from 'electron'
 import type { Logger } from './log'
 import { APP_ORIGIN } from './protocol'
-import { type WindowBounds, broughtOn, saveBounds, readBounds } from './window-bounds'
+import { type WindowBounds, fitOnScreen, saveBounds, readBounds } from './window-bounds'
 
 const SMALLEST = { width: 880, height: 600 }
 const WANTED = { width: 1440, height: 900 }
-/** The stage's background in both themes: what shows until the page has drawn itself. */
+/** The stage's background in each theme, shown until the page has rendered. */
 const BACKGROUND = { dark: '#0D0F12', light: '#F6F7F9' }
 
 export interface WindowOptions {
   preload: string
   iconFile: string
   devServer: string | undefined
-  /** Where size and place are kept. */
+  /** The file that stores the window's size and position. */
   boundsFile: string
 }
 
-/** A page that dies more often than this is left dead. */
+/** A page that crashes more often than this is not reloaded. */
 const MAX_RELOADS = 3
 
-/** Opens the lab's window where it was; it shows itself with its first frame. */
+/** Opens the window at its saved position, and shows it once its first frame is ready. */
 export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowOptions): BrowserWindow {
-  const place = keptPlace(boundsFile)
+  const bounds = savedBounds(boundsFile)
   const window = new BrowserWindow({
-    ...(place ?? defaultSize()),
+    ...(bounds ?? defaultSize()),
     minWidth: SMALLEST.width,
     minHeight: SMALLEST.height,
     title: 'Torus Lab',
@@ -38,11 +38,11 @@ export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowO
       nodeIntegration: false,
       webviewTag: false,
       spellcheck: false,
-      // The ring lives in the main process: while nobody sees its picture, that may rest.
+      // The ring runs in the main process, so a hidden page can safely be throttled.
       backgroundThrottling: true
     }
   })
-  if (place?.maximized) window.maximize()
+  if (bounds?.maximized) window.maximize()
   window.once('ready-to-show', () => window.show())
   window.on('close', () => {
     saveBounds(boundsFile, { ...window.getNormalBounds(), maximized: window.isMaximized() })
@@ -51,10 +51,10 @@ export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowO
   return window
 }
 
-function keptPlace(file: string): WindowBounds | null {
-  const place = readBounds(file)
+function savedBounds(file: string): WindowBounds | null {
+  const bounds = readBounds(file)
   const screens = [screen.getPrimaryDisplay(), ...screen.getAllDisplays()].map(({ workArea }) => workArea)
-  return place === null ? null : broughtOn(place, screens)
+  return bounds === null ? null : fitOnScreen(bounds, screens)
 }
 
 function defaultSize(): { width: number; height: number } {
@@ -65,13 +65,13 @@ function defaultSize(): { width: number; height: number } {
   }
 }
 
-/** Writes down what goes wrong with the page, and loads it anew when its process has died: the lab lives elsewhere. */
+/** Logs problems with the page, and reloads it if its process dies. The lab is in another process and survives. */
 export function watchWindow(window: BrowserWindow, log: Logger): void {
   let reloads = 0
   window.webContents.on('render-process-gone', (_event, { reason, exitCode }) => {
-    log.error(`process of the window is gone: ${reason} (exit code ${exitCode})`)
+    log.error(`window process is gone: ${reason} (exit code ${exitCode})`)
     if (reason === 'clean-exit' || window.isDestroyed() || ++reloads > MAX_RELOADS) return
-    window.webContents.once('did-finish-load', () => log.info('window is loaded anew'))
+    window.webContents.once('did-finish-load', () => log.info('window reloaded'))
     window.webContents.reload()
   })
   window.on('unresponsive', () => log.error('window does not respond'))

@@ -10,7 +10,7 @@ const COMMANDS = { serve: command, get: command }
 const read = (...args: string[]) => readCommandLine(args, '1.2.3', COMMANDS)
 
 describe('command line of the installed program', () => {
-  test('asks for a window with the ring that the settings say', () => {
+  test('opens a window with the ring from the settings', () => {
     expect(read()).toEqual({ kind: 'window', ring: {}, file: null, link: null, profile: null, api: null })
   })
 
@@ -25,7 +25,7 @@ describe('command line of the installed program', () => {
     expect(() => read('--api-port=0', '--trust-origin', 'localhost')).toThrow('--trust-origin is not an origin')
   })
 
-  test('reads the token of nodes of Torus from its file', () => {
+  test('reads the Torus token from its file', () => {
     const file = join(mkdtempSync(join(tmpdir(), 'torus-token-')), 'token')
     writeFileSync(file, 'secret\n')
     expect(read('--torus-token', file)).toMatchObject({ kind: 'window', torusToken: 'secret' })
@@ -63,7 +63,7 @@ describe('command line of the installed program', () => {
     expect(() => read('file://elsewhere/%')).toThrow(new OptionError('not a local file: file://elsewhere/%'))
   })
 
-  test('hands what follows a command to it, and nothing that is for Chromium', () => {
+  test('passes a command its arguments, without Chromium switches', () => {
     const args = ['--no-sandbox', 'serve', '--port=0', '--ozone-platform=headless', '--no-open', '--help']
     expect(read(...args)).toEqual({ kind: 'command', args: ['serve', '--port=0', '--no-open', '--help'] })
     expect(read('get', '--json', 'serve')).toEqual({ kind: 'command', args: ['get', '--json', 'serve'] })
@@ -103,7 +103,7 @@ describe('command line of the installed program', () => {
     expect(read('--help')).toMatchObject({ kind: 'print', text: expect.stringContaining('--open FILE') })
   })
 
-  test('names what it does not know', () => {
+  test('names unknown options and missing values', () => {
     expect(() => read('--nodez=3')).toThrow(new OptionError('unknown option: --nodez'))
     expect(() => read('-x')).toThrow(new OptionError('unknown option: -x'))
     expect(() => read('--open')).toThrow(new OptionError('--open is missing its value'))

@@ -102,7 +102,9 @@ const argumentsOf = (command: Command): string[] =>
 function rephrase(text: string, { options = {}, strict }: Partial<CommandSpec>): string {
   const [, name, value] = /^error: unknown option '--([^=]+)=([^]*)'/.exec(text) ?? []
   if (name !== undefined)
-    return Object.hasOwn(options, name) ? `--${name} takes no value: ${value}` : `unknown option: --${name}`
+    return name === 'help' || Object.hasOwn(options, name)
+      ? `--${name} takes no value: ${value}`
+      : `unknown option: --${name}`
   return text
     .replace(/^error: /, '')
     .replaceAll(/\s+/g, ' ')

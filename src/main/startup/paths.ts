@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 
 /**
- * Where the parts of the built app lie. Every chunk of the main bundle lies in `out/main`, and the folders keep their
- * places to each other in the work tree and inside app.asar.
+ * Paths in the built app. Every chunk of the main bundle is in `out/main`, and the layout is the same in the work tree
+ * and inside app.asar.
  */
 const app = join(__dirname, '..', '..')
 

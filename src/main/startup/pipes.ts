@@ -1,11 +1,11 @@
-/** What becomes of a program when nobody reads its output any more, as after `| head -1`. */
+/** Handles a closed standard output, as after `| head -1`. */
 
-/** Nobody reads any more what `tell` writes. */
+/** Thrown by `print` when the output has no reader. */
 export class ClosedPipe extends Error {
   override name = 'ClosedPipe'
 }
 
-/** Writes to the standard output. Throws ClosedPipe when nobody reads it: the rest need not be worked out. */
+/** Writes to standard output. Throws ClosedPipe if it has no reader, so that the caller stops working. */
 export function print(text: string): void {
   process.stdout.write(text)
   if (process.stdout.errored !== null) throw new ClosedPipe(process.stdout.errored.message)
@@ -14,8 +14,8 @@ export function print(text: string): void {
 let ending: (() => void) | null = null
 
 /**
- * What is to happen when nobody reads any more; the newest wish holds. Without any, writing to a closed pipe ends a program
- * with a stack trace.
+ * Sets the handler for a closed output, replacing any earlier one. Without a handler, a write to a closed pipe crashes
+ * the program with a stack trace.
  */
 export function onClosedPipe(then: () => void): void {
   if (ending === null) {

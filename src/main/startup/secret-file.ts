@@ -1,9 +1,9 @@
-/** Files that hold one secret and nothing else: on a command line every program of the machine could read it. */
+/** Reads secrets from files, because every process on the computer can read a command line. */
 import { MAX_SETTINGS_BYTES } from '../../shared/limits'
 import { readTextFileSync, whyUnread } from '../util/regular-file'
 import { OptionError } from './options'
 
-/** The secret in a file, without the space around it; `what` names it in errors. Throws OptionError. */
+/** The secret in a file, trimmed; `what` names it in errors. Throws OptionError. */
 export function secretIn(file: string, what: string): string {
   try {
     const text = readTextFileSync(file, MAX_SETTINGS_BYTES).trim()
@@ -14,10 +14,10 @@ export function secretIn(file: string, what: string): string {
   }
 }
 
-/** The token of Torus's nodes; undefined without a file. Throws OptionError where a header cannot carry it. */
+/** The token of Torus nodes; undefined without a file. Throws OptionError if it is not valid in a header. */
 export function torusTokenOf(file: string | undefined): string | undefined {
   if (file === undefined) return undefined
   const token = secretIn(file, '--torus-token')
-  if (!/^[\x21-\x7e]+$/.test(token)) throw new OptionError(`--torus-token holds no token: ${file}`)
+  if (!/^[\x21-\x7e]+$/.test(token)) throw new OptionError(`--torus-token is not a valid token: ${file}`)
   return token
 }

@@ -1,4 +1,7 @@
-/** The ring of other processes in a lab: observed where its nodes take the token, seen from outside where they do not. */
+/**
+ * Attaching a lab to a ring in other processes. Nodes that accept the token are observed; the rest are seen from
+ * outside.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -39,7 +42,7 @@ function emptyLab(args: string[] = []): Lab {
   return lab
 }
 
-test('from one address the whole ring is found, asked, commanded, and joined by a node of the lab', async () => {
+test('from one address the whole ring is discovered, queried, controlled, and joined by a lab node', async () => {
   const ring = await ringOf(3, 3)
   const lab = emptyLab()
   const listener = new Listener(lab)
@@ -66,7 +69,7 @@ test('from one address the whole ring is found, asked, commanded, and joined by 
   expect((await ok(lab, 'key.list', {})).total).toBe(20 - keysLost)
   expect(await refusal(lab, 'node.restart', { node: id })).toMatchObject({ message: expect.stringContaining(id) })
   expect(listener.gaps()).toEqual([])
-  // Letting go of the ring leaves it as it is.
+  // Detaching leaves the ring unchanged.
   await ok(lab, 'lab.reset', { confirm: true })
   expect(lab.model.nodes.size).toBe(0)
   const again = await ok(lab, 'ring.attach', { address: ring.addresses[1]!, token: TOKEN })
@@ -86,7 +89,7 @@ test('nodes that refuse the token are seen from outside, and nothing about them 
   )
 })
 
-test('a process that stands still, of the lab or not, is shown as frozen, can be declared gone, and comes back', async () => {
+test('a paused process, in the lab or not, is shown as hung, can be declared gone, and recovers', async () => {
   const outDir = await buildCli()
   closing.push(async () => rmSync(outDir, { recursive: true }))
   const address = (await ringOf(1, 1)).addresses[0]!
@@ -105,7 +108,7 @@ test('a process that stands still, of the lab or not, is shown as frozen, can be
   const states = () => [node, own.id].map((id) => nodeOf(lab, id).state)
   child.suspend()
   process.kill(own.process?.pid ?? NaN, 'SIGSTOP')
-  // Asked before anybody knows of it.
+  // Called before the pause is detected.
   const listed = ok(lab, 'key.list', {})
   await expect.poll(states).toEqual(['hung', 'hung'])
   for (const id of [node, own.id]) await ok(lab, 'node.declareGone', { node: id, confirm: true })
@@ -138,7 +141,7 @@ test('a key with copies in several processes counts once, and stays deleted whil
   await ok(lab, 'node.resume', { node })
 })
 
-test('nobody is declared gone where all nodes are seen from outside', async () => {
+test('no node is declared gone if all nodes are seen from outside', async () => {
   const ring = await ringOf(2, 0)
   const lab = emptyLab()
   await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
@@ -146,7 +149,7 @@ test('nobody is declared gone where all nodes are seen from outside', async () =
   expect(message).toContain('no running node takes commands')
 })
 
-test('a ring that speaks TLS is shown to whoever has a certificate, within what that one allows', async () => {
+test("a TLS ring is shown to a certificate holder, within the certificate's role", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'attach-tls-'))
   closing.push(async () => rmSync(folder, { recursive: true }))
   const [ringSecret, tls] = [join(folder, 'secret'), join(folder, 'ring')]
@@ -171,25 +174,25 @@ test('a ring that speaks TLS is shown to whoever has a certificate, within what 
   await settled(lab, 3)
   const [id = ''] = ring.ids
   const detail = await ok(lab, 'node.detail', { node: id })
-  // The same machine: its clock is ours, within the error of asking.
+  // The same computer, so its clock matches ours within the measurement error.
   expect(Math.abs(detail.process?.clock?.aheadMs ?? Infinity)).toBeLessThanOrEqual(detail.process!.clock!.withinMs + 5)
 
-  // The ring takes nodes of the lab in, with certificates of their own.
+  // The ring admits lab nodes, each with its own certificate.
   for (let i = 0; i < 20; i++) await ok(lab, 'key.put', { key: `k${i}`, value: { encoding: 'utf8', data: 'v' } })
   const { node } = await ok(lab, 'node.add', {})
   await ok(lab, 'node.add', {})
   await settled(lab, 5)
   await keysSettled(lab, 20)
   expect((await ok(lab, 'key.get', { key: 'k7', from: node.id })).value?.data).toBe('v')
-  // Whoever shows neither is turned away there as well.
-  const stranger = new RingClient(node.address, { timeoutMs: 5000 })
-  closing.push(async () => stranger.close())
-  await expect(stranger.ping()).rejects.toBeInstanceOf(ChordError)
+  // They also reject a caller with neither token nor certificate.
+  const outsider = new RingClient(node.address, { timeoutMs: 5000 })
+  closing.push(async () => outsider.close())
+  await expect(outsider.ping()).rejects.toBeInstanceOf(ChordError)
   await ok(lab, 'node.crash', { node: node.id })
   await ok(lab, 'node.restart', { node: node.id })
   await settled(lab, 5)
 
-  // An observer's certificate takes back what an admin's token would give.
+  // An observer's certificate limits what an admin's token would allow.
   const looker = emptyLab()
   await ok(looker, 'ring.attach', { address, token: TOKEN, tls: await certificate('observer') })
   expect(await refusal(looker, 'node.crash', { node: id })).toMatchObject({
@@ -200,7 +203,7 @@ test('a ring that speaks TLS is shown to whoever has a certificate, within what 
   })
 })
 
-test('a ring that asks for tokens takes nodes of the lab in, and they let nobody in but its nodes', async () => {
+test('a ring that requires tokens admits lab nodes, which then admit only its nodes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'attach-token-'))
   closing.push(async () => rmSync(folder, { recursive: true }))
   const ringSecret = join(folder, 'secret')
@@ -211,25 +214,25 @@ test('a ring that asks for tokens takes nodes of the lab in, and they let nobody
   await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
   const { node } = await ok(lab, 'node.add', {})
   await settled(lab, 3)
-  const says = async (credentials: Credentials): Promise<unknown> => {
+  const errorOf = async (credentials: Credentials): Promise<unknown> => {
     const client = new RingClient(node.address, { credentials })
     closing.push(async () => client.close())
     return client.ping().then(() => 'welcome', String)
   }
-  expect(await says(Credentials.none)).toContain('token is missing')
-  expect(await says(Credentials.showing(TOKEN))).toContain('token is of no node of the ring')
-  expect(await says(Credentials.ofRing(SECRET))).toBe('welcome')
+  expect(await errorOf(Credentials.none)).toContain('token is missing')
+  expect(await errorOf(Credentials.showing(TOKEN))).toContain('token is of no node of the ring')
+  expect(await errorOf(Credentials.ofRing(SECRET))).toBe('welcome')
 })
 
-test('what is no address, no node, another ring or a second ring is named, and the lab stays as it was', async () => {
+test('a bad address, a missing node, another ring or a second ring is named, and the lab is unchanged', async () => {
   const lab = emptyLab()
-  const says = async (address: string): Promise<string> => (await refusal(lab, 'ring.attach', { address })).message
-  expect(await says('nowhere')).toBe('address is not host:port: nowhere')
-  expect(await says('127.0.0.1:1')).toBe('no node answers at: 127.0.0.1:1')
+  const errorOf = async (address: string): Promise<string> => (await refusal(lab, 'ring.attach', { address })).message
+  expect(await errorOf('nowhere')).toBe('address is not host:port: nowhere')
+  expect(await errorOf('127.0.0.1:1')).toBe('no node answers at: 127.0.0.1:1')
   const narrow = inlineLab({ bits: 16 })
   closing.push(() => narrow.close())
   const { node } = await ok(narrow, 'node.add', {})
-  expect(await says(node.address)).toBe(`ring with another id width: ${node.address} has ids of 2 bytes`)
+  expect(await errorOf(node.address)).toBe(`ring with another id width: ${node.address} has ids of 2 bytes`)
   expect(lab.model.nodes.size).toBe(0)
   expect(await refusal(narrow, 'ring.attach', { address: node.address })).toMatchObject({
     message: 'lab has a ring of its own: 1 node (reset it first)'

@@ -1,4 +1,4 @@
-/** A ring of nodes with certificates, as people start and use it. */
+/** A ring with certificates, started and used from the command line. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-test('nodes make their own certificates, programs are given one, and all others are turned away', async () => {
+test('nodes issue their own certificates, clients are issued one, and all others are rejected', async () => {
   const first = await node()
   await node('--join', first)
   expect(statSync(join(ring, 'authority-key.pem')).mode & 0o777).toBe(0o600)
@@ -33,8 +33,8 @@ test('nodes make their own certificates, programs are given one, and all others 
   expect(await ran('put', 'k', 'v', ...at)).toMatchObject({ code: 0, err: '' })
   expect((await ran('status', ...at)).out).toContain('2 nodes · each names the next')
 
-  const says = async (...args: string[]): Promise<string> => (await ran('status', '--at', first, ...args)).err
-  expect(await says()).toContain(`node refuses: ${first}: it speaks TLS, and no certificate was shown`)
+  const statusError = async (...args: string[]): Promise<string> => (await ran('status', '--at', first, ...args)).err
+  expect(await statusError()).toContain(`node refuses: ${first}: it speaks TLS, and no certificate was shown`)
   await ran('cert', '--tls', join(folder, 'foreign'), '--out', other)
   const foreign = await ran('status', '--at', first, '--tls', other)
   const ofAnother = 'certificate is of another ring'
@@ -48,27 +48,29 @@ test('nodes make their own certificates, programs are given one, and all others 
   expect(plain.err).toContain(`join address refuses this node: ${first}: it speaks TLS, and no certificate was shown`)
   const short = join(folder, 'short')
   await ran('cert', '--tls', ring, '--out', short, '--expires', '1s')
-  await vi.waitFor(async () => expect(await says('--tls', short)).toContain('certificate.pem expired: 2'))
+  await vi.waitFor(async () => expect(await statusError('--tls', short)).toContain('certificate.pem expired: 2'))
 
   expect((await ran('cert', '--tls', ring, '--revoke', serial)).code).toBe(0)
   expect(readFileSync(join(ring, 'revoked.txt'), 'utf8')).toBe(`${serial}\n`)
-  await vi.waitFor(async () => expect(await says('--tls', client)).toContain(`certificate is not taken: ${serial}`))
+  await vi.waitFor(async () =>
+    expect(await statusError('--tls', client)).toContain(`certificate is not taken: ${serial}`)
+  )
 }, 120_000)
 
 test('bad input is named, and nothing is written', async () => {
   const cases: [string[], string][] = [
-    [['--out', client], `there is one already: ${join(client, 'certificate.pem')}`],
-    [[], 'cert wants --out or --revoke, one of them'],
-    [['--revoke', 'xyz'], '--revoke is no serial number: xyz'],
-    [['--out', other, '--role', 'peer'], '--role peer wants the address of its node: --for'],
+    [['--out', client], `a certificate already exists: ${join(client, 'certificate.pem')}`],
+    [[], 'cert needs either --out or --revoke'],
+    [['--revoke', 'xyz'], '--revoke is not a serial number: xyz'],
+    [['--out', other, '--role', 'peer'], '--role peer needs the address of its node: --for'],
     [['--out', other, '--role', 'king'], '--role is not one of peer, client, observer, admin: king']
   ]
-  for (const [args, says] of cases) {
+  for (const [args, expected] of cases) {
     const { code, err } = await ran('cert', '--tls', ring, ...args)
-    expect([code, err]).toEqual([2, expect.stringContaining(says)])
+    expect([code, err]).toEqual([2, expect.stringContaining(expected)])
   }
   expect((await ran('cert', '--tls', client, '--out', other)).err).toContain(
-    `no authority, only a certificate, in folder: ${client}`
+    `folder has a certificate but no authority: ${client}`
   )
   const missing = join(folder, 'missing')
   expect((await ran('get', 'k', '--at', '127.0.0.1:1', '--tls', missing)).err).toContain(

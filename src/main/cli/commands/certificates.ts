@@ -1,4 +1,4 @@
-/** A folder with a ring's certificates: made, read, and read again when it changes. */
+/** A ring's certificate folder: creates it, reads it, and reloads it when it changes. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
@@ -20,12 +20,15 @@ import { remark } from '../terminal'
 
 const AUTHORITY = [AUTHORITY_FILE, 'authority-key.pem'] as const
 
-/** How long the certificate holds that a node makes for itself; it makes the next one after half of that. */
+/** Validity of the certificate that a node issues to itself. It is renewed at half that time. */
 const OWN_MS = 24 * 3_600_000
-/** How often the folder is looked into, ms: as long may a revoked certificate hold. */
-const LOOK_MS = 10_000
+/** How often the folder is reread, and so how long a revoked certificate may still be accepted. */
+const POLL_MS = 10_000
 
-/** The authority in a folder, made when there is none; null in a folder that holds a single certificate. Throws OptionError. */
+/**
+ * The folder's certificate authority, created if missing; null if the folder holds only a certificate. Throws
+ * OptionError.
+ */
 export async function authorityIn(folder: string): Promise<Pair | null> {
   try {
     if (existsSync(join(folder, AUTHORITY[1]))) return readPair(folder, AUTHORITY)
@@ -38,10 +41,10 @@ export async function authorityIn(folder: string): Promise<Pair | null> {
   }
 }
 
-/** Writes what an outsider, or a node without the authority, needs to take part. Throws OptionError. */
+/** Writes the files that a client, or a node without the authority, needs to connect. Throws OptionError. */
 export function writeCertificate(folder: string, authority: string, own: Pair): void {
   try {
-    if (existsSync(join(folder, OWN[0]))) throw new Error(`there is one already: ${join(folder, OWN[0])}`)
+    if (existsSync(join(folder, OWN[0]))) throw new Error(`a certificate already exists: ${join(folder, OWN[0])}`)
     writePair(folder, OWN, own)
     writeNamed(join(folder, AUTHORITY[0]), authority)
   } catch (cause) {
@@ -49,19 +52,19 @@ export function writeCertificate(folder: string, authority: string, own: Pair): 
   }
 }
 
-/** Adds a serial number to those that hold no more. Throws OptionError. */
+/** Adds a serial number to the revocation list. Throws OptionError. */
 export function revoke(folder: string, serial: string): void {
-  if (!/^[0-9A-F]{2,40}$/i.test(serial)) throw new OptionError(`--revoke is no serial number: ${serial}`)
+  if (!/^[0-9A-F]{2,40}$/i.test(serial)) throw new OptionError(`--revoke is not a serial number: ${serial}`)
   const file = join(folder, REVOKED)
   try {
     const before = existsSync(file) ? read(folder, REVOKED) : ''
     writeNamed(file, `${before}${serial.toUpperCase()}\n`)
   } catch (cause) {
-    throw new OptionError(`certificate is not revoked: ${messageOf(cause)}`)
+    throw new OptionError(`certificate was not revoked: ${messageOf(cause)}`)
   }
 }
 
-/** The certificate of a program: the one in its folder. Throws OptionError. */
+/** Loads a client's certificate from its folder. Throws OptionError. */
 export function programTls(folder: string): RingTls {
   try {
     return new RingTls(readCertificate(folder))
@@ -71,38 +74,37 @@ export function programTls(folder: string): RingTls {
 }
 
 /**
- * The certificate of the node at `address`, kept up to date while the process lives: its own, made by the folder's authority,
- * or the one that somebody laid there. Throws OptionError.
+ * The certificate of the node at `address`, kept current while the process runs. It is issued by the folder's authority
+ * if there is one; otherwise it is the certificate in the folder. Throws OptionError.
  */
 export async function nodeTls(folder: string, address: string): Promise<RingTls> {
   const authority = await authorityIn(folder)
   let own = authority === null ? null : await issue(authority, { role: 'peer', address }, OWN_MS)
   let madeMs = Date.now()
-  const look = (): TlsMaterial =>
+  const load = (): TlsMaterial =>
     own === null || authority === null
       ? readCertificate(folder)
       : { authority: authority.certificate, ...own, revoked: revokedIn(folder) }
-  const tls = programTlsOf(folder, look)
-  let before = textOf(look())
+  const tls = programTlsOf(folder, load)
+  let before = textOf(load())
   const renew = async (): Promise<void> => {
     if (authority !== null && Date.now() - madeMs > OWN_MS / 2) {
       own = await issue(authority, { role: 'peer', address }, OWN_MS)
       madeMs = Date.now()
     }
-    const now = look()
+    const now = load()
     if (textOf(now) === before) return
     tls.renew(now)
     before = textOf(now)
   }
-  // What was good goes on until the folder can be read again.
+  // Keep the last good certificates until the folder is readable again.
   const complain = (cause: unknown): void => remark(`torus-lab node: ${unusable(folder, cause).message}`)
-  setInterval(() => void renew().catch(complain), LOOK_MS).unref()
+  setInterval(() => void renew().catch(complain), POLL_MS).unref()
   return tls
 }
 
 /**
- * A certificate for a node of somebody else's lab that holds this public key. Throws OptionError where the folder has no
- * authority.
+ * Issues a certificate for the public key of a node in another lab. Throws OptionError if the folder has no authority.
  */
 export async function certifyIn(folder: string, address: string, publicKey: string): Promise<Omit<TlsMaterial, 'key'>> {
   const authority = await authorityIn(folder)
@@ -111,9 +113,9 @@ export async function certifyIn(folder: string, address: string, publicKey: stri
   return { authority: authority.certificate, certificate, revoked: revokedIn(folder) }
 }
 
-function programTlsOf(folder: string, look: () => TlsMaterial): RingTls {
+function programTlsOf(folder: string, load: () => TlsMaterial): RingTls {
   try {
-    return new RingTls(look())
+    return new RingTls(load())
   } catch (cause) {
     throw unusable(folder, cause)
   }
@@ -133,12 +135,12 @@ function read(folder: string, name: string): string {
 
 function writePair(folder: string, [certificate, key]: readonly [string, string], pair: Pair): void {
   makeFolders(folder, 0o700)
-  // Two processes may find the folder empty: the second one fails here, and its ring is not another one unnoticed.
+  // If two processes both find the folder empty, the second fails here instead of silently creating another authority.
   writeNew(join(folder, key), pair.key, true)
   try {
     writeNamed(join(folder, certificate), pair.certificate)
   } catch (cause) {
-    // A key alone would be in the way of the next attempt.
+    // A key without its certificate would block the next attempt.
     rmSync(join(folder, key), { force: true })
     throw cause
   }

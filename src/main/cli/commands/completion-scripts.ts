@@ -1,19 +1,19 @@
-/** Completion scripts as texts. Each offers commands first, then what the command knows, then files. */
+/** Shell completion scripts. Each offers commands first, then the command's words and options, then files. */
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const
 export type Shell = (typeof SHELLS)[number]
 
-/** One command as a script needs it. */
+/** What a script needs to know about one command. */
 export interface CompletionEntry {
   readonly name: string
   readonly description: string
-  /** With their dashes. */
+  /** Including the leading dashes. */
   readonly options: readonly string[]
   /** Words that may follow the command: its sub-commands, or the choices of its argument. */
   readonly words: readonly string[]
 }
 
-/** The script of a shell. */
+/** Generates the script for a shell. */
 export function scriptFor(shell: Shell, entries: readonly CompletionEntry[]): string {
   return { bash, zsh, fish }[shell](entries)
 }
@@ -80,7 +80,7 @@ function fish(entries: readonly CompletionEntry[]): string {
   return `# fish completion for torus-lab\n${lines.join('\n')}\n`
 }
 
-/** In single quotes, for all three shells. */
+/** Quotes text in a way that all three shells accept. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`
 }

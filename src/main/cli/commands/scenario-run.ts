@@ -1,4 +1,4 @@
-/** Plays a scenario to its end, on real nodes or in the simulator. */
+/** Runs a scenario to its end, on real nodes or in the simulator. */
 import { idSpace } from '../../../shared/ids'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { Engine } from '../../scenario/engine'
@@ -9,28 +9,28 @@ import type { RunReport } from '../../scenario/report'
 import { SimDriver } from '../../scenario/sim-stage'
 import { DEFAULT_BITS } from '../../scenario/driver'
 
-/** Plays on the nodes of a lab, whose ring it takes the place of, until `stop`. A failed run brings its film. */
+/** Runs on a lab, replacing its ring, until done or `stop`. The report of a failed run includes a film. */
 export async function playOnLab(
   lab: LabClient,
   scenario: Scenario,
   file: string,
   stop?: AbortSignal
 ): Promise<RunReport> {
-  const stage = new LabDriver(lab)
+  const driver = new LabDriver(lab)
   const film = new Film()
   try {
-    const engine = new Engine(scenario, stage, undefined, film)
+    const engine = new Engine(scenario, driver, undefined, film)
     stop?.addEventListener('abort', () => engine.cancel(), { once: true })
     const { outcome, failures, tookMs } = await engine.run()
     const { name, seed } = scenario
     const run = { file, name, where: 'real nodes', seed, outcome, failures, tookMs } as const
     return outcome === 'failed' ? { ...run, film: filmed(film, scenario) } : run
   } finally {
-    await stage.close()
+    await driver.close()
   }
 }
 
-/** Plays in a simulation of its own. */
+/** Runs in a fresh simulation. */
 export async function playSimulated(scenario: Scenario, file: string, film?: Film): Promise<RunReport> {
   const { outcome, failures, tookMs } = await new Engine(scenario, new SimDriver(), undefined, film).run()
   const { name, seed } = scenario
@@ -40,7 +40,7 @@ export async function playSimulated(scenario: Scenario, file: string, film?: Fil
   return { ...run, outcome: against.failures.length > 0 ? 'failed' : 'passed', ...against }
 }
 
-/** A failed simulated run with its film: the same seed plays the same run once more. */
+/** Adds a film to a failed simulated run by replaying its seed. */
 export async function withFilm(run: RunReport, scenario: Scenario): Promise<RunReport> {
   if (run.outcome !== 'failed') return run
   const film = new Film()

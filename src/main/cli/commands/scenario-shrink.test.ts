@@ -20,7 +20,7 @@ it('names the steps that a failure needs', async () => {
   }`)
   const run = await shrunk(await playSimulated(scenario, 'too-many.jsonc'), scenario)
   expect(run).toMatchObject({ outcome: 'failed', enough: [4, 6] })
-  expect(textOf([run]).at(-1)).toBe('       enough to fail so: step 4, 6')
+  expect(textOf([run]).at(-1)).toBe('       steps that reproduce it: 4, 6')
   const passed = { ...scenario, steps: scenario.steps.slice(0, 2) }
   const good = await playSimulated(passed, 'two.jsonc')
   expect(await shrunk(good, passed)).toBe(good)

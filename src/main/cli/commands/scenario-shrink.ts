@@ -1,13 +1,13 @@
-/** Which steps of a failing scenario are enough to make it fail in the same way, in the simulator. */
+/** Shrinks a failing scenario, in the simulator, to the steps that reproduce the failure. */
 import type { Scenario } from '../../../shared/formats/scenario'
 import { smallest } from '../../util/delta-debug'
 import type { RunReport } from '../../scenario/report'
 import { playSimulated } from './scenario-run'
 
-/** Runs spent on one failure at most. */
+/** Maximum number of runs spent on one failure. */
 const MAX_RUNS = 100
 
-/** A failed run with the numbers of the steps that were needed for it; any other run as it is. */
+/** Adds to a failed run the numbers of the steps that reproduce it. Returns any other run unchanged. */
 export async function shrunk(run: RunReport, scenario: Scenario): Promise<RunReport> {
   const [failure] = run.failures
   const at = failedStep(failure)
@@ -23,11 +23,11 @@ export async function shrunk(run: RunReport, scenario: Scenario): Promise<RunRep
 
 const STEP = /^step (\d+): /
 
-/** The number of the step that failed; null for what no step did. */
+/** The number of the step that failed; null if the failure belongs to no step. */
 function failedStep(failure: string | undefined): number | null {
   const found = STEP.exec(failure ?? '')
   return found === null ? null : Number(found[1])
 }
 
-/** Figures differ from run to run: the same failure is the one of the same words. */
+/** Numbers vary between runs, so failures are compared by their words only. */
 const withoutStep = (failure = ''): string => failure.replace(STEP, '').replace(/\d+(\.\d+)?/g, '#')

@@ -1,4 +1,4 @@
-/** A ring of node processes that ask for tokens, as people start and use it. */
+/** A ring that requires tokens, started and used from the command line. */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ const secret = join(folder, 'secret')
 const commands: Promise<Ran>[] = []
 let first: string
 
-/** Starts a node and waits until it runs; its address. */
+/** Starts a node, waits until it runs, and returns its address. */
 async function node(...args: string[]): Promise<string> {
   const command = ran('node', '--json', '--leave-within', '1s', ...args)
   commands.push(command)
@@ -30,7 +30,7 @@ afterAll(async () => {
 })
 
 test('programs use it with a token, within their role', async () => {
-  // Made by the first node, for nobody else to read.
+  // Created by the first node, readable by its owner only.
   expect(statSync(secret).mode & 0o777).toBe(0o600)
   const file = async (role: string): Promise<string[]> => {
     const { out } = await ran('token', '--ring-secret', secret, '--role', role, '--expires', '1h')
@@ -51,11 +51,11 @@ test('programs use it with a token, within their role', async () => {
   expect(await ran('put', 'k', 'w', ...observer)).toMatchObject(refused)
 })
 
-test('whoever shows no token of the ring is turned away in one sentence', async () => {
+test("a caller without the ring's token is rejected with a one-line error", async () => {
   const status = await ran('status', '--at', first)
   expect(status).toMatchObject({ code: 2, out: '' })
   expect(status.err).toMatch(new RegExp(`node refuses: ${first}: token is missing: ring [0-9a-f]{8}\n`))
-  // The node says so, to whoever watches over it.
+  // The node reports the refusal to its operator.
   expect(printed(commands[0]!)).toMatch(/"event":"refused".*"reason":"(token is missing|role may not)/)
   const none = await ran('node', '--join', first)
   expect([none.code, none.err]).toEqual([

@@ -1,4 +1,4 @@
-/** Looks at the addresses that a node is to join by, before anything of it is on any ring. */
+/** Checks the `--join` addresses before the node touches any ring. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
@@ -15,24 +15,24 @@ import { TorusDetection } from '../../interop/torus/detection'
 import { noNode } from '../no-node'
 import { remark } from '../terminal'
 
-/** How long an address may take to answer, ms. */
+/** How long an address may take to answer. */
 const ANSWER_MS = 3000
 
 const hostOf = (address: string): string => parseAddress(address)?.host ?? address
 
-/** `copies` of each record are what its ring keeps; null when it cannot say, being on none yet. */
+/** `copies` is the replication factor of the contact's ring; null if the contact is not in a ring yet. */
 type Contact = { ref: NodeRef; copies: number | null } | { silent: string }
 
 export interface Contacts {
   readonly refs: NodeRef[]
-  /** Copies of each record on their ring; null when none of them is on one. */
+  /** The replication factor of their ring; null if none of them is in one. */
   readonly copies: number | null
 }
 
 /**
- * The nodes behind `addresses`. Throws OptionError with a sentence that names the address: where it is the node itself,
- * where something else than a node of this ring answers, or when nobody answers at any of them. One that does not
- * answer while another does is only named: it may be down, and need not be up.
+ * Finds the nodes at `addresses`. Throws an OptionError that names the address if it is this node's own, if something
+ * other than a node of this ring answers there, or if no address answers. A silent address is only a warning as long as
+ * another one answers.
  */
 export async function findContacts(
   addresses: readonly string[],
@@ -41,9 +41,9 @@ export async function findContacts(
   credentials?: Credentials,
   torusToken = credentials?.token ?? ''
 ): Promise<Contacts> {
-  const own = addresses.find((address) => address === self.address)
-  if (own !== undefined) throw new OptionError(`join address is the node itself: ${own}`)
-  // A person named them: their networks are the ring's.
+  const itself = addresses.find((address) => address === self.address)
+  if (itself !== undefined) throw new OptionError(`join address is the node itself: ${itself}`)
+  // The user named these addresses, so their networks are trusted.
   for (const address of addresses) allowNetworkOf(hostOf(address))
   const found = await Promise.all(addresses.map((address) => contactAt(address, space, credentials, torusToken)))
   for (const contact of found) if ('ref' in contact) await checkReached({ self, space, credentials }, contact.ref)
@@ -57,12 +57,12 @@ export async function findContacts(
     } else silent.push(contact.silent)
   }
   if (refs.length === 0 && silent[0] !== undefined) throw new OptionError(silent[0])
-  for (const sentence of silent) remark(sentence)
+  for (const message of silent) remark(message)
   return { refs, copies }
 }
 
 /**
- * Throws OptionError where the contact's ring would not reach this node: it would be given a place there and no range, and wait.
+ * Throws OptionError if the contact's ring cannot reach this node, which would then get a position but never a range.
  */
 async function checkReached(
   {
@@ -73,22 +73,22 @@ async function checkReached(
   ref: NodeRef
 ): Promise<void> {
   const objection = await objectionOf({ self, space, credentials }, ref)
-  // It names both ends already.
+  // This message already names both sides.
   if (objection !== null && isAboutReleases(objection)) throw new OptionError(objection)
   if (objection !== null)
-    throw new OptionError(`join address takes no node at ${self.address}: ${ref.address}: ${objection}`)
+    throw new OptionError(`join address does not accept a node at ${self.address}: ${ref.address}: ${objection}`)
   if (!isLoopback(self.address)) return
-  // Who has gone since it answered is found out by the join.
+  // If the contact has gone since it answered, the join will report it.
   const route = await routeTo(ref.address, ANSWER_MS).catch(() => null)
   const why = route === null ? null : whyOutOfReach(self.address, ref.address, route)
   if (why !== null) throw new OptionError(why)
 }
 
-/** Why the ring of `contact`, which this machine reaches by `route`, reaches no node at the loopback address `self`; or null. */
+/** Why the ring of `contact`, reached over `route`, cannot reach the loopback address `self`; null if it can. */
 export function whyOutOfReach(self: string, contact: string, { own, other }: LocalRoute): string | null {
   if (own === other || isLoopback(own)) return null
   const host = own.includes(':') ? `[${own}]` : own
-  return `ring of ${contact} cannot reach a node at ${self}: --listen ${host}:0 names an address that it can`
+  return `ring of ${contact} cannot reach a node at ${self}: --listen ${host}:0 gives an address that it can reach`
 }
 
 async function contactAt(
@@ -100,16 +100,16 @@ async function contactAt(
   const client = new RingClient(address, { space, timeoutMs: ANSWER_MS, credentials })
   try {
     const { node } = await client.ping()
-    const place = await client.neighbours().catch(() => null)
-    // The address that we reached it by is the one that works from here.
-    return { ref: { id: node.id, address }, copies: place === null ? null : Math.max(1, place.copies) }
+    const neighbours = await client.neighbours().catch(() => null)
+    // Use the address that we dialled, since it is known to work from here.
+    return { ref: { id: node.id, address }, copies: neighbours === null ? null : Math.max(1, neighbours.copies) }
   } catch (cause) {
     const error = ChordError.from(cause)
     const found = noNode(error)
     if (found.kind === 'refuses') throw new OptionError(`join address refuses this node: ${address}: ${found.why}`)
-    const unsure = found.kind === 'stranger' ? await secureRefusal(address, credentials?.tls ?? null, ANSWER_MS) : null
+    const unsure = found.kind === 'foreign' ? await secureRefusal(address, credentials?.tls ?? null, ANSWER_MS) : null
     if (unsure !== null) throw new OptionError(`join address refuses this node: ${address}: ${unsure}`)
-    if (found.kind === 'stranger') return { ref: { id: await torusAt(address, space, torusToken), address }, copies: 1 }
+    if (found.kind === 'foreign') return { ref: { id: await torusAt(address, space, torusToken), address }, copies: 1 }
     if (found.kind === 'width') {
       const own = Math.ceil(space.bits / 8)
       throw new OptionError(
@@ -123,14 +123,14 @@ async function contactAt(
   }
 }
 
-/** The id of a node of Torus, whose ring has 160 bits. Throws OptionError where something else answers. */
+/** The id of a Torus node, whose ids have 160 bits. Throws OptionError if something else answers. */
 async function torusAt(address: string, space: IdSpace, token: string): Promise<Id> {
   const client = new TorusClient(token)
   try {
     const { kind, id } = await new TorusDetection(client).meet(address)
     if (kind === 'torus' && space.bits === 160) return id
   } catch {
-    throw new OptionError(`join address is no node of a ring: ${address}`)
+    throw new OptionError(`join address is not a ring node: ${address}`)
   } finally {
     client.close()
   }

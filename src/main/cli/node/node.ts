@@ -164,7 +164,7 @@ async function openData(
       await saved.store.end()
       throw new OptionError(`data folder belongs to a node of another ring: ${nodeId}: ${folder}`)
     }
-    // Ids of several widths have as many digits; those of the keys report them apart.
+    // Different id widths can have the same number of digits, so check the hash of a key too.
     const [first] = saved.store.range('', '')
     if (first !== undefined && first.keyId !== hashId(space, first.key)) {
       await saved.store.end()

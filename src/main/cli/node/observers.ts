@@ -1,24 +1,27 @@
-/** The secret that tokens of a node's observers are made with: from a file, or from the process that started this one. */
+/** Reads the secret for observer tokens, from a file or from the parent process. */
 import { fileToken } from '../../startup/api-options'
 import { OptionError } from '../../startup/options'
 import type { RingToEnter } from '../../host/remote/child-process'
 import { Credentials } from '../../rpc/security/credentials'
 
-/** How long a line of standard input is waited for, ms, and how long it may be. */
+/** Limits on the first line of standard input: time to wait, and length. */
 const LINE_MS = 10_000
 const LINE_CHARS = 65_536
 
-/** What the process that started this one says of the node's observers, and of the ring that the node is to enter. */
+/** What the parent process passes in: the observers' credentials, and the ring that the node is to join. */
 export interface FromParent {
   observers: Credentials
   ring?: RingToEnter
 }
 
-/** What observers have to show. `-` is standard input, whose end ends this process from then on. Throws OptionError. */
+/**
+ * Reads the observers' secret. With `-` it comes from standard input, and the process exits when that closes. Throws
+ * OptionError.
+ */
 export async function readObservers(file: string): Promise<FromParent> {
   if (file !== '-') return { observers: Credentials.ofRing(fileToken(file, 'secret')) }
   const line = await firstLine(process.stdin)
-  // Whoever started this process holds the other end: when that is closed, by whatever death, nobody needs the node.
+  // The pipe closes however the parent dies, and the node must not outlive it.
   process.stdin.on('close', () => process.exit(0))
   process.stdin.resume()
   if (!line.startsWith('{')) return { observers: Credentials.ofRing(line) }
@@ -33,7 +36,7 @@ function firstLine(input: NodeJS.ReadStream): Promise<string> {
       clearTimeout(timer)
       input.off('data', take).off('end', end)
       const [line = ''] = text.split('\n')
-      if (line === '' || !text.includes('\n')) reject(new OptionError('standard input holds no secret for --observers'))
+      if (line === '' || !text.includes('\n')) reject(new OptionError('standard input has no secret for --observers'))
       else resolve(line)
     }
     const take = (chunk: Buffer | string): void => {

@@ -1,4 +1,4 @@
-/** One node of this process, from its bound server to its goodbye. */
+/** The lifecycle of the single node in a `torus-lab node` process: start, serve observers, leave. */
 import { performance } from 'node:perf_hooks'
 import type { NodeEvent } from '../../../shared/events'
 import type { Id, IdSpace } from '../../../shared/ids'
@@ -20,11 +20,11 @@ import type { RingServer } from '../../rpc/server/server'
 import { EXIT } from '../../startup/exit-codes'
 import { ProgressLine, remark } from '../terminal'
 
-/** How long calls under way may take to end when the node stops, ms. */
+/** How long calls in flight may take to finish when the node stops. */
 const CLOSE_BOUND_MS = 200
-/** How long a leave that an observer asked for may take, ms. */
+/** Time limit for a leave that an observer requested. */
 const LEAVE_BOUND_MS = 10_000
-/** A node that has its place and no range for so long says what that may come of, ms. */
+/** A node that has joined but has no range after this long prints the likely cause. */
 const WAITS_MS = 10_000
 
 export interface NodeProcessOptions {
@@ -33,38 +33,38 @@ export interface NodeProcessOptions {
   readonly stabilizeMs: number
   readonly rpcTimeoutMs?: number
   readonly replicas?: number
-  /** Where its records are kept, when not in memory: what it cannot hand over then stays there. */
+  /** The disk store, if any. Records that cannot be handed over stay in it. */
   readonly store?: ManagedStore | undefined
-  /** What the node shows to others. */
+  /** The credentials that the node presents to peers. */
   readonly credentials?: Credentials | undefined
-  /** Peers are those alone whose id is the hash of their address. */
+  /** Accept only peers whose id is the hash of their address. */
   readonly hashedIds?: boolean | undefined
-  /** What observers must show; nobody may observe the node when it is left out. */
+  /** The credentials required of observers. If absent, the node cannot be observed. */
   readonly observers?: Credentials | undefined
-  /** How it vouches for nodes of its observers. */
+  /** Issues ring credentials to an observer's nodes. */
   readonly enroll?: Enroll | undefined
-  /** What it shows to nodes of Torus, and wants to see from them. */
+  /** The token that the node sends to Torus nodes and requires of them. */
   readonly torusToken?: string | undefined
-  /** For tests: `WAITS_MS`. */
+  /** Overrides `WAITS_MS` in tests. */
   readonly waitsMs?: number
 }
 
-/** What the node says of itself while it runs. */
+/** The events that the node prints while it runs. */
 export type NodeNotice =
-  /** Observers may come from now on. */
+  /** Observers can connect from now on. */
   | { event: 'listening'; id: Id; address: string }
   | { event: 'running'; id: Id; address: string; joined: boolean }
   | { event: 'peer-dead'; id: Id; peer: Id; evidence: string }
   | { event: 'refused'; id: Id; from: string; method: string; reason: string; count: number }
   | { event: 'predecessor' | 'successor'; id: Id; now: Id }
-  /** `kept`: keys that lie on its disk, for its next start. */
+  /** `kept` counts the keys that stay on disk for the next start. */
   | { event: 'stopped'; id: Id; handedOver: number; kept: number; lost: number; reason: string | null }
 
-/** Puts the node together, and puts it away again. */
+/** Assembles the node and shuts it down. */
 export class NodeProcess {
-  /** The node as an HTTP door speaks for it. */
+  /** The node as the REST API sees it. */
   readonly source: NodeSource
-  /** Resolves when an observer has ended the node, with how it went. */
+  /** Resolves when an observer has crashed the node or made it leave. */
   readonly ended: Promise<'crashed' | 'left'>
   readonly #host: Host
   readonly #running: RunningNode
@@ -72,18 +72,18 @@ export class NodeProcess {
   readonly #isOnDisk: boolean
   readonly #progress = new ProgressLine()
   readonly #waitsMs: number
-  readonly #tell: (told: NodeNotice) => void
+  readonly #notify: (notice: NodeNotice) => void
   #successor: Id
   #gone: Promise<void> | null = null
   #end: (how: 'crashed' | 'left') => void = () => undefined
-  /** Keys that a leave which an observer asked for gave away. */
+  /** Keys handed over by a leave that an observer requested. */
   #handedOver = 0
 
-  constructor(server: RingServer, self: NodeRef, options: NodeProcessOptions, tell: (told: NodeNotice) => void) {
+  constructor(server: RingServer, self: NodeRef, options: NodeProcessOptions, notify: (notice: NodeNotice) => void) {
     const { space, store, credentials, hashedIds, observers, torusToken } = options
     this.#isOnDisk = store !== undefined
     this.#waitsMs = options.waitsMs ?? WAITS_MS
-    this.#tell = tell
+    this.#notify = notify
     this.#server = server
     this.#successor = self.id
     this.ended = new Promise((resolve) => (this.#end = resolve))
@@ -99,7 +99,7 @@ export class NodeProcess {
         journal.add(batch)
         this.#host.taken()
       },
-      (event) => this.#heard(event)
+      (event) => this.#onEvent(event)
     )
     this.#running = this.#host.adopt(server, self, { store, credentials, hashedIds })
     this.source = new NodeSource({
@@ -121,29 +121,29 @@ export class NodeProcess {
       )
   }
 
-  /** What becomes of its keys if the process ends as it stands. */
+  /** What happens to the node's keys if the process exits now. */
   get describeKeysAtRisk(): string {
     const held = this.#host.heldBy(this.#running.node.self.id)
     if (held === 0) return 'no key was left to hand over'
     return `${plural(held, 'key')} ${this.#isOnDisk ? 'stay on disk' : 'not handed over'}`
   }
 
-  /** Programs reach the node at this port. */
+  /** Reports the port of the node's REST API to the host. */
   async setHttpPort(port: number): Promise<void> {
     await this.#host.call('httpPorts', { all: port, own: [] })
   }
 
-  /** Begins a ring, or joins one; resolves when the node serves its range. A join that fails leaves nothing behind. */
+  /** Starts a ring or joins one; resolves when the node serves its range. A failed join cleans up after itself. */
   async start(contacts: readonly NodeRef[]): Promise<void> {
     const { node } = this.#running
     let reminder: NodeJS.Timeout | undefined
     try {
       if (contacts.length === 0) node.bootstrap(this.#isOnDisk)
       else {
-        this.#progress.show(`joining by ${contacts.map(({ address }) => address).join(', ')}`)
+        this.#progress.show(`joining through ${contacts.map(({ address }) => address).join(', ')}`)
         await node.join(contacts)
-        const sentence = `still without a range: the ring has to reach this node at ${node.self.address}`
-        reminder = setTimeout(() => remark(`torus-lab node: ${sentence}`), this.#waitsMs)
+        const hint = `still no range: the ring must be able to reach this node at ${node.self.address}`
+        reminder = setTimeout(() => remark(`torus-lab node: ${hint}`), this.#waitsMs)
       }
       await node.ready()
     } catch (cause) {
@@ -157,10 +157,10 @@ export class NodeProcess {
       this.#progress.end()
     }
     this.#server.ready = true
-    this.#tell({ event: 'running', ...node.self, joined: contacts.length > 0 })
+    this.#notify({ event: 'running', ...node.self, joined: contacts.length > 0 })
   }
 
-  /** Gone at once, with what it holds. */
+  /** Stops immediately, without handing over any keys. */
   abandon(): Promise<void> {
     if (this.#gone === null) {
       this.#running.crash()
@@ -169,7 +169,7 @@ export class NodeProcess {
     return this.#gone
   }
 
-  /** Hands the keys over and goes; the exit code tells whether all of them found a new home. */
+  /** Hands over the keys and leaves. The exit code says whether any key was lost. */
   async stop(boundMs: number): Promise<number> {
     if (this.#gone !== null) return this.#gone.then(() => EXIT.failed)
     this.#server.ready = false
@@ -184,19 +184,26 @@ export class NodeProcess {
       reason = outcome.reason ?? null
       this.#progress.end()
     }
-    // What was handed over has left the store; what is still there goes with this process, unless a disk has it.
+    // Keys that were handed over have left the store. The rest are lost with this process, unless they are on disk.
     const left = reason === null ? 0 : this.#host.heldBy(node.self.id)
-    const [kept, lost] = this.#isOnDisk ? [left, 0] : [0, left]
+    const [saved, lost] = this.#isOnDisk ? [left, 0] : [0, left]
     await this.#running.close(CLOSE_BOUND_MS)
     await this.#host.close()
-    this.#tell({ event: 'stopped', id: node.self.id, handedOver, kept, lost, reason: left === 0 ? null : reason })
+    this.#notify({
+      event: 'stopped',
+      id: node.self.id,
+      handedOver,
+      kept: saved,
+      lost,
+      reason: left === 0 ? null : reason
+    })
     return lost === 0 ? EXIT.done : EXIT.failed
   }
 
   #crash(): HostResponse<'crash'> {
     const [node] = this.#host.whole().nodes
     if (node === undefined) throw new ChordError('internal', 'node is not on its own list')
-    // The answer leaves first.
+    // Send the reply first.
     setImmediate(() => void this.abandon().then(() => this.#end('crashed')))
     return { node: { ...node, state: 'crashed' }, keysLost: node.keys }
   }
@@ -206,7 +213,7 @@ export class NodeProcess {
     const [node] = this.#host.whole().nodes
     if (node === undefined) throw new ChordError('internal', 'node is not on its own list')
     if (stays) {
-      const unfinished = { reason: reason ?? 'nobody took its range', keys: keysAtRisk }
+      const unfinished = { reason: reason ?? 'no node took its range', keys: keysAtRisk }
       return { node, keysHandedOver: handedOver, unfinished }
     }
     this.#handedOver = handedOver
@@ -214,20 +221,20 @@ export class NodeProcess {
     return { node: { ...node, state: 'left' }, keysHandedOver: handedOver }
   }
 
-  #heard(event: NodeEvent): void {
+  #onEvent(event: NodeEvent): void {
     this.source.onEvent(event)
     if (event.type === 'transfer' && event.phase === 'progress') {
       this.#progress.show(`${event.moved} of ${event.total} keys moved`)
     } else if (event.type === 'peer-dead') {
-      this.#tell({ event: 'peer-dead', id: event.node, peer: event.peer, evidence: event.evidence })
+      this.#notify({ event: 'peer-dead', id: event.node, peer: event.peer, evidence: event.evidence })
     } else if (event.type === 'call-refused') {
       const { node: id, from, method, reason, count } = event
-      this.#tell({ event: 'refused', id, from, method, reason, count })
+      this.#notify({ event: 'refused', id, from, method, reason, count })
     } else if (event.type === 'predecessor-changed') {
-      this.#tell({ event: 'predecessor', id: event.node, now: event.after })
+      this.#notify({ event: 'predecessor', id: event.node, now: event.after })
     } else if (event.type === 'successors-changed') {
       const now = event.after[0] ?? event.node
-      if (now !== this.#successor) this.#tell({ event: 'successor', id: event.node, now })
+      if (now !== this.#successor) this.#notify({ event: 'successor', id: event.node, now })
       this.#successor = now
     } else if (event.type === 'node-error') remark(`torus-lab node: ${event.text}`)
   }

@@ -1,4 +1,4 @@
-/** A lab, asked through its door: the commands of the window as HTTP requests with a token. */
+/** A lab as a target: sends the window's commands as HTTP requests with a token. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Consistency } from '../../../shared/consistency'
 import type { CommandName, Request, Responses } from '../../../shared/api/contract'
@@ -10,14 +10,17 @@ import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } 
 
 const POLL_MS = 250
 const PAGE = 2000
-/** A request gives up after this, ms: the ring's own deadline is 5 s, and an export of a large ring takes a while. */
+/** Request timeout. The ring's own deadline is 5 s, but exporting a large ring takes longer. */
 const ANSWER_MS = 60_000
 
-/** A target over the lab at `url`, such as http://127.0.0.1:8080. Throws OptionError when no lab answers or the token is wrong. */
+/**
+ * Connects to the lab at `url`, such as http://127.0.0.1:8080. Throws OptionError if no lab answers or the token is
+ * wrong.
+ */
 export async function labTarget(url: string, token: string | undefined): Promise<LabTarget> {
   const origin = originOf(url)
   if (token === undefined || token === '') {
-    throw new OptionError(`lab wants its token: --token-file FILE or TORUS_LAB_TOKEN: ${origin}`)
+    throw new OptionError(`lab needs its token: --token-file FILE or TORUS_LAB_TOKEN: ${origin}`)
   }
   const target = new LabTarget(origin, token)
   await target.call('settings.get', {})
@@ -29,7 +32,7 @@ function originOf(url: string): string {
     const { origin, protocol } = new URL(url)
     if (protocol === 'http:' || protocol === 'https:') return origin
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new OptionError(`--at is neither host:port of a node nor the address of a lab: ${url}`)
 }
@@ -70,26 +73,26 @@ export class LabTarget implements Target {
   async put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute> {
     const data = Buffer.from(value).toString('base64')
     const ttl = ttlMs === 0 ? {} : { ttlSeconds: ttlMs / 1000 }
-    return this.#way(await this.call('key.put', { key, value: { encoding: 'base64', data }, ...ttl, consistency }))
+    return this.#route(await this.call('key.put', { key, value: { encoding: 'base64', data }, ...ttl, consistency }))
   }
 
   async get(key: string, consistency?: Consistency): Promise<FoundValue> {
     const { value, ...lookup } = await this.call('key.get', { key, consistency })
     const bytes = value === null ? null : Buffer.from(value.data, value.encoding)
-    return { ...(await this.#way(lookup)), value: bytes, expiresAtMs: value?.expiresAt ?? null }
+    return { ...(await this.#route(lookup)), value: bytes, expiresAtMs: value?.expiresAt ?? null }
   }
 
   async delete(key: string, consistency?: Consistency): Promise<RequestRoute> {
-    return this.#way(await this.call('key.delete', { key, consistency }))
+    return this.#route(await this.call('key.delete', { key, consistency }))
   }
 
   async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: string }> {
     const lookup = await this.call('key.lookup', what)
-    return { id: lookup.target, ...(await this.#way(lookup)) }
+    return { id: lookup.target, ...(await this.#route(lookup)) }
   }
 
-  /** The path in the words of a node's answer: who handled the request, the owner not counted. */
-  async #way(lookup: LookupView): Promise<RequestRoute> {
+  /** Converts a lookup to the route that a node would report: the nodes that handled the request, without the owner. */
+  async #route(lookup: LookupView): Promise<RequestRoute> {
     if (!lookup.ok) throw new ChordError('unavailable', lookup.result)
     const { nodes } = await this.call('lab.state', {})
     const addresses = new Map(nodes.map((node) => [node.id, node.address]))
@@ -99,17 +102,17 @@ export class LabTarget implements Target {
     return { owner, path: [ref(lookup.origin), ...handled], tookMs: lookup.tookMs }
   }
 
-  async import({ format, text, agree, onProgress: tell, stop }: Import): Promise<TaskView> {
+  async import({ format, text, agree, onProgress, stop }: Import): Promise<TaskView> {
     agree(await this.call('key.stake', { format, text }))
     let { task } = await this.call('key.import', { format, text })
     while (task.state === 'running') {
-      tell(task)
+      onProgress(task)
       await pause(POLL_MS, null, { signal: stop }).catch(() => null)
-      // It may have ended at the same moment.
+      // The task may have just finished.
       if (stop.aborted) await this.call('task.cancel', { task: task.task }).catch(() => undefined)
       const { tasks } = await this.call('lab.state', {})
       const now = tasks.find((one) => one.task === task.task)
-      if (now === undefined) throw new ChordError('internal', `lab no longer tells of its import: ${task.task}`)
+      if (now === undefined) throw new ChordError('internal', `lab no longer lists its import: ${task.task}`)
       task = now
     }
     return task
@@ -121,17 +124,17 @@ export class LabTarget implements Target {
     return { sentence: health.sentence, ok, nodes: nodes.map(statusOf) }
   }
 
-  async watch(tell: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
+  async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
     let seq = (await this.call('lab.state', {})).seq
     while (!signal.aborted) {
       const fresh = await this.#eventsAfter(seq)
-      for (const event of fresh) tell({ text: sentenceOf(event), data: event })
+      for (const event of fresh) onEvent({ text: describeEvent(event), data: event })
       seq = fresh.at(-1)?.seq ?? seq
       await pause(POLL_MS, null, { signal }).catch(() => null)
     }
   }
 
-  /** What happened since, as far as the lab still has it. */
+  /** The events after `seq` that the lab still has. */
   async #eventsAfter(seq: number): Promise<Recorded[]> {
     const found: Recorded[] = []
     for (let beforeSeq: number | undefined; ;) {
@@ -146,8 +149,8 @@ export class LabTarget implements Target {
     }
   }
 
-  async snapshot(withRecord: boolean): Promise<string> {
-    if (withRecord) return (await this.call('record.export', { format: 'snapshot' })).text
+  async snapshot(withRecording: boolean): Promise<string> {
+    if (withRecording) return (await this.call('record.export', { format: 'snapshot' })).text
     return `${JSON.stringify(await this.call('snapshot.export', {}), null, 2)}\n`
   }
 
@@ -166,11 +169,11 @@ function statusOf({
   return { id, address, state, predecessor, successor: successors[0] ?? null, servedFrom, keys }
 }
 
-/** What an event says, in the order of its own fields; ids short, as the window has them. */
-function sentenceOf(event: Recorded): string {
+/** An event as one line, with its fields in order and ids shortened as in the window. */
+function describeEvent(event: Recorded): string {
   const { type, seq: _, atMs, ...fields } = event
-  const said = Object.entries(fields).map(([name, value]) => `${name}=${shown(value)}`)
-  return [`${(atMs / 1000).toFixed(3)} s`, type, ...said].join(' ')
+  const parts = Object.entries(fields).map(([name, value]) => `${name}=${shown(value)}`)
+  return [`${(atMs / 1000).toFixed(3)} s`, type, ...parts].join(' ')
 }
 
 function shown(value: unknown): string {

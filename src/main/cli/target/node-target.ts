@@ -1,4 +1,4 @@
-/** One node, asked over gRPC; the rest of its ring is found from it. */
+/** A node as a target: calls it over gRPC, and discovers the rest of the ring from it. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Consistency } from '../../../shared/consistency'
 import { type Id, type IdSpace, parseId } from '../../../shared/ids'
@@ -20,14 +20,17 @@ import { TorusPeer } from '../../interop/torus/peer'
 import { noNode } from '../no-node'
 import type { FoundValue, Happening, Import, NodeStatusRow, RingStatus, Target, RequestRoute } from './target'
 
-/** Nodes asked at once while a ring is walked. */
+/** Nodes queried in parallel while walking the ring. */
 const AT_ONCE = 16
 const WATCH_MS = 1000
-const STRANGER_MS = 2000
-/** What a node does not tell. */
+const FOREIGN_NODE_MS = 2000
+/** The fields of a node that did not report them. */
 const UNKNOWN = { predecessor: null, successor: null, servedFrom: null, keys: null }
 
-/** A target over the node at `address`, which is shown `credentials`. Throws OptionError, naming the address, when no node of such a ring answers. */
+/**
+ * Connects to the node at `address` with `credentials`. Throws an OptionError that names the address if no matching
+ * node answers.
+ */
 export async function nodeTarget(address: string, space: IdSpace, credentials = Credentials.none): Promise<NodeTarget> {
   const client = new RingClient(address, { space, credentials })
   try {
@@ -48,9 +51,9 @@ async function whyNoTarget(
   const found = noNode(cause)
   if (found.kind === 'silent') return `no node answers at: ${address}`
   if (found.kind === 'refuses') return `node refuses: ${address}: ${found.why}`
-  if (found.kind === 'stranger') {
-    const why = await secureRefusal(address, credentials.tls, STRANGER_MS)
-    return why === null ? `no node of a ring at: ${address}` : `node refuses: ${address}: ${why}`
+  if (found.kind === 'foreign') {
+    const why = await secureRefusal(address, credentials.tls, FOREIGN_NODE_MS)
+    return why === null ? `no ring node at: ${address}` : `node refuses: ${address}: ${why}`
   }
   return `node with another id width: ${address} has ids of ${found.bytes} bytes, not of ${space.bits} bits (--bits)`
 }
@@ -71,8 +74,8 @@ export class NodeTarget implements Target {
   }
 
   async get(key: string, consistency?: Consistency): Promise<FoundValue> {
-    const { found, value, expiresAtMs, ...way } = await timed(() => this.#client.get(key, consistency))
-    return { ...way, value: found ? value : null, expiresAtMs: found && expiresAtMs > 0 ? expiresAtMs : null }
+    const { found, value, expiresAtMs, ...route } = await timed(() => this.#client.get(key, consistency))
+    return { ...route, value: found ? value : null, expiresAtMs: found && expiresAtMs > 0 ? expiresAtMs : null }
   }
 
   delete(key: string, consistency?: Consistency): Promise<RequestRoute> {
@@ -84,7 +87,7 @@ export class NodeTarget implements Target {
     return { id, ...(await timed(() => this.#client.lookup(id))) }
   }
 
-  async import({ format, text, agree, onProgress: tell, stop }: Import): Promise<TaskView> {
+  async import({ format, text, agree, onProgress, stop }: Import): Promise<TaskView> {
     const { entries, notes } = await inlineReader.read('entries', { format, text })
     const each = async (title: string, put: BulkDeps['put']): Promise<TaskView> => {
       const tasks = new BulkTasks({
@@ -93,7 +96,7 @@ export class NodeTarget implements Target {
         origin: () => '',
         put,
         lastNumber: () => 0,
-        changed: () => tasks.takeChanges().forEach(tell)
+        changed: () => tasks.takeChanges().forEach(onProgress)
       })
       const cancel = (): void => tasks.cancelAll()
       stop.addEventListener('abort', cancel)
@@ -102,10 +105,10 @@ export class NodeTarget implements Target {
         .finally(() => stop.removeEventListener('abort', cancel))
     }
     let replaced = 0
-    const looked = await each('Look for the keys', async (_, key) => {
+    const checked = await each('Checking the keys', async (_, key) => {
       if ((await this.#client.get(key)).found) replaced++
     })
-    if (looked.state !== 'done') return { ...looked, done: 0 }
+    if (checked.state !== 'done') return { ...checked, done: 0 }
     agree({ keys: entries.length, replaced, notes })
     return each('Import', (_, key, value, ttlMs) => this.#client.put(key, value, ttlMs))
   }
@@ -119,38 +122,38 @@ export class NodeTarget implements Target {
       ({ state, successor }, i) => state !== 'refuses' && successor !== live[(i + 1) % live.length]?.id
     )
     const silent = nodes.length - live.length
-    const strangers = live.filter((node) => node.state === 'torus').length
-    const said = [
+    const torusNodes = live.filter((node) => node.state === 'torus').length
+    const parts = [
       plural(live.length, 'node'),
       wrong.length === 0 ? 'each names the next as its successor' : `${wrong.length} with a wrong successor`,
       ...(silent > 0 ? [`${silent} named by others ${silent === 1 ? 'does' : 'do'} not answer`] : []),
-      ...(closed > 0 ? [`${closed} of them ${closed === 1 ? 'refuses' : 'refuse'} to be asked`] : []),
-      ...(strangers > 0
-        ? [`${strangers} of Torus: no promise holds for the keys that ${strangers === 1 ? 'it owns' : 'they own'}`]
+      ...(closed > 0 ? [`${closed} of them ${closed === 1 ? 'refuses' : 'refuse'} to answer`] : []),
+      ...(torusNodes > 0
+        ? [`${torusNodes} of Torus: no guarantee holds for the keys that ${torusNodes === 1 ? 'it owns' : 'they own'}`]
         : [])
     ]
-    return { sentence: said.join(' · '), ok: wrong.length === 0 && silent === 0, nodes }
+    return { sentence: parts.join(' · '), ok: wrong.length === 0 && silent === 0, nodes }
   }
 
-  async watch(tell: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
+  async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
     let before: RingStatus | null = null
     while (!signal.aborted) {
       const now = await this.status()
-      for (const happening of changesBetween(before, now)) tell(happening)
+      for (const happening of changesBetween(before, now)) onEvent(happening)
       before = now
       await pause(WATCH_MS, null, { signal }).catch(() => null)
     }
   }
 
   snapshot(): Promise<string> {
-    return Promise.reject(new OptionError('snapshot needs a lab, whose link --at names: a node sees only itself'))
+    return Promise.reject(new OptionError('snapshot needs a lab (--at http://host:port): a node sees only itself'))
   }
 
   close(): void {
     this.#client.close()
   }
 
-  /** Every node that is named by one that answers, from this one on. */
+  /** Finds every node that is reachable through neighbour pointers from this one. */
   async #walk(): Promise<Map<Id, NodeStatusRow>> {
     const seen = new Map<Id, NodeStatusRow>()
     const first = await this.#client.neighbours()
@@ -161,7 +164,7 @@ export class NodeTarget implements Target {
       named = []
       const refs = [...fresh.values()]
       for (let at = 0; at < refs.length; at += AT_ONCE) {
-        const answers = await Promise.all(refs.slice(at, at + AT_ONCE).map((ref) => this.#askOther(ref)))
+        const answers = await Promise.all(refs.slice(at, at + AT_ONCE).map((ref) => this.#queryNode(ref)))
         for (const { status, refs: more } of answers) {
           seen.set(status.id, status)
           named.push(...more)
@@ -171,7 +174,7 @@ export class NodeTarget implements Target {
     return seen
   }
 
-  async #askOther(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
+  async #queryNode(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
     const client = new RingClient(ref.address, {
       space: this.#space,
       timeoutMs: 2000,
@@ -179,23 +182,23 @@ export class NodeTarget implements Target {
     })
     try {
       const answer = await client.neighbours()
-      if (answer.node.id !== ref.id) throw new ChordError('unavailable', `another node lives at ${ref.address}`)
+      if (answer.node.id !== ref.id) throw new ChordError('unavailable', `another node answers at ${ref.address}`)
       return { status: statusOf(answer), refs: refsIn(answer) }
     } catch (cause) {
-      if (noNode(ChordError.from(cause)).kind !== 'refuses') return this.#askStranger(ref)
+      if (noNode(ChordError.from(cause)).kind !== 'refuses') return this.#queryTorusNode(ref)
       return { status: { ...ref, state: 'refuses', ...UNKNOWN }, refs: [] }
     } finally {
       client.close()
     }
   }
 
-  /** What does not answer us may answer as a node of Torus does. */
-  async #askStranger(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
+  /** A node that does not answer our protocol may be a Torus node. */
+  async #queryTorusNode(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
     const client = new TorusClient(this.#credentials.token)
-    // A person asked for this ring, wherever its nodes are.
+    // The user chose this ring, so allow whatever networks its nodes are in.
     allowNetworkOf(parseAddress(ref.address)?.host ?? ref.address)
     try {
-      const { predecessor, successors } = await new TorusPeer(client, Date.now).position(ref.address, STRANGER_MS)
+      const { predecessor, successors } = await new TorusPeer(client, Date.now).position(ref.address, FOREIGN_NODE_MS)
       const beliefs = { predecessor: predecessor?.id ?? null, successor: successors[0]?.id ?? null }
       const refs = predecessor === null ? [...successors] : [predecessor, ...successors]
       return { status: { ...ref, state: 'torus', ...beliefs, servedFrom: null, keys: null }, refs }
@@ -216,7 +219,7 @@ function statusOf({ node, predecessor, successors, servedFrom }: Neighbours): No
   return { ...node, state: 'running', predecessor: predecessor.id, successor, servedFrom, keys: null }
 }
 
-/** What changed on a ring between two looks at it. */
+/** The differences between two polls of a ring. */
 function changesBetween(before: RingStatus | null, now: RingStatus): Happening[] {
   const was = new Map(before?.nodes.map((node) => [node.id, node]))
   const found: Happening[] = []
@@ -240,9 +243,9 @@ function changesBetween(before: RingStatus | null, now: RingStatus): Happening[]
 const short = (id: Id | null): string => id?.slice(0, 8) ?? 'none'
 
 async function timed<R extends { owner: NodeRef; path: NodeRef[] }>(
-  ask: () => Promise<R>
+  call: () => Promise<R>
 ): Promise<R & { tookMs: number }> {
   const startedMs = performance.now()
-  const answer = await ask()
+  const answer = await call()
   return { ...answer, tookMs: performance.now() - startedMs }
 }

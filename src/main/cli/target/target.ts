@@ -1,13 +1,13 @@
-/** What `put`, `get`, `status` and their like talk to: any node by its gRPC port, or a lab by its door. */
+/** The target of `put`, `get`, `status` and similar commands: a node over gRPC, or a lab over its REST API. */
 import type { Consistency } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
 import type { Responses } from '../../../shared/api/contract'
 import type { NodeRef, TaskView } from '../../../shared/model'
 
-/** How a request went through the ring. */
+/** The route of a request through the ring. */
 export interface RequestRoute {
   readonly owner: NodeRef | null
-  /** The nodes that handled the request, the asked one first, the owner not counted. */
+  /** The nodes that handled the request, starting with the one that was called, without the owner. */
   readonly path: readonly NodeRef[]
   readonly tookMs: number
 }
@@ -19,27 +19,29 @@ export interface FoundValue extends RequestRoute {
   readonly expiresAtMs: number | null
 }
 
-/** One node, as far as it can be seen from outside. */
+/** One node, as seen from outside. */
 export interface NodeStatusRow {
   readonly id: Id
   readonly address: string
-  /** What the lab says of it; `running`, `torus` (a node of Torus), `refuses` or `silent` where only the ring was asked. */
+  /**
+   * The state that the lab reports. If the target is a node: `running`, `torus` (a Torus node), `refuses` or `silent`.
+   */
   readonly state: string
   readonly predecessor: Id | null
   readonly successor: Id | null
   readonly servedFrom: Id | null
-  /** Null where only the lab could know. */
+  /** Null unless the target is a lab. */
   readonly keys: number | null
 }
 
 export interface RingStatus {
-  /** The lab's sentence; where only nodes were asked, what their pointers say. */
+  /** The lab's health summary or, if the target is a node, a summary of the ring's pointers. */
   readonly sentence: string
   readonly ok: boolean
   readonly nodes: readonly NodeStatusRow[]
 }
 
-/** Something that happened, for people and for programs. */
+/** An event, as text and as JSON data. */
 export interface Happening {
   readonly text: string
   readonly data: object
@@ -49,26 +51,26 @@ export interface Happening {
 export interface Import {
   readonly format: 'json' | 'csv'
   readonly text: string
-  /** Hears what would be done, before anything is; throws to have nothing done. */
-  readonly agree: (stake: Responses['key.stake']) => void
+  /** Called with a preview before anything is stored. Throws to cancel the import. */
+  readonly agree: (preview: Responses['key.stake']) => void
   readonly onProgress: (task: TaskView) => void
   readonly stop: AbortSignal
 }
 
-/** Calls end with an answer or with a ChordError. */
+/** Failed calls reject with a ChordError. */
 export interface Target {
-  /** Without a consistency the lab's own holds; where a node is asked, `quorum`. */
+  /** `consistency` defaults to the lab's setting, or to `quorum` if the target is a node. */
   put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute>
   get(key: string, consistency?: Consistency): Promise<FoundValue>
   delete(key: string, consistency?: Consistency): Promise<RequestRoute>
   /** The owner of a key, or of an id given as hex digits. */
   lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }>
-  /** Resolves to how it ended. Rejects with an error of code `invalid`, nothing being stored, when the text is malformed. */
+  /** Resolves to the finished task. If the text is malformed, stores nothing and rejects with code `invalid`. */
   import(keys: Import): Promise<TaskView>
   status(): Promise<RingStatus>
-  /** Tells what happens until `signal` ends it. Rejects when the connection ends by itself. */
-  watch(tell: (happening: Happening) => void, signal: AbortSignal): Promise<void>
-  /** The ring as the text of a snapshot; `withRecord`: with all that is recorded of it. */
-  snapshot(withRecord: boolean): Promise<string>
+  /** Reports events until `signal` aborts. Rejects if the connection is lost. */
+  watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void>
+  /** The ring as snapshot text, optionally with its recording. */
+  snapshot(withRecording: boolean): Promise<string>
   close(): void
 }

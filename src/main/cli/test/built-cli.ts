@@ -1,4 +1,4 @@
-/** The command line as it is built, for tests that need a process of its own. */
+/** Builds the command line, for tests that need a separate process. */
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

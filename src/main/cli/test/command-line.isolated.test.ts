@@ -1,4 +1,4 @@
-/** The command line against a ring of real nodes: answers for people and programs, exit codes, and bad input. */
+/** The command line against a ring of real nodes: text and JSON output, exit codes, and bad input. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
@@ -47,7 +47,7 @@ describe('keys', () => {
     expect(await ran('get', 'user:1', ...at)).toMatchObject({ code: 1, out: '', err: 'no such key: user:1\n' })
   })
 
-  test('speak JSON to programs, one document each', async () => {
+  test('are printed as JSON, one document per command', async () => {
     const put = JSON.parse((await ran('put', 'k', 'v', '--ttl', '1h', '--json', ...at)).out) as Record<string, unknown>
     expect(put).toMatchObject({ key: 'k', bytes: 1, owner: { address: expect.stringContaining('127.0.0.1:') } })
     const get = JSON.parse((await ran('get', 'k', '--json', ...at)).out) as { expiresAt: number; value: string }
@@ -65,13 +65,13 @@ describe('keys', () => {
   })
 })
 
-test('a value that begins with a dash: the error names the way', async () => {
-  expect((await ran('put', 'k', '-5', ...at)).err).toContain('a text that begins with a dash stands after --')
+test('a value that starts with a dash: the error suggests --', async () => {
+  expect((await ran('put', 'k', '-5', ...at)).err).toContain('put -- before an argument that starts with a dash')
   expect((await ran('put', ...at, '--', 'k', '-5')).code).toBe(0)
   expect((await ran('get', 'k', ...at)).out).toBe('-5')
 })
 
-test('what others wrote is text on a terminal, and bytes in a pipe', async () => {
+test('untrusted text is escaped on a terminal, and exact in a pipe', async () => {
   const evil = '\u001b[2J\u001b[31m\u001b]0;title\u0007'
   const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'evil.json')
   writeFileSync(file, JSON.stringify({ name: evil, nodes: 1, steps: [{ expect: { live: 1 } }] }))
@@ -121,7 +121,7 @@ describe('a lab', () => {
   const token = 'a-token-that-nobody-guesses'
   let lab: ReturnType<typeof inlineLab>
   let gateway: Gateway
-  let door: string[]
+  let atLab: string[]
   let before: string | undefined
   beforeAll(async () => {
     before = process.env['TORUS_LAB_TOKEN']
@@ -129,7 +129,7 @@ describe('a lab', () => {
     lab = inlineLab()
     const rest = labRest(lab, { ...apiSettings({}), host: '127.0.0.1', version: '0' })
     gateway = await openGateway({ lab, rendererDir: '/none', port: 0, rest })
-    door = ['--at', `http://127.0.0.1:${gateway.port}`]
+    atLab = ['--at', `http://127.0.0.1:${gateway.port}`]
     await ok(lab, 'lab.start', { count: 3, sampleKeys: 5 })
     await settled(lab, 3)
   })
@@ -141,24 +141,24 @@ describe('a lab', () => {
   })
 
   test('answers like a node, and knows more', async () => {
-    expect((await ran('put', 'k', 'v', '--ttl', '1h', ...door)).out).toMatch(/^stored 1 bytes at [0-9a-f]{40} /)
-    const get = JSON.parse((await ran('get', 'k', '--json', ...door)).out) as { expiresAt: number; value: string }
+    expect((await ran('put', 'k', 'v', '--ttl', '1h', ...atLab)).out).toMatch(/^stored 1 byte at [0-9a-f]{40} /)
+    const get = JSON.parse((await ran('get', 'k', '--json', ...atLab)).out) as { expiresAt: number; value: string }
     expect([get.value, get.expiresAt > Date.now()]).toEqual(['dg==', true])
-    expect((await ran('lookup', 'k', ...door)).out).toContain(`${hashId(SPACE_160, 'k')} is owned by `)
-    expect((await ran('delete', 'k', ...door)).code).toBe(0)
-    expect((await ran('get', 'k', ...door)).code).toBe(1)
-    const status = await ran('status', ...door)
+    expect((await ran('lookup', 'k', ...atLab)).out).toContain(`${hashId(SPACE_160, 'k')} is owned by `)
+    expect((await ran('delete', 'k', ...atLab)).code).toBe(0)
+    expect((await ran('get', 'k', ...atLab)).code).toBe(1)
+    const status = await ran('status', ...atLab)
     expect(status.out).toMatch(/^node .* keys$/m)
     expect(status.code).toBe(0)
   })
 
-  test('lets nodes keep settings by one log', async () => {
+  test('stores settings in a Raft group', async () => {
     const { nodes } = await ok(lab, 'lab.state', {})
-    const group = (...args: string[]) => ran('group', ...args, ...door)
+    const group = (...args: string[]) => ran('group', ...args, ...atLab)
     expect(await group('get', 'config/colour')).toMatchObject({ code: 2, err: expect.stringContaining('group form') })
     expect(await group('form', ...nodes.map(({ id }) => id))).toMatchObject({
       code: 0,
-      out: '2 of 3 decide: it works on when 1 is gone.\n'
+      out: 'A majority is 2 of 3, so the group survives 1 failure.\n'
     })
     expect((await group('set', 'config/colour', 'red')).code).toBe(0)
     expect((await group('set', 'service/web', 'n1', '--ttl', '30s')).code).toBe(0)
@@ -169,23 +169,23 @@ describe('a lab', () => {
     expect((await group('status')).out).toMatch(/leader +1/)
   })
 
-  test('and a node import a file of keys, and say first what that replaces', async () => {
+  test('and a node import a file of keys, and first report what it would overwrite', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'keys.txt')
     const load = (...args: string[]) => ran('import', ...args)
     for (const [where, key] of [
-      [door, 'of-lab'],
+      [atLab, 'of-lab'],
       [at, 'of-node']
     ] as const) {
       await ran('put', `${key}-1`, 'old', ...where)
       writeFileSync(file, `\ufeffKey;Value;Note\r\n${key}-1;new;x\r\n${key}-2;"a;b";\r\n`, 'utf16le')
       const refused = await load(file, ...where)
       expect([refused.code, refused.out]).toEqual([2, ''])
-      expect(refused.err).toContain('1 of 2 keys exist already: nothing is stored without --yes')
+      expect(refused.err).toContain('1 of 2 keys already exists: nothing is stored without --yes')
       expect((await ran('get', `${key}-1`, ...where)).out).toBe('old')
       expect(await load(file, '--yes', ...where)).toEqual({
         code: 0,
         out: 'stored 2 keys\n',
-        err: `${file}: columns left out: "Note"\n1 of 2 keys exist already, and get new values\n`
+        err: `${file}: columns left out: "Note"\n1 of 2 keys already exists and will be overwritten\n`
       })
       const values = [`${key}-1`, `${key}-2`].map(async (one) => (await ran('get', one, ...where)).out)
       expect(await Promise.all(values)).toEqual(['new', 'a;b'])
@@ -197,11 +197,11 @@ describe('a lab', () => {
     expect(JSON.parse((await load('-', '--json', ...at)).out)).toMatchObject({ keys: 1, replaced: 0, stored: 1 })
   })
 
-  test('tells what happens until a signal ends it', async () => {
-    const watching = ran('watch', '--json', ...door)
+  test('prints events until a signal stops it', async () => {
+    const watching = ran('watch', '--json', ...atLab)
     await expect
       .poll(async () => {
-        await ran('put', 'seen', 'v', ...door)
+        await ran('put', 'seen', 'v', ...atLab)
         return printed(watching)
       })
       .toContain('"key":"seen"')
@@ -213,7 +213,7 @@ describe('a lab', () => {
 
   test('exports its ring, and the file is checked', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'ring.torus.json')
-    expect((await ran('snapshot', 'export', file, ...door)).out).toBe(`written: ${file}\n`)
+    expect((await ran('snapshot', 'export', file, ...atLab)).out).toBe(`written: ${file}\n`)
     expect((await ran('snapshot', 'check', file)).out).toContain('3 nodes, 9 keys')
     const plain = await ran('snapshot', 'compare', file, file)
     expect(plain).toMatchObject({ code: 2, err: expect.stringContaining(`${file}: it has no record`) })
@@ -227,21 +227,21 @@ describe('a lab', () => {
     writeFileSync(file, '{}')
     expect(await ran('snapshot', 'check', file)).toMatchObject({
       code: 1,
-      out: expect.stringContaining('no snapshot: ')
+      out: expect.stringContaining('not a snapshot: ')
     })
   })
 
-  test('exports its record, and two of them are compared', async () => {
+  test('exports its recording, and two recordings are compared', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'cli-'))
     const [one, other] = [join(folder, 'one.json'), join(folder, 'other.json')]
-    await ran('snapshot', 'export', '--record', one, ...door)
+    await ran('snapshot', 'export', '--record', one, ...atLab)
     expect(await ran('snapshot', 'compare', one, one)).toMatchObject({
       code: 0,
       out: expect.stringMatching(/^no difference within \d/)
     })
-    // The first block is left out: what began with the ring begins with a later moment.
-    await ran('put', 'more', 'v', ...door)
-    await ran('snapshot', 'export', '--record', other, ...door)
+    // Drop the first block, so that this recording starts later than the other.
+    await ran('put', 'more', 'v', ...atLab)
+    await ran('snapshot', 'export', '--record', other, ...atLab)
     const lines = readFileSync(other, 'utf8').split('\n')
     const first = lines.findIndex((line) => line.startsWith('{"block":'))
     writeFileSync(one, lines.filter((_, i) => i !== first).join('\n'))
@@ -255,19 +255,22 @@ describe('a lab', () => {
     )
   })
 
-  test('wants the right token', async () => {
+  test('requires the right token', async () => {
     process.env['TORUS_LAB_TOKEN'] = 'another-token-of-length'
-    expect(await ran('status', ...door)).toMatchObject({ code: 2, err: expect.stringContaining('wrong token') })
+    expect(await ran('status', ...atLab)).toMatchObject({ code: 2, err: expect.stringContaining('wrong token') })
     delete process.env['TORUS_LAB_TOKEN']
-    expect(await ran('status', ...door)).toMatchObject({ code: 2, err: expect.stringContaining('lab wants its token') })
+    expect(await ran('status', ...atLab)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('lab needs its token')
+    })
     const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'token')
     writeFileSync(file, `${token}\n`)
-    expect((await ran('status', '--token-file', file, ...door)).code).toBe(0)
+    expect((await ran('status', '--token-file', file, ...atLab)).code).toBe(0)
     process.env['TORUS_LAB_TOKEN'] = token
   })
 })
 
-describe('what nobody can follow', () => {
+describe('bad input', () => {
   let web: Server
   let silent: ReturnType<typeof createTcpServer>
   beforeAll(async () => {
@@ -303,7 +306,7 @@ describe('what nobody can follow', () => {
     [() => ['put', 'k', '--file', '/dev', ...at], () => 'value cannot be read: not a regular file: /dev'],
     [() => ['put', 'k', 'v', '--token-file', '/no/such', '--at', 'http://x'], () => 'no such file: /no/such'],
     [() => ['check', '/no/such'], () => '/no/such'],
-    [() => ['lookup', ...at], () => 'lookup wants a key or --id'],
+    [() => ['lookup', ...at], () => 'lookup needs either a key or --id'],
     [() => ['lookup', '--id', 'xyz', ...at], () => '--id is not hexadecimal: xyz'],
     [() => ['get', 'k', '--at', 'nowhere'], () => '--at is not host:port: nowhere'],
     [
@@ -311,7 +314,7 @@ describe('what nobody can follow', () => {
       () => '--at is neither host:port of a node nor the address of a lab: ftp://x'
     ],
     [() => ['get', 'k', '--at', '127.0.0.1:1'], () => 'no node answers at: 127.0.0.1:1'],
-    [() => ['get', 'k', '--at', addressOf(web)], () => `no node of a ring at: ${addressOf(web)}`],
+    [() => ['get', 'k', '--at', addressOf(web)], () => `no ring node at: ${addressOf(web)}`],
     [() => ['completion', 'tcsh'], () => 'tcsh'],
     [() => ['snapshot'], () => 'usage: torus-lab snapshot'],
     [() => ['snapshot', 'check', '/no/such'], () => 'snapshot cannot be read: no such file: /no/such'],
@@ -326,7 +329,7 @@ describe('what nobody can follow', () => {
     [() => ['node', '--torus-token', '/no/such'], () => '--torus-token cannot be read'],
     [() => ['node', '--join', 'x'], () => '--join is not host:port: x'],
     [() => ['node', '--join', '127.0.0.1:1'], () => 'no node answers at join address: 127.0.0.1:1'],
-    [() => ['node', '--join', addressOf(web)], () => `join address is no node of a ring: ${addressOf(web)}`],
+    [() => ['node', '--join', addressOf(web)], () => `join address is not a ring node: ${addressOf(web)}`],
     [
       () => ['node', '--join', addressOf(silent)],
       () => `no node answers in 3000 ms at join address: ${addressOf(silent)}`
@@ -340,9 +343,9 @@ describe('what nobody can follow', () => {
       () => `id already on the ring: ${ring.ids[1]}`
     ]
   ]
-  test.each(cases)('case %#', async (args, says) => {
+  test.each(cases)('case %#', async (args, expected) => {
     const { code, out, err } = await ran(...args())
-    expect(err).toContain(says())
+    expect(err).toContain(expected())
     expect([code, out]).toEqual([2, ''])
   })
 
@@ -351,11 +354,11 @@ describe('what nobody can follow', () => {
   })
 })
 
-describe('a node of its own', () => {
+describe('a node process', () => {
   const seen = async (nodes: number): Promise<void> =>
     expect.poll(async () => (await ran('status', ...at)).out).toContain(`${nodes} nodes · each names`)
 
-  test('joins by the addresses that answer, and hands its keys over when a signal ends it', async () => {
+  test('joins through the addresses that answer, and hands over its keys when a signal stops it', async () => {
     for (let i = 0; i < 40; i++) await ran('put', `of-all-${i}`, String(i), ...at)
     const running = ran('node', '--json', '--join', '127.0.0.1:1', at[1] as string)
     await seen(4)
@@ -363,12 +366,12 @@ describe('a node of its own', () => {
     await expect.poll(() => printed(running)).toContain('"running"')
     process.emit('SIGTERM', 'SIGTERM')
     const { code, out, err } = await running
-    const told = out
+    const notices = out
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>)
-    expect(told.find(({ event }) => event === 'running')).toMatchObject({ joined: true })
-    expect(told.at(-1)).toMatchObject({ event: 'stopped', lost: 0, reason: null })
+    expect(notices.find(({ event }) => event === 'running')).toMatchObject({ joined: true })
+    expect(notices.at(-1)).toMatchObject({ event: 'stopped', lost: 0, reason: null })
     expect([code, err]).toEqual([0, 'no node answers at join address: 127.0.0.1:1\n'])
     await seen(3)
     for (let i = 0; i < 40; i++) expect((await ran('get', `of-all-${i}`, ...at)).out).toBe(String(i))
@@ -381,7 +384,7 @@ describe('a node of its own', () => {
     const running = ran('node', '--listen', String(port), '--http', '0', '--torus-token', file)
     const alone = ['--at', `127.0.0.1:${port}`]
     await expect.poll(async () => (await ran('status', ...alone)).code).toBe(0)
-    // Nodes of Torus are told where its HTTP door is, if they have the token.
+    // Torus nodes that have the token are given the address of its REST API.
     const info = (client: TorusClient) => client.call(`127.0.0.1:${port}`, 'GetNodeInfo', {}, 5000)
     const [member, outsider] = [new TorusClient('secret'), new TorusClient('')]
     expect((await info(member)).node?.httpPort).toBeGreaterThan(0)

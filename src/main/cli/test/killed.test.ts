@@ -1,6 +1,7 @@
 /**
- * A node with a folder is killed while clients write: what it acknowledged is there at the next start, which
- * complains of nothing. `TORUS_LAB_KILLS=20 TORUS_LAB_WRITES=10000 npx vitest run src/main/cli/test/killed.test.ts` takes longer.
+ * Kills a node with a data folder while clients write. Every acknowledged write must be there after a restart, with no
+ * errors. For a longer run: `TORUS_LAB_KILLS=20 TORUS_LAB_WRITES=10000 npx vitest run
+ * src/main/cli/test/killed.test.ts`.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
@@ -12,9 +13,9 @@ import { buildCli } from './built-cli'
 
 const KILLS = Number(process.env['TORUS_LAB_KILLS'] ?? 2)
 const WRITES = Number(process.env['TORUS_LAB_WRITES'] ?? 200)
-/** A long run may take longer than a test does. */
+/** A long run may exceed the default test timeout. */
 const TIMEOUT_MS = 180_000 + 500 * WRITES
-/** Requests under way at once. */
+/** Concurrent requests. */
 const AT_ONCE = 16
 
 let outDir: string
@@ -29,7 +30,7 @@ afterAll(async () => {
 
 interface Running {
   readonly client: RingClient
-  /** Ends it in the middle of whatever it does. Resolves to what it complained of. */
+  /** Kills the process. Resolves to its error output. */
   kill(): Promise<string>
 }
 
@@ -60,7 +61,7 @@ test(
   async () => {
     const acknowledged = new Map<string, number>()
     let next = 0
-    /** Reads all that was acknowledged until now. */
+    /** Reads back every write acknowledged so far. */
     const expectAll = async ({ client }: Running): Promise<void> => {
       const keys = [...acknowledged]
       const lost: string[] = []
@@ -82,7 +83,7 @@ test(
       const write = async (writer: number): Promise<void> => {
         while (killed === null) {
           const number = next++
-          // Keys of its own, so that the last one is the newest; some of them are written again and again.
+          // Each writer has its own keys, so its last write is the newest. Some keys are overwritten repeatedly.
           const key = `key-${writer}-${number % 2 === 0 ? number : number % 7}`
           try {
             await node.client.put(key, Buffer.from(String(number).padStart(1 + (number % 500), '0')))

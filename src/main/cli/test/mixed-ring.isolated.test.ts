@@ -1,4 +1,7 @@
-/** One ring of three kinds of nodes, which speaks TLS and asks for tokens: processes of others, processes of the lab, and its own. */
+/**
+ * A ring with TLS and tokens, and three kinds of nodes: external processes, the lab's processes, and nodes inside the
+ * lab.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -31,13 +34,13 @@ async function startNode(...args: string[]): Promise<string> {
     await ended
   })
   for await (const line of createInterface(child.stdout!)) {
-    const told = JSON.parse(line) as { event: string; address: string }
-    if (told.event === 'running') return told.address
+    const notice = JSON.parse(line) as { event: string; address: string }
+    if (notice.event === 'running') return notice.address
   }
   throw new Error('node ended')
 }
 
-test('nodes of the lab, in it and in processes of their own, join a ring of others that speaks TLS', async () => {
+test('lab nodes, in process and in their own processes, join an external TLS ring', async () => {
   const [secret, tls, admin] = ['secret', 'ring-tls', 'admin-tls'].map((name) => join(outDir, name)) as [
     string,
     string,
@@ -45,9 +48,9 @@ test('nodes of the lab, in it and in processes of their own, join a ring of othe
   ]
   const { out: token } = await ran('token', '--ring-secret', secret, '--role', 'admin')
   expect(await ran('cert', '--tls', tls, '--role', 'admin', '--out', admin)).toMatchObject({ code: 0 })
-  const asks = ['--ring-secret', secret, '--tls', tls, '--replicas', '2']
-  const first = await startNode(...asks)
-  await startNode(...asks, '--join', first)
+  const ringFlags = ['--ring-secret', secret, '--tls', tls, '--replicas', '2']
+  const first = await startNode(...ringFlags)
+  await startNode(...ringFlags, '--join', first)
 
   const program = { command: process.execPath, args: [join(outDir, 'cli.cjs')] }
   const lab = createLab({ connect: (options) => new InlineHost(options), program, protoDir: PROTO_DIR })
@@ -60,14 +63,14 @@ test('nodes of the lab, in it and in processes of their own, join a ring of othe
   await settled(lab, 4)
   await keysSettled(lab, 20)
   expect(apart.node.process?.pid).toBeGreaterThan(0)
-  // The lab's own let in members alone, and are on the ring all the same.
+  // The lab nodes admit only members, and are still part of the ring.
   const tokenFile = join(outDir, 'admin.token')
   await writeFile(tokenFile, token)
   const status = await ran('status', '--at', first, '--tls', admin, '--token-file', tokenFile)
   expect([status.err, status.code, status.out.split('\n')[0]]).toEqual([
     '',
     0,
-    '4 nodes · each names the next as its successor · 2 of them refuse to be asked'
+    '4 nodes · each names the next as its successor · 2 of them refuse to answer'
   ])
   for (const from of [inside.node.id, apart.node.id])
     expect((await ok(lab, 'key.get', { key: 'k7', from })).value?.data).toBe('7')

@@ -1,4 +1,4 @@
-/** `torus-lab node --data`: one node that keeps its keys and its id. */
+/** `torus-lab node --data`: a node that saves its keys and its id. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,21 +19,21 @@ afterAll(() => rmSync(parent, { recursive: true, force: true }))
 const disks = new SmallDisks()
 afterAll(() => disks.end())
 
-/** What the command runs, but for its end. */
+/** Starts a node as the command does, but leaves stopping it to the test. */
 async function nodeOf(data = folder, id = ID, replicas = 1, contacts: readonly NodeRef[] = []) {
   const complaints: string[] = []
   const { store, node } = await openOrRecover(data, id, { onError: (text) => complaints.push(text) })
   expect(node).toBe(id)
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
-  const told: NodeNotice[] = []
+  const notices: NodeNotice[] = []
   const self = { id, address: server.address }
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, rpcTimeoutMs: 3000, replicas, store }
-  const process = new NodeProcess(server, self, options, (one) => told.push(one))
+  const process = new NodeProcess(server, self, options, (one) => notices.push(one))
   await process.start(contacts)
-  return { process, store, self, complaints, told, at: ['--at', server.address] }
+  return { process, store, self, complaints, told: notices, at: ['--at', server.address] }
 }
 
-test('what nobody takes over stays on disk, and is there after the next start', async () => {
+test('keys that no node takes over stay on disk, and are there after the next start', async () => {
   const first = await nodeOf()
   expect((await ran('put', ...first.at, 'colour', 'blue')).code).toBe(0)
   expect(await first.process.stop(2000)).toBe(0)
@@ -52,9 +52,11 @@ test('a folder of another node, and one that holds something else, are refused a
   expect(other.err).toContain(`data folder belongs to ${ID}, not to ${'b2'.padStart(40, '0')}: ${folder}`)
   const narrow = await ran('node', '--data', folder, '--bits', '16')
   expect(narrow.err).toContain(`data folder belongs to a node of another ring: ${ID}: ${folder}`)
-  expect((await ran('node', '--data', folder, '--bits', '159')).err).toContain(`other --bits than 159: ${folder}`)
+  expect((await ran('node', '--data', folder, '--bits', '159')).err).toContain(`whose --bits is not 159: ${folder}`)
   writeFileSync(join(parent, 'letter.txt'), 'dear')
-  expect((await ran('serve', '--no-open', '--data', join(parent, 'letter.txt'))).err).toContain('--data is no folder: ')
+  expect((await ran('serve', '--no-open', '--data', join(parent, 'letter.txt'))).err).toContain(
+    '--data is not a folder: '
+  )
   expect((await ran('node', '--data', parent)).err).toContain(`not a data folder, and not empty: ${parent}`)
   const lab = await ran('serve', '--no-open', '--data', parent)
   expect(lab).toMatchObject({
@@ -64,11 +66,11 @@ test('a folder of another node, and one that holds something else, are refused a
   expect(readdirSync(parent).sort()).toEqual(['data', 'letter.txt'])
 })
 
-describe.skipIf(!disks.canBeMade)('on a small disk (skipped where nobody may mount one)', () => {
+describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mounted)', () => {
   const KEYS = Array.from({ length: 300 }, (_, i) => `key-${i}`)
   const LARGE = Buffer.alloc(20_000)
   const IDS = ['1', '6', 'b'].map((digit) => digit.repeat(40))
-  /** The first one is asked by all others, and by clients. */
+  /** All other nodes, and the clients, connect to the first one. */
   const nodes: Awaited<ReturnType<typeof nodeOf>>[] = []
 
   const startOne = async (disk: string, id: string, copies: number): Promise<void> => {
@@ -76,7 +78,7 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where nobody may mou
     nodes.push(await nodeOf(join(disk, id), id, copies, contacts))
   }
 
-  /** Ends the newest one at once, and lets go of its folder. */
+  /** Crashes the newest node and releases its folder. */
   const endOne = async (): Promise<void> => {
     const last = nodes.pop()
     await last?.process.abandon()
@@ -91,14 +93,14 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where nobody may mou
     const client = new RingClient(nodes[0]?.self.address ?? '', { timeoutMs: 20_000 })
     return work(client).finally(() => client.close())
   }
-  /** A ring that has just changed may ask for patience. */
+  /** A ring that has just changed may ask the client to retry. */
   const soon = <T>(work: () => Promise<T>): Promise<T> => vi.waitFor(work, { interval: 50 })
-  /** Asks for all keys, a few at a time. */
-  const each = <T>(ask: (client: RingClient, key: string) => Promise<T>): Promise<T[]> =>
+  /** Sends a request for every key, a few at a time. */
+  const each = <T>(request: (client: RingClient, key: string) => Promise<T>): Promise<T[]> =>
     withClient(async (client) => {
       const answers: T[] = []
       for (let i = 0; i < KEYS.length; i += 20)
-        answers.push(...(await Promise.all(KEYS.slice(i, i + 20).map((key) => soon(() => ask(client, key))))))
+        answers.push(...(await Promise.all(KEYS.slice(i, i + 20).map((key) => soon(() => request(client, key))))))
       return answers
     })
   const expectAll = async (): Promise<void> => {
@@ -119,7 +121,7 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where nobody may mou
       code: 'unavailable',
       message: expect.stringMatching(/disk takes no writes: .*make room/)
     })
-    // One that ends now begins again when there is room.
+    // A node that stops now restarts once there is space.
     await endOne()
     const refused = await ran('node', '--data', join(disk, IDS[2]!), '--join', nodes[0]!.self.address)
     expect(refused).toMatchObject({ code: 2, err: expect.stringMatching(/stays as it is: .*make room/) })

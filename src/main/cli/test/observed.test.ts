@@ -1,4 +1,4 @@
-/** A node's process as an observer meets it: refused without its token, and heard without a gap over a line that breaks. */
+/** Observing a node's process: callers without its token are refused, and a broken connection loses no events. */
 import { connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
@@ -28,7 +28,7 @@ async function nodeOf(secret?: string): Promise<{ process: NodeProcess; address:
 beforeAll(async () => ({ process: node, address } = await nodeOf(SECRET)))
 afterAll(() => node.abandon())
 
-/** A way to the node that can be cut. */
+/** A proxy to the node that can be cut. */
 async function breakableLine(): Promise<{ address: string; cut(): void; close(): void }> {
   const open = new Set<Socket>()
   const server = createServer((near) => {
@@ -58,32 +58,32 @@ const put = (line: RemoteNode, key: string) =>
     ttlMs: 0
   })
 
-test('a line that breaks is taken up where it was: nothing is missing and nothing comes twice', async () => {
-  const way = await breakableLine()
-  const told: HostBatch[] = []
+test('a broken connection resumes where it stopped, with no gaps or duplicates', async () => {
+  const proxy = await breakableLine()
+  const batches: HostBatch[] = []
   let missed = 0
   const batch = (one: HostBatch, before: number): void => {
-    told.push(one)
+    batches.push(one)
     missed += before
   }
-  const line = new RemoteNode({ address: way.address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch })
+  const line = new RemoteNode({ address: proxy.address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch })
   const direct = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await Promise.all([line.ready(), direct.ready()])
   await put(line, 'before')
-  way.cut()
+  proxy.cut()
   for (let i = 0; i < 20; i++) await put(direct, `meanwhile-${i}`)
   const written = (): string[] =>
-    told.flatMap(({ events }) => events.flatMap((event) => (event.type === 'record-written' ? event.key : [])))
+    batches.flatMap(({ events }) => events.flatMap((event) => (event.type === 'record-written' ? event.key : [])))
   await expect.poll(() => written().length).toBe(21)
   expect([new Set(written()).size, missed]).toEqual([21, 0])
-  // Its times are ours: the zero of this lab is that of the calendar.
-  expect(Math.abs((told.at(-1)?.atMs ?? 0) - Date.now())).toBeLessThan(60_000)
+  // Its times match ours, because this lab's time zero is the Unix epoch.
+  expect(Math.abs((batches.at(-1)?.atMs ?? 0) - Date.now())).toBeLessThan(60_000)
   line.close()
   direct.close()
-  way.close()
+  proxy.close()
 })
 
-test('bad input is named, and whoever has no token or a wrong one hears nothing', async () => {
+test('bad input is named, and a caller with no token or a wrong one receives nothing', async () => {
   const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await line.ready()
   await expect(line.call('reset' as 'step', {})).rejects.toThrow('unknown command: reset')
@@ -91,10 +91,10 @@ test('bad input is named, and whoever has no token or a wrong one hears nothing'
   line.close()
 
   const batch = (): void => expect.unreachable('a stranger was told')
-  const stranger = new RemoteNode({ address, credentials: Credentials.showing('guessed'), zeroMs: 0, batch })
-  await expect(stranger.ready()).rejects.toThrow(`token is malformed: ${address}`)
-  await expect(stranger.call('step', {})).rejects.toThrow(`token is malformed: ${address}`)
-  stranger.close()
+  const intruder = new RemoteNode({ address, credentials: Credentials.showing('guessed'), zeroMs: 0, batch })
+  await expect(intruder.ready()).rejects.toThrow(`token is malformed: ${address}`)
+  await expect(intruder.call('step', {})).rejects.toThrow(`token is malformed: ${address}`)
+  intruder.close()
   const looker = new RemoteNode({
     address,
     credentials: Credentials.showing(mintToken(SECRET, 'observer')),
@@ -107,13 +107,18 @@ test('bad input is named, and whoever has no token or a wrong one hears nothing'
   await expect(put(looker, 'k')).rejects.toThrow('role may not ask for request: observer')
   looker.close()
   const closed = await nodeOf()
-  const nobody = new RemoteNode({ address: closed.address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch })
-  await expect(nobody.ready()).rejects.toThrow('node was started without a secret for observers')
-  nobody.close()
+  const unreachable = new RemoteNode({
+    address: closed.address,
+    credentials: Credentials.showing(TOKEN),
+    zeroMs: 0,
+    batch
+  })
+  await expect(unreachable.ready()).rejects.toThrow('node was started without a secret for observers')
+  unreachable.close()
   await closed.process.abandon()
 })
 
-test('a hung node still hears whoever may resume it', async () => {
+test('a hung node still answers an observer that may resume it', async () => {
   const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await line.ready()
   const [self] = (await line.call('views', {})).nodes

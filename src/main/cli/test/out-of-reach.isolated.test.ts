@@ -1,4 +1,7 @@
-/** Nodes that could join and would never be called back: by a person's slip, or by what lies between two machines. */
+/**
+ * Nodes that could join but that the ring could never call back, through a user's mistake or the network between two
+ * hosts.
+ */
 import { networkInterfaces } from 'node:os'
 import { afterEach, expect, test, vi } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
@@ -20,11 +23,11 @@ test('a ring that would not dial the node is named, with the address that it ref
   const ring = await cliRing(1)
   closing.push(() => ring.close())
   const [contact = ''] = ring.addresses
-  // A name that nobody allowed, for the ring's own node: should the guard fail, it dials itself.
+  // A disallowed name for the ring's own node, so that a broken guard would only dial itself.
   const address = contact.replace('127.0.0.1', 'localhost')
   const self = { id: hashId(SPACE_160, address), address }
   await expect(findContacts([contact], self, SPACE_160)).rejects.toThrow(
-    `join address takes no node at ${self.address}: ${contact}: address is of no network of this ring: ${self.address}`
+    `join address does not accept a node at ${self.address}: ${contact}: address is of no network of this ring: ${self.address}`
   )
   const client = new RingClient(contact)
   closing.push(() => client.close())
@@ -34,7 +37,7 @@ test('a ring that would not dial the node is named, with the address that it ref
 test('a node on loopback joins no ring of another machine', () => {
   const between = (own: string, other: string) => whyOutOfReach('127.0.0.1:8441', 'ring.example:8440', { own, other })
   expect(between('10.77.1.2', '10.77.1.1')).toBe(
-    'ring of ring.example:8440 cannot reach a node at 127.0.0.1:8441: --listen 10.77.1.2:0 names an address that it can'
+    'ring of ring.example:8440 cannot reach a node at 127.0.0.1:8441: --listen 10.77.1.2:0 gives an address that it can reach'
   )
   expect(between('fd00::2', 'fd00::1')).toContain('--listen [fd00::2]:0')
   // The same machine, by its loopback and by its own address.
@@ -42,7 +45,7 @@ test('a node on loopback joins no ring of another machine', () => {
 })
 
 const hasIPv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
-test.skipIf(!hasIPv6)('a node listens at an address of IPv6, as it is written there, and is asked by it', async () => {
+test.skipIf(!hasIPv6)('a node listens on an IPv6 address in bracket notation, and answers there', async () => {
   const running = ran('node', '--json', '--listen', '[::1]:0')
   await vi.waitFor(() => expect(printed(running)).toContain('"running"'))
   const [, address = ''] = /"address":"([^"]+)"/.exec(printed(running)) ?? []
@@ -52,18 +55,18 @@ test.skipIf(!hasIPv6)('a node listens at an address of IPv6, as it is written th
   expect((await running).code).toBe(0)
 })
 
-test('a node that nobody calls back says at which address it waits', async () => {
+test('a node that no peer calls back prints the address at which it waits', async () => {
   const ring = await cliRing(1)
   closing.push(() => ring.close())
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const self = await deadNode(hashId(SPACE_160, server.address))
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, waitsMs: 100 }
   const node = new NodeProcess(server, self, options, () => undefined)
-  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  closing.push(() => said.mockRestore())
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  closing.push(() => stderr.mockRestore())
   const started = node.start([{ id: ring.ids[0]!, address: ring.addresses[0]! }])
   await vi.waitFor(() =>
-    expect(said.mock.calls.join('')).toContain(`the ring has to reach this node at ${self.address}`)
+    expect(stderr.mock.calls.join('')).toContain(`the ring must be able to reach this node at ${self.address}`)
   )
   await node.abandon()
   await started

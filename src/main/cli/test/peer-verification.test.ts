@@ -1,4 +1,4 @@
-/** Whom a node believes: not those who speak for others, nor for nodes that are not there. */
+/** Peer verification: a node ignores claims made on behalf of other nodes, or of nodes that do not exist. */
 import { afterEach, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -22,7 +22,7 @@ function clientOf(address: string): RingClient {
 
 const introduction = (node: NodeRef) => ({ node, life: 'a1', copies: 1 })
 
-test('who cannot be reached, or speaks for another node, changes nothing', async () => {
+test('a peer that is unreachable, or claims to be another node, changes nothing', async () => {
   const ring = await cliRing(3)
   closing.push(() => ring.close())
   const client = clientOf(ring.addresses[0]!)
@@ -30,18 +30,18 @@ test('who cannot be reached, or speaks for another node, changes nothing', async
   // Nearer than the predecessor, so that it would be taken for one.
   const near = `${before.node.id.slice(0, -1)}${((parseInt(before.node.id.at(-1)!, 16) + 15) % 16).toString(16)}`
   await client.call('notify', introduction(await deadNode(near)))
-  // A node that lives, under an id that is not its own; and a member at the address of another.
+  // A live node under an id that is not its own, and a member at another node's address.
   await client.call('notify', introduction({ id: near, address: ring.addresses[1]! }))
   await client.call('notify', introduction({ id: ring.ids[1]!, address: ring.addresses[2]! }))
   const { predecessor, successors } = await client.neighbours()
   expect([predecessor, successors]).toEqual([before.predecessor, before.successors])
-  // By hearsay neither: what somebody says of a member does not lead to another place.
+  // Nor indirectly: a third party's claim about a member does not change its address.
   await client.call('changed', { ...before, node: { id: ring.ids[1]!, address: ring.addresses[2]! } })
   const { owner } = await client.lookup(ring.ids[1]!)
   expect(owner).toEqual({ id: ring.ids[1], address: ring.addresses[1] })
 })
 
-test('a node that wants hashed ids takes nobody for a peer who chose one', async () => {
+test('a node that requires hashed ids rejects a peer that chose its id', async () => {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const self = { id: hashId(SPACE_160, server.address), address: server.address }
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, hashedIds: true }

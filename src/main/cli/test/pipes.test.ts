@@ -1,4 +1,4 @@
-/** Programs of ours whose reader has gone, whom a terminal stops, or whose folder has files named like commands. */
+/** Commands whose output has no reader, that are stopped with Ctrl+C, or that run beside files named like commands. */
 import { spawn, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
@@ -14,7 +14,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(outDir, { recursive: true, force: true }))
 
-/** Runs a command whose output nobody reads; resolves with its exit code and what it says of that. */
+/** Runs a command whose output has no reader; resolves with its exit code and error output. */
 function unread(args: string[]): Promise<{ code: number | null; errors: string }> {
   const child = spawn(process.execPath, [join(outDir, 'cli.cjs'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
   child.stdout.destroy()
@@ -32,7 +32,7 @@ test.each([
   expect(await unread(args)).toEqual({ code: EXIT.unread, errors: '' })
 })
 
-test('one Ctrl+C that comes twice, as npm passes it on, ends scenarios in order', async () => {
+test('one Ctrl+C that arrives twice, as npm forwards it, stops scenarios gracefully', async () => {
   const [short, long, report] = ['short.json', 'long.json', 'report.xml'].map((name) => join(outDir, name)) as [
     string,
     string,
@@ -43,12 +43,12 @@ test('one Ctrl+C that comes twice, as npm passes it on, ends scenarios in order'
   writeFileSync(long, JSON.stringify(scenario(600_000)))
   const child = spawn(process.execPath, [join(outDir, 'cli.cjs'), 'scenario', short, long, '--junit', report])
   const ended = new Promise((resolve) => child.on('close', resolve))
-  let said = ''
-  child.stdout.on('data', (chunk) => (said += String(chunk)))
-  await vi.waitFor(() => expect(said).toContain('passed'))
+  let output = ''
+  child.stdout.on('data', (chunk) => (output += String(chunk)))
+  await vi.waitFor(() => expect(output).toContain('passed'))
   child.kill('SIGINT')
   setTimeout(() => child.kill('SIGINT'), 50)
-  expect([await ended, said]).toEqual([EXIT.interrupted, expect.stringMatching(/\n1 passed, 0 failed, 1 stopped\n$/)])
+  expect([await ended, output]).toEqual([EXIT.interrupted, expect.stringMatching(/\n1 passed, 0 failed, 1 stopped\n$/)])
   expect(readFileSync(report, 'utf8')).toContain('one (real nodes')
 })
 

@@ -1,4 +1,4 @@
-/** A node in a process of its own, which hears of its faults over the line that it is observed by. */
+/** A node in its own process, which receives its faults over the observer connection. */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
@@ -17,7 +17,7 @@ import { SystemClock } from '../../host/system-clock'
 import { testNode } from '../../rpc/test/test-nodes'
 import { buildCli } from './built-cli'
 
-/** The faults of the node over there and of the one here: each process has a table of its own. */
+/** The faults of the remote node and of the local one. Each process has its own fault table. */
 class FaultsOfBoth implements FaultControl {
   readonly here: FaultTable
   readonly #line: RemoteNode
@@ -35,12 +35,12 @@ class FaultsOfBoth implements FaultControl {
     this.#faults = faults
     this.#seed = seed
     this.here.set(faults, seed)
-    await this.#tell()
+    await this.#send()
   }
 
   async watch(watch: MessageWatch): Promise<void> {
     this.#watches.push(watch)
-    await this.#tell()
+    await this.#send()
   }
 
   get heldMessages(): FaultControl['heldMessages'] {
@@ -49,8 +49,8 @@ class FaultsOfBoth implements FaultControl {
     return { views: this.#held, decide }
   }
 
-  /** What the node over there says. */
-  heard(batch: HostBatch): void {
+  /** The remote node's events. */
+  onBatch(batch: HostBatch): void {
     this.#held = foldHeld(this.#held, batch.held)
     for (const { name, ...message } of batch.hits ?? []) {
       const watch = this.#watches.find((one) => one.name === name)
@@ -59,14 +59,14 @@ class FaultsOfBoth implements FaultControl {
     }
   }
 
-  /** Everything goes its way again. */
+  /** Clears all faults. */
   async end(): Promise<void> {
     this.#watches = []
     await this.set([])
     await this.#line.call('decide', { held: null, decision: 'deliver', ms: 0 })
   }
 
-  async #tell(): Promise<void> {
+  async #send(): Promise<void> {
     const watches = this.#watches.map(({ name, message }) => ({ name, message, pauses: false, holds: true }))
     await this.#line.call('faults', { faults: [...this.#faults], seed: this.#seed, watches })
   }
@@ -76,7 +76,7 @@ let outDir: string
 let child: NodeChild
 let line: RemoteNode
 let there: { id: string; address: string }
-let hear: (batch: HostBatch) => void = () => undefined
+let onBatch: (batch: HostBatch) => void = () => undefined
 let pairs = 0
 
 beforeAll(async () => {
@@ -87,7 +87,7 @@ beforeAll(async () => {
   await child.running
   const zeroMs = performance.timeOrigin
   const credentials = Credentials.showing(child.token)
-  line = new RemoteNode({ address: there.address, credentials, zeroMs, batch: (batch) => hear(batch) })
+  line = new RemoteNode({ address: there.address, credentials, zeroMs, batch: (batch) => onBatch(batch) })
   await line.ready()
 })
 afterAll(async () => {
@@ -100,8 +100,8 @@ afterAll(async () => {
 faultContract('a node in another process', async (handlers): Promise<FaultyPair> => {
   const clock = new SystemClock()
   const faults = new FaultsOfBoth(line, new FaultTable(clock))
-  hear = (batch) => faults.heard(batch)
-  // The one over there stays; whom it asks is another one each time.
+  onBatch = (batch) => faults.onBatch(batch)
+  // The remote node is reused; its peer is new each time.
   const id = `9${++pairs}`.padEnd(40, '0')
   const node = await testNode(id, faultyHandler(handlers.b, id, faults.here, clock), { clock })
   const ping = async (timeoutMs: number): Promise<void> => {

@@ -1,4 +1,4 @@
-/** Two machines whose clocks are seconds apart, as a lab shows them that hears one of them late: causes before effects. */
+/** Two hosts whose clocks are seconds apart, one behind a slow link. The lab must still show causes before effects. */
 import { rm, writeFile } from 'node:fs/promises'
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { mintToken } from '../../rpc/security/ring-token'
 import { buildCli } from './built-cli'
 
 const SECRET = 'of-two-machines'
-/** What comes from the first machine is on its way for so long, ms; what goes there is not. */
+/** The delay of messages from the first host. Messages to it are not delayed. */
 const LATE_MS = 60
 
 let outDir: string
@@ -43,7 +43,7 @@ async function nodeAhead(aheadMs: number, ...args: string[]): Promise<string> {
   return (await child.listening).address
 }
 
-/** A way to the address on which answers take longer than questions, so that nobody can tell how far its clock is ahead. */
+/** A proxy that delays only replies, so that the clock offset cannot be measured correctly. */
 async function lopsidedLine(address: string): Promise<string> {
   const open = new Set<Socket>()
   const server = createServer((near) => {
@@ -61,7 +61,7 @@ async function lopsidedLine(address: string): Promise<string> {
   return `127.0.0.1:${(server.address() as { port: number }).port}`
 }
 
-test('no effect is shown before its cause, though one clock is ahead, one behind, and one line slow', async () => {
+test('no effect is shown before its cause, though one clock is ahead, one behind, and one link slow', async () => {
   const first = await nodeAhead(7000)
   const second = await nodeAhead(-4000, '--join', first)
   const program = { command: process.execPath, args: [] }
@@ -71,7 +71,7 @@ test('no effect is shown before its cause, though one clock is ahead, one behind
   const token = mintToken(SECRET, 'admin')
   const { nodes } = await ok(lab, 'ring.attach', { address: await lopsidedLine(first), token })
   await settled(lab, 2)
-  // Each range has both nodes as members: what was written before would be brought to the second one later.
+  // Wait until both nodes are members of each range; an earlier write would only be copied to the second one later.
   const members = () => nodes.flatMap((id) => (nodeOf(lab, id).views ?? []).map((view) => view.members.length))
   await expect.poll(members).toEqual([2, 2])
   const offsets = await Promise.all(nodes.map(async (node) => (await ok(lab, 'node.detail', { node })).process?.clock))
@@ -79,7 +79,7 @@ test('no effect is shown before its cause, though one clock is ahead, one behind
     offsets[nodes.findIndex((id) => nodeOf(lab, id).address === address)]!.aheadMs
   expect(Math.abs(ahead(second) + 4000)).toBeLessThan(1000)
 
-  // Each write is taken in by one of them and then by the other.
+  // Each write is applied by one node and then by the other.
   for (let i = 0; i < 40; i++)
     await ok(lab, 'key.put', { key: `k${i}`, value: { encoding: 'utf8', data: 'v' }, from: nodes[i % 2] })
   const written = (): Recorded[] =>

@@ -7,13 +7,16 @@ import { NodeProcess } from '../node/process'
 import { enrollOf, type RingFlags, ringCredentials } from '../commands/token'
 
 export interface CliRing {
-  /** `host:port` of each node, in the order in which they came. */
+  /** `host:port` of each node, in start order. */
   readonly addresses: readonly string[]
   readonly ids: readonly Id[]
   close(): Promise<void>
 }
 
-/** Starts `count` nodes, one after the other; all serve when it resolves. `observers`: what each asks of its own, in their order; `flags`: what the ring asks of its own. */
+/**
+ * Starts `count` nodes in turn and resolves when all serve. `observers` has each node's observer credentials; `flags`
+ * secures the ring.
+ */
 export async function cliRing(
   count: number,
   space: IdSpace = SPACE_160,
@@ -25,8 +28,8 @@ export async function cliRing(
     const credentials = ringCredentials(flags)
     const server = await RingServer.bind({ space, port: 0, credentials })
     const self = { id: hashId(space, server.address), address: server.address }
-    const asked = { credentials, observers: observers[i] ?? credentials, enroll: enrollOf(flags, credentials) }
-    const options = { space, successors: 8, stabilizeMs: 200, ...asked }
+    const security = { credentials, observers: observers[i] ?? credentials, enroll: enrollOf(flags, credentials) }
+    const options = { space, successors: 8, stabilizeMs: 200, ...security }
     const process = new NodeProcess(server, self, options, () => undefined)
     await process.start(nodes.map(({ id, address }) => ({ id, address })))
     nodes.push({ ...self, process })

@@ -1,4 +1,4 @@
-/** Runs commands inside a test: what they wrote, and their exit code. */
+/** Runs commands inside a test, and captures their output and exit code. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { runCommandLine } from '../run'
 
@@ -13,7 +13,7 @@ interface Written {
   err: string
 }
 
-/** Several commands may run at once: each hears of its own output. */
+/** Several commands may run at once, so each captures its own output. */
 const running = new AsyncLocalStorage<Written>()
 
 for (const [stream, name] of [
@@ -38,7 +38,7 @@ export function printed(command: Promise<Ran>): string {
   return outputs.get(command)?.out ?? ''
 }
 
-/** Runs one command to its end and gives what it wrote; bytes that are no text as Latin-1. */
+/** Runs a command to its end and returns its output. Binary output is decoded as Latin-1. */
 export function ran(...args: string[]): Promise<Ran> {
   const written: Written = { out: '', err: '' }
   const command = running.run(written, async () => {

@@ -5,7 +5,7 @@ import { parseOptions } from '../../startup/options'
 import { readTorture, TORTURE_OPTIONS } from '../verify/torture-options'
 import { report } from '../../verify/torture/report'
 
-test('the last answer of a key is judged by all that was acknowledged', () => {
+test('the final read of a key is checked against all acknowledged writes', () => {
   const written = { kind: 'write', value: '1', startMs: 0, endMs: 1 } as const
   const newer = { kind: 'write', value: '2', startMs: 2, endMs: 3 } as const
   const deleted = { kind: 'write', value: null, startMs: 4, endMs: 5 } as const
@@ -21,11 +21,11 @@ test('the last answer of a key is judged by all that was acknowledged', () => {
   expect(judgeKey('k', [written, newer, last('1')], true)).toMatchObject({
     staleReads: 1,
     linearizable: false,
-    detail: 'k: write 1 was read at 8 ms where write 2 was right'
+    detail: 'k: write 1 was read at 8 ms, expected write 2'
   })
 })
 
-test('the last lines say what counts, and a ring that does not come to rest has failed', () => {
+test('the summary has the counts, and a ring that does not settle has failed', () => {
   const history = [{ kind: 'write', value: '1', startMs: 0, endMs: 1 } as const]
   const clients = {
     keys: new Map([['k', { history, failingSinceMs: null, awayMs: 0 }]]),
@@ -46,7 +46,7 @@ test('the last lines say what counts, and a ring that does not come to rest has 
   }
   const { lines, failed } = report(outcome)
   expect(failed).toBe(false)
-  expect(lines.at(-3)).toMatch('1 verdicts on living nodes in 20000 calls, 0.50 in 10,000; 4 more')
+  expect(lines.at(-3)).toMatch('1 false suspicions in 20000 calls, 0.50 in 10,000; 4 more')
   expect(lines.slice(-2)).toEqual([
     'at rest 1.5 s after the last fault',
     '1 acknowledged, 0 lost, 0 stale, 0 non-linearizable, 0.0 s unavailable'

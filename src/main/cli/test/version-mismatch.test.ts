@@ -1,4 +1,4 @@
-/** Nodes of the releases before 0.2.0, whose hello says nothing of the release: neither side lets the other one in. */
+/** Nodes of releases before 0.2.0, whose hello has no release number. Neither side admits the other. */
 import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js'
 import type { sendUnaryData, ServerDuplexStream, ServerUnaryCall, StatusObject } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
@@ -20,10 +20,10 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close()
 })
 
-const sentence = (old: NodeRef, own: NodeRef): string =>
+const mismatch = (old: NodeRef, own: NodeRef): string =>
   `nodes of two releases: ${old.address} is of Torus Lab 0.1.0, ${own.address} of 0.2.0: install one release for all nodes of a ring`
 
-/** Says who it is, and answers a hello, as released nodes do. */
+/** Identifies itself and answers a hello, as those releases do. */
 async function releasedNode(): Promise<NodeRef> {
   const server = new Server()
   server.addService(rawService('Ring'), {
@@ -51,34 +51,34 @@ async function releasedNode(): Promise<NodeRef> {
   return self
 }
 
-test('joining by one ends with a sentence that names both', async () => {
+test('joining through one fails with a message that names both releases', async () => {
   const old = await releasedNode()
   const self = await deadNode(NEW)
-  await expect(findContacts([old.address], self, SPACE_160)).rejects.toThrow(sentence(old, self))
+  await expect(findContacts([old.address], self, SPACE_160)).rejects.toThrow(mismatch(old, self))
 })
 
-test('a node takes one for gone that it meets on its ring, and says why', async () => {
+test('a node treats one in its ring as dead, and prints why', async () => {
   const old = await releasedNode()
   const node = await testNode(
     NEW,
     pingHandler(() => node.ref)
   )
   closing.push(() => node.close())
-  const said: string[] = []
-  node.links.onOtherRelease = ({ message }) => said.push(message)
+  const messages: string[] = []
+  node.links.onOtherRelease = ({ message }) => messages.push(message)
   const call = node.links.call(old, 'neighbours', {}, 20_000)
-  await expect(call).rejects.toMatchObject({ code: 'off-ring', message: sentence(old, node.ref) })
-  expect(said).toEqual([sentence(old, node.ref)])
+  await expect(call).rejects.toMatchObject({ code: 'off-ring', message: mismatch(old, node.ref) })
+  expect(messages).toEqual([mismatch(old, node.ref)])
 })
 
-test('one that joins is refused with the sentence that its own program prints, and the node says it too', async () => {
+test('one that joins is refused with a message that its program prints, and the node prints it too', async () => {
   const node = await testNode(
     NEW,
     pingHandler(() => node.ref)
   )
   closing.push(() => node.close())
-  const said: string[] = []
-  node.links.onOtherRelease = ({ message }) => said.push(message)
+  const messages: string[] = []
+  node.links.onOtherRelease = ({ message }) => messages.push(message)
   const old = await deadNode(OLD)
   const client = new Client(node.ref.address, credentials.createInsecure())
   closing.push(() => client.close())
@@ -86,9 +86,9 @@ test('one that joins is refused with the sentence that its own program prints, a
   stream.on('error', () => undefined)
   const end = new Promise<StatusObject>((resolve) => stream.on('status', resolve))
   const frames = new FrameWriter(WIDTH)
-  // Before they join, released nodes ask so whether they may.
+  // Those releases send this request before they join.
   frames.hello(old, NEW, { vouch: 'nonce', release: '' })
   stream.write(frames.take())
-  expect(await end).toMatchObject({ code: status.FAILED_PRECONDITION, details: sentence(old, node.ref) })
-  expect(said).toEqual([sentence(old, node.ref)])
+  expect(await end).toMatchObject({ code: status.FAILED_PRECONDITION, details: mismatch(old, node.ref) })
+  expect(messages).toEqual([mismatch(old, node.ref)])
 })

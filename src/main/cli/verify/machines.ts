@@ -1,4 +1,4 @@
-/** `machines`: a ring over several hosts, which die, are cut off and restarted while clients write. */
+/** `machines`: runs a ring on several hosts, and kills, cuts off and restarts them while clients write. */
 import { execFile, spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -13,15 +13,15 @@ import { Writers } from '../../verify/netns/writers'
 const HOSTS = 4
 const REPLICAS = 3
 const SUCCESSORS = 8
-/** The ring has so long to be as it should be after each blow, ms. */
+/** Time limit for the ring to become ideal after each fault. */
 const IDEAL_WITHIN_MS = 60_000
-/** Longer than silence is waited for, so that the others go on without the host that is cut off. */
+/** Longer than the failure detector's timeout, so that the others carry on without the host that is cut off. */
 const CUT_MS = 8000
 const READ_WITHIN_MS = 20_000
-/** As long as a node may take to leave in order. */
+/** Time limit for a graceful leave. */
 const LEAVE_WITHIN = '60s'
 
-/** Namespaces of its own, which end with the command, and every process in them too. */
+/** `unshare` flags for private namespaces, which end with the command and take all their processes with them. */
 const SANDBOX = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
 const OPTIONS = {
@@ -58,12 +58,12 @@ async function run({ short = false, inside }: Values<typeof OPTIONS>): Promise<n
   return new Promise((resolve) => child.on('close', (code) => resolve(code ?? EXIT.failed)))
 }
 
-/** This program, as another process is started. */
+/** The command that starts this program again. */
 function program(): string[] {
   return [process.execPath, process.argv[1] as string]
 }
 
-/** What the system lacks, or null. */
+/** Why this system cannot create the hosts; null if it can. */
 async function whyNot(): Promise<string | null> {
   if (process.platform !== 'linux') return `no network namespaces on ${process.platform}`
   if (process.getuid?.() !== 0) return 'only root can create network namespaces'
@@ -100,7 +100,7 @@ async function play(short: boolean): Promise<number> {
   return lost.length === 0 && writers.acknowledged > 0 ? EXIT.done : EXIT.failed
 }
 
-/** Nodes at even distances, neighbours on different hosts: the copies of a record are then on as many hosts. */
+/** Spaces nodes evenly, with neighbours on different hosts, so that a record's replicas are all on different hosts. */
 function placed(count: number): NetnsHost[] {
   const step = (1n << BigInt(SPACE_160.bits)) / BigInt(count)
   return Array.from({ length: count }, (_, i) =>
@@ -108,7 +108,7 @@ function placed(count: number): NetnsHost[] {
   )
 }
 
-/** The ring as its hosts are: what is done to it, and how long it takes to be as it should be. */
+/** Injects faults into the hosts, and measures how long the ring takes to become ideal again. */
 class Ring {
   readonly #nodes: readonly NetnsHost[]
   #cut = 0
@@ -117,7 +117,7 @@ class Ring {
     this.#nodes = nodes
   }
 
-  /** Nodes that run, on hosts that are not cut off. */
+  /** Running nodes on hosts that are not cut off. */
   reachable(): NetnsHost[] {
     return this.#nodes.filter(({ child, host }) => child !== null && host !== this.#cut)
   }
@@ -149,12 +149,12 @@ class Ring {
     await this.#ideal(`host ${host} is healed`, performance.now())
   }
 
-  /** Restarts nodes, one after the other. */
+  /** Restarts nodes one at a time. */
   async roll(nodes: readonly NetnsHost[]): Promise<void> {
     const startedMs = performance.now()
     for (const node of nodes) {
       const code = await end(node, 'SIGTERM')
-      // What it could not hand over has copies elsewhere: the keys say in the end whether that was enough.
+      // Keys that it could not hand over have replicas elsewhere. The final read shows whether that was enough.
       if (code !== EXIT.done) printLine(`${node.address} exited before handing over all keys: ${node.lines.at(-1)}`)
       await this.#start(node)
       await this.#wait(node.address)
@@ -174,7 +174,7 @@ class Ring {
     printLine(`${what}: ring ideal after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
   }
 
-  /** Resolves when each node within reach names those that are next to it among them, and no others. */
+  /** Resolves when every reachable node points to exactly its neighbours among the reachable nodes. */
   async #wait(what: string): Promise<void> {
     const endMs = performance.now() + IDEAL_WITHIN_MS
     for (;;) {
@@ -186,7 +186,7 @@ class Ring {
   }
 }
 
-/** The first thing that is not as it should be, or null. */
+/** The first deviation from the ideal ring, or null. */
 async function wrongOf(nodes: readonly NetnsHost[]): Promise<string | null> {
   const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1))
   const at = (i: number): string => sorted[(i + sorted.length) % sorted.length]?.id as string

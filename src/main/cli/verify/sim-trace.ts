@@ -1,6 +1,6 @@
 /**
- * Trace files: a run's seed and its schedule of faults, with the hash of what happened. A schedule that was shrunk is no
- * longer what its seed stands for, so it can only be replayed from here.
+ * Trace files: a run's seed, fault schedule and trace hash. A shrunk schedule no longer follows from its seed, so it
+ * can only be replayed from a file.
  */
 import { z } from 'zod'
 import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MAX_TRACE_BYTES, MIN_RPC_TIMEOUT_MS } from '../../../shared/limits'
@@ -14,7 +14,7 @@ import { MAX_EVENTS, MAX_VIRTUAL_NODES } from './sim-options'
 
 const FORMAT = 'torus-lab-trace'
 const VERSION = 2
-/** Version 1 has another name for one kind. */
+/** Version 1 used another name for one kind. */
 const kind = z.preprocess((name) => (name === 'broken-link' ? 'broken-links' : name), z.enum(PLANNED_KINDS))
 
 const share = z.number().min(0).max(1)
@@ -26,7 +26,7 @@ const traceSchema = z.object({
   replicas: z.number().int().min(1).max(MAX_REPLICAS).default(1),
   places: z.number().int().min(1).max(MAX_VIRTUAL_NODES).default(1),
   clients: z.enum(CLIENTS).default('usual'),
-  /** Deadline of one call, ms. */
+  /** Timeout of one call. */
   rpcTimeoutMs: z.number().int().min(MIN_RPC_TIMEOUT_MS).max(MAX_RPC_TIMEOUT_MS).optional(),
   faults: z.array(
     z.object({
@@ -43,17 +43,17 @@ const traceSchema = z.object({
 })
 export type TraceFile = z.infer<typeof traceSchema>
 
-/** What a run was asked for with. */
-type Asked = Pick<TraceFile, 'events' | 'replicas' | 'places' | 'clients' | 'rpcTimeoutMs'>
+/** The options that a run was started with. */
+type TraceOptions = Pick<TraceFile, 'events' | 'replicas' | 'places' | 'clients' | 'rpcTimeoutMs'>
 
-/** Writes the run `result` that was asked for by these options. Throws FileError. */
-export function saveTrace(path: string, result: RunResult, asked: Asked): void {
+/** Writes a run and its options to a trace file. Throws FileError. */
+export function saveTrace(path: string, result: RunResult, options: TraceOptions): void {
   const { seed, faults, trace, failure } = result
   const file: TraceFile = {
     format: FORMAT,
     version: VERSION,
     seed,
-    ...asked,
+    ...options,
     faults: [...faults],
     trace,
     failure: failure && failure.predicate
@@ -61,7 +61,7 @@ export function saveTrace(path: string, result: RunResult, asked: Asked): void {
   writeNamed(path, `${JSON.stringify(file, null, 2)}\n`)
 }
 
-/** Reads a trace file; throws OptionError that names what is wrong with it. */
+/** Reads a trace file. Throws OptionError if it is invalid. */
 export function loadTrace(path: string): TraceFile {
   let content: unknown
   try {

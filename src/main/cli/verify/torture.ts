@@ -1,4 +1,4 @@
-/** `torture`: a ring of real nodes under churn and clients, and what became of every acknowledged write. */
+/** `torture`: runs real nodes under churn while clients read and write, and checks every acknowledged write. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inArc, shortId, SPACE_160 } from '../../../shared/ids'
@@ -19,7 +19,7 @@ import { readTorture, TORTURE_NOTES, TORTURE_OPTIONS, type TortureOptions } from
 import { type TortureOutcome, report, type QuietPhase } from '../../verify/torture/report'
 import { Verdicts } from '../../verify/torture/false-suspicions'
 
-/** The ring has so long to come to rest, and each key to answer then, ms. */
+/** Time limits for the ring to settle, and then for each key to answer. */
 const QUIET_LIMIT_MS = 60_000
 const READ_LIMIT_MS = 15_000
 
@@ -42,7 +42,7 @@ async function run(options: TortureOptions): Promise<number> {
   }
 }
 
-/** Tortures the ring of an empty lab, and says what came of it. Throws when it does not come up. */
+/** Runs the test in an empty lab and returns the report. Throws if the ring does not start. */
 async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<typeof report>> {
   const random = (of: string): SimRandom => new SimRandom(`${options.seed}/torture/${of}`)
   const verdicts = new Verdicts()
@@ -72,15 +72,15 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
 }
 
 /**
- * What the lab itself says became of each key that it ever counted as lost, and of the range of each key of which the copies
- * went with too many members. Kept up to date until `stop` is called.
+ * Collects the lab's own explanation for each key that it counted as lost, or whose range lost too many members, until
+ * `stop` is called.
  */
 function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcome['losses']; stop: () => void } {
   const losses = new Map<string, Set<string>>()
   const note = (key: string, text: string): void =>
     void losses.set(key, (losses.get(key) ?? new Set<string>()).add(text))
   const ids = Array.from(keys, (key) => [key, hashId(SPACE_160, key)] as const)
-  const look = async (): Promise<void> => {
+  const refresh = async (): Promise<void> => {
     const reply = await labClient(lab).call('losses.list', { limit: 1000 })
     if (!reply.ok) return
     for (const { key, node, cause, atMs } of reply.value.rows)
@@ -88,7 +88,7 @@ function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcom
   }
   const stop = lab.subscribe((update) => {
     if (update.kind !== 'batch') return
-    if (update.events.some((event) => event.type === 'keys-lost')) void look()
+    if (update.events.some((event) => event.type === 'keys-lost')) void refresh()
     for (const event of update.events) {
       if (event.type !== 'view-changed' || !event.lossy) continue
       const text = `too many members of (${shortId(event.start)}, ${shortId(event.end)}] gone at ${Math.round(event.atMs)} ms`
@@ -98,7 +98,7 @@ function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcom
   return { losses, stop }
 }
 
-/** Resolves when every list, predecessor, finger and range is right, or when that takes too long. */
+/** Resolves when all successor lists, predecessors, fingers and ranges are correct, or on timeout. */
 async function untilQuiet(lab: Lab, sinceMs: number): Promise<QuietPhase> {
   for (;;) {
     const { health, transfers } = lab.model.state()
@@ -106,14 +106,14 @@ async function untilQuiet(lab: Lab, sinceMs: number): Promise<QuietPhase> {
     const tookMs = performance.now() - sinceMs
     if (health.joining + health.behind.length + moving === 0) return { tookMs, missing: null }
     if (tookMs > QUIET_LIMIT_MS) {
-      const missing = `${health.behind.length} nodes behind, ${health.joining} joining, ${moving} ranges on their way`
+      const missing = `${health.behind.length} nodes behind, ${health.joining} joining, ${moving} ranges in transfer`
       return { tookMs, missing }
     }
     await pause(20)
   }
 }
 
-/** Whether the key answered. */
+/** Whether the key could be read within the time limit. */
 async function lastRead(clients: Clients, key: string): Promise<boolean> {
   const endMs = performance.now() + READ_LIMIT_MS
   while (performance.now() < endMs) {

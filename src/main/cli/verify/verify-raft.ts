@@ -1,9 +1,9 @@
-/** `verify --group`: the exhaustive check of Raft, from the command line. */
+/** `verify --group`: model-checks Raft exhaustively. */
 import { checkGroup } from '../../model-check/raft/check'
 import { type Budget, NOTHING } from '../../model-check/raft/world'
 import { MAX_STATES, verifyAll } from './verify-runs'
 
-/** What may happen in each run, after somebody has stood for election. */
+/** The event budget of each run, which starts once a member has become a candidate. */
 const RUNS: readonly Budget[] = [
   { ...NOTHING, terms: 2, crashes: 1 },
   { ...NOTHING, terms: 2, wipes: 1 },
@@ -24,7 +24,7 @@ export function verifyGroup({ nightly, json }: { readonly nightly: boolean; read
     {
       budgets: nightly ? [...RUNS, ...NIGHTLY] : RUNS,
       check: (budget) => checkGroup({ budget, after: ['a stands'], maxStates: MAX_STATES }),
-      of: 'a group of three'
+      of: 'a Raft group of three'
     },
     json
   )

@@ -1,4 +1,4 @@
-/** Exhaustive checks one after the other, each with what may happen in it, as the command line tells of them. */
+/** Runs a series of exhaustive checks and prints their reports. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
 import { print } from '../../startup/pipes'
 import type { Exploration } from '../../model-check/explore'
@@ -7,14 +7,14 @@ interface Runs<Run, Report extends { readonly outcome: string }> {
   readonly runs: readonly Run[]
   readonly codes: Readonly<Record<Report['outcome'], number>>
   check(run: Run): Report
-  /** What `--json` says of it, beside the time that it took. */
+  /** The run's `--json` report, without its duration. */
   toJson(run: Run, report: Report): object
   describe(run: Run, report: Report, tookMs: number): readonly string[]
 }
 
-/** Runs them until one is not clean, prints their figures, and returns the exit code. */
+/** Runs the checks until one is not clean, prints their figures, and returns the exit code. */
 export function verifyRuns<Run, Report extends { readonly outcome: string }>(
-  { runs, codes, check, toJson: plain, describe }: Runs<Run, Report>,
+  { runs, codes, check, toJson, describe }: Runs<Run, Report>,
   json: boolean
 ): number {
   const reports: object[] = []
@@ -23,7 +23,7 @@ export function verifyRuns<Run, Report extends { readonly outcome: string }>(
     const began = performance.now()
     const report = check(run)
     const tookMs = Math.round(performance.now() - began)
-    reports.push({ ...plain(run, report), tookMs })
+    reports.push({ ...toJson(run, report), tookMs })
     if (!json) print(`${describe(run, report, tookMs).join('\n  ')}\n\n`)
     code = codes[report.outcome as Report['outcome']]
     if (code !== EXIT.done) break
@@ -33,15 +33,15 @@ export function verifyRuns<Run, Report extends { readonly outcome: string }>(
 }
 
 interface Explorations<Budget, Report extends Exploration> {
-  /** What may happen in each run. */
+  /** The event budget of each run. */
   readonly budgets: readonly Budget[]
   readonly check: (budget: Budget) => Report
   readonly of: string
-  /** What there is to count beside states and transitions. */
+  /** Further counts to print after states and transitions. */
   readonly counted?: (report: Report) => string
 }
 
-/** The same for what is explored up to a bound: to come to that is no flaw. */
+/** Like `verifyRuns`, for bounded searches: reaching the bound is not a failure. */
 export function verifyAll<Budget extends object, Report extends Exploration>(
   { budgets, check, of, counted = () => '' }: Explorations<Budget, Report>,
   json: boolean
@@ -55,7 +55,7 @@ export function verifyAll<Budget extends object, Report extends Exploration>(
         ? []
         : [`broken: ${broken}`, `shortest schedule (${schedule.length}): ${schedule.join(' · ')}`]),
       outcome === 'undecided'
-        ? `ended at its bound of ${count(MAX_STATES)} states: nothing is broken in any schedule of up to ${steps} steps`
+        ? `stopped at the bound of ${count(MAX_STATES)} states: no violation in any schedule of up to ${steps} steps`
         : outcome
     ]
   }
@@ -66,15 +66,15 @@ export function verifyAll<Budget extends object, Report extends Exploration>(
   )
 }
 
-/** What may happen, by name and number; what may not is left out. */
+/** Lists the nonzero entries of a budget. */
 function allowedBy(budget: object): string {
   return Object.entries(budget)
     .flatMap(([what, most]) => (most > 0 ? [`${what} ${most}`] : []))
     .join(', ')
 }
 
-/** More states than this are not looked at in one run: each of the larger ones ends after some minutes. */
+/** The bound on states per run, which ends the larger runs after a few minutes. */
 export const MAX_STATES = 200_000
 
-/** A number as people read it. */
+/** Formats a number with thousands separators. */
 export const count = (value: number): string => value.toLocaleString('en-US')

@@ -1,10 +1,10 @@
-/** `verify --views`: the exhaustive check of the change of views, from the command line. */
+/** `verify --views` and `--handoff`: model-checks view changes exhaustively. */
 import { checkViews } from '../../model-check/views/check'
 import type { Budget } from '../../model-check/views/world'
 import { count, MAX_STATES, verifyAll } from './verify-runs'
 
 const NOTHING: Budget = { changes: 0, writes: 0, crashes: 0, restarts: 0, losses: 0 }
-/** What may happen in each run; together they take about a minute. */
+/** The event budget of each run. Together they take about a minute. */
 const RUNS: readonly Budget[] = [
   { ...NOTHING, changes: 1, writes: 1 },
   { ...NOTHING, changes: 1, writes: 1, losses: 1 },
@@ -19,7 +19,7 @@ const NIGHTLY: readonly Budget[] = [
 ]
 
 interface ViewsOptions {
-  /** Copies of the key. */
+  /** Replication factor. */
   readonly copies: number
   readonly nightly: boolean
   readonly json: boolean

@@ -7,6 +7,7 @@ test.each([
   [['--mutant', 'adopt-everything'], 'unknown mutant: adopt-everything'],
   [['--ids', '12'], '--ids is not a whole number from 3 to 6: 12'],
   [['--r', '5'], '--r is not a whole number from 1 to 4: 5'],
+  [['-r', '9'], '--r is not a whole number from 1 to 4: 9'],
   [['--guard', 'none'], '--guard is not one of principals, window, invariant, joins: none'],
   [['--start', '0,0,1'], '--start names a node twice: 0,0,1'],
   [['--start', '0'], 'start has fewer than r + 1 nodes, which needs --guard joins: 0']

@@ -14,7 +14,7 @@ import { MUTANTS } from '../../model-check/mutants/ring'
 
 const OPTIONS = {
   ids: valued('N', 'size of the id space, 3 to 6 (default: 5)'),
-  r: valued('N', 'length of the successor list, 1 to 4 and less than --ids (default: 2)'),
+  r: valued('N', 'length of the successor list, 1 to 4 and less than --ids (default: 2)', { short: 'r' }),
   guard: valued('GUARD', 'when nodes may fail: principals, window, invariant, joins, or both (principals and window)'),
   network: valued('KIND', "how notifications travel: slot (Zave's model) or queue (as the implementation sends them)"),
   start: valued('A,B,C', 'nodes of the initial ideal ring; fewer than r + 1 need --guard joins (default: 0,1,3)'),
