@@ -1,7 +1,7 @@
 /**
- * The exhaustive check: breadth-first over everything that may happen from an Ideal ring, so that the first violation found
- * has the shortest schedule; then backwards from the quiet Ideal states along repair steps, to find the states that repair
- * alone cannot bring back.
+ * The exhaustive model checker for the ring. A breadth-first search from an Ideal ring checks safety, so the first
+ * violation has the shortest schedule. A backward search along repair steps from the quiescent Ideal states checks
+ * liveness: it finds the states from which repair alone cannot recover.
  */
 import type { IdSpace } from '../../shared/ids'
 import type { Predicate } from '../invariants/predicates'
@@ -17,32 +17,32 @@ export interface CheckOptions {
   readonly r: number
   readonly guard: Guard
   readonly network?: Network
-  /** Numbers of the nodes of the Ideal ring to start from; by default r + 1 of them, not all in a row if there is room. */
+  /** The nodes of the initial Ideal ring. Default: r + 1 nodes, with a gap if the circle is large enough. */
   readonly start?: readonly number[]
   readonly rules?: Rules
-  /** Gives up, undecided, when more states than this are found. */
+  /** The search ends undecided after this many states. */
   readonly maxStates?: number
 }
 
 export type CheckOutcome = 'clean' | 'safety' | 'liveness' | 'crash' | 'undecided'
 
-/** A predicate that does not hold, and the nodes that break it. */
+/** A violated predicate and the nodes that violate it. */
 export interface PredicateFailure {
   readonly predicate: Predicate | PredecessorPredicate
   readonly nodes: readonly string[]
 }
 
-/** One line of a schedule, as people write it: `stabilize 2`, `join 4@3`. */
+/** One line of a schedule: `stabilize 2`, `join 4@3`. */
 export type Step = string
 
 export interface CheckReport {
   readonly outcome: CheckOutcome
   readonly states: number
   readonly transitions: number
-  /** States in which the ring is Ideal, and those of them with nothing under way. */
+  /** The number of Ideal states, and of those among them with nothing in flight. */
   readonly ideal: number
   readonly quietIdeal: number
-  /** States from which repair alone cannot reach Ideal; counted only when no safety predicate was broken. */
+  /** The number of states from which repair alone cannot reach Ideal. Counted only if safety holds. */
   readonly stuck: number
   readonly broken: readonly PredicateFailure[]
   /** The shortest schedule to the violation, and the ring that it leads to. */
@@ -56,13 +56,13 @@ export function smallSpace(ids: number): IdSpace {
   return { bits: Math.ceil(Math.log2(ids)), size: BigInt(ids), digits: 1 }
 }
 
-/** r + 1 nodes with a gap after the second, if the circle has room for one: {0, 1, 3} for r = 2 and 5 ids. */
+/** r + 1 nodes, with a gap after the second if the circle is large enough: {0, 1, 3} for r = 2 and 5 ids. */
 export function defaultStart(ids: number, r: number): number[] {
   const gap = ids > r + 1 ? 1 : 0
   return Array.from({ length: r + 1 }, (_, i) => (i < 2 ? i : i + gap))
 }
 
-/** Checks the rules exhaustively. Stops at the first broken safety predicate. */
+/** Checks the rules exhaustively. Stops at the first safety violation. */
 export function check(options: CheckOptions): CheckReport {
   const moves = new Moves(smallSpace(options.ids), options.r, options.rules ?? CORRECT_RULES)
   const start = options.start ?? defaultStart(options.ids, options.r)
@@ -74,7 +74,7 @@ class Search {
   readonly #maxStates: number
   readonly #seen = new StateSet()
   readonly #parents = new Uint32List()
-  /** Repair edges of state i: from `#offsets[i]` on. */
+  /** The repair edges of state i start at `#offsets[i]`. */
   readonly #edges = new Uint32List()
   readonly #offsets = new Uint32List()
   #transitions = 0
@@ -128,7 +128,7 @@ class Search {
     })
   }
 
-  /** Which states can reach a quiet Ideal ring by repair alone: all of them, if the protocol is right. */
+  /** Checks liveness: repair alone must be able to reach a quiescent Ideal ring from every state. */
   #progress(): CheckReport {
     const states = this.#seen.size
     this.#offsets.push(this.#edges.length)
@@ -212,7 +212,7 @@ class Search {
   }
 }
 
-/** The edges by their target. */
+/** Indexes the edges by target. */
 function reversed(
   edges: Uint32List,
   offsets: Uint32List,

@@ -1,4 +1,4 @@
-/** Looks at everything that may happen, breadth-first, so that the first violation has the shortest schedule. */
+/** A generic breadth-first search of a model's states, so that the first violation has the shortest schedule. */
 import { Names } from './names'
 
 export interface Move<W> {
@@ -8,7 +8,7 @@ export interface Move<W> {
 
 export interface Model<W> {
   movesFrom(world: W): readonly Move<W>[]
-  /** Why what must hold in every state does not; empty when it does. */
+  /** Describes the violated invariant; empty if all hold. */
   brokenIn(world: W): string
 }
 
@@ -16,18 +16,18 @@ export interface Exploration {
   readonly outcome: 'clean' | 'safety' | 'crash' | 'undecided'
   readonly states: number
   readonly transitions: number
-  /** Every schedule of so many steps was looked at; counted only where the bound ended the search. */
+  /** The depth up to which all schedules were explored. Meaningful only if the state limit ended the search. */
   readonly steps: number
-  /** What is broken, in words; empty when nothing is. */
+  /** Describes the violation; empty if there is none. */
   readonly broken: string
   /** The shortest schedule to the violation. */
   readonly schedule: readonly string[]
 }
 
-/** What a move throws that itself breaks what must hold. */
+/** Thrown by a move that itself violates an invariant. */
 export class Counterexample extends Error {}
 
-/** The moves that led to a state, the last one first. */
+/** The moves that led to a state, as a linked list from the last one back. */
 interface Way {
   readonly name: string
   readonly before: Way | null
@@ -38,7 +38,7 @@ interface Seen<W> {
   readonly path: Way | null
 }
 
-/** Ends at the first broken predicate, or undecided when more than `maxStates` are found. */
+/** Stops at the first violation, or undecided after `maxStates` states. */
 export function explore<W extends object>(model: Model<W>, first: W, maxStates: number): Exploration {
   const names = new Names()
   const known = new Set([names.of(first)])
@@ -49,7 +49,7 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
     for (let way = at; way !== null; way = way.before) schedule.unshift(way.name)
     return { outcome, states: known.size, transitions, steps, broken, schedule }
   }
-  // One step after the other: of those that are done only their names are kept, and the ways that lead further.
+  // Search layer by layer. Of finished layers, only the state keys and the paths that continue stay in memory.
   for (let layer: Seen<W>[] = [{ world: first, path: null }]; layer.length > 0; steps++) {
     const following: Seen<W>[] = []
     for (const { world, path: way } of layer) {
@@ -73,7 +73,7 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
   return report('clean')
 }
 
-/** The world after moves by their names: a search that begins later gets further. */
+/** Applies moves by name, so that a search can start deeper in the state space. */
 export function played<W>(model: Model<W>, first: W, names: readonly string[]): W {
   return names.reduce((world, name) => {
     const moves = model.movesFrom(world)

@@ -1,6 +1,6 @@
 /**
- * How many states each check of the unchanged protocol visits. The first two agree with an independent model of the same
- * protocol (docs/protocol.md §2); the others were found by this checker. docs/performance.md has the same table.
+ * The number of states that each check of the correct protocol visits. The first two match an independent model
+ * (docs/protocol.md §2); the others come from this checker. docs/performance.md has the same table.
  */
 import type { Guard, Network } from './ring-model'
 
@@ -15,7 +15,7 @@ const COUNTS: ReadonlyMap<string, number> = new Map([
   ['6/3/0,1,3,4/principals/slot', 15_214_017]
 ])
 
-/** The number of states that this check is known to visit, or undefined when nobody has counted. */
+/** The known state count of this configuration, or undefined if none is on record. */
 export function knownCount(
   ids: number,
   r: number,

@@ -1,6 +1,6 @@
 /**
- * What single nodes may look like, numbered. A node of a checked ring is a small code: 0 when it is dead, else an index
- * into this table of beliefs and of the question that it is waiting for.
+ * Interns the local states of a node. In a checked ring each node is a small code: 0 if it is dead, otherwise an index
+ * into this table of its pointers and its pending query.
  */
 import type { RingState } from '../chord/ring/steps'
 import { type Id, type IdSpace, nextId } from '../../shared/ids'
@@ -9,20 +9,20 @@ import { type Id, type IdSpace, nextId } from '../../shared/ids'
 export const CODE_BITS = 10
 export const MAX_CODES = 1 << CODE_BITS
 
-/** Marks "no node" where a node's number is expected. */
+/** Stands for "no node" in place of a node's number. */
 export const NO_NODE = -1
 
-/** The table of one node. */
+/** The local states of one node. */
 export class Locals {
-  /** By code; the entry of code 0 is never read. */
+  /** By code. The entry for code 0 is never read. */
   readonly states: RingState[] = []
-  /** By code: whom the node asks next (step 2), or NOBODY. */
+  /** By code: the peer to query next (step 2), or NO_NODE. */
   readonly nextPeer: number[] = []
-  /** By code: the node at the head of the list. */
+  /** By code: the first successor. */
   readonly head: number[] = []
-  /** By code: the predecessor, NOBODY when a mutant unset it. */
+  /** By code: the predecessor, or NO_NODE if a mutant unset it. */
   readonly pred: number[] = []
-  /** By code: number of the successor list alone. */
+  /** By code: a number that identifies the successor list alone. */
   readonly shape: number[] = []
   readonly #codes = new Map<string, number>()
   readonly #shapes = new Map<string, number>()
@@ -33,7 +33,7 @@ export class Locals {
     this.#push({ self: ids[self]!, succ: [], pred: ids[self]! }, NO_NODE)
   }
 
-  /** The code of these beliefs and this question. Throws RangeError when there are too many. */
+  /** The code for these pointers and this pending query. Throws RangeError if the table is full. */
   code(state: RingState, asking: number): number {
     const key = `${state.succ.join()}/${state.pred}/${asking}`
     const known = this.#codes.get(key)

@@ -1,6 +1,6 @@
 /**
- * The protocol's steps as a table over small numbers: each distinct call of a rule is made once and remembered. Nothing
- * about the protocol is decided here; every entry comes from the rules.
+ * Memoizes the protocol's steps as tables over node codes, so that each distinct call of a rule runs once. No protocol
+ * logic lives here: every entry comes from the rules.
  */
 import type { RingState, Stepped } from '../chord/ring/steps'
 import type { Id, IdSpace } from '../../shared/ids'
@@ -16,7 +16,7 @@ export class RuleCrash extends Error {
   }
 }
 
-/** A step broke a predicate over steps, not over states. */
+/** A step violated a predicate on transitions, as opposed to one on states. */
 export class StepFault extends Error {
   readonly predicate: PredecessorPredicate
   readonly node: number
@@ -31,11 +31,11 @@ export class StepFault extends Error {
   }
 }
 
-/** What a node's step leads to: its next code, and whom it then notifies (NOBODY: no one). */
+/** The result of a step: the node's next code, and the node that it notifies (or NO_NODE). */
 export interface Move {
   readonly code: number
   readonly notify: number
-  /** The head was dead: the operation goes on with the new head. */
+  /** The first successor was dead, so the operation continues with the next. */
   readonly retry: boolean
 }
 
@@ -68,7 +68,7 @@ export class Moves {
     this.#join = tables(MAX_CODES * n)
   }
 
-  /** stabilize, step 1: `node` asks its head, whose code is `peer` (0: dead). */
+  /** stabilize, step 1: `node` queries its first successor, whose code is `peer` (0: dead). */
   stabilize(node: number, code: number, peer: number): Move {
     const table = this.#stabilize[node]!
     let known = table[code * MAX_CODES + peer]!
@@ -83,7 +83,7 @@ export class Moves {
     return this.#moves[known]!
   }
 
-  /** stabilize, step 2: `node` asks the one that it meant to ask, whose code is `peer` (0: dead). */
+  /** stabilize, step 2: `node` queries the peer chosen in step 1, whose code is `peer` (0: dead). */
   queryPeer(node: number, code: number, peer: number): Move {
     const table = this.#ask[node]!
     let known = table[code * MAX_CODES + peer]!
@@ -130,7 +130,7 @@ export class Moves {
     return table[at]!
   }
 
-  /** The code of `node` after it looked whether its predecessor lives; its own code when the rules have no such timer. */
+  /** The code of `node` after it checked its predecessor; unchanged if the rules have no such timer. */
   checkPredecessor(node: number, code: number, predecessorAlive: boolean): number {
     const check = this.rules.checkPredecessor
     if (check === undefined) return code
@@ -142,7 +142,7 @@ export class Moves {
     return locals.code(state, locals.nextPeer[code]!)
   }
 
-  /** The same beliefs, no question open. */
+  /** The code with the same pointers and no pending query. */
   idle(node: number, code: number): number {
     const locals = this.nodes[node]!
     return locals.nextPeer[code] === NO_NODE ? code : locals.code(locals.states[code]!, NO_NODE)

@@ -1,6 +1,6 @@
 /**
- * A short name for each state, the same for equal ones. Most moves leave most of a state as it is, object for object: so each
- * object is looked through once, and stands as a number in the names of those that hold it.
+ * Gives each state a short key that equal states share. Most moves reuse most objects of a state, so each object is
+ * traversed once and then appears as a number in the keys of its parents.
  */
 export class Names {
   readonly #numbers = new Map<string, number>()
@@ -14,7 +14,7 @@ export class Names {
     return text
   }
 
-  /** The first object that was equal to this one: states that share their parts are named sooner. */
+  /** Interns `part`: states that share their parts are faster to key. */
   first<T extends object>(part: T): T {
     const number = this.#numberOf(part)
     const first = this.#firsts.get(number) ?? part

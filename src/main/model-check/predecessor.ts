@@ -1,6 +1,6 @@
 /**
- * What a step may do to a predecessor. I1 to D7 speak of successors only, so that a fault of predecessors could pass them
- * by; yet a node serves the keys from its predecessor on, and docs/protocol.md §2 says how the pointer moves.
+ * Predicates on how a step may change a predecessor (docs/protocol.md §2). I1 to D7 cover only successors and could
+ * miss a predecessor bug, which matters because a node serves the keys from its predecessor on.
  */
 import type { RingState } from '../chord/ring/steps'
 import { between } from '../../shared/ids'
@@ -19,7 +19,7 @@ export function brokenByJoin(joined: RingState): PredecessorPredicate | undefine
   return joined.pred !== head && between(joined.pred, joined.self, head) && isSet(joined) ? undefined : 'P1'
 }
 
-/** P1 and P2 over a step: the predecessor stays set, and a live one only gives way to a nearer one. */
+/** P1 and P2 for a step: the predecessor stays set, and a live one is replaced only by a closer one. */
 export function brokenByStep(
   before: RingState,
   after: RingState,

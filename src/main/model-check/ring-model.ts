@@ -1,12 +1,12 @@
 /**
- * The whole ring as a state machine: every node's code, the notifications under way, and what may happen next. One step
- * of one node, one arrival, one join or one failure at a time, in every order.
+ * The whole ring as a state machine: each node's code, the notifications in flight, and the enabled actions. Steps,
+ * deliveries, joins and failures are interleaved in every order.
  *
- * The granularity is that of Zave's Alloy model (correctChord.als, 2016): a query with its update is one atomic step; step
- * 2 of stabilize and rectify are steps of their own, so that anything may come between; a node that is asking or has been
- * notified finishes that first. `slot` is her network exactly: a node holds one open thing, and a notification takes its
- * place, whatever it was; an operation that found its head dead ends there and notifies the new head. `queue` is closer to
- * our driver: notifications wait side by side, disturb no question, and a dead head is simply followed by another try.
+ * The granularity follows Zave's Alloy model (correctChord.als, 2016). A query and its update are one atomic step. Step
+ * 2 of stabilize and rectify are separate steps, so anything may happen before them, but a node with a pending query or
+ * notification finishes that first. `slot` is exactly her network: a node has one pending item, which any notification
+ * replaces, and an operation that finds its head dead ends by notifying the new head. `queue` is closer to our driver:
+ * notifications wait side by side without disturbing a query, and a dead head just leads to a retry.
  */
 import { brokenSafety, type Broken, idealRing, principals, type RingView } from '../invariants/predicates'
 import type { Belief } from '../invariants/predicates'
@@ -15,23 +15,25 @@ import type { Moves } from './moves'
 
 /** When a node may fail (docs/protocol.md §2). */
 export type Guard =
-  /** Zave's precondition: everyone else keeps a live successor, and a principal fails only if more than r + 1 are there. */
+  /** Zave's precondition: all others keep a live successor, and a principal fails only if there are more than r + 1. */
   | 'principals'
-  /** At most r − 1 failures between Ideal states; afterwards r + 1 principals are left, but live successors are not asked for. */
+  /**
+   * At most r − 1 failures between Ideal states. r + 1 principals must remain, but live successors are not required.
+   */
   | 'window'
   /** I1 and I2 hold afterwards. Weaker than `principals`: a failing node may make another one principal. */
   | 'invariant'
-  /** Nobody fails. The one guard for a start with fewer than r + 1 nodes, where only reaching Ideal is asked for. */
+  /** No node fails. The only guard for a start with fewer than r + 1 nodes, where only reaching Ideal is checked. */
   | 'joins'
 
 export const GUARDS: readonly Guard[] = ['principals', 'window', 'invariant', 'joins']
 
-/** How notifications travel. */
+/** How notifications are delivered. */
 export type Network = 'slot' | 'queue'
 export const NETWORKS: readonly Network[] = ['slot', 'queue']
 
 export type ActionKind = 'stabilize' | 'ask' | 'rectify' | 'check' | 'join' | 'fail'
-/** Called for each thing that may happen; the state after it is in `model.next`. */
+/** Called for each enabled action. The resulting state is in `model.next`. */
 export type Visit = (kind: ActionKind, node: number, peer: number) => void
 
 interface Verdict {
@@ -46,7 +48,7 @@ const FAILURES_SHIFT = CODE_BITS * 3
 const CODE_MASK = MAX_CODES - 1
 
 export class RingModel {
-  /** The state being looked at. */
+  /** The current state. */
   readonly codes: Int32Array
   inbox = 0
   failures = 0
@@ -73,7 +75,7 @@ export class RingModel {
     this.#pack(0)
   }
 
-  /** Takes a packed state up. */
+  /** Unpacks a state and makes it current. */
   load(a: number, b: number, c: number): void {
     const codes = this.codes
     codes[0] = a & CODE_MASK
@@ -86,7 +88,7 @@ export class RingModel {
     this.inbox = c
   }
 
-  /** The beliefs of the live nodes of the state being looked at. */
+  /** The pointers of the live nodes in the current state. */
   view(): RingView {
     const ring = new Map<string, Belief>()
     for (let i = 0; i < this.#n; i++) {
@@ -100,7 +102,7 @@ export class RingModel {
     return this.#verdict().broken
   }
 
-  /** Whether the ring is Ideal, whatever may still be under way. */
+  /** Whether the ring is Ideal, regardless of what is in flight. */
   isIdeal(): boolean {
     const wanted = this.#ideal[this.#liveMask()]!
     for (let i = 0; i < this.#n; i++) {
@@ -110,14 +112,14 @@ export class RingModel {
     return true
   }
 
-  /** Ideal, with no question open and no notification under way. */
+  /** Whether the ring is Ideal with no pending query or notification. */
   isQuietIdeal(): boolean {
     if (this.inbox !== 0) return false
     const wanted = this.#ideal[this.#liveMask()]!
     return this.codes.every((code, i) => code === 0 || code === wanted[i])
   }
 
-  /** Visits what repair may do next: everything but joins and failures. */
+  /** Visits the enabled repair actions: everything except joins and failures. */
   repairs(visit: Visit): void {
     for (let node = 0; node < this.#n; node++) {
       if (this.codes[node] === 0) continue
@@ -127,7 +129,7 @@ export class RingModel {
     }
   }
 
-  /** Visits the joins and failures that may come next. */
+  /** Visits the enabled joins and failures. */
   churn(visit: Visit): void {
     for (let node = 0; node < this.#n; node++) {
       if (this.codes[node] === 0) this.#joins(node, visit)
@@ -135,7 +137,7 @@ export class RingModel {
     }
   }
 
-  /** Candidates whose notification waits at `node`, as bits. */
+  /** The senders of the notifications pending at `node`, as a bit mask. */
   inboxOf(node: number): number {
     const width = this.#n - 1
     const row = (this.inbox >>> (node * width)) & ((1 << width) - 1)
@@ -159,7 +161,7 @@ export class RingModel {
     }
   }
 
-  /** Sets a node's code, delivers its notification, packs, and puts all back. */
+  /** Sets a node's code, delivers its notification, packs the result, and restores the current state. */
   #apply(node: number, before: number, after: number, notify: number): void {
     const inbox = this.inbox
     this.codes[node] = after

@@ -1,6 +1,4 @@
-/**
- * The steps that a check enumerates: those of the protocol core, unchanged, or a mutant of them.
- */
+/** The steps that the checker enumerates: those of the protocol core, either unchanged or mutated. */
 import {
   type NeighboursReply,
   join,
@@ -20,11 +18,11 @@ export interface Rules {
   stabilizeFromPredecessor(state: RingState, peer: Id, answer: NeighboursReply, r: number): Stepped
   rectifyNeedsPing(state: RingState, candidate: Id): boolean
   rectify(state: RingState, candidate: Id, predecessorAlive: boolean): RingState
-  /** A timer that looks whether the predecessor lives. The 2001 protocol has one; the corrected protocol does not. */
+  /** A periodic liveness check of the predecessor. The 2001 protocol has one; the corrected protocol does not. */
   checkPredecessor?(state: RingState, predecessorAlive: boolean): RingState
 }
 
-/** The protocol as it is. */
+/** The correct protocol. */
 export const CORRECT_RULES: Rules = {
   join,
   stabilizeFromSuccessor,

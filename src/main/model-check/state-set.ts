@@ -1,6 +1,6 @@
 /**
- * The states that a search has seen: three 32-bit words each, in the order in which they were found, behind an
- * open-addressing hash table. Typed arrays, because a million small objects would not fit the time.
+ * The set of visited states: three 32-bit words each, in discovery order, indexed by an open-addressing hash table. It
+ * uses typed arrays because a million small objects would be too slow.
  */
 export class StateSet {
   words: Uint32Array
@@ -14,7 +14,7 @@ export class StateSet {
     this.#mask = this.#table.length - 1
   }
 
-  /** Index of the state, which is `size − 1` when it was new. Compare `size` before and after. */
+  /** Adds a state if it is new, and returns its index. Compare `size` before and after to tell. */
   add(a: number, b: number, c: number): number {
     let at = hash(a, b, c) & this.#mask
     for (;;) {
@@ -47,7 +47,7 @@ export class StateSet {
   }
 }
 
-/** A list of 32-bit numbers that grows. */
+/** A growable list of 32-bit numbers. */
 export class Uint32List {
   items = new Uint32Array(1 << 16)
   length = 0

@@ -1,6 +1,6 @@
 /**
- * A stretch of the record that stands by itself: the state at its start, every batch after it, and every call between
- * nodes in columns. So any moment costs the opening of one block, and a record that is cut off is whole up to its last one.
+ * A block is a self-contained span of a recording: a checkpoint of the state, the batches after it, and all RPCs in
+ * columns. Seeking to any moment opens only one block, and a truncated recording is intact up to its last block.
  */
 import { type LabEvent, type Recorded, TRAFFIC_TYPES } from '../../shared/events'
 import type { LabState } from '../../shared/model'
@@ -9,37 +9,37 @@ import type { Batch } from '../../shared/api/stream'
 import { columnsFromBytes, columnsToBytes, pack, unpack, unpackLater } from './compression'
 
 /**
- * How much of a stretch is kept: `whole`; `quiet`, without single calls, records and rounds; `coarse`, the state at its
- * start and the events, so that no story is cut but only that one moment can be shown.
+ * How much of a span is retained. `whole`: everything. `quiet`: no individual calls, records or rounds. `coarse`: only
+ * the checkpoint and the events, so the narrative is complete but only one moment can be shown.
  */
 export type Detail = 'whole' | 'quiet' | 'coarse'
 
 export interface Bounds {
   fromMs: number
   toMs: number
-  /** Number of the last event before the block, and of the last one in it. */
+  /** The sequence numbers of the last event before the block and of the last one in it. */
   afterSeq: number
   lastSeq: number
 }
 
-/** What a block holds, opened. Batches of a `coarse` block hold events and nothing else. */
+/** The decoded content of a block. The batches of a `coarse` block hold only events. */
 export interface OpenedBlock {
   checkpoint: LabState
   batches: Batch[]
   rpcs: RpcColumns | null
 }
 
-/** A block as readers see it, finished or still being written. */
+/** A reader's view of a block, finished or still being written. */
 export interface BlockPiece {
   readonly bounds: Readonly<Bounds>
   readonly detail: Detail
-  /** Throws when its bytes are damaged. */
+  /** Throws if the bytes are damaged. */
   open(): OpenedBlock
-  /** The calls alone. Throws when their bytes are damaged. */
+  /** Decodes only the calls. Throws if their bytes are damaged. */
   calls(): RpcColumns | null
-  /** The same, unpacked beside the event loop. Rejects when their bytes are damaged. */
+  /** Like `calls`, but decompresses off the event loop. */
   callsLater(): Promise<RpcColumns | null>
-  /** Whether its text contains `part`; much cheaper than opening it. Rejects when its bytes are damaged. */
+  /** Whether the text contains `part`; much cheaper than `open`. Rejects if the bytes are damaged. */
   mentions(part: string): Promise<boolean>
 }
 
@@ -50,11 +50,11 @@ const END = Buffer.from(']}')
 export class BlockWriter implements BlockPiece {
   readonly bounds: Bounds
   readonly detail = 'whole'
-  /** Characters of text so far, about its bytes. */
+  /** The approximate size so far, in bytes. */
   size = 0
-  /** The state at the start, as text. */
+  /** The state at the start, as JSON. */
   readonly checkpoint: string
-  /** As bytes: texts of this size that live for seconds would keep the garbage collector busy. */
+  /** Buffers, because strings of this size that live for seconds would burden the garbage collector. */
   readonly #batches: Buffer[] = []
   readonly #columns: RpcColumns[] = []
 
@@ -63,7 +63,7 @@ export class BlockWriter implements BlockPiece {
     this.bounds = { fromMs: state.atMs, toMs: state.atMs, afterSeq: state.seq, lastSeq: state.seq }
   }
 
-  /** Takes a batch in, and the calls that ended since the one before. Returns what is kept of the batch, as text. */
+  /** Appends a batch and the calls that ended since the previous one. Returns the stored form of the batch, as JSON. */
   append(batch: Batch, calls: readonly RpcColumns[]): string {
     for (const columns of calls) this.#takeCalls(batch, columns)
     const text = JSON.stringify(calls.length === 0 ? batch : withoutCalls(batch))
@@ -74,9 +74,9 @@ export class BlockWriter implements BlockPiece {
     return text
   }
 
-  /** The columns learn which event told of which call. */
+  /** Stores the calls, and links each row to the event that reported it. */
   #takeCalls(batch: Batch, rpcs: RpcColumns): void {
-    // Told in the order in which they ended, as the rows are.
+    // Events and rows are both in order of completion.
     let row = 0
     for (const event of batch.events) {
       if (event.type !== 'rpc' || event.rpc === undefined) continue
@@ -106,7 +106,7 @@ export class BlockWriter implements BlockPiece {
     return this.#bytes().includes(part)
   }
 
-  /** Ends the block. It can be opened at once; packing goes on beside the event loop. */
+  /** Finishes the block. It can be opened at once, while compression runs off the event loop. */
   close(): Block {
     const rpcs = this.#joined()
     return Block.of(this.bounds, 'whole', this.#bytes(), rpcs === null ? null : columnsToBytes(rpcs))
@@ -122,14 +122,14 @@ export class BlockWriter implements BlockPiece {
   }
 }
 
-/** A finished block: bytes, packed soon after. */
+/** A finished block, compressed in the background. */
 export class Block implements BlockPiece {
   readonly bounds: Bounds
   readonly detail: Detail
   #body: Buffer
   #packedCalls: Buffer | null
   #isPacked: boolean
-  /** Resolves when the block has been packed. */
+  /** Resolves when the block has been compressed. */
   readonly packed: Promise<void>
 
   private constructor(bounds: Bounds, detail: Detail, body: Buffer, calls: Buffer | null, isPacked: boolean) {
@@ -141,12 +141,12 @@ export class Block implements BlockPiece {
     this.packed = isPacked ? Promise.resolve() : this.#pack()
   }
 
-  /** A block of plain bytes. */
+  /** Creates a block from uncompressed bytes. */
   static of(bounds: Bounds, detail: Detail, body: Buffer, calls: Buffer | null): Block {
     return new Block(bounds, detail, body, calls, false)
   }
 
-  /** A block that was packed before: read from a file. */
+  /** Creates a block from compressed bytes, as read from a file. */
   static ofPacked(bounds: Bounds, detail: Detail, body: Buffer, calls: Buffer | null): Block {
     return new Block(bounds, detail, body, calls, true)
   }
@@ -165,17 +165,15 @@ export class Block implements BlockPiece {
     return this.#body.length + (this.#packedCalls?.length ?? 0)
   }
 
-  /** The packed bytes, for a file. Call it when `packed` has resolved. */
+  /** The compressed bytes, for a file. Valid once `packed` has resolved. */
   get parts(): { body: Buffer; calls: Buffer | null } {
     return { body: this.#body, calls: this.#packedCalls }
   }
 
-  /** Throws when the bytes are damaged. */
   open(): OpenedBlock {
     return { ...parse(this.#plain(this.#body).toString('utf8')), rpcs: this.calls() }
   }
 
-  /** The calls alone. Throws when their bytes are damaged. */
   calls(): RpcColumns | null {
     return this.#packedCalls === null ? null : columnsFromBytes(this.#plain(this.#packedCalls))
   }
@@ -196,7 +194,7 @@ export class Block implements BlockPiece {
     return this.#isPacked ? unpackLater(bytes) : bytes
   }
 
-  /** The same stretch with less detail; itself where there is none to take away. */
+  /** The same span at the next lower level of detail; this block if it is already `coarse`. */
   thinned(): Block {
     if (this.detail === 'coarse') return this
     const { checkpoint, batches } = this.open()
@@ -221,7 +219,7 @@ function eventsOnly({ kind, firstSeq, lastSeq, atMs, events, droppedPulses, rpcs
   return { kind, firstSeq, lastSeq, atMs, events: events.filter(isStory), droppedPulses, rpcs, ...changes }
 }
 
-/** The batches of an opened block with the calls that were told as events back in their places. */
+/** The batches of an opened block, with their RPC events restored from the columns. */
 export function wholeBatches({ batches, rpcs }: OpenedBlock): Batch[] {
   if (rpcs === null) return batches
   const told: Recorded<LabEvent>[] = []

@@ -1,6 +1,6 @@
 /**
- * The checksum of a snapshot's document. A bit that flips in a value leaves valid JSON behind, which no schema finds. It is taken of
- * the fields and not of the bytes, so a document that was only laid out anew still fits.
+ * The checksum of a snapshot document. A flipped bit in a value can leave valid JSON that no schema rejects. The
+ * checksum covers the fields rather than the bytes, so it survives reformatting.
  */
 import { createHash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
@@ -9,14 +9,14 @@ import { paced } from '../util/pace'
 
 const CHANGED = 'document is not as it was written: its checksum does not fit; it was edited by hand, or is damaged'
 
-/** The document with its checksum, which takes a while and leaves turns to others. */
+/** Adds the checksum to a document, yielding to the event loop while it hashes. */
 export async function withSum(document: Snapshot): Promise<Snapshot> {
   const hash = createHash('sha256')
   for await (const part of paced(jsonParts(document))) hash.update(part)
   return { ...document, sum: hash.digest('hex') }
 }
 
-/** Says that a document has changed since it was written; undefined where it has not, or has no checksum, as older ones. */
+/** Returns a message if the checksum does not match; undefined if it does, or if an older document has none. */
 export function changeOf(document: unknown): string | undefined {
   if (typeof document !== 'object' || document === null || !('sum' in document)) return undefined
   const { sum, ...rest } = document

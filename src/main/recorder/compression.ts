@@ -1,6 +1,6 @@
 /**
- * Blocks of the record as bytes: gzip around JSON and around columns. A gzip ends with a checksum of what it holds, so a
- * flipped bit is found when a block is opened, and the blocks beside it are not harmed.
+ * Encodes the blocks of a recording: gzipped JSON and gzipped columns. Gzip has a checksum, so a flipped bit is
+ * detected when its block is opened and does not affect other blocks.
  */
 import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
@@ -11,41 +11,41 @@ import { paced } from '../util/pace'
 const gzipLater = promisify(gzip)
 const gunzipLater = promisify(gunzip)
 /**
- * Speed matters more than the last tenth of size: a block is made while the ring runs. Each chunk of the output costs a way to a
- * thread and back, so a block has few of them.
+ * Speed matters more than the last tenth of size, because blocks are written while the ring runs. Chunks are large
+ * because each costs a round trip to a worker thread.
  */
 const OPTIONS = { level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024 }
-/** A block is never larger than this when it is opened, bytes: what claims more is damaged or hostile. */
+/** The maximum size of a decompressed block. A larger one is damaged or malicious. */
 const MAX_OPENED_BYTES = 512 * 1024 * 1024
 
-/** Packs bytes beside the event loop. */
+/** Compresses off the event loop. */
 export function pack(bytes: Uint8Array): Promise<Buffer> {
   return gzipLater(bytes, OPTIONS)
 }
 
-/** The same at once, for a thread that has nothing else to do. */
+/** Compresses synchronously, for a thread that has no other work. */
 export function packNow(text: string): Buffer {
   return gzipSync(text, { level: OPTIONS.level })
 }
 
-/** Packs a text that is written part by part. */
+/** Compresses a text that is produced in parts. */
 export async function packParts(parts: Iterable<string>): Promise<Buffer> {
   const packed: Buffer[] = []
   for await (const chunk of Readable.from(paced(parts)).pipe(createGzip(OPTIONS))) packed.push(chunk as Buffer)
   return Buffer.concat(packed)
 }
 
-/** The bytes that were packed. Throws when they are damaged. */
+/** Decompresses. Throws if the bytes are damaged. */
 export function unpack(packed: Uint8Array): Buffer {
   return gunzipSync(packed, { maxOutputLength: MAX_OPENED_BYTES })
 }
 
-/** As `unpack`, beside the event loop. */
+/** Like `unpack`, but off the event loop. */
 export function unpackLater(packed: Uint8Array): Promise<Buffer> {
   return gunzipLater(packed, { maxOutputLength: MAX_OPENED_BYTES })
 }
 
-/** Columns as bytes: the length of a JSON head, the head, and each column padded to eight bytes. */
+/** Encodes columns: the length of a JSON header, the header, and each column padded to eight bytes. */
 export function columnsToBytes(columns: RpcColumns): Buffer {
   const { first, nodes, methods, outcomes, atMs } = columns
   const head = Buffer.from(JSON.stringify({ first, nodes, methods, outcomes, count: atMs.length }))
@@ -59,7 +59,7 @@ export function columnsToBytes(columns: RpcColumns): Buffer {
   return Buffer.concat(parts)
 }
 
-/** Columns that were made into bytes. Throws when the bytes are too few. */
+/** Decodes columns. Throws if the bytes are truncated. */
 export function columnsFromBytes(bytes: Buffer): RpcColumns {
   const headEnd = 4 + bytes.readUInt32LE(0)
   const head = JSON.parse(bytes.toString('utf8', 4, headEnd)) as Omit<RpcColumns, keyof typeof RPC_COLUMNS> & {
@@ -70,7 +70,7 @@ export function columnsFromBytes(bytes: Buffer): RpcColumns {
     const Column = RPC_COLUMNS[name]
     const byteLength = head.count * Column.BYTES_PER_ELEMENT
     if (at + byteLength > bytes.length) throw new Error(`column is cut off: ${name}`)
-    // A copy: typed arrays must begin at a multiple of their element's size.
+    // Copy, because a typed array must be aligned to its element size.
     const values = new Column(Uint8Array.prototype.slice.call(bytes, at, at + byteLength).buffer)
     at = padded(at + byteLength)
     return values

@@ -1,4 +1,4 @@
-/** The keys of a record as lines of text, each with a checksum of its own, beside those of its blocks (recording-lines.ts). */
+/** Encodes the key spans of a recording as checksummed lines, stored beside its block lines (recording-lines.ts). */
 import { createHash, type Hash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { type KeySpan, keySpanSchema } from '../../shared/recording/key-span'
@@ -14,10 +14,10 @@ interface Line {
   sum: string
 }
 
-/** Bytes that are written as base64 together: a multiple of three, so that the parts are those of the whole. */
+/** The chunk size for base64: a multiple of three, so that the encoded chunks can be concatenated. */
 const BODY_BYTES = 3 * 128 * 1024
 
-/** The line of a stretch in parts, without its end. */
+/** The line for a span, in parts and without the newline. */
 export async function keysLineOf(stretch: KeySpan): Promise<string[]> {
   const { fromMs, toMs } = stretch
   const keys = { version: VERSION, fromMs, toMs }
@@ -39,13 +39,13 @@ const beginSum = ({ version, fromMs, toMs }: Line['keys']): Hash =>
 
 const sumOf = ({ keys, body }: Omit<Line, 'sum'>): string => beginSum(keys).update(body).digest('hex')
 
-/** A stretch with more bytes is packed anew in pieces: to read it at once would hold up the lab. */
+/** A larger span is recompressed in pieces, because decoding it at once would block the lab. */
 const LONG_BYTES = 1024 * 1024
 
-/** A packed stretch: all of it, or what is left without its long lists, and then these in pieces. */
+/** A compressed span: either whole, or the span without its long lists followed by their pieces. */
 export type PackedKeys = readonly Uint8Array[]
 
-/** The stretch of a line. Throws Error that says what is wrong with it. */
+/** Parses and validates a line. Throws an Error that describes the problem. */
 export function packedKeysOf(text: string): PackedKeys {
   let line: Line
   try {
@@ -67,7 +67,7 @@ export function packedKeysOf(text: string): PackedKeys {
   return apart === null ? [packed] : [apart.rest, ...apart.pieces].map((part) => packNow(JSON.stringify(part)))
 }
 
-/** Whoever wrote a file may have written anything: what numbers stand for must be there. */
+/** The file is untrusted, so check that every index refers to an existing entry. */
 function check(stretch: unknown): void {
   const parsed = keySpanSchema.safeParse(stretch)
   if (!parsed.success) throw new Error(`keys are malformed: ${parsed.error.issues[0]?.path.join('.') ?? ''}`)
@@ -77,7 +77,7 @@ function check(stretch: unknown): void {
   if (!changes.every(({ node, record }) => isKnown(node, record))) throw new Error('keys are malformed: changes')
 }
 
-/** The stretch that was packed, and found whole when it was read. */
+/** Decodes a span that `packedKeysOf` has validated. */
 export async function spanIn([first, ...pieces]: PackedKeys): Promise<KeySpan> {
   const read = async (packed: Uint8Array | undefined): Promise<unknown> =>
     JSON.parse((await unpackLater(packed ?? new Uint8Array())).toString('utf8'))

@@ -1,6 +1,6 @@
 /**
- * Blocks of a record as lines of text, one a line, each with a checksum of its own: so a file that was cut off is whole up to
- * its last line, and a flipped bit costs one block. A snapshot of version 2 has these lines behind its document.
+ * Encodes the blocks of a recording as one checksummed line each. A truncated file is intact up to its last line, and a
+ * flipped bit costs only one block. In a version 2 snapshot these lines follow the document.
  */
 import { createHash } from 'node:crypto'
 import type { Tape } from '../../shared/recording/types'
@@ -10,35 +10,35 @@ import { Block, type Bounds, type Detail } from './block'
 import { type PackedKeys, packedKeysOf } from './key-lines'
 import { tapeOf } from './timeline'
 
-/** What a reader takes in at most, bytes of packed blocks: the rest is left out, and said so. */
+/** The maximum size of compressed blocks that a reader loads. The rest is skipped and reported. */
 const MAX_READ_BYTES = 128 * 1024 * 1024
 const DETAILS: readonly Detail[] = ['whole', 'quiet', 'coarse']
 const LINE_VERSION = 1
-/** Flaws that are told one by one; the others are counted. */
+/** How many errors are listed. Further ones are only counted. */
 const TOLD_FLAWS = 5
-/** A document may be written so much later than the last batch of its record, ms. */
+/** How much later than the last batch of its recording a document may have been written. */
 const DOCUMENT_LATER_MS = 1000
 
-/** A block as it travels: its bounds and its packed bytes. */
+/** A block in transferable form: its bounds and its compressed bytes. */
 export interface BlockParts {
   bounds: Bounds
   detail: Detail
   body: Uint8Array
   calls: Uint8Array | null
-  /** How many calls there are, and what was done when: counted where the block is read, for that takes its time. */
+  /** The number of calls and the timeline. They are slow to compute, so that is done where the block is read. */
   rpcs: number
   tape: Tape
 }
 
-/** A packed block as it travels to whoever only looks for what is in it. */
+/** The transferable form without counts, for a consumer that only searches the block. */
 export function packedParts({ bounds, detail, parts }: Block): BlockParts {
   return { bounds, detail, ...parts, rpcs: 0, tape: { seconds: [], lags: [], events: [] } }
 }
 
-/** Blocks as far as they are whole, oldest first, and a sentence for each that is not. */
+/** The intact blocks, oldest first, and a message for each damaged one. */
 export interface ReadRecording {
   blocks: BlockParts[]
-  /** Stretches of the keys, oldest first. */
+  /** The key spans, oldest first. */
   keys: PackedKeys[]
   flaws: string[]
 }
@@ -50,7 +50,7 @@ interface Line {
   sum: string
 }
 
-/** The line of a block that has been packed, without its end. */
+/** The line for a compressed block, without the newline. */
 export function lineOf(block: Block): string {
   const { body, calls } = block.parts
   const { fromMs, toMs, afterSeq, lastSeq } = block.bounds
@@ -69,11 +69,11 @@ function sumOf({ block, body, calls }: Omit<Line, 'sum'>): string {
   return hash.update(calls ?? '').digest('hex')
 }
 
-/** The document of a snapshot text, and the lines of its record with the number of the first; null where there is none. */
+/** Splits a snapshot into its document and the lines of its recording (null if it has none). */
 export function splitRecord(text: string): { document: string; record: { lines: string; firstLine: number } | null } {
   const starts = [KEYS_START, BLOCK_START].map((start) => text.indexOf(`\n${start}`)).filter((start) => start !== -1)
   if (starts.length === 0) return { document: text, record: null }
-  // The document is the first line; one that is written over several lines ends where the record begins.
+  // The document is the first line. A multi-line document ends where the recording begins.
   const end = text.indexOf('\n')
   const at = text.startsWith('{"') && text[end - 1] === '}' ? end : Math.min(...starts)
   let firstLine = 2
@@ -81,7 +81,7 @@ export function splitRecord(text: string): { document: string; record: { lines: 
   return { document: text.slice(0, at), record: { lines: text.slice(at + 1), firstLine } }
 }
 
-/** Reads the lines of a record; `end` is the moment of the document before them. */
+/** Reads the lines of a recording. `end` is the moment of the document that precedes them. */
 export function readLines(
   { lines, firstLine }: { lines: string; firstLine: number },
   end: { atMs: number; seq: number }
@@ -90,22 +90,22 @@ export function readLines(
   reader.take(lines, { firstLine })
   const { blocks, flaws } = reader.read
   const last = blocks.at(-1)?.bounds
-  // A file that was cut off between two lines has no flaw in any of them.
+  // A file that was truncated between two lines has no damaged line.
   if (flaws.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
     reader.reportError(`record is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
   return reader.read
 }
 
-/** Takes blocks in, text by text, until there are more than a reader holds. */
+/** Reads blocks from one or more texts, up to MAX_READ_BYTES. */
 export class LineReader {
   readonly read: ReadRecording = { blocks: [], keys: [], flaws: [] }
   #bytes = 0
   #lastSeq = -1
   #isFull = false
-  /** Flaws that are counted and no more. */
+  /** The number of errors that were counted but not listed. */
   #untold = 0
 
-  /** Takes the lines of a text in; `place` is how flaws call it. */
+  /** Reads the lines of a text. `prefix` identifies the text in error messages. */
   take(text: string, { firstLine = 1, place = '' }: { firstLine?: number; place?: string } = {}): void {
     let number = firstLine
     for (const line of eachLine(text)) {
@@ -116,7 +116,7 @@ export class LineReader {
     }
   }
 
-  /** Takes something in, or what is wrong with it. */
+  /** Runs `take`, and reports any error at `location`. */
   try(place: string, take: () => void): void {
     try {
       take()
@@ -125,7 +125,7 @@ export class LineReader {
     }
   }
 
-  /** Tells what could not be opened. A file may be made of flaws. */
+  /** Reports an unreadable part. The list is capped, because a file may consist entirely of errors. */
   reportError(sentence: string): void {
     const { flaws } = this.read
     if (flaws.length < TOLD_FLAWS) return void flaws.push(sentence)
@@ -144,7 +144,7 @@ export class LineReader {
     return !this.#isFull
   }
 
-  /** Takes one block in. Throws when it is out of its place. */
+  /** Adds one block. Throws if it is out of order. */
   add(parts: BlockParts): void {
     const { fromMs, afterSeq, lastSeq } = parts.bounds
     const { blocks } = this.read
@@ -166,7 +166,7 @@ function* eachLine(text: string): Iterable<string> {
   }
 }
 
-/** The block of a line. Throws Error that says what is wrong with it. */
+/** Parses and validates a block's line. Throws an Error that describes the problem. */
 function partsOf(text: string): BlockParts {
   let line: unknown
   try {

@@ -1,7 +1,7 @@
 /**
- * The record of a run: everything that the lab told, from its start or as far back as its budget reaches. It takes in
- * the batches that windows get, keeps them in blocks that stand by themselves, and gives any moment back by the same fold
- * that made the present. What grows too old for the budget loses detail first and its place last.
+ * The recording of a run: everything that the lab emitted, as far back as the memory budget allows. It stores the
+ * batches that windows receive in self-contained blocks, and restores any moment with the same fold that builds the
+ * live state. Over budget, old blocks first lose detail and are then dropped.
  */
 import type { Recorded } from '../../shared/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
@@ -17,10 +17,10 @@ import { TimelineWriter } from './timeline'
 import { Block, BlockWriter, type OpenedBlock, type BlockPiece, wholeBatches } from './block'
 
 export interface RecordingOptions {
-  /** A block ends after so long, ms, or at this size, bytes: whoever asks for a moment waits for a whole block to be opened. */
+  /** A block ends at this duration or size, because a seek has to open a whole block. */
   blockMs?: number
   blockBytes?: number
-  /** Memory of the whole record, bytes. */
+  /** The memory budget of the whole recording. */
   budgetBytes?: number
 }
 
@@ -29,9 +29,9 @@ const DEFAULTS: Required<RecordingOptions> = {
   blockBytes: 512 * 1024,
   budgetBytes: 160 * 1024 * 1024
 }
-/** The state of a large ring is not written again before so many times its size has followed. */
+/** A large checkpoint is not repeated until changes of this multiple of its size have followed. */
 const CHANGES_PER_CHECKPOINT = 4
-/** Opened blocks kept at hand: while somebody drags along the timeline the same ones are asked for again and again. */
+/** The size of the cache of opened blocks. Scrubbing along the timeline requests the same ones repeatedly. */
 const OPENED = 16
 
 export class Recording {
@@ -41,19 +41,19 @@ export class Recording {
   /** The state after the last batch. */
   #state: LabState
   #opened: { piece: BlockPiece; lastSeq: number; toMs: number; opened: OpenedBlock }[] = []
-  /** Bytes of the finished blocks, by the last count. */
+  /** The size of the finished blocks when last counted. */
   #bytes = 0
   #rpcs = 0
   readonly #written: TimelineWriter
   /** Number of the next call. */
   #nextCall = 1
-  /** Blocks that are being thinned: one at a time, beside the event loop. */
+  /** The thinning in progress. Blocks are thinned one at a time, in the background. */
   #thinning: Promise<void> | null = null
-  /** Keeps a copy of everything outside of this process, while there is one. */
+  /** Receives a copy of everything, to store it outside this process. */
   #sink: RecordingSink | null = null
-  /** The sink's number of the block that is being written. */
+  /** The sink's number for the block that is being written. */
   #begun: number | null = null
-  /** Finished blocks reach the sink in their order. */
+  /** Passes finished blocks to the sink in order. */
   #handed: Promise<void> = Promise.resolve()
 
   constructor(state: LabState, options: RecordingOptions = {}) {
@@ -62,7 +62,7 @@ export class Recording {
     this.#written = new TimelineWriter(state.load)
   }
 
-  /** A record that was read from elsewhere; it ends with its last block. Throws Error when there is none. */
+  /** Restores a recording from blocks; it ends with the last one. Throws if there are none. */
   static ofBlocks(parts: readonly BlockParts[]): Recording {
     const blocks = parts.map(({ bounds, detail, body, calls }) =>
       Block.ofPacked(bounds, detail, viewOf(body), calls === null ? null : viewOf(calls))
@@ -78,7 +78,7 @@ export class Recording {
     return record
   }
 
-  /** The blocks that overlap [fromMs, toMs], packed, what is being written included. */
+  /** The compressed blocks that overlap [fromMs, toMs], including the one being written. */
   async packed(fromMs: number, toMs: number): Promise<Block[]> {
     this.#close()
     const blocks = this.#blocks.filter(({ bounds }) => bounds.toMs >= fromMs && bounds.fromMs <= toMs)
@@ -86,7 +86,7 @@ export class Recording {
     return blocks
   }
 
-  /** What there is, and everything from now on, goes to `sink` too; null ends that. Resolves when the one before has all. */
+  /** Copies existing and future blocks to `sink`; null stops that. Resolves when the previous sink has everything. */
   async keepIn(sink: RecordingSink | null): Promise<void> {
     this.#close()
     const handed = this.#handed
@@ -96,13 +96,13 @@ export class Recording {
     await handed
   }
 
-  /** The lab's state is another from now on, for a reason that no batch tells: it was reset. */
+  /** Continues from a new state after a reset, which no batch describes. */
   begin(state: LabState): void {
     this.#close()
     this.#state = state
   }
 
-  /** Takes in what windows got, and all calls that ended since the batch before. */
+  /** Appends a batch and all calls that ended since the previous one. */
   append(batch: Batch, calls: readonly RpcColumns[] = []): void {
     const { blockMs, blockBytes } = this.#options
     const writer = this.#writer
@@ -110,7 +110,7 @@ export class Recording {
       writer !== null &&
       (batch.atMs - writer.bounds.fromMs >= blockMs ||
         writer.size >= Math.max(blockBytes, writer.checkpoint.length * CHANGES_PER_CHECKPOINT))
-    // The calls of a block are numbered without gaps; another host begins anew.
+    // A block's calls are numbered without gaps, and a new host restarts the numbering.
     const isOther = calls[0] !== undefined && calls[0].first !== this.#nextCall
     if (isFull || isOther) this.#close()
     for (const { first, atMs } of calls) this.#nextCall = first + atMs.length
@@ -136,7 +136,7 @@ export class Recording {
     void block.packed.then(() => this.#keepBudget())
   }
 
-  /** Resolves when no block is being packed or thinned. */
+  /** Resolves when no block is being compressed or thinned. */
   async settled(): Promise<void> {
     await Promise.all(this.#blocks.map((block) => block.packed))
     while (this.#thinning !== null) await this.#thinning
@@ -151,11 +151,11 @@ export class Recording {
     })
   }
 
-  /** Takes detail from the oldest block that has some; when none has, the oldest block goes. */
+  /** Reduces the detail of the oldest block that can be thinned, or else drops the oldest block. */
   async #thin(): Promise<void> {
     for (const detail of ['whole', 'quiet'] as const) {
       const at = this.#blocks.findIndex((block) => block.detail === detail)
-      // Half of the record keeps its calls before anything loses its moments.
+      // The newer half keeps its calls; older blocks are made `coarse` first.
       if (at === -1 || (detail === 'whole' && at > this.#blocks.length / 2)) continue
       const thinned = (this.#blocks[at] as Block).thinned()
       await thinned.packed
@@ -165,7 +165,7 @@ export class Recording {
     this.#blocks.shift()
   }
 
-  /** What was done when. */
+  /** The timeline, with the last `events` events. */
   tape(events: number): Tape {
     return this.#written.tape(events)
   }
@@ -180,7 +180,7 @@ export class Recording {
     return { fromMs, toMs: state.atMs, fromSeq, toSeq: state.seq, bytes, rpcs: this.#rpcs, stretches }
   }
 
-  /** What is kept of each stretch, oldest first; neighbours with the same detail are one. */
+  /** The level of detail over time, oldest first. Adjacent blocks with the same detail are merged. */
   get #stretches(): RecordingSpan[] {
     const all: RecordingSpan[] = []
     for (const { bounds, detail } of this.#pieces) {
@@ -192,24 +192,24 @@ export class Recording {
     return all
   }
 
-  /** Every block, oldest first, the one being written included. */
+  /** All blocks, oldest first, including the one being written. */
   get #pieces(): BlockPiece[] {
     return this.#writer === null ? this.#blocks : [...this.#blocks, this.#writer]
   }
 
-  /** The lab as it was at `atMs`; before the record begins, its beginning. */
+  /** The lab's state at `atMs`, or the first state if `atMs` precedes the recording. */
   at(atMs: number): Moment {
     const piece = this.#lastPiece(({ bounds }) => bounds.fromMs <= atMs)
     return this.#moment(piece, (batch) => batch.atMs <= atMs)
   }
 
-  /** The lab as it was when the batch of event `seq` had just come. */
+  /** The lab's state just after the batch that contains event `seq`. */
   atSeq(seq: number): Moment {
     const piece = this.#lastPiece(({ bounds }) => bounds.afterSeq <= seq)
     return this.#moment(piece, (batch) => batch.firstSeq <= seq)
   }
 
-  /** The last block for which `begins` holds, or else the first one there is. */
+  /** The last block for which `begins` holds, or else the first block. */
   #lastPiece(begins: (piece: BlockPiece) => boolean): BlockPiece | undefined {
     return [...this.#pieces].reverse().find(begins) ?? this.#pieces[0]
   }
@@ -239,7 +239,7 @@ export class Recording {
     return opened
   }
 
-  /** Batches of (afterMs, toMs], whole, for playing forward from a moment; the first `limit` of them. */
+  /** The first `limit` batches in (afterMs, toMs], with their RPC events, for playing forward. */
   batches(afterMs: number, toMs: number, limit: number): Batch[] {
     const found: Batch[] = []
     for (const piece of this.#pieces) {
@@ -250,7 +250,7 @@ export class Recording {
     return found.slice(0, limit)
   }
 
-  /** The last `limit` events before number `beforeSeq`, oldest first, and the number of the oldest one kept. */
+  /** The last `limit` events before `beforeSeq`, oldest first, and the number of the oldest retained event. */
   page(beforeSeq: number, limit: number): { events: Recorded[]; oldestSeq: number } {
     const found: Recorded[][] = []
     let left = limit
@@ -267,7 +267,7 @@ export class Recording {
     return { events: found.reverse().flat(), oldestSeq: this.#oldestSeq }
   }
 
-  /** The record as it is searched for causes, oldest block first; what is damaged holds nothing. */
+  /** The blocks in the form that trace queries search, oldest first. */
   get searched(): Searched {
     return this.#pieces.map((piece) => ({
       bounds: piece.bounds,
@@ -278,7 +278,7 @@ export class Recording {
     }))
   }
 
-  /** The record for a comparison with another one. */
+  /** The recording in the form used to compare it with another. */
   get compared(): ComparedRecord {
     const { fromMs, toMs } = this.info
     const changesMs = this.#pieces.flatMap((piece) =>
@@ -291,7 +291,7 @@ export class Recording {
     return { fromMs, toMs, changesMs, at: this.#walk() }
   }
 
-  /** As `at`, for moments that are asked for in their order: each costs the batches since the one before. */
+  /** Like `at`, for increasing times: each call folds only the batches since the previous one. */
   #walk(): (atMs: number) => LabState {
     let piece: BlockPiece | undefined
     let next = 0
@@ -316,7 +316,7 @@ export class Recording {
     return begun === undefined ? 0 : begun.bounds.afterSeq + 1
   }
 
-  /** Calls that ended in (afterMs, toMs], the last `limit` of them, oldest first, as rows of the columns that hold them. */
+  /** The last `limit` calls that ended in (afterMs, toMs], oldest first, as row indices into their columns. */
   calls(afterMs: number, toMs: number, limit: number): { rpcs: RpcColumns; rows: number[] }[] {
     const found: { rpcs: RpcColumns; rows: number[] }[] = []
     let left = limit
@@ -337,10 +337,10 @@ export class Recording {
   }
 }
 
-/** The same bytes, and no copy of them. */
+/** A Buffer over the same memory. */
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length)
 
-/** A sink gets a block when it is packed and those before it are there. */
+/** Passes a block to the sink once it is compressed and the earlier blocks have been passed. */
 async function handOver(before: Promise<void>, sink: RecordingSink, begun: number | null, block: Block): Promise<void> {
   await before
   await block.packed

@@ -1,6 +1,7 @@
 /**
- * The record of a run in a folder: finished blocks line by line, in files that go one by one when there is no more room, and
- * beside them the batches of the block that is being written. So whatever ends the process costs the last moment at most.
+ * Saves a recording to a folder and reads it back. Finished blocks are appended to files, the oldest of which are
+ * deleted when space runs out. The current block's batches are logged as they come, so a crash loses only the last
+ * moment.
  */
 import { createHash } from 'node:crypto'
 import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'
@@ -15,20 +16,20 @@ import { columnsFromBytes, columnsToBytes } from './compression'
 import { type BlockParts, LineReader, type ReadRecording } from './recording-lines'
 import { tapeOf } from './timeline'
 
-/** What a record tells whoever keeps a copy of it. */
+/** Receives a copy of a recording as it is made. */
 export interface RecordingSink {
-  /** A block begins, with this state as text. Returns its number. */
+  /** Starts a block with this state as JSON. Returns the block's number. */
   begin(state: string): number
-  /** The next batch of that block, as text, and its calls. */
+  /** Adds the next batch of that block, as JSON, and its calls. */
   add(batch: string, calls: readonly RpcColumns[]): void
-  /** A block is finished, and this is its line; `begun` is its number, or null where it was not begun here. */
+  /** Finishes a block with its line. `begun` is its number, or null if this sink did not begin it. */
   end(begun: number | null, line: string): Promise<void>
 }
 
 export interface RetentionLimits {
-  /** All runs of the folder together, bytes: beyond it the oldest files go. */
+  /** The limit for all runs in the folder. Beyond it, the oldest files are deleted. */
   mostBytes: number
-  /** A file is followed by another at this size, bytes. */
+  /** The size at which a new file is started. */
   fileBytes: number
 }
 
@@ -39,7 +40,7 @@ const KEYS = /^\d{6,}\.keys$/
 const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
   `${String(number).padStart(6, '0')}.${ending}`
 
-/** Writes one run. Nothing here throws: `onError` hears of what a disk refuses, once until it takes something again. */
+/** Writes one run. Never throws: `onError` is called on a disk error, and not again until a write has succeeded. */
 export class RunWriter implements RecordingSink {
   readonly #parent: string
   readonly #folder: string
@@ -48,10 +49,10 @@ export class RunWriter implements RecordingSink {
   #file = 1
   #fileBytes = 0
   #isTroubled = false
-  /** The block that is being written, and lines of it that no write has taken yet. */
+  /** The number of the current block, and its lines that wait to be written. */
   #open = 0
   #waiting: string[] = []
-  /** The file of keys that is being written: what it begins with, and all of it, bytes. */
+  /** The current key file: its number, the size of its first span, and its total size. */
   #keysFile = 0
   #heldBytes = 0
   #keysBytes = 0
@@ -91,14 +92,14 @@ export class RunWriter implements RecordingSink {
     })
   }
 
-  /** Whether the next stretch of keys has to begin with the copies that there are: a file of keys stands by itself. */
+  /** Whether the next key span must list all held replicas, so that it can start a self-contained file. */
   get wantsHeld(): boolean {
     return (
       this.#keysBytes === 0 || this.#keysBytes - this.#heldBytes > Math.max(this.#bounds.fileBytes, this.#heldBytes)
     )
   }
 
-  /** Writes a stretch of the keys, as the parts of its line. */
+  /** Writes a key span, given as the parts of its line. */
   addKeys(line: readonly string[], isHeld: boolean): Promise<void> {
     return this.#inTurn(async () => {
       const bytes = line.reduce((sum, part) => sum + part.length, 1)
@@ -113,13 +114,13 @@ export class RunWriter implements RecordingSink {
     })
   }
 
-  /** Lines that come while others are written go together. */
+  /** Lines that arrive during a write are batched into the next one. */
   #write(line: string): void {
     this.#waiting.push(line)
     if (this.#waiting.length === 1) void this.#inTurn(() => this.#appendWaiting(this.#open))
   }
 
-  /** What waits belongs to the block that is open now. */
+  /** Queues the waiting lines for the current block, to which they belong. */
   #flush(): void {
     const open = this.#open
     const lines = this.#take()
@@ -138,7 +139,7 @@ export class RunWriter implements RecordingSink {
   }
 
   async #append(name: string, text: string | readonly string[]): Promise<void> {
-    // Another lab may have made room for its own record meanwhile.
+    // Another lab may have deleted the folder to free space.
     await mkdir(this.#folder, { recursive: true })
     await writeFile(join(this.#folder, name), text, { flag: 'a', mode: 0o600 })
   }
@@ -147,7 +148,7 @@ export class RunWriter implements RecordingSink {
     this.#writing = this.#writing.then(work).then(
       () => void (this.#isTroubled = false),
       (cause: unknown) => {
-        // What was written in part must not spoil what follows.
+        // Start a new file, so that a partial write does not corrupt what follows.
         this.#file++
         this.#fileBytes = this.#keysBytes = 0
         if (!this.#isTroubled) this.#onError(messageOf(cause))
@@ -169,11 +170,11 @@ interface JsonSettingsFile {
   run: string
   name: string
   bytes: number
-  /** When it was last written to, milliseconds since 1970. */
+  /** The modification time, in milliseconds since 1970. */
   atMs: number
 }
 
-/** Every file of every run, the oldest run first, and of each run what was written to longest ago. */
+/** The files of all runs: oldest run first, and by modification time within a run. */
 async function filesIn(parent: string): Promise<JsonSettingsFile[]> {
   const files: JsonSettingsFile[] = []
   for (const run of (await namesIn(parent)).filter(isRun)) {
@@ -184,7 +185,7 @@ async function filesIn(parent: string): Promise<JsonSettingsFile[]> {
       const stats = await stat(path).catch(() => null)
       if (stats !== null) own.push({ path, run, name, bytes: stats.size, atMs: stats.mtimeMs })
     }
-    // The last keys hold for all that came after them.
+    // The last key file applies to everything after it, so it counts as the newest.
     const keys = own.filter(({ name }) => KEYS.test(name)).at(-1)
     if (keys !== undefined) keys.atMs = Math.max(...own.map(({ atMs }) => atMs))
     files.push(...own.sort((a, b) => a.atMs - b.atMs))
@@ -192,7 +193,7 @@ async function filesIn(parent: string): Promise<JsonSettingsFile[]> {
   return files
 }
 
-/** Names in a folder, in their order; none where there is no such folder. */
+/** The sorted names in a folder; empty if the folder does not exist. */
 async function namesIn(folder: string): Promise<string[]> {
   try {
     return (await readdir(folder)).sort()
@@ -209,23 +210,23 @@ async function makeRoom(parent: string, mostBytes: number): Promise<void> {
     if (bytes <= mostBytes) return
     await rm(file.path, { force: true })
     bytes -= file.bytes
-    // The last file of a run takes its folder along.
+    // Remove a run's folder with its last file.
     if (files[i + 1]?.run !== file.run) await rmdir(join(parent, file.run)).catch(() => undefined)
   }
 }
 
 const RUN = /^(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\d\.\d{3}Z)-\d+$/
 
-/** The name of the folder of a run: when it started, and the process, so that two labs do not meet. */
+/** The folder name of a run: its start time and the process id, so that two labs do not collide. */
 export const runName = (startedAt: number, process: number): string =>
   `${new Date(startedAt).toISOString().replaceAll(':', '-')}-${process}`
 
-/** Whether a name is that of a run: nothing else is looked into. */
+/** Whether `name` is a run's folder name. No other folder is read. */
 export const isRun = (name: string): boolean => RUN.test(name)
 
 const startOf = (run: string): number => Date.parse(run.replace(RUN, '$1$2:$3:$4'))
 
-/** The runs of a folder, newest first. */
+/** The runs in a folder, newest first. */
 export async function savedRuns(parent: string): Promise<SavedRunInfo[]> {
   const runs = new Map<string, SavedRunInfo>()
   for (const { run, name, bytes, atMs } of await filesIn(parent)) {
@@ -236,7 +237,7 @@ export async function savedRuns(parent: string): Promise<SavedRunInfo[]> {
   return [...runs.values()].reverse()
 }
 
-/** Reads a run as far as it is whole. `readText` reads a file. */
+/** Reads the intact parts of a run. `readText` reads a file. */
 export async function readRun(folder: string, readText: (path: string) => Promise<string>): Promise<ReadRecording> {
   const reader = new LineReader()
   const names = await namesIn(folder)
@@ -253,7 +254,7 @@ export async function readRun(folder: string, readText: (path: string) => Promis
       .then(openBlock)
       .catch((cause: Error) => cause)
     if (read instanceof Error) reader.reportError(`${name} ${read.message}`)
-    // Its block was finished, and the process ended before this was cleared away.
+    // Skip a block that was finished, but whose log the process did not get to delete.
     else if (read.parts.bounds.fromMs >= (reader.read.blocks.at(-1)?.bounds.toMs ?? 0)) {
       reader.try(name, () => reader.add(read.parts))
       if (read.error !== null) reader.reportError(`${name} ${read.error}`)
@@ -262,7 +263,7 @@ export async function readRun(folder: string, readText: (path: string) => Promis
   return reader.read
 }
 
-/** A block that nobody finished, up to its last whole batch. Throws where not even its beginning is whole. */
+/** Recovers an unfinished block up to its last intact batch. Throws if its checkpoint is damaged. */
 async function openBlock(text: string): Promise<{ parts: BlockParts; error: string | null }> {
   const lines = text.split('\n')
   const head = lineIn<{ state: LabState }>(lines[0] as string, 'state')
@@ -286,7 +287,7 @@ async function openBlock(text: string): Promise<{ parts: BlockParts; error: stri
   return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, error: flaw }
 }
 
-/** A line with a checksum that fits, or null. */
+/** Parses a line; null if it is malformed or its checksum does not match. */
 function lineIn<T>(text: string, field: 'state' | 'batch'): T | null {
   try {
     const line = JSON.parse(text) as T & { [of in typeof field]: unknown } & { calls?: string[]; sum: string }

@@ -1,4 +1,4 @@
-/** Snapshot documents (docs/snapshot.md): made from a ring, and read again with every flaw named. */
+/** Builds snapshot documents (docs/snapshot.md) from a ring, and validates them when they are read. */
 import { type Id, type IdSpace, idSpace, isId } from '../../shared/ids'
 import type { LabState } from '../../shared/model'
 import type { Recorded } from '../../shared/events'
@@ -14,7 +14,7 @@ import {
 } from '../../shared/formats/snapshot'
 import { quoted, shortened } from '../../shared/util/text'
 
-/** Why a text is not a snapshot that this lab can open; the message names the field and the value. */
+/** The text is not a snapshot that this lab can open. The message names the field and the value. */
 export class SnapshotError extends Error {
   constructor(message: string) {
     super(message)
@@ -33,7 +33,7 @@ export function buildSnapshot(
   const { health } = state
   const { bits, successors, stabilizeIntervalMs, replicas = 1 } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
-  // A node may hold keys a moment before its first view is told.
+  // A node may hold keys a moment before it first appears in the state.
   const told = (key: SnapshotRecord): SnapshotRecord =>
     key.holders.every((holder) => known.has(holder))
       ? key
@@ -60,7 +60,7 @@ function snapshotNode(node: LabState['nodes'][number]): SnapshotNode {
   return { id, address, state, sinceMs, startedAtMs, ...beliefs, ...(machine === undefined ? {} : { machine }) }
 }
 
-/** The id of a key on a circle. */
+/** Hashes a key to its id. */
 export type HashOfKey = (space: IdSpace, key: string) => Id
 
 /** Reads a parsed document of this version or an older one. Throws SnapshotError. */
@@ -70,7 +70,7 @@ export function readSnapshot(document: unknown, hash: HashOfKey): Snapshot {
   if (!parsed.success) {
     const issue = parsed.error.issues[0]
     const path = issue?.path ?? []
-    // What the flaw of a key or a value says, quotes it.
+    // The message for an invalid key or value already quotes it.
     const found = issue?.code === 'custom' && issue.path.length > 2 ? '' : shown(valueAt(migrated, path))
     throw new SnapshotError(
       `snapshot ${path.join('.') || 'malformed'}: ${shortened(issue?.message ?? 'malformed')}${found}`
@@ -103,7 +103,7 @@ function migrate(document: unknown): unknown {
 
 type Check = (id: Id, where: string) => void
 
-/** What a schema of single fields cannot see: ids that do not fit the circle, and what comes twice. */
+/** Checks what a per-field schema cannot: ids outside the id space, and duplicates. */
 function checkIds(snapshot: Snapshot, hash: HashOfKey): void {
   const space = idSpace(snapshot.settings.bits)
   const check: Check = (id, where) => {
@@ -137,7 +137,7 @@ function checkNodes({ nodes }: Snapshot, bits: number, check: Check): Set<Id> {
   return seen
 }
 
-/** Keys are told apart by their names: on a small circle several of them have one id. */
+/** Keys are compared by name, because several can share an id in a small id space. */
 function checkKeys({ keys }: Snapshot, nodes: ReadonlySet<Id>, hash: (key: string) => Id): void {
   const seen = new Set<string>()
   keys.forEach(({ key, id, holders }, i) => {

@@ -1,12 +1,14 @@
-/** What a run did second by second, beside its blocks: charts show all of it at once, and no block has to be opened for them. */
+/**
+ * Per-second statistics of a run, stored beside its blocks so that charts can show the whole run without opening any.
+ */
 import { TRAFFIC_TYPES } from '../../shared/events'
 import type { LoadView } from '../../shared/model'
 import type { SecondSample, Tape } from '../../shared/recording/types'
 import type { Batch } from '../../shared/api/stream'
 
-/** Seconds that are remembered: an hour. */
+/** One hour. */
 const MOST_SECONDS = 3600
-/** Events that are remembered: as many as a window shows. */
+/** As many events as a window shows. */
 const MOST_EVENTS = 5000
 
 export class TimelineWriter {
@@ -15,20 +17,20 @@ export class TimelineWriter {
   #lags: Tape['lags'] = []
   #events: Tape['events'] = []
 
-  /** `load` is what was counted before the first batch. */
+  /** `load` holds the counters before the first batch. */
   constructor(load: LoadView) {
     this.#load = load
   }
 
   add({ atMs, rpcs, droppedPulses, load, events }: Batch): void {
     for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.#events.push(event)
-    // Cut now and then: each cut copies all of them.
+    // Trim only occasionally, because trimming copies the array.
     if (this.#events.length > MOST_EVENTS * 2) this.#events = this.#events.slice(-MOST_EVENTS)
     const second = this.#secondOf(atMs)
     second.rpcs += rpcs
     second.dropped += droppedPulses
     if (load === undefined) return
-    // Another host counts from the beginning.
+    // A new host's counters restart from zero.
     second.requests += Math.max(0, load.requests - this.#load.requests)
     second.bytes += Math.max(0, load.bytes - this.#load.bytes)
     if (load.lag !== null && load.lag.atMs !== this.#load.lag?.atMs) this.#lags.push(load.lag)
@@ -36,7 +38,7 @@ export class TimelineWriter {
     if (this.#lags.length > MOST_SECONDS) this.#lags.shift()
   }
 
-  /** Goes on with what another one has. */
+  /** Appends another timeline. */
   join({ seconds, lags, events }: Tape): void {
     this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
 
@@ -47,7 +49,7 @@ export class TimelineWriter {
     this.#lags = [...this.#lags, ...lags].slice(-MOST_SECONDS)
   }
 
-  /** With the last `most` events. */
+  /** The timeline, with the last `most` events. */
   tape(most = MOST_EVENTS): Tape {
     const events = most === 0 ? [] : this.#events.slice(-most)
     return { seconds: [...this.#seconds], lags: [...this.#lags], events }
@@ -64,7 +66,7 @@ export class TimelineWriter {
   }
 }
 
-/** The tape of some batches that follow on a state. */
+/** The timeline of `batches`, starting from the counters in `load`. */
 export function tapeOf(load: LoadView, batches: readonly Batch[]): Tape {
   const writer = new TimelineWriter(load)
   for (const batch of batches) writer.add(batch)

@@ -1,6 +1,6 @@
 /**
- * Why something happened, from the record: the calls of one trace, everything that a call or an event set off, and the
- * history of a node or of a call. What is answered comes from blocks and never from the living ring.
+ * Causal queries on a recording: the calls of one trace, everything that a call or event caused, and the history of a
+ * node or call. Results come only from blocks, never from the live ring.
  */
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -10,7 +10,7 @@ import type { CallStatistics, History, TraceView } from '../../shared/recording/
 import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/recording/rpc-columns'
 import type { TraceKind } from '../../shared/recording/trace'
 
-/** A stretch of the record as it is searched. */
+/** A block as these queries see it. */
 export interface SearchedBlock {
   readonly bounds: {
     readonly fromMs: number
@@ -18,42 +18,42 @@ export interface SearchedBlock {
     readonly afterSeq: number
     readonly lastSeq: number
   }
-  /** Every call of it, or null where they are not kept. */
+  /** Its calls, or null if they are not retained. */
   calls(): RpcColumns | null
-  /** The same, unpacked beside the event loop. */
+  /** Like `calls`, but decompresses off the event loop. */
   callsLater(): Promise<RpcColumns | null>
-  /** Events that are kept, but for those of calls. */
+  /** The retained events, except RPC events. */
   events(): Recorded[]
-  /** Whether its text contains `part`: cheap, and beside the event loop. */
+  /** Whether the text contains `part`. Cheap, and runs off the event loop. */
   mentions(part: string): Promise<boolean>
 }
 
-/** A record, oldest block first. */
+/** The blocks of a recording, oldest first. */
 export type Searched = readonly SearchedBlock[]
 
 export interface TraceQuery {
-  /** One of the three: a trace, the trace of a call, or what the event of this number set off. */
+  /** Set one of three: a trace, a call whose trace is wanted, or an event whose effects are wanted. */
   trace?: number | undefined
   rpc?: number | undefined
   seq?: number | undefined
-  /** Also what was set off: traces that name one of these calls for their cause. */
+  /** Whether to include effects: traces that name one of these calls as their cause. */
   effects: boolean
-  /** Lab time near which it happened, ms: where to look first. */
+  /** The lab time around which to search first. */
   nearMs?: number | undefined
-  /** Calls and events at most, each. */
+  /** The maximum number of calls, and of events. */
   limit: number
 }
 
-/** How long after its beginning something may still set others off, ms. */
+/** How long after a cause to search for its effects. */
 const EFFECTS_MS = 60_000
-/** How far around `nearMs` is looked first, ms. */
+/** How far around `nearMs` to search first. */
 const NEAR_MS = 30_000
-/** Blocks whose events are looked through for a trace without a call, where nobody says when it was. */
+/** How many recent blocks to search for a trace without calls if no time is given. */
 const QUIET_BLOCKS = 12
-/** Calls looked at for the durations of traces of a kind, at most. */
+/** The maximum number of calls to sample for the duration statistics of a kind of trace. */
 const COMPARED_CALLS = 200_000
 
-/** The calls and events of a trace, or all that something set off. Null when the record has none of it. */
+/** The calls and events of a trace, or all effects of a cause. Null if the recording has none of it. */
 export async function traceIn(blocks: Searched, query: TraceQuery): Promise<TraceView | null> {
   const origin = await originOf(blocks, query)
   if (origin === null) return null
@@ -71,7 +71,7 @@ export async function traceIn(blocks: Searched, query: TraceQuery): Promise<Trac
 
 interface Origin {
   fromMs: number
-  /** Traces, or with `follow` also calls, from which on everything belongs to it. */
+  /** The traces to include. With `follow` these may also be calls, and their effects are included. */
   members: Set<number>
   follow: boolean
 }
@@ -89,7 +89,7 @@ async function originOf(blocks: Searched, query: TraceQuery): Promise<Origin | n
   return { fromMs, members: new Set([found.trace]), follow: effects }
 }
 
-/** A trace without a call: a node did all of it by itself. */
+/** Finds a trace without calls, in which a node did everything locally. */
 function originOfQuiet(blocks: Searched, trace: number, { nearMs, effects }: TraceQuery): Origin | null {
   const some = nearMs === undefined ? blocks.slice(-QUIET_BLOCKS) : blocks.filter((block) => isNear(block, nearMs))
   for (const block of [...some].reverse()) {
@@ -102,7 +102,7 @@ function originOfQuiet(blocks: Searched, trace: number, { nearMs, effects }: Tra
 const isNear = ({ bounds }: SearchedBlock, nearMs: number): boolean =>
   bounds.toMs >= nearMs - NEAR_MS && bounds.fromMs <= nearMs + NEAR_MS
 
-/** What an event set off: what its cause did after it; for the end of a node, what those did who found it dead. */
+/** An event's effects: what its cause did next and, if a node went down, what the nodes that noticed did. */
 function originOfEvent(blocks: Searched, seq: number): Origin | null {
   const block = blocks.find(({ bounds }) => bounds.afterSeq < seq && seq <= bounds.lastSeq)
   if (block === undefined) return null
@@ -120,14 +120,14 @@ function originOfEvent(blocks: Searched, seq: number): Origin | null {
   return { fromMs: event.atMs, members, follow: true }
 }
 
-/** Whether somebody found the node dead, or points to it no more. */
+/** Whether the event shows a peer declaring `node` dead or dropping its pointer to it. */
 function losesNode(event: Recorded, node: Id): boolean {
   if (event.type === 'peer-dead') return event.peer === node
   if (event.type === 'predecessor-changed') return event.before === node
   return event.type === 'successors-changed' && event.before.includes(node) && !event.after.includes(node)
 }
 
-/** What the call did of which an event told. */
+/** The effects of the call that event `seq` reported. */
 function originOfCall(block: SearchedBlock, seq: number): Origin | null {
   const columns = block.calls()
   const row = columns?.seq.indexOf(seq) ?? -1
@@ -138,14 +138,14 @@ function originOfCall(block: SearchedBlock, seq: number): Origin | null {
 
 const DOWN: readonly NodeState[] = ['crashed', 'left', 'failed', 'hung']
 
-/** Whether a node in this state answers nobody. */
+/** Whether a node in this state does not answer. */
 export const isDown = (state: NodeState): boolean => DOWN.includes(state)
 
 function isBy(numbers: ReadonlySet<number>, by: Recorded['by']): boolean {
   return by !== undefined && (numbers.has(by.trace) || (by.rpc !== 0 && numbers.has(by.rpc)))
 }
 
-/** Looks through the whole record where it has to: half an hour of calls takes seconds, which the event loop does not have. */
+/** May scan the whole recording. Half an hour of calls takes seconds, so this must not block the event loop. */
 async function findCall(
   blocks: Searched,
   column: 'rpc' | 'trace',
@@ -170,7 +170,7 @@ function callsOfTraces(blocks: Searched, traces: ReadonlySet<number>): TracedRpc
   return found
 }
 
-/** Calls that belong to `members`, or have one of these for their cause. A cause has a smaller number than its effects. */
+/** The calls that belong to `members` or were caused by them. A cause has a smaller number than its effects. */
 function callsSetOff(blocks: Searched, members: Set<number>, fromMs: number): TracedRpc[] {
   const rows: { columns: RpcColumns; row: number; rpc: number }[] = []
   for (const columns of callsOf(blocks))
@@ -186,7 +186,7 @@ function callsSetOff(blocks: Searched, members: Set<number>, fromMs: number): Tr
     if (!isEffect && rpc !== origin) continue
     found.push(tracedRpcAt(columns, row))
     all.add(rpc)
-    // A trace that began because of one of them belongs to it with all its calls; the trace of the first one does not.
+    // A trace that one of them started is included with all its calls; the origin's own trace is not.
     if (isEffect && all.has(parent) && columns.hop[row] === 0) all.add(trace)
   }
   return found
@@ -199,7 +199,7 @@ function* callsOf(blocks: Searched): Iterable<RpcColumns> {
   }
 }
 
-/** How long traces of a kind took around there, from the start of their first call to the end of their last. */
+/** Duration statistics for traces of `kind`, from the start of the first call to the end of the last. */
 function durationsOf(blocks: Searched, kind: TraceKind): CallStatistics | null {
   const spans = new Map<number, { fromMs: number; toMs: number }>()
   let looked = 0
@@ -222,7 +222,7 @@ function durationsOf(blocks: Searched, kind: TraceKind): CallStatistics | null {
 }
 
 export interface HistoryQuery {
-  /** One of the two. */
+  /** Set one of the two. */
   node?: Id | undefined
   rpc?: number | undefined
   fromMs: number
@@ -230,7 +230,7 @@ export interface HistoryQuery {
   limit: number
 }
 
-/** What happened to a node, or around a call, in [fromMs, toMs]: the last `limit` events and calls, oldest first. */
+/** The last `limit` events and calls in [fromMs, toMs] that concern a node or call, oldest first. */
 export function historyIn(blocks: Searched, query: HistoryQuery): History {
   const { node, rpc, fromMs, toMs, limit } = query
   const events: Recorded[][] = []
@@ -265,7 +265,7 @@ function isOf(columns: RpcColumns, row: number, { node, rpc }: HistoryQuery): bo
   return columns.nodes[columns.from[row] as number] === node || columns.nodes[columns.to[row] as number] === node
 }
 
-/** Whether an event is about a node: its own, or one that names it. */
+/** Whether an event happened at `node` or names it. */
 function concerns(event: Recorded, node: Id): boolean {
   switch (event.type) {
     case 'rpc':

@@ -1,4 +1,4 @@
-/** Messages between two threads. */
+/** A message port between two threads that sends large messages in chunks. */
 import { turn } from './pace'
 import { addPiece, inPieces, type Piece } from './pieces'
 
@@ -8,12 +8,12 @@ interface Port {
   on(event: 'message', listener: (message: unknown) => void): unknown
 }
 
-/** What travels of a message with long lists: all but their items, these piece by piece, and that it is whole. */
+/** The parts of a chunked message: the message without its long lists, one chunk, the end marker, and a chunk's ack. */
 type Part<Message> = { rest: Message } | { piece: Piece } | { isWhole: true } | { isTaken: true }
 
 /**
- * Sends messages with long lists in pieces. Each is taken in a turn of its own, and the next one is sent after it: copying all at
- * once would hold up both threads.
+ * Sends long lists in chunks, because copying them at once would block both threads. The receiver handles one chunk per
+ * tick and acknowledges it before the next is sent.
  */
 export class ChunkedPort<Out extends object, In extends object> {
   readonly #port: Port
@@ -24,7 +24,7 @@ export class ChunkedPort<Out extends object, In extends object> {
   #sent: Promise<void> = Promise.resolve()
   #taken: () => void = () => undefined
 
-  /** `keepsOrder`: short messages wait for a long one before them. */
+  /** With `keepsOrder`, a short message waits for any long one before it. */
   constructor(port: Port, hear: (message: In) => void, keepsOrder: boolean) {
     this.#port = port
     this.#hear = hear
@@ -32,7 +32,7 @@ export class ChunkedPort<Out extends object, In extends object> {
     port.on('message', (message) => this.#receive(message as In | Part<In>))
   }
 
-  /** Resolves when the message has left. */
+  /** Resolves when the message has been sent. */
   send(message: Out): Promise<void> | void {
     const apart = inPieces(message)
     if (apart === null && (this.#sending === 0 || !this.#keepsOrder)) return this.#port.postMessage(message)

@@ -1,6 +1,6 @@
 /**
- * JSON that people write by hand: with comments and trailing commas, checked against a schema. Every flaw is named with its
- * line, its column, the value there and what was expected.
+ * Reads JSON with comments and trailing commas, and validates it against a schema. Every issue is reported with its
+ * line and column, the value found, and what was expected.
  */
 import { createScanner, findNodeAtLocation, type Node, type ParseError, parseTree, visit } from 'jsonc-parser'
 import type { z } from 'zod'
@@ -8,19 +8,19 @@ import { MAX_JSON_DEPTH } from '../../shared/limits'
 import { lineAt, quoted, shortened, TextError, wholeText } from '../../shared/util/text'
 import { jsonError } from './json'
 
-/** Where something stands in a text, both from 1. */
+/** A position in a text, counted from 1. */
 export interface TextPosition {
   line: number
   column: number
 }
 
-/** What is wrong at a place. `path` leads there: `frames.2.ask.kind`; empty for the whole text. */
+/** A problem at a position. `path` is like `frames.2.ask.kind`, or empty for the whole text. */
 export interface ValidationIssue extends TextPosition {
   path: string
   message: string
 }
 
-/** A text that is not what its schema says; the message is the first flaw, with its place. */
+/** The text does not match its schema. The message describes the first issue and its position. */
 export class ValidationError extends TextError {
   override name = 'ValidationError'
   readonly issues: readonly ValidationIssue[]
@@ -36,10 +36,10 @@ export class ValidationError extends TextError {
 export const describeIssue = ({ line, column, path, message }: ValidationIssue): string =>
   `line ${line}, column ${column}: ${path === '' ? '' : `${path}: `}${message}`
 
-/** No text that somebody writes by hand is longer, in characters. */
+/** The maximum length of a file that a user edits. */
 export const MAX_COMMENTED_CHARS = 1024 * 1024
 
-/** A text as its values, and where they stand in it. */
+/** A parsed text and the positions of its values. */
 export interface CommentedJson {
   value: unknown
   positionOf(path: readonly PropertyKey[]): TextPosition
@@ -77,7 +77,7 @@ export function readCommented(given: string): CommentedJson {
   return { value: valueOf(tree), positionOf: (path) => at(nearest(tree, path).offset) }
 }
 
-/** Reads JSON with comments that a schema describes. Throws ValidationError with all its flaws, in the order of the text. */
+/** Reads JSON with comments and validates it. Throws ValidationError with all issues, in text order. */
 export function readBySchema<T>(schema: z.ZodType<T>, text: string): T {
   const { value, positionOf: placeOf } = readCommented(text)
   const parsed = schema.safeParse(value)
@@ -97,7 +97,7 @@ interface Flawed {
   message: string
 }
 
-/** An unknown name is a flaw where it stands, and not of the object around it. */
+/** Reports an unknown key at its own position rather than at the enclosing object. */
 function flawsOf(issue: z.core.$ZodIssue, value: unknown): Flawed[] {
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map((name) => ({ path: [...issue.path, name], message: `unknown field: ${quoted(name)}` }))
@@ -113,7 +113,7 @@ function flawsOf(issue: z.core.$ZodIssue, value: unknown): Flawed[] {
   return [{ path: [...issue.path], message }]
 }
 
-/** What a value may be that fits none of several ways: "number or array expected". */
+/** Describes a value that matches no member of a union: "number or array expected". */
 function expectedBy({ errors, message }: z.core.$ZodIssueInvalidUnion): string {
   const kinds = errors.map(([first]) => {
     if (first?.code !== 'invalid_type' || first.path.length > 0) return null
@@ -122,7 +122,7 @@ function expectedBy({ errors, message }: z.core.$ZodIssueInvalidUnion): string {
   return kinds.length === 0 || kinds.includes(null) ? message : `${[...new Set(kinds)].join(' or ')} expected`
 }
 
-/** The value at a path, or the innermost one around it that is there. */
+/** The node at `path`, or its nearest existing ancestor. */
 function nearest(tree: Node, path: readonly PropertyKey[]): Node {
   for (let length = path.length; length > 0; length--) {
     const steps = path.slice(0, length).map((step) => (typeof step === 'symbol' ? String(step) : step))
@@ -132,10 +132,10 @@ function nearest(tree: Node, path: readonly PropertyKey[]): Node {
   return tree
 }
 
-/** A value that a name leads to stands where its name begins: that is where a person looks. */
+/** A property's value is reported at the start of its key, where the user looks for it. */
 const isName = (node: Node): boolean => node.parent?.type === 'property'
 
-/** Where a text nests more deeply than allowed, or null. By its tokens: a parser would go as deep itself. */
+/** The offset at which nesting exceeds the limit, or null. Scans tokens, because a parser would recurse as deeply. */
 function tooDeep(text: string): number | null {
   const scanner = createScanner(text, true)
   let depth = 0
@@ -148,7 +148,7 @@ function tooDeep(text: string): number | null {
   return null
 }
 
-/** Names that their object had already: the parser would keep the last of them in silence. */
+/** Finds duplicate keys, of which the parser would silently keep the last. */
 function namesTwice(text: string): { name: string; offset: number; first: number }[] {
   const open: Map<string, number>[] = []
   const twice: { name: string; offset: number; first: number }[] = []
@@ -165,7 +165,7 @@ function namesTwice(text: string): { name: string; offset: number; first: number
   return twice
 }
 
-/** The parser's tree as plain values; `__proto__` is a name like any other. */
+/** Converts the parse tree to plain values. `__proto__` is an ordinary key. */
 function valueOf(node: Node): unknown {
   if (node.type === 'array') return (node.children ?? []).map(valueOf)
   if (node.type !== 'object') return node.value

@@ -1,6 +1,6 @@
-/** Delta debugging (Zeller and Hildebrandt, 2002): which few of many things are enough to make something fail. */
+/** Delta debugging (Zeller and Hildebrandt, 2002): shrinks a failing input to a small subset that still fails. */
 
-/** A small part of `items` of which `fails` is still true: ever smaller parts are left out, as long as the rest fails. */
+/** Returns a small subset of `items` for which `fails` still holds, by removing ever smaller chunks. */
 export async function smallest<T>(
   items: readonly T[],
   fails: (some: readonly T[]) => Promise<boolean>,

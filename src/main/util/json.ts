@@ -1,6 +1,6 @@
 /**
- * JSON as it comes from outside. What it may grow to is bounded before it is parsed, and a name that comes twice in one
- * object is refused: JSON.parse would keep the last of them in silence.
+ * Reads untrusted JSON. Depth and number of values are bounded before parsing. Duplicate keys are rejected, because
+ * JSON.parse would silently keep the last.
  */
 import { type ParseErrorCode, printParseErrorCode, visit } from 'jsonc-parser'
 import { MAX_JSON_DEPTH, MAX_JSON_VALUES } from '../../shared/limits'
@@ -8,9 +8,9 @@ import { lineAt, quoted, TextError, wholeText } from '../../shared/util/text'
 
 export interface JsonText {
   value: unknown
-  /** The entries of the outermost list or object, in the order of the text; those of an object have names. */
+  /** The entries of the outermost array or object, in text order. Only an object's entries have names. */
   entries: JsonEntry[]
-  /** The line of a place in the text, from 1. */
+  /** The line of an entry, counted from 1. */
   lineOf(entry: JsonEntry): number
 }
 
@@ -19,7 +19,7 @@ export interface JsonEntry {
   offset: number
 }
 
-/** Reads a JSON text. Throws TextError that names the line. */
+/** Parses JSON. Throws a TextError that names the line. */
 export function readJson(given: string): JsonText {
   const text = wholeText(given)
   const { entries, twice } = scan(text)
@@ -44,7 +44,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** What is wrong with a text, in words: `PropertyNameExpected` → `property name expected`. */
+/** Describes a parse error: `PropertyNameExpected` → `property name expected`. */
 export function jsonError(error: ParseErrorCode): string {
   return printParseErrorCode(error)
     .replace(/(?!^)[A-Z]/g, ' $&')
@@ -53,14 +53,14 @@ export function jsonError(error: ParseErrorCode): string {
 
 interface Scanned {
   entries: JsonEntry[]
-  /** The first name that its object had already. */
+  /** The first duplicate key. */
   twice: { name: string; offset: number; first: number } | null
 }
 
-/** Where the names of the objects that are open now stand; null for an open list. */
+/** The offsets of the keys of an open object; null for an open array. */
 type Names = Map<string, number> | null
 
-/** Looks through a text that need not be JSON yet. Throws TextError when it is deeper or has more values than allowed. */
+/** Scans a text that may be invalid JSON. Throws TextError if it is nested too deeply or has too many values. */
 function scan(text: string): Scanned {
   const scanned: Scanned = { entries: [], twice: null }
   const open: Names[] = []
@@ -93,12 +93,12 @@ function scan(text: string): Scanned {
   return scanned
 }
 
-/** Only a bracket of its kind closes what is open: in a text that is no JSON, the parser that names the flaw goes as deep. */
+/** Only a matching bracket closes a level: on invalid JSON, the parser that locates the error recurses as deeply. */
 function close(open: Names[], sign: ']' | '}'): void {
   if (open.length > 0 && (open.at(-1) === null) === (sign === ']')) open.pop()
 }
 
-/** The string before a colon is a name of the innermost object. */
+/** Records the string before a colon as a key of the innermost object. */
 function note(text: string, { from, to }: { from: number; to: number }, open: Names[], scanned: Scanned): void {
   const names = open.at(-1)
   if (names == null) return
@@ -115,7 +115,7 @@ function nameIn(string: string): string {
   try {
     return JSON.parse(string) as string
   } catch {
-    // The text is no JSON, and is refused as such.
+    // The text is invalid JSON, and the parser will reject it.
     return string
   }
 }

@@ -2,8 +2,8 @@ import { mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /**
- * Makes a folder and those above it that are missing. Node's own `recursive` never ends where the system answers "not found"
- * to a folder that cannot be there, as below /proc. Throws what the system says.
+ * Creates a folder and its missing parents, or throws the system error. Node's `recursive` option loops forever if the
+ * system answers "not found" for a folder that cannot exist, as under /proc.
  */
 export function makeFolders(folder: string, mode?: number): void {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return

@@ -1,15 +1,15 @@
-/** Long work in a thread that others need as well. */
+/** Splits long computations so that they do not block the event loop. */
 
-/** How long such work goes on without a rest, ms. */
+/** How long to work before yielding. */
 const WORK_MS = 8
 
-/** Lets everybody else have a turn. */
+/** Yields to the event loop. */
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 export class Pacer {
   #sinceMs = performance.now()
 
-  /** The same when this work has gone on for a few ms. */
+  /** Yields if the work has run for a few ms since the last yield. */
   async rest(): Promise<void> {
     if (performance.now() - this.#sinceMs < WORK_MS) return
     await turn()
@@ -17,18 +17,18 @@ export class Pacer {
   }
 }
 
-/** Does something with each of many, with turns for others between them. */
+/** Calls `work` for each item, yielding to the event loop periodically. */
 export async function eachPaced<T>(items: Iterable<T>, work: (item: T) => void): Promise<void> {
   const pace = new Pacer()
   let count = 0
   for (const item of items) {
     work(item)
-    // Asking for the time each time would cost more than most work.
+    // Reading the clock for every item would cost more than most work.
     if (++count % 64 === 0) await pace.rest()
   }
 }
 
-/** The same parts, with turns for others between them. */
+/** Passes `parts` through, yielding to the event loop periodically. */
 export async function* paced<T>(parts: Iterable<T>): AsyncGenerator<T> {
   const pace = new Pacer()
   for (const part of parts) {

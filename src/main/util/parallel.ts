@@ -1,6 +1,6 @@
-/** Order and measure of work that goes on side by side. */
+/** Limits and orders concurrent work. */
 
-/** Runs `task` over all items, at most `limit` at once. The first failure rejects; no further item is begun then. */
+/** Runs `task` for all items, at most `limit` at once. The first failure rejects, and no further item is started. */
 export async function inParallel<T>(
   items: Iterable<T>,
   limit: number,
@@ -21,7 +21,7 @@ export async function inParallel<T>(
   await Promise.all(Array.from({ length: limit }, worker))
 }
 
-/** The middle first, then the middles of both halves, and so on: neighbours in time are far apart in place. */
+/** Orders items middle first, then the middle of each half, and so on, so that consecutive items are far apart. */
 export function spread<T>(sorted: readonly T[]): T[] {
   const order: T[] = []
   let spans: [number, number][] = [[0, sorted.length]]

@@ -1,21 +1,21 @@
-/** Plain data in pieces: a hundred thousand records at once hold up whoever copies or reads them. */
+/** Splits plain data into pieces: copying or reading 100,000 records at once would block the thread. */
 
-/** Lists of fewer items stay where they are. */
+/** Shorter lists are not split off. */
 const MANY = 64
-/** A piece ends at this weight: copying it takes a few ms. */
+/** The weight at which a piece ends. Copying it takes a few ms. */
 const PIECE_WEIGHT = 256 * 1024
-/** Longer texts are cut into slices of so many characters. */
+/** Longer strings are cut into slices of this length. */
 const SLICE_CHARS = 512 * 1024
-/** Lists are looked for so deep. */
+/** How deep to search for lists. */
 const MAX_DEPTH = 4
 
-/** Some items of the list at a path, or slices of the text there. */
+/** Some items of the list at a path, or slices of the string there. */
 export interface Piece {
   at: string[]
   items: unknown[]
 }
 
-/** The same data without its long lists and texts, and these in pieces; null where there are none. */
+/** Splits the long lists and strings off `whole` as pieces. Returns null if it has none. */
 export function inPieces<T>(whole: T): { rest: T; pieces: Iterable<Piece> } | null {
   const lists: { at: string[]; list: readonly unknown[] }[] = []
   const without = (value: unknown, at: string[]): unknown => {
@@ -58,7 +58,7 @@ function* piecesOf(lists: readonly { at: string[]; list: readonly unknown[] }[])
   }
 }
 
-/** What copying a value costs: a value on its own as much as many bytes that lie together. */
+/** Estimates the cost of copying a value. A separate value costs as much as many contiguous bytes. */
 function weightOf(value: unknown): number {
   if (typeof value === 'string') return 16 + value.length / 8
   if (typeof value !== 'object' || value === null) return 16
@@ -66,7 +66,7 @@ function weightOf(value: unknown): number {
   return Object.values(value).reduce((sum: number, one) => sum + weightOf(one), 16)
 }
 
-/** Puts a piece back, after those before it. */
+/** Adds a piece back to `rest`. Pieces must be added in order. */
 export function addPiece(rest: unknown, { at, items }: Piece): void {
   const name = at.at(-1) as string
   let place = rest as Record<string, unknown>

@@ -1,16 +1,16 @@
 /**
- * Files that people and systems name. Only regular files are read, and only so much of them: a pipe would be waited for
- * for ever, a device has no end.
+ * Reads files at paths given from outside. Only regular files are read, up to a size limit: a pipe could block forever,
+ * and a device has no end.
  */
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats, statSync } from 'node:fs'
 import { open, stat } from 'node:fs/promises'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 
-/** Why a file is not read. */
+/** A file cannot be read or written. */
 export class FileError extends Error {
   override name = 'FileError'
-  /** The system's own name of what went wrong, as `ENOENT`, where it was the system that refused. */
+  /** The system error code, such as `ENOENT`, if there is one. */
   readonly code: string | undefined
 
   constructor(message: string, code?: string) {
@@ -19,7 +19,7 @@ export class FileError extends Error {
   }
 }
 
-/** What people are told in place of the system's names. */
+/** Messages for system error codes. */
 const REFUSALS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   ENOTDIR: 'no such file',
@@ -29,7 +29,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   ENAMETOOLONG: 'name is too long'
 }
 
-/** Why a file was not read, in a sentence that names it once. */
+/** Describes a read error so that the path appears once. */
 export function whyUnread(path: string, cause: unknown): string {
   const message = messageOf(cause)
   return message.includes(path) ? message : `${path}: ${message}`
@@ -40,27 +40,27 @@ function inWords(path: string, cause: unknown): unknown {
   return code in REFUSALS ? new FileError(`${REFUSALS[code]}: ${path}`, code) : cause
 }
 
-// Without O_NONBLOCK, opening a pipe waits for somebody to write; a terminal must not become ours.
+// Without O_NONBLOCK, opening a pipe waits for a writer. O_NOCTTY keeps a terminal from becoming the controlling one.
 const FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (constants.O_NOCTTY ?? 0)
 const CHUNK_BYTES = 1024 * 1024
 
 /**
- * The text of a regular file of at most `maxBytes`, strictly UTF-8 unless `decode` is another, without a byte order mark.
- * Rejects with FileError, TextError, or the system's own error.
+ * Reads a regular file of at most `maxBytes` as text, without a byte order mark. Decodes strict UTF-8 unless `decode`
+ * is given. Rejects with FileError, TextError or a system error.
  */
 export async function readTextFile(path: string, maxBytes: number, decode = decodeText): Promise<string> {
   return decode(await readFileBytes(path, maxBytes))
 }
 
-/** The bytes of a regular file of at most `maxBytes`. Rejects with FileError or the system's own error. */
+/** Reads a regular file of at most `maxBytes`. Rejects with FileError or a system error. */
 export async function readFileBytes(path: string, maxBytes: number): Promise<Buffer> {
-  // Opening alone may do something to a device.
+  // Check first: merely opening a device can have side effects.
   check(path, await stat(path).catch(refuse(path)), maxBytes)
   const handle = await open(path, FLAGS).catch(refuse(path))
   try {
     check(path, await handle.stat(), maxBytes)
     const content = new Content(maxBytes)
-    // Node 18.15 reads nothing when it is not told how much.
+    // Node 18.15 reads nothing without an explicit length.
     while (content.take((await handle.read(content.buffer, 0, CHUNK_BYTES, null)).bytesRead));
     return content.bytes()
   } finally {
@@ -68,7 +68,7 @@ export async function readFileBytes(path: string, maxBytes: number): Promise<Buf
   }
 }
 
-/** As readTextFile, for what a start cannot go on without; small files only. */
+/** Like readTextFile, for small files that startup depends on. */
 export function readTextFileSync(path: string, maxBytes: number): string {
   checkRegular(path, maxBytes)
   const handle = refusing(path, () => openSync(path, FLAGS))
@@ -82,7 +82,7 @@ export function readTextFileSync(path: string, maxBytes: number): string {
   }
 }
 
-/** Throws for what `readTextFile` would not read, without opening it. */
+/** Throws if `readTextFile` would reject the file, without opening it. */
 export function checkRegular(path: string, maxBytes: number): void {
   check(
     path,
@@ -111,7 +111,7 @@ function check(path: string, stats: Stats, maxBytes: number): void {
 const tooLarge = (bytes: number, maxBytes: number): FileError =>
   new FileError(`file is too large: ${bytes} bytes (limit ${maxBytes})`)
 
-/** What has been read: files of /proc say that they are empty, and others grow while they are read. */
+/** Collects chunks. The stated size is unreliable: files in /proc report 0, and others grow while being read. */
 class Content {
   readonly buffer = Buffer.alloc(CHUNK_BYTES)
   readonly #chunks: Buffer[] = []
@@ -122,7 +122,7 @@ class Content {
     this.#maxBytes = maxBytes
   }
 
-  /** Keeps the first `count` bytes of the room; false at the end of the file. */
+  /** Appends the first `count` bytes of `buffer`. Returns false at the end of the file. */
   take(count: number): boolean {
     this.#size += count
     if (this.#size > this.#maxBytes) throw tooLarge(this.#size, this.#maxBytes)

@@ -1,12 +1,12 @@
 import { renameSync } from 'node:fs'
 
-/** How often it is tried on Windows, and how long is waited in between, ms. */
+/** The number of attempts on Windows, and the pause between them. */
 const TRIES = 20
 const PAUSE_MS = 50
 
 /**
- * Puts a file in the place of another. On Windows a file that somebody reads just now cannot be replaced, and scanners read
- * what was written a moment ago: there it may take a second.
+ * Renames `fresh` over `file`. Windows cannot replace a file that is being read, and scanners read newly written files,
+ * so there it retries for up to a second.
  */
 export function renameOver(fresh: string, file: string, tries = TRIES): void {
   try {

@@ -1,4 +1,4 @@
-/** Files that this program writes: whole or not at all, whatever the disk does meanwhile. */
+/** Writes files atomically: completely or not at all, even if the disk fails. */
 import {
   closeSync,
   fchmodSync,
@@ -20,7 +20,7 @@ import { makeFolders } from './make-folders'
 import { FileError } from './regular-file'
 import { renameOver } from './rename-over'
 
-/** What people are told in place of the system's names. */
+/** Messages for system error codes. */
 const REFUSALS: Readonly<Record<string, string>> = {
   ENOSPC: 'no space left on the disk',
   EDQUOT: 'no space left in the quota',
@@ -37,8 +37,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
 }
 
 /**
- * Puts a file of this program's own in the place of another: a reader sees the old one or the new one, never a part, and
- * what is no file there is replaced and not written to. Throws FileError with the old one as it was.
+ * Replaces one of the program's own files. A reader sees the old or the new content, never a part. Anything at the path
+ * that is not a regular file is replaced, not written to. Throws FileError and leaves the old file intact.
  */
 export function writeWhole(file: string, text: string): void {
   telling(file, () => {
@@ -48,8 +48,8 @@ export function writeWhole(file: string, text: string): void {
 }
 
 /**
- * Writes a file that a person named, in the same way. Links are followed, and the rights of the old file stay; a pipe or a
- * device is written to. Throws FileError.
+ * Writes a file that the user named, in the same way, but follows symbolic links, preserves the permissions, and writes
+ * directly to a pipe or device. Throws FileError.
  */
 export function writeNamed(file: string, text: string, { makesFolder = false } = {}): void {
   telling(file, () => {
@@ -63,7 +63,7 @@ export function writeNamed(file: string, text: string, { makesFolder = false } =
   })
 }
 
-/** Writes a file that must not be there yet; `isSecret` keeps it from others. Throws FileError, `EEXIST` when there is one. */
+/** Creates a file; `isSecret` makes it private to the owner. Throws FileError, with `EEXIST` if the file exists. */
 export function writeNew(file: string, text: string, isSecret = false): void {
   telling(file, () => {
     const handle = openSync(file, 'wx', isSecret ? 0o600 : 0o666)
@@ -76,7 +76,7 @@ export function writeNew(file: string, text: string, isSecret = false): void {
   })
 }
 
-/** Writes the bytes beside the file, and puts them in its place once all of them are on the disk. */
+/** Writes a temporary file in the same folder, syncs it, and renames it over `file`. */
 function replace(file: string, bytes: Buffer, prepare: (handle: number) => void = () => undefined): void {
   const fresh = join(dirname(file), `.${randomBytes(6).toString('hex')}.new`)
   try {
@@ -87,13 +87,13 @@ function replace(file: string, bytes: Buffer, prepare: (handle: number) => void 
     try {
       rmSync(fresh, { force: true })
     } catch {
-      // Where the folder itself is the trouble, there is nothing to clear away.
+      // If the folder itself is the problem, there is nothing to remove.
     }
     throw cause
   }
 }
 
-/** Where nothing can be written beside a file, or the file not be replaced. */
+/** Errors that mean that the temporary file cannot be created or renamed, so the file is written in place. */
 const IN_PLACE: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EBUSY', 'EXDEV'])
 
 function replaceKept(file: string, bytes: Buffer, { uid, gid, mode }: Stats): void {
@@ -109,14 +109,14 @@ function replaceKept(file: string, bytes: Buffer, { uid, gid, mode }: Stats): vo
     try {
       fill(openSync(file, 'w'), bytes)
     } catch (failed) {
-      // The room that it had is there again.
+      // Restore the old content, whose space is free again.
       if ((failed as NodeJS.ErrnoException).syscall !== 'open') fill(openSync(file, 'w'), before)
       throw failed
     }
   }
 }
 
-/** Writes all of it, sees to it that it is on the disk, and closes. A disk may say only then that it is full. */
+/** Writes, syncs and closes. A full disk may not be reported until then. */
 function fill(handle: number, bytes: Buffer, prepare: (handle: number) => void = () => undefined): void {
   try {
     prepare(handle)

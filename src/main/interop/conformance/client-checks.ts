@@ -1,11 +1,11 @@
-/** What clients do through a node: what they put comes back byte for byte, under its own key, for its time. */
+/** Conformance checks of the client API: values round-trip byte for byte, keys stay distinct, and TTLs are honoured. */
 import { SPACE_160 } from '../../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../../shared/limits'
 import { hashId } from '../../rpc/wire/hash'
 import type { ConformanceSession } from './session'
 import { BINARY, HOUR_MS, holdValue, samples } from './samples'
 
-/** How far the clock of the node may be from ours: it may run on another machine, ms. */
+/** The clock skew that is tolerated, because the node may run on another computer. */
 const CLOCK_MS = HOUR_MS / 4
 const consistency = 'quorum' as const
 
@@ -23,7 +23,7 @@ export async function checkKeys(session: ConformanceSession): Promise<void> {
   for (const [one] of [...stored, largest]) await session.call('delete', { key: one, consistency })
 }
 
-/** All are put before the first is read: keys that a node takes for one have lost a value by then. */
+/** Writes all keys before reading any, so that a node that conflates two keys has overwritten a value by then. */
 async function checkStored(session: ConformanceSession, stored: readonly [string, Buffer][]): Promise<boolean> {
   for (const [key, value] of stored) {
     const refuses = `does not put a value of ${value.length} bytes under a key of ${Buffer.byteLength(key)}`
@@ -46,7 +46,7 @@ async function checkStored(session: ConformanceSession, stored: readonly [string
   return true
 }
 
-/** Whoever answers a client names the owner of the key, as Lookup does. */
+/** Replies to clients must name the same owner as Lookup. */
 async function checkOwners(session: ConformanceSession, key: string): Promise<void> {
   const id = hashId(SPACE_160, key)
   if ((await session.need('lookup', { id })) === null) return
@@ -60,7 +60,7 @@ async function checkOwners(session: ConformanceSession, key: string): Promise<vo
       const found = (await session.call('lookup', { id })).reply?.owner
       return { found, named: (await asks[method]()).reply?.owner }
     }
-    // The ring may change between the two answers.
+    // The ring may change between the two calls.
     await session.within(look, ({ found, named }) => found?.id === named?.id && found?.address === named?.address, {
       method,
       field: 'owner',

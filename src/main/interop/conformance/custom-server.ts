@@ -1,4 +1,4 @@
-/** A server that has some of our unary methods and nothing more, as somebody's own node has. */
+/** A gRPC server with only some of the unary methods, like a custom node. */
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import type { ServerUnaryCall, UntypedServiceImplementation, sendUnaryData } from '@grpc/grpc-js'
 import { SPACE_160 } from '../../../shared/ids'
@@ -9,14 +9,14 @@ import { METHODS } from '../../rpc/wire/messages'
 import { asIs } from '../../rpc/wire/protos'
 import { statusObject } from '../../rpc/wire/status'
 
-/** What such a node answers; it throws ChordError. */
+/** The server's handlers. They throw ChordError. */
 export type CustomHandlers = { [M in Method]?: (request: RequestOf<M>) => ResponseOf<M> | Promise<ResponseOf<M>> }
 
 export class CustomServer {
   readonly #server: Server
   readonly address: string
 
-  /** Answers on a free port of 127.0.0.1. `refused` hears of the requests that get an error, or cannot be read. */
+  /** Listens on a free port of 127.0.0.1. `refused` is called for each request that fails or cannot be decoded. */
   static async start(
     answers: CustomHandlers,
     refused: (method: Method, error: ChordError) => void = () => undefined
@@ -36,7 +36,7 @@ export class CustomServer {
     this.address = address
   }
 
-  /** Ends every connection at once. */
+  /** Aborts every connection. */
   close(): void {
     this.#server.forceShutdown()
   }

@@ -1,4 +1,4 @@
-/** What a node does for clients whose keys are its neighbour's, and what it must not let others do to it meanwhile. */
+/** Checks that a node forwards requests for its neighbour's keys, and ignores a wrong predecessor or range. */
 import { randomBytes } from 'node:crypto'
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
 import type { ConformanceSession } from './session'
@@ -8,11 +8,11 @@ import { BINARY, HOUR_MS, holdValue, keyWithin } from './samples'
 const EIGHTH = 1n << 157n
 const consistency = 'quorum' as const
 
-/** `held` is a key that the partner has from the node. */
+/** `held` is a key that the node has handed off to the partner. */
 export async function checkThrough(session: ConformanceSession, partner: Partner, held: string): Promise<void> {
   const key = keyWithin(session.id, partner.self.id, `Through ${session.mark} é`) as string
   if (await checkPutThrough(session, partner, key)) await checkDeleteThrough(session, partner, key)
-  // What comes back is newer than what the node may still have of it.
+  // Makes the record that comes back newer than any copy that the node still has.
   await session.need('put', { key: held, value: Buffer.from('changed while away'), ttlMs: 0, consistency })
   await checkFarther(session, partner)
   await checkMisplaced(session, partner)
@@ -52,7 +52,7 @@ async function checkDeleteThrough(session: ConformanceSession, partner: Partner,
   session.hold(isDeleted, 'delete', 'deleted', true, isDeleted, 'does not have the owner of a key delete it')
 }
 
-/** Another node notifies, which stands behind the partner: that one lives, and stays the predecessor. */
+/** A node farther away than the partner notifies. The partner is alive, so it must remain the predecessor. */
 async function checkFarther(session: ConformanceSession, partner: Partner): Promise<void> {
   const node = { id: addToId(SPACE_160, session.id, EIGHTH), address: partner.self.address }
   await session.call('notify', { ...partner.introduction, node, life: randomBytes(16).toString('hex') })
@@ -62,12 +62,12 @@ async function checkFarther(session: ConformanceSession, partner: Partner): Prom
   session.hold(place?.predecessor.id === id, 'notify', 'predecessor', id, place?.predecessor.id, says)
 }
 
-/** A range in the middle of the partner's, which no node can give to this one. */
+/** Offers a range in the middle of the partner's, which no node could legitimately hand off to this one. */
 async function checkMisplaced(session: ConformanceSession, partner: Partner): Promise<void> {
   const [start, end] = [1n, 2n].map((n) => addToId(SPACE_160, session.id, n * EIGHTH)) as [Id, Id]
   const from = { id: partner.self.id, life: partner.life }
   await session.call('bringHome', { from, records: [], range: { start, end, whole: true } })
-  // Whether it refuses or takes it for one that it serves already, it goes on with its own.
+  // It may refuse the range or treat it as already served, but its served range must not change.
   const served = (await session.need('neighbours', {}))?.servedFrom
   const says = 'serves from a range on that does not lie beside its own'
   session.hold(served === partner.self.id, 'bringHome', 'served_from', partner.self.id, served, says)

@@ -1,4 +1,4 @@
-/** How a node that is alone takes a neighbour in, gives it a range, and takes the range back: a partner plays the neighbour. */
+/** Checks how a lone node accepts a neighbour (the scripted partner), hands off a range to it, and takes it back. */
 import type { Id } from '../../../shared/ids'
 import { type Arc, covered } from '../../chord/arcs'
 import type { StoredRecord } from '../../chord/messages'
@@ -10,12 +10,12 @@ import { BINARY, HOUR_MS, holdRecord, keyWithin, readOf, writeOf } from './sampl
 import { checkTakeBack } from './take-back-checks'
 import { checkThrough } from './forwarding-checks'
 
-/** How long a write may take while the partner keeps the node waiting for its answer to the last part of a range, ms. */
+/** The timeout of requests made while the partner withholds its reply to the last part of a range. */
 const HELD_MS = 1000
 const MOST_BYTES = 2 << 20
-/** Three of them are more than one call may bring. */
+/** Three of these exceed the size limit of one call. */
 const LARGE = Buffer.alloc(MOST_BYTES / 3 + 1, BINARY)
-/** Values in the arc that goes to the partner and back. */
+/** The values in the arc that is handed to the partner and back. */
 const VALUES = [
   BINARY,
   Buffer.alloc(0),
@@ -42,12 +42,12 @@ export async function checkNeighbour(session: ConformanceSession): Promise<void>
   }
 }
 
-/** Records of every kind in the arc up to `end`; null when the node does not write them. */
+/** Writes varied records into the arc up to `end`. Returns null if the node fails to write them. */
 async function storeArc(session: ConformanceSession, end: Id): Promise<StoredRecord[] | null> {
   const stored: StoredRecord[] = []
   for (const [i, value] of VALUES.entries()) {
     const key = keyWithin(session.id, end, `Arc ${i} ${session.mark} é`) as string
-    // What is large does not stay for ever.
+    // Let the large values expire.
     const request = writeOf(key, value, `e${i}`, { expiresAtMs: i === 0 ? 0 : Date.now() + HOUR_MS })
     const reply = await written(session, request)
     if (reply === null) return null
@@ -56,7 +56,7 @@ async function storeArc(session: ConformanceSession, end: Id): Promise<StoredRec
   return stored
 }
 
-/** Whether the node takes the partner as its neighbour, on both sides. */
+/** Whether the node adopts the partner as both predecessor and successor. */
 async function checkNotify(session: ConformanceSession, partner: Partner): Promise<boolean> {
   const { id } = partner.self
   if ((await session.need('notify', partner.introduction)) === null) return false
@@ -95,7 +95,7 @@ async function checkNotify(session: ConformanceSession, partner: Partner): Promi
   return isNotified !== null
 }
 
-/** The node has a predecessor within what it serves: everything up to that one's id is to go there. */
+/** The new predecessor lies within the served range, so the node must hand off everything up to its id. */
 async function checkGive(
   session: ConformanceSession,
   partner: Partner,
@@ -140,7 +140,7 @@ async function checkGive(
   return session.hold(read?.kind === 'moved', 'read', 'outcome', 'moved', read?.kind, moved)
 }
 
-/** What came is what was stored: all of it, byte for byte. */
+/** Checks that every stored record arrived unchanged. */
 function holdGiven(session: ConformanceSession, partner: Partner, stored: readonly StoredRecord[]): void {
   const came = stored.filter(({ key }) => partner.records.has(key))
   const lacks = 'leaves records out of a range that it gives away'
@@ -155,7 +155,7 @@ function holdGiven(session: ConformanceSession, partner: Partner, stored: readon
   session.hold(givers === session.id, 'bringHome', 'from.id', session.id, givers, 'does not say who brings records')
 }
 
-/** Uses a key of the range while the last part of it is not answered: the other node may serve it already. */
+/** Accesses a key while the last part of its range is unacknowledged, when the receiver may already serve it. */
 async function checkUnderWay(session: ConformanceSession, key: string): Promise<void> {
   const [write, read] = await Promise.all([
     session.call('write', writeOf(key, 'late', 'f9'), HELD_MS),

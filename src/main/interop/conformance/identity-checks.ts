@@ -1,4 +1,4 @@
-/** What is checked of a node by asking it and changes nothing there: who it is, and where it is. */
+/** Read-only conformance checks of a node's identity and its position on the ring. */
 import { between, type Id, SPACE_160 } from '../../../shared/ids'
 import type { Neighbours } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'
@@ -46,7 +46,7 @@ export async function checkIdentity(session: ConformanceSession): Promise<void> 
   )
 }
 
-/** Its place, once it serves a range. */
+/** Waits until the node serves a range, then checks and returns its neighbours. */
 export async function checkPosition(session: ConformanceSession): Promise<Neighbours | null> {
   const first = await session.need('neighbours', {})
   if (first === null) return null
@@ -115,7 +115,7 @@ export async function checkRoute(session: ConformanceSession, place: Neighbours)
   )
 }
 
-/** Whether a member among others knows who stands next to it, given who does. */
+/** Checks a ring member's pointers against its true neighbours. */
 export function checkAmongOthers(
   session: ConformanceSession,
   place: Neighbours,

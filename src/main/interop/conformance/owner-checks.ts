@@ -1,17 +1,17 @@
-/** What other nodes ask of the owner of a key: to write and read whole records, and to keep the newer of two. */
+/** Checks a node as the owner of a key: it writes and reads whole records, and keeps the newer of two. */
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
 import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { DataReply, Neighbours, StoredRecord, Version } from '../../chord/messages'
 import type { ConformanceSession } from './session'
 import { BINARY, HOUR_MS, holdRecord, keyWithin, readOf, writeOf } from './samples'
 
-/** How far ahead the clock of a node runs whose records are brought, ms. */
+/** How far ahead the clock of the pretended sender of records is. */
 const AHEAD_MS = 60_000
 
 type Written = Extract<DataReply, { kind: 'written' }>
 type Write = ReturnType<typeof writeOf>
 
-/** Writes at the node itself; null, and a flaw, unless it does. */
+/** Writes directly at the node. Reports a violation and returns null if the node does not write. */
 export async function written(session: ConformanceSession, request: Write): Promise<Written | null> {
   const reply = await session.need('write', request)
   if (reply === null || reply.kind === 'written') return reply
@@ -20,13 +20,13 @@ export async function written(session: ConformanceSession, request: Write): Prom
   return null
 }
 
-/** What a write made, as it has to come back wherever the key is read. */
+/** The record that a write must produce, wherever the key is read. */
 export function recordOf(request: Write, version: Version): StoredRecord {
   const { keyId, key, value, expiresAtMs, deleted, operation } = request
   return { keyId, key, value, expiresAtMs, deleted, operation, version, existed: false, partedMs: 0 }
 }
 
-/** The record that the node has of a key: null for none, undefined, and a flaw, when it does not say. */
+/** Reads a key's record at the node; null if absent. Reports a violation and returns undefined if the read fails. */
 export async function recordAt(session: ConformanceSession, key: string): Promise<StoredRecord | null | undefined> {
   const reply = await session.need('read', readOf(key))
   if (reply?.kind === 'found') return reply.record
@@ -42,7 +42,7 @@ export async function checkOwner(session: ConformanceSession, place: Neighbours)
   const key = from === null ? null : keyWithin(from, session.id, `own ${session.mark}`)
   if (from === null || key === null) return
   await checkVersions(session, key)
-  // Among others it would have to bring the records on to their owner.
+  // In a larger ring the node would have to forward the records to their owner.
   if (place.successors[0]?.id === session.id) await checkBrought(session)
   const other = from === session.id ? null : keyWithin(session.id, from, 'other')
   if (other === null) return
@@ -87,7 +87,7 @@ function holdNewer(session: ConformanceSession, before: Version, after: Version)
   session.hold(isNewer, 'write', 'written.version', `newer than ${formatVersion(before)}`, formatVersion(after), says)
 }
 
-/** Records that another node brings, without a range: the newer one stays, whichever comes first. */
+/** Sends records without a range. The newer one must win, in either order of arrival. */
 async function checkBrought(session: ConformanceSession): Promise<void> {
   const key = `brought ${session.mark}`
   const writer = addToId(SPACE_160, session.id, 1n)

@@ -1,7 +1,7 @@
-/** Which flaws of a node are its own, and no passing state of a ring that is settling. */
+/** Separates a node's persistent violations from the transient ones of a ring that is still converging. */
 import type { RuleViolation } from '../../../shared/model'
 
-/** Looks in a row at which a flaw must be there. */
+/** The number of consecutive checks in which a violation must appear. */
 const LOOKS = 5
 
 const nameOf = ({ method, field, says }: RuleViolation): string => JSON.stringify([method, field, says])
@@ -11,8 +11,8 @@ export class Repeated {
   #around = ''
 
   /**
-   * Takes what one look found, while `around` were its neighbours: when one came or went the node has its time again.
-   * Returns the flaws that the looks before found as well.
+   * Takes the violations of one check and returns those that have persisted. `around` identifies the node's neighbours;
+   * the counts restart when it changes.
    */
   take(flaws: readonly RuleViolation[], around: string): RuleViolation[] {
     const before = around === this.#around ? this.#seen : new Map<string, number>()

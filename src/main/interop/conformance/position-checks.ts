@@ -1,4 +1,4 @@
-/** Where a node says that it is, and whom it names as owner: alone, and with the partner as its one neighbour. */
+/** Checks a node's served range and routing, both alone and with the partner as its only neighbour. */
 import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
@@ -7,7 +7,7 @@ import type { ConformanceSession } from './session'
 
 const QUARTER = 1n << 158n
 
-/** Alone, a node serves everything, and says so of every id. */
+/** A lone node must serve the whole ring and name itself as the owner of every id. */
 export async function checkRoutes(session: ConformanceSession, place: Neighbours): Promise<void> {
   await checkRoute(session, place)
   const { node } = session
@@ -19,11 +19,11 @@ export async function checkRoutes(session: ConformanceSession, place: Neighbours
     { method: 'neighbours', field: 'served_from', expected: node.id, message: 'is alone and does not serve all ids' }
   )
   for (const steps of [1n, QUARTER, 3n * QUARTER, SPACE_160.size - 1n])
-    // One that has left stays its predecessor until somebody else notifies.
+    // A predecessor that has left remains in place until another node notifies.
     if (!(await holdOwner(session, addToId(SPACE_160, node.id, steps), node, [node.id, place.predecessor.id]))) return
 }
 
-/** With one neighbour: its own arc and that one's, at both ends. */
+/** In a ring of two, checks the owner at both ends of each arc. */
 export async function checkPair(session: ConformanceSession, partner: NodeRef): Promise<void> {
   const { node } = session
   const rows: [Id, NodeRef, Id][] = [

@@ -1,4 +1,4 @@
-/** What a node has to refuse, whoever asks: it would be wrong next time as well. */
+/** Checks that a node rejects invalid requests with INVALID_ARGUMENT, the status that a retry cannot fix. */
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../../shared/limits'
 import type { Method } from '../../chord/messages'
 import { encode } from '../../rpc/wire/codec'
@@ -10,11 +10,11 @@ import { writeOf } from './samples'
 const consistency = 'quorum' as const
 const TOO_LARGE = Buffer.alloc(MAX_VALUE_BYTES + 1, 1)
 const LONG_KEY = 'k'.repeat(MAX_KEY_BYTES + 1)
-/** Fewer characters than a key may have bytes. */
+/** Within the key limit if counted in characters, but not in bytes. */
 const WIDE_KEY = 'é'.repeat(MAX_KEY_BYTES / 2 + 1)
 const OTHER_ID = '00'.repeat(20)
 
-/** `id` as the first field of a message, in bytes. */
+/** Encodes `bytes` as field 1 of a message. */
 const field1 = (bytes: Buffer): Buffer => Buffer.concat([Buffer.from([0x0a, bytes.length]), bytes])
 const shortId = field1(Buffer.alloc(19, 7))
 const longId = field1(Buffer.alloc(21, 7))

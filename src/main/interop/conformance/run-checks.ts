@@ -1,4 +1,4 @@
-/** All that is asked of a node, in order: who and where it is first, for the rest builds on it. */
+/** Runs the conformance checks in order. Identity and position come first, because the others depend on them. */
 import type { Neighbours } from '../../chord/messages'
 import { checkIdentity, checkPosition } from './identity-checks'
 import type { ConformanceSession } from './session'
@@ -8,7 +8,7 @@ import { checkOwner } from './owner-checks'
 import { checkRoutes } from './position-checks'
 import { checkBadInput } from './refusal-checks'
 
-/** Each stands by itself. */
+/** These checks are independent of each other. */
 const CHECKS: readonly (readonly [
   name: string,
   run: (session: ConformanceSession, place: Neighbours) => Promise<void>
@@ -20,7 +20,7 @@ const CHECKS: readonly (readonly [
   ['neighbours and hand-off', checkNeighbour]
 ]
 
-/** Leaves what it finds with the session; `tell` hears what is looked at, and `only` is one of the later checks. */
+/** Collects violations in `session`. `onStart` gets the name of each check; `only` selects one of `CHECKS`. */
 export async function runChecks(
   session: ConformanceSession,
   tell: (name: string) => void = () => undefined,
@@ -38,7 +38,7 @@ export async function runChecks(
   if (place === null) return
   const isAlone = place.successors[0]?.id === session.id
   for (const [name, run] of CHECKS) {
-    // In a ring of others nobody plays the neighbour: what hand-off needs is seen by its being a member.
+    // No partner joins a larger ring: the node's membership there already shows that hand-off works.
     if ((only !== undefined && name !== only) || (run === checkNeighbour && !isAlone)) continue
     start(name)
     await run(session, place)

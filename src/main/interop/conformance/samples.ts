@@ -1,4 +1,4 @@
-/** Keys and values that a careless node spoils, and how what came back is compared with what was sent. */
+/** Keys and values that a careless node corrupts, and comparisons of what it returns with what was sent. */
 import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import { MAX_KEY_BYTES } from '../../../shared/limits'
 import { formatVersion } from '../../chord/records/records'
@@ -7,10 +7,10 @@ import { hashId } from '../../rpc/wire/hash'
 import type { ConformanceSession } from './session'
 
 export const HOUR_MS = 3_600_000
-/** Names tried for a key of an arc, at most: a node with a smaller arc is not checked by its own keys. */
+/** How many names to try for a key in an arc. A node with too small an arc is not checked on keys that it owns. */
 const MAX_NAMES = 100_000
 
-/** Every byte there is, in pairs that are no text, and longer than any short buffer. */
+/** Contains every byte value, is not valid text, and is longer than any small buffer. */
 export const BINARY = Buffer.from(Array.from({ length: 5000 }, (_, i) => (i * 7 + (i >> 8)) % 256))
 const PADDED = Buffer.from('\0\n between \r\n\0')
 
@@ -21,7 +21,7 @@ export function keyWithin(start: Id, end: Id, prefix: string): string | null {
   return null
 }
 
-/** Keys that differ in little, each with a value of its own. */
+/** Nearly identical keys, each with a distinct value. */
 export function samples(stem: string): [key: string, value: Buffer][] {
   return [
     [`${stem} Key`, BINARY],
@@ -36,7 +36,7 @@ export function samples(stem: string): [key: string, value: Buffer][] {
   ]
 }
 
-/** A write as one node asks another, by a name that no other key's write has. */
+/** A node-to-node write request with an operation id that is unique to its key. */
 export function writeOf(key: string, value: string | Uint8Array, name: string, more: Partial<StoredRecord> = {}) {
   const { deleted = false, expiresAtMs = 0 } = more
   const keyId = hashId(SPACE_160, key)
@@ -55,7 +55,7 @@ export function writeOf(key: string, value: string | Uint8Array, name: string, m
 
 export const readOf = (key: string) => ({ keyId: hashId(SPACE_160, key), key, consistency: 'quorum' as const })
 
-/** Notes a flaw unless the value is the same, byte for byte. */
+/** Reports a violation unless the values are equal byte for byte. */
 export function holdValue(
   session: ConformanceSession,
   [method, field]: [Method, string],
@@ -68,7 +68,7 @@ export function holdValue(
   return session.hold(false, method, field, part(expected, from), got == null ? null : part(got, from), says)
 }
 
-/** Notes a flaw for the first field in which a record is not what was stored. */
+/** Reports a violation for the first field in which a record differs from the expected one. */
 export function holdRecord(
   session: ConformanceSession,
   method: Method,
@@ -93,7 +93,7 @@ function firstDifference(a: Uint8Array, b: Uint8Array): number {
   return at
 }
 
-/** Some bytes from where two values differ. */
+/** Describes a few bytes, starting where two values differ. */
 function part(value: Uint8Array, from: number): string {
   const bytes = Buffer.from(value.subarray(from, from + 8))
   const here = bytes.length === 0 ? 'ends' : `has ${bytes.toString('hex')}`

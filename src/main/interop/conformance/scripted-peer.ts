@@ -1,4 +1,4 @@
-/** A small node that does as it is told, and writes down what the node under test asks of it. */
+/** The partner: a minimal scripted node that records the calls of the node under test. */
 import { randomBytes } from 'node:crypto'
 import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -10,42 +10,42 @@ import { hashId } from '../../rpc/wire/hash'
 import { type CustomHandlers, CustomServer } from './custom-server'
 
 const QUARTER = 1n << 158n
-/** Ports that are tried for one that suits. */
+/** How many ports to try for a suitable id. */
 const MOST_PORTS = 64
 
-/** As every owner of a key does. */
+/** Validates a key's id, as every owner does. */
 function checkKey(key: string, id: Id): void {
   if (hashId(SPACE_160, key) !== id) throw new ChordError('invalid', `id is not the hash of its key: ${id}`)
 }
 
 export class Partner {
-  /** Where it is; its address is there once it has started. */
+  /** Its id and address, valid once it has started. */
   self: NodeRef
   readonly life = randomBytes(16).toString('hex')
   readonly records = new Map<string, StoredRecord>()
-  /** The node has said that it takes the partner for its successor. */
+  /** Whether the node has notified the partner as its successor. */
   isNotified = false
-  /** What the node gave to it and said to be whole: its range may come in parts, the nearest first. */
+  /** The ranges that the node handed off and marked whole. The partner's range may arrive in parts, nearest first. */
   readonly given: Arc[] = []
-  /** What its calls said of who brings, and the most bytes of values that one of them had. */
+  /** The sender ids in the hand-off calls, and the largest total size of values in one call. */
   readonly givers = new Set<string>()
   mostBytes = 0
-  /** The first request that it could not take. */
+  /** The first request that the partner rejected. */
   refused: { method: Method; message: string } | null = null
   readonly #of: NodeRef
   #server: CustomServer | null = null
   #servedFrom: Id | null = null
   #predecessor: NodeRef
-  /** The last call of a range is answered when somebody says so. */
+  /** Releases the withheld reply to the last call of a range. */
   #accept: () => void = () => undefined
   readonly #accepted = new Promise<void>((accept) => {
     this.#accept = accept
   })
 
-  /** One on a free port of 127.0.0.1, whose id leaves a quarter of the circle at least to either side of the node under test. */
+  /** Starts a partner on a free port of 127.0.0.1 whose id is at least a quarter of the ring away from the node. */
   static async start(of: NodeRef): Promise<Partner> {
     const [from, to] = [1n, 3n].map((n) => addToId(SPACE_160, of.id, n * QUARTER)) as [Id, Id]
-    // Half of all ports do.
+    // Half of all ports qualify.
     for (let i = 0; i < MOST_PORTS; i++) {
       const partner = new Partner(of)
       const server = await CustomServer.start(partner.#answers(), (method, { message }) => {
@@ -67,12 +67,12 @@ export class Partner {
     this.#predecessor = of
   }
 
-  /** What it says of itself to its successor: in each round, as long as it has no range. */
+  /** The notify that it sends to its successor in each round until it has a range. */
   get introduction(): RequestOf<'notify'> {
     return { node: this.self, life: this.life, copies: 1 }
   }
 
-  /** The range that is its own: from the node under test to itself. */
+  /** The partner's range: from the node under test to itself. */
   get range(): Arc {
     return { start: this.#of.id, end: this.self.id }
   }
@@ -81,7 +81,7 @@ export class Partner {
     return covered(this.range, this.given)
   }
 
-  /** Takes the range that was brought: it is the partner's from now on. */
+  /** Acknowledges the hand-off, after which the partner serves the range. */
   accept(): void {
     this.#accept()
   }

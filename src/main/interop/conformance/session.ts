@@ -1,4 +1,4 @@
-/** One check of somebody's node: what it was asked, and what it did wrong. */
+/** One conformance run against a custom node: makes the calls and collects the violations. */
 import { randomBytes } from 'node:crypto'
 import { type Client, status } from '@grpc/grpc-js'
 import { type Id, SPACE_160 } from '../../../shared/ids'
@@ -12,20 +12,20 @@ import { METHODS } from '../../rpc/wire/messages'
 import { asIs } from '../../rpc/wire/protos'
 import { readableDetails } from '../../rpc/wire/status'
 
-/** How long an answer may take, and how long the node may take to do what its rounds should do, ms. */
+/** The timeout of a call, and the time allowed for the node's periodic work to take effect. */
 const ANSWER_MS = 3000
 const DOES_WITHIN_MS = 6000
 const LOOK_AGAIN_MS = 50
 
-/** An answer, or the gRPC status in its place; MALFORMED is an answer that cannot be read. */
+/** A reply or a gRPC status. MALFORMED means that the reply cannot be decoded. */
 export interface CallResult<M extends Method> {
   readonly reply: ResponseOf<M> | null
-  /** OK with an answer. */
+  /** OK if there is a reply. */
   readonly code: string
   readonly message: string
 }
 
-/** What is to come, and the flaw of a node at which it does not. */
+/** An expected outcome, and the violation to report if it does not occur. */
 export interface Awaited {
   method: Method
   field: string
@@ -36,18 +36,17 @@ export interface Awaited {
 export class ConformanceSession {
   readonly address: string
   readonly violations: RuleViolation[] = []
-  /** Is in the names of what is stored: a node that is checked again may remember the writes of before. */
+  /** Makes key names unique, because a node that is checked again may remember earlier writes. */
   readonly mark = randomBytes(4).toString('hex')
-  /** What was looked at. */
+  /** The names of the checks that were started. */
   readonly done: string[] = []
-  /** The node as its first Ping named it. */
+  /** The node as identified by its first Ping. */
   node: NodeRef
   life = ''
   readonly #client: Client
   readonly #answerMs: number
   readonly #doesWithinMs: number
 
-  /** How long an answer may take, and what the node does by itself, ms. */
   constructor(address: string, { answerMs = ANSWER_MS, doesWithinMs = DOES_WITHIN_MS } = {}) {
     this.address = address
     this.#answerMs = answerMs
@@ -60,12 +59,12 @@ export class ConformanceSession {
     return this.node.id
   }
 
-  /** Asks as any client outside of the ring can. */
+  /** Calls the node as a client outside the ring. */
   call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.#answerMs): Promise<CallResult<M>> {
     return this.callRaw(method, encode(SPACE_160, METHODS[method].request, request), timeoutMs)
   }
 
-  /** As `ask`, with the request as it goes over the wire: also one that no node of ours would send. */
+  /** Like `call`, but with an encoded request, which may be one that no lab node would send. */
   callRaw<M extends Method>(method: M, bytes: Buffer, timeoutMs = this.#answerMs): Promise<CallResult<M>> {
     const { path, response } = METHODS[method]
     return new Promise((resolve) => {
@@ -82,7 +81,7 @@ export class ConformanceSession {
     })
   }
 
-  /** As `ask`, where only an answer will do: null, and a flaw, for anything else. */
+  /** Like `call`, but requires a reply. Otherwise reports a violation and returns null. */
   async need<M extends Method>(
     method: M,
     request: RequestOf<M>,
@@ -96,13 +95,13 @@ export class ConformanceSession {
     return null
   }
 
-  /** Notes a flaw unless `isRight`. Returns whether it was right. */
+  /** Reports a violation unless `isRight`, and returns `isRight`. */
   hold(isRight: boolean, method: Method, field: string, expected: unknown, got: unknown, says: string): boolean {
     if (!isRight) this.report(method, field, expected, got, says)
     return isRight
   }
 
-  /** As `hold`, for what may take the node some rounds: `look` is called until it gives what is expected, which is returned. */
+  /** Like `hold`, for outcomes that take some rounds: polls until the result is right, and returns it. */
   async within<T>(
     look: () => Promise<T> | T,
     isRight: (got: T) => boolean,

@@ -1,4 +1,4 @@
-/** The partner leaves: the node gets its range back, with what the partner changed. */
+/** Checks that a node takes its range back, including the partner's changes, when the partner leaves. */
 import type { Id } from '../../../shared/ids'
 import { isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
@@ -30,7 +30,7 @@ export async function checkTakeBack(session: ConformanceSession, partner: Partne
   })
 }
 
-/** One record a call, the last of them with the word that this is all. */
+/** Sends one record per call, and marks the last call as completing the range. */
 async function unparkRing(
   session: ConformanceSession,
   partner: Partner,
@@ -61,7 +61,7 @@ const partOf = (session: ConformanceSession, partner: Partner, records: StoredRe
 
 async function checkKept(session: ConformanceSession, records: readonly StoredRecord[]): Promise<void> {
   for (const record of records) {
-    // It may find out only now that its predecessor has left, to which it would have to give the range.
+    // The node may not have noticed yet that its predecessor has left, and may try to hand the range off again.
     const read = await session.within(
       async () => (await session.call('read', readOf(record.key))).reply,
       (got) => got?.kind === 'found',

@@ -1,6 +1,6 @@
 /**
- * How nodes of Torus are asked: in Torus's words, and what Torus has no word for is answered here in their name. Who is one
- * shows when it does not know our service.
+ * Translates our RPCs into calls to Torus nodes, and emulates those that Torus has no equivalent for. A Torus node is
+ * detected when it does not implement our services.
  */
 import { between, type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -18,7 +18,7 @@ import type { RangeImport } from './range-import'
 
 export interface TorusAdapterDeps {
   readonly self: NodeRef
-  /** The way to our own nodes. */
+  /** The transport to lab nodes. */
   readonly links: Pick<Transport, 'call'>
   readonly client: TorusClient
   readonly peer: TorusPeer
@@ -95,7 +95,7 @@ export class TorusAdapter implements ForeignPeers {
         taking.takeFrom(to)
         return {}
       },
-      // Hints that Torus does not know: it asks in its own time.
+      // Torus has no such hints; it polls on its own schedule.
       changed: () => ({}),
       nudge: () => ({}),
       route: (to, request, timeoutMs) => this.#route(to, request, timeoutMs),
@@ -159,10 +159,10 @@ export class TorusAdapter implements ForeignPeers {
         return { existed: found, owner: to, path: [to] }
       },
       bringHome: async (to, { records, range }, timeoutMs) => {
-        // It need not hear that a range is whole: it took its place by its own rules.
+        // Torus need not be told that a range is complete: it joined by its own rules.
         if (range !== null) copies.forget(to.id)
         for (const record of records) {
-          // Without versions it cannot tell which is the newer one.
+          // Torus has no versions, so it could not tell which value is newer.
           if ((await peer.read(to.address, record.keyId, timeoutMs)) !== null) continue
           await peer.store(to.address, record, timeoutMs)
           taking.lent(to.address, record)
@@ -172,12 +172,12 @@ export class TorusAdapter implements ForeignPeers {
     }
   }
 
-  /** It answers for keys that are its predecessor's by now as if it still owned them: so that one is asked first. */
+  /** Checks the predecessor first, because Torus keeps answering for keys that have moved to it. */
   async #movedFrom(to: NodeRef, keyId: Id, timeoutMs: number): Promise<{ kind: 'moved'; hint: NodeRef } | null> {
     const { self, peer, taking } = this.#deps
     const predecessor = await peer.predecessor(to.address, timeoutMs)
     if (predecessor === null || inArc(predecessor.id, keyId, to.id)) return null
-    // Our own range may still be on its way from there.
+    // This node may still be importing its range from there.
     if (predecessor.id === self.id && !taking.hasTakenFrom(to)) return null
     return { kind: 'moved', hint: predecessor }
   }
@@ -189,13 +189,13 @@ export class TorusAdapter implements ForeignPeers {
     const predecessor = place.predecessor ?? to
     const isAlone = place.predecessor === null && successors.every(({ id }) => id === to.id)
     let servedFrom: Id | null = isAlone ? to.id : (place.predecessor?.id ?? null)
-    // It believes in us at our first word; what it holds of our range is still to be fetched.
+    // Torus adopts this node on the first notify, before this node has fetched its range.
     if (servedFrom === self.id && !taking.hasTakenFrom(to)) servedFrom = taking.startBefore(to)
     const life = lifeOf(to.address)
     return { node: to, predecessor, successors, life, servedFrom, serial: ++this.#serial, copies: 0, copiesChanges: 0 }
   }
 
-  /** Its list grows by one entry in three seconds; the first in it knows the rest at once. */
+  /** Extends the list with that of its first entry, because Torus's own grows by only one entry every three seconds. */
   async #longEnough(to: NodeRef, { successors }: TorusPosition, timeoutMs: number): Promise<NodeRef[]> {
     const { self, successors: r, detection: strangers, peer, links } = this.#deps
     const [first = to] = successors

@@ -1,4 +1,4 @@
-/** Asks Torus's nodes, as one of them would. */
+/** A gRPC client that calls Torus nodes as another Torus node would. */
 import { Metadata, type ServiceError, status } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import { sharedClientTo, type SharedClient } from '../../rpc/client/channel'
@@ -6,13 +6,13 @@ import { Credentials } from '../../rpc/security/credentials'
 import { errorOf } from '../../rpc/wire/status'
 import { type TorusAnswer, torusDefinition, type TorusMethod, type TorusRequest } from '../../rpc/server/torus-service'
 
-/** Calls of Torus's service. Each ends with the answer or with a ChordError. */
+/** Calls the Torus service. Calls resolve with the reply or reject with ChordError. */
 export class TorusClient {
   readonly #clients = new Map<string, SharedClient>()
   readonly #metadata = new Metadata()
   readonly #credentials: Credentials
 
-  /** `token` is shown with every call; nothing when it is empty. Our own nodes ask for the ring's `credentials` as well. */
+  /** `token`, unless empty, is sent with every call. Lab nodes also require the ring's `credentials`. */
   constructor(token: string, credentials = Credentials.none) {
     this.#credentials = credentials
     if (token !== '') this.#metadata.set('x-auth-token', token)
@@ -43,7 +43,7 @@ export class TorusClient {
     })
   }
 
-  /** Lets go of a node that is not spoken to any more. */
+  /** Releases the client for a node that is no longer called. */
   forget(address: string): void {
     this.#clients.get(address)?.release()
     this.#clients.delete(address)
@@ -54,10 +54,10 @@ export class TorusClient {
   }
 }
 
-/** Each language's gRPC has its own words for a service that is missing; `speaksAnother` knows these. */
+/** Marks UNIMPLEMENTED for `speaksAnother`, because each language's gRPC words it differently. */
 function failureOf({ code, details }: ServiceError): ChordError {
   return errorOf(code, code === status.UNIMPLEMENTED ? `unimplemented: ${details}` : details)
 }
 
-/** Calls of Torus's nodes have this deadline, ms. */
+/** The timeout that Torus nodes use for calls. */
 export const TORUS_TIMEOUT_MS = 5000

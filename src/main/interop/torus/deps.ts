@@ -1,4 +1,4 @@
-/** What the facade works with. */
+/** The dependencies of the Torus service's methods. */
 import type { Id } from '../../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../../shared/model'
 import type { Handler, Store } from '../../chord/ports'
@@ -9,7 +9,7 @@ import type { RangeImport } from './range-import'
 
 export interface FacadeDeps {
   readonly self: NodeRef
-  /** The node, as its own server asks it. */
+  /** This node's RPC handler. */
   readonly handler: Handler
   readonly store: Pick<Store, 'range'>
   readonly detection: TorusDetection
@@ -20,9 +20,9 @@ export interface FacadeDeps {
   /** Milliseconds since 1970. */
   wall(): number
   fingers(): readonly FingerSpan[]
-  /** Live keys that the node owns, and those that it holds for others. */
+  /** The number of live keys that the node owns, and of those that it replicates for other owners. */
   keyCount(): number
   copyCount(): number
-  /** Where the node answers by HTTP; 0 for nowhere. */
+  /** The node's HTTP port; 0 if it has none. */
   httpPort(): number
 }

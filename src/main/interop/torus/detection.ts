@@ -1,4 +1,4 @@
-/** Who of the nodes that this one meets is no node of ours: found out by asking, never taken on somebody's word. */
+/** Detects which peers are Torus nodes by calling them, never from another node's claim. */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
@@ -6,16 +6,16 @@ import { RingClient } from '../../rpc/client/client'
 import type { TorusClient } from './client'
 import { idFromBytes } from './ids'
 
-/** How long a node may take to say what it is, ms. */
+/** The timeout of the calls that identify a node. */
 const ASK_MS = 2000
-/** Strangers remembered; a ring with more of them than that is hardly ours. */
+/** The maximum number of Torus nodes to remember. A ring with more is hardly a lab's ring. */
 const MAX_STRANGERS = 256
 
 type Kind = 'own' | 'torus'
 
 export class TorusDetection {
   readonly #client: TorusClient
-  /** `host:port` of Torus's nodes, and their ids. */
+  /** The ids of Torus nodes, by `host:port`. */
   readonly #known = new Map<string, Id>()
   readonly #asking = new Map<string, Promise<{ kind: Kind; id: Id }>>()
   #onChange: () => void = () => {}
@@ -24,7 +24,7 @@ export class TorusDetection {
     this.#client = client
   }
 
-  /** `listener` is told when a stranger is met or forgotten. */
+  /** Calls `listener` when a Torus node is detected or forgotten. */
   onChange(listener: () => void): void {
     this.#onChange = listener
   }
@@ -33,14 +33,12 @@ export class TorusDetection {
     return this.#known.has(address)
   }
 
-  /** Torus's nodes that this one has met. */
+  /** The Torus nodes detected so far. */
   all(): NodeRef[] {
     return [...this.#known].map(([address, id]) => ({ id, address }))
   }
 
-  /**
-   * Asks who lives at `address`. Rejects with ChordError when nobody answers, or something that is neither kind of node.
-   */
+  /** Identifies the node at `address`. Rejects with ChordError if it does not answer or is of neither kind. */
   meet(address: string): Promise<{ kind: Kind; id: Id }> {
     const known = this.#known.get(address)
     if (known !== undefined) return Promise.resolve({ kind: 'torus', id: known })
@@ -52,7 +50,7 @@ export class TorusDetection {
     return asking
   }
 
-  /** Nobody lives there any more; whoever does next is asked again. */
+  /** Drops the node at `address`. The next node there must be identified again. */
   forget(address: string): void {
     if (!this.#known.delete(address)) return
     this.#client.forget(address)
@@ -80,7 +78,7 @@ export class TorusDetection {
   }
 }
 
-/** Whether a failed call to a node says that it has never heard of our services. */
+/** Whether an error means that the node does not implement our services. */
 export function speaksAnother({ code, message }: ChordError): boolean {
   return code !== 'timeout' && /unknown service toruslab|does not implement the method|unimplemented/i.test(message)
 }

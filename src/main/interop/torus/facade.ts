@@ -1,4 +1,6 @@
-/** Torus's service of one node, and the node's way of speaking to nodes of Torus: both from one hand. */
+/**
+ * One node's interoperation with Torus: the service that it offers, the adapter for its calls, and their shared state.
+ */
 import { clockwiseFrom, type Id, inArc } from '../../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../../shared/model'
 import { type Arc, idBefore } from '../../chord/arcs'
@@ -26,19 +28,19 @@ export interface FacadeOptions {
   readonly credentials: Credentials | undefined
   hash(text: string): Id
   wall(): number
-  /** Strangers left the first value: from now on some lie beside the records of the node. */
+  /** Called when Torus nodes leave the first unnamed value beside the node's records. */
   onUnnamedValues(facade: TorusFacade): void
 }
 
-/** What the facade learns of its node once that is there. */
+/** What the facade needs from its node, available once the node exists. */
 export interface FacadeNode {
   readonly handler: Handler
   readonly store: Pick<Store, 'range'>
   fingers(): readonly FingerSpan[]
   predecessor(): Id
-  /** Start of the range that it serves; null while it serves none. */
+  /** The start of the served range; null while it serves none. */
   servedFrom(): Id | null
-  /** How many copies of each record the ring keeps. */
+  /** The ring's replication factor. */
   copies(): number
   leaves(): boolean
   keyCount(): number
@@ -46,9 +48,9 @@ export interface FacadeNode {
   httpPort(): number
 }
 
-/** How often keys that the node does not serve are sent on, ms. */
+/** How often to forward keys that the node does not serve. */
 const AGAIN_MS = 500
-/** Keys are sent on no sooner than this after they came, ms: by then a leaver that gave them is gone. */
+/** Keys are forwarded no sooner than this after arrival, when a leaving node that sent them is gone. */
 const LEAVING_MS = 5000
 
 export class TorusFacade {
@@ -84,7 +86,7 @@ export class TorusFacade {
     })
   }
 
-  /** How the node asks nodes of Torus; `links` is its way to our own. */
+  /** Creates the adapter for calls to Torus nodes. `links` is the transport to lab nodes. */
   translator(links: Pick<Transport, 'call'>): TorusAdapter {
     return new TorusAdapter({
       self: this.#options.self,
@@ -97,10 +99,10 @@ export class TorusFacade {
     })
   }
 
-  /** A peer is asked what it holds of a range. If it is to serve that range, the keys without names go ahead. */
+  /** Called before a range is compared with a peer. If the peer will serve it, sends the unnamed values ahead. */
   async giveAhead(to: NodeRef, { start, end }: Arc, onAnswer: () => void): Promise<void> {
     if (this.#shelf.size === 0) return
-    // A mere member would send them back seconds later, over what was written or deleted meanwhile.
+    // A mere replica would send them back seconds later, overwriting newer writes and deletes.
     if (to.id !== end && this.#there().copies() > 1 && !this.#there().leaves()) return
     await this.#taking.stopTaking(to)
     const items = this.#shelf.where(({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId)))
@@ -108,14 +110,14 @@ export class TorusFacade {
       await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS, onAnswer)
       for (const item of items) this.#givenTo.set(item, to.id)
     } catch (cause) {
-      // A node without Torus's service can take no key without its name.
+      // A node without the Torus service cannot accept unnamed values.
       if (!speaksAnother(ChordError.from(cause))) throw cause
     }
   }
 
   /**
-   * Makes a record of what strangers left under an id, where the node serves it: the first who asks for it knows its name.
-   * Undefined where nothing lies.
+   * Turns the unnamed value at `keyId` into a record, using the key from the first request for it. Returns undefined if
+   * there is no such value or the node does not serve the id.
    */
   adopt(keyId: Id, key: string): StoredRecord | undefined {
     const item = this.#serves(keyId) ? this.#shelf.get(keyId) : null
@@ -125,12 +127,12 @@ export class TorusFacade {
     return { keyId, key, value, version, expiresAtMs, deleted: false, operation: '', existed: false, partedMs: 0 }
   }
 
-  /** What is written here is newer than what strangers left of the same key. */
+  /** Drops the unnamed value at `keyId`, which a local write supersedes. */
   outrank(keyId: Id): void {
     this.#shelf.delete(keyId)
   }
 
-  /** The service, once the node is there. */
+  /** Attaches the node and returns the service's methods. */
   methods(node: FacadeNode): TorusMethods {
     this.#node = node
     const { self, hash, wall } = this.#options
@@ -152,7 +154,9 @@ export class TorusFacade {
     return { ...ringMethods(deps), ...keyMethods(deps) }
   }
 
-  /** The node serves another range, or got keys without names: those that it does not serve go on to their owners. */
+  /**
+   * Called when the served range changes or unnamed values arrive. Forwards those outside the range to their owners.
+   */
   servedChanged(): void {
     if (this.#closed || this.#again !== null || this.#shelf.size === 0) return
     const send = async (): Promise<void> => {
@@ -167,7 +171,7 @@ export class TorusFacade {
     return this.#shelf.where(({ keyId, owned }) => owned && !this.#serves(keyId))
   }
 
-  /** One owner after the other, clockwise. What fails is tried again later. */
+  /** Forwards to one owner at a time, clockwise. Failures are retried later. */
   async #sendOn(): Promise<void> {
     const { self, wall } = this.#options
     const order = clockwiseFrom(self.id)
@@ -192,10 +196,10 @@ export class TorusFacade {
   }
 
   async #sendTo(owner: NodeRef, items: readonly Shelved[]): Promise<void> {
-    // What went ahead may have been written again there.
+    // Values that were sent ahead may have been overwritten there since.
     const unsent = items.filter((item) => this.#givenTo.get(item) !== owner.id)
     await this.#peer.storeItems(owner.address, unsent, TORUS_TIMEOUT_MS)
-    // Meanwhile the range, or another value, may have come here.
+    // The range, or a newer value, may have arrived here in the meantime.
     for (const item of items)
       if (!this.#serves(item.keyId) && this.#shelf.get(item.keyId) === item) this.#shelf.delete(item.keyId)
   }

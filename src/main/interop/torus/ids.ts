@@ -1,4 +1,4 @@
-/** Ids and nodes as Torus writes them: numbers without leading zeros, addresses in two parts. */
+/** Converts ids and nodes to and from Torus's format: numbers without leading zeros, and separate host and port. */
 import { createHash } from 'node:crypto'
 import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -9,12 +9,12 @@ import type { Node, Node__Output as ReceivedNode } from '../../rpc/generated/pro
 const ID_BYTES = 20
 const HOST = /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252}[A-Za-z0-9])?$/
 
-/** An id as Torus sends it: big-endian, leading zero bytes dropped, zero as nothing. */
+/** Encodes an id as Torus does: big-endian without leading zero bytes, so zero is empty. */
 export function idToBytes(id: Id): Buffer {
   return Buffer.from(id.replace(/^(00)+/, ''), 'hex')
 }
 
-/** An id in a request: Torus refuses an empty one, and takes a zero byte for zero. */
+/** Encodes an id for a request. Torus rejects an empty id, but reads a zero byte as zero. */
 export function idToRequest(id: Id): Buffer {
   const bytes = idToBytes(id)
   return bytes.length === 0 ? Buffer.alloc(1) : bytes
@@ -27,12 +27,12 @@ export function idFromBytes(bytes: Uint8Array): Id {
   return hex.padStart(SPACE_160.digits, '0')
 }
 
-/** The id of a stored key as Torus names it: hex without leading zeros. */
+/** The id of a stored key in Torus's format: hex without leading zeros. */
 export function hexOf(id: Id): string {
   return id.replace(/^0+/, '') || '0'
 }
 
-/** Reads the id of a stored key, padded or not; null when it is none. */
+/** Parses the id of a stored key, padded or not; null if it is invalid. */
 export function idFromHex(hex: string): Id | null {
   return /^[0-9a-f]{1,40}$/i.test(hex) ? hex.toLowerCase().padStart(SPACE_160.digits, '0') : null
 }
@@ -52,7 +52,7 @@ export function nodeFromWire(node: ReceivedNode | null | undefined, field: strin
   return { id: idFromBytes(node.id), address: checkAddress(`${host}:${port}`) }
 }
 
-/** Torus's nodes do not tell one life from the next: each has one, the same for all of us who speak of it. */
+/** Torus nodes have no incarnations, so derive a fixed incarnation id that all lab nodes agree on. */
 export function lifeOf(address: string): string {
   return createHash('sha256').update(`torus ${address}`).digest('hex').slice(0, 32)
 }

@@ -1,4 +1,4 @@
-/** The methods of Torus's service that speak of keys. */
+/** The key methods of the Torus service. */
 import { type Id, inArc } from '../../../shared/ids'
 import { MAX_VALUE_BYTES } from '../../../shared/limits'
 import { idBefore } from '../../chord/arcs'
@@ -21,9 +21,9 @@ type KeyMethod =
   | 'DeleteTransferredKeys'
   | 'BulkStore'
 
-/** What one answer carries at most: 4 MiB with room for the frame, which is what a Torus node takes. */
+/** The maximum reply size: the 4 MiB that a Torus node accepts, less a margin for framing. */
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024 - 64 * 1024
-/** What an item takes beside its value. */
+/** The overhead of an item besides its value. */
 const ITEM_BYTES = 64
 const NO_BYTES = Buffer.alloc(0)
 
@@ -75,7 +75,7 @@ function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetRepli
       if (key === '') throw new ChordError('invalid', 'key cannot be empty')
       const asId = idFromHex(key)
       if (asId !== null) shelf.delete(asId)
-      // Torus names the key where it should name its id.
+      // Torus sends the key here where it should send the id.
       shelf.delete(hash(key))
       return { success: true }
     }
@@ -109,7 +109,7 @@ function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTr
       for (const [key, value] of Object.entries(items)) {
         try {
           const keyId = storedKey(key)
-          // What was written here, a deletion as well, is newer than what comes without a version.
+          // A local write or delete is newer than a value that has no version.
           if (!isKnown(deps, keyId)) taking.shelve({ keyId, value: new Uint8Array(value), ttlSeconds: 0 })
           count++
         } catch (cause) {
@@ -121,7 +121,7 @@ function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTr
   }
 }
 
-/** The live records of (start, end] that the node serves. */
+/** The live records in (start, end] that the node serves. */
 async function held({ self, handler, store, wall }: FacadeDeps, start: Id, end: Id): Promise<StoredRecord[]> {
   const { servedFrom } = await handler.handle('neighbours', {}, TORUS_TIMEOUT_MS)
   if (servedFrom === null) return []
@@ -138,7 +138,7 @@ function isKnown({ store }: FacadeDeps, keyId: Id): boolean {
 
 function liveAt({ store, wall }: FacadeDeps, keyId: Id): StoredRecord | undefined {
   const now = wall()
-  // An arc that starts where it ends is the whole circle, and begins right behind the key.
+  // Start just before the key: an arc that starts where it ends would be the whole ring.
   for (const record of store.range(idBefore(keyId), keyId)) if (isVisible(record, now)) return record
   return undefined
 }

@@ -1,4 +1,4 @@
-/** A node of Torus as this one speaks to it: its place, and its store by ids, without a lookup on the other side. */
+/** Operations on a Torus node: reads its position, and accesses its store by id, which needs no lookup on its side. */
 import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { idBefore } from '../../chord/arcs'
@@ -9,9 +9,9 @@ import { TOO_LARGE } from '../../rpc/wire/status'
 import type { TorusClient } from './client'
 import { hexOf, idFromHex, idToRequest, nodeFromWire } from './ids'
 
-/** Torus ends the call with a panic when an id of DeleteTransferredKeys has fewer hex digits than this. */
+/** Torus panics if an id in DeleteTransferredKeys has fewer hex digits than this. */
 const LEAST_DELETE_DIGITS = 8
-/** What one BulkStore carries at most, well below the 4 MiB that Torus takes; and what an item takes beside its value. */
+/** The maximum size of a BulkStore, well below Torus's 4 MiB limit, and the overhead of an item besides its value. */
 const MAX_STORE_BYTES = 2 * 1024 * 1024
 const ITEM_BYTES = 64
 
@@ -19,12 +19,12 @@ const ITEM_BYTES = 64
 export interface StoredItem {
   readonly keyId: Id
   readonly value: Uint8Array
-  /** Seconds; 0 for ever. */
+  /** 0 if the key never expires. */
   readonly ttlSeconds: number
 }
 
 export interface TorusPosition {
-  /** Null when it does not know. */
+  /** Null if the node knows none. */
   readonly predecessor: NodeRef | null
   readonly successors: readonly NodeRef[]
 }
@@ -46,13 +46,13 @@ export class TorusPeer {
     return { predecessor, successors: after.successors.map((node) => nodeFromWire(node, 'successor')) }
   }
 
-  /** Null when it does not know. */
+  /** Null if the node knows none. */
   async predecessor(address: string, timeoutMs: number): Promise<NodeRef | null> {
     const { predecessor } = await this.#client.call(address, 'GetPredecessor', {}, timeoutMs)
     return predecessor === null ? null : nodeFromWire(predecessor, 'predecessor')
   }
 
-  /** What it holds of (start, end]. An arc that is too large for one message comes in halves. */
+  /** Fetches the items in (start, end]. An arc that is too large for one message is fetched in halves. */
   async range(address: string, start: Id, end: Id, timeoutMs: number): Promise<StoredItem[]> {
     try {
       return await this.#transfer(address, start, end, timeoutMs)
@@ -73,15 +73,15 @@ export class TorusPeer {
     })
   }
 
-  /** One key; null when it has none. */
+  /** Fetches one key; null if absent. */
   async read(address: string, keyId: Id, timeoutMs: number): Promise<StoredItem | null> {
     const items = await this.range(address, idBefore(keyId), keyId, timeoutMs)
     return items.find((item) => item.keyId === keyId) ?? null
   }
 
   /**
-   * Brings one record: a value, or a deletion. Those who keep copies hear of it as they would from the owner itself: else old
-   * values and deleted keys came back with them when it goes.
+   * Stores one value or deletion, and updates the replicas as the owner would. Otherwise they would restore old values
+   * and deleted keys when the owner fails.
    */
   async store(address: string, record: StoredRecord, timeoutMs: number): Promise<void> {
     const isLive = isVisible(record, this.#wall())
@@ -97,13 +97,13 @@ export class TorusPeer {
     await Promise.allSettled(behind.map((one) => tell(one.address)))
   }
 
-  /** Brings the values among `records`; deletions have nothing to bring where nothing is. */
+  /** Stores the live values among `records`. Deletions are skipped, because the node has nothing to delete. */
   async storeAll(address: string, records: readonly StoredRecord[], timeoutMs: number): Promise<void> {
     const live = records.filter((record) => isVisible(record, this.#wall()))
     await this.storeItems(address, live, timeoutMs)
   }
 
-  /** Brings values by their ids. `onAnswer` is told of each message that was taken. */
+  /** Stores values by id. `onAnswer` is called for each message that is accepted. */
   async storeItems(
     address: string,
     live: readonly Pick<StoredItem, 'keyId' | 'value'>[],
@@ -122,14 +122,16 @@ export class TorusPeer {
     onAnswer()
   }
 
-  /** Deletes one key, by its id where Torus can and by its name where it cannot. */
+  /** Deletes one key: by id if Torus can handle that id, otherwise by name. */
   async delete(address: string, { keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>, timeoutMs: number): Promise<void> {
     const start = idBefore(keyId)
     if (isSafe(start) && isSafe(keyId)) await this.deleteRange(address, start, keyId, timeoutMs)
     else await this.#client.call(address, 'Delete', { key }, timeoutMs)
   }
 
-  /** Deletes (start, end] where Torus survives it; what is left elsewhere is nothing that anybody asks it for. */
+  /**
+   * Deletes (start, end] unless that would crash Torus. Keys left behind are harmless: they are never requested there.
+   */
   async deleteRange(address: string, start: Id, end: Id, timeoutMs: number): Promise<boolean> {
     if (!isSafe(start) || !isSafe(end)) return false
     const request = { startId: idToRequest(start), endId: idToRequest(end) }
@@ -137,9 +139,9 @@ export class TorusPeer {
     return true
   }
 
-  /** The owner of an id by its routing. */
+  /** Looks up the owner of an id through the node's routing. */
   async findOwner(address: string, id: Id, timeoutMs: number): Promise<NodeRef> {
-    // It resolves the id after the one it is asked for.
+    // Torus resolves the id after the requested one.
     const request = { id: idToRequest(idBefore(id)) }
     const { successor } = await this.#client.call(address, 'FindSuccessor', request, timeoutMs)
     return nodeFromWire(successor, 'successor')

@@ -2,10 +2,10 @@ import type { Id } from '../../../shared/ids'
 import { formatVersion } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 
-/** Versions of records that TransferKeys handed out, remembered at most. */
+/** The maximum number of exported versions to remember. */
 const MAX_HANDED_OUT = 200_000
 
-/** What nodes of Torus fetched here: they ask to have it deleted, and may have missed what was written since. */
+/** Tracks the records that Torus nodes fetched. They ask for their deletion, but may have missed later writes. */
 export class RangeExport {
   readonly #versions = new Map<Id, string>()
 
@@ -13,7 +13,7 @@ export class RangeExport {
     if (this.#versions.size < MAX_HANDED_OUT) this.#versions.set(keyId, formatVersion(version))
   }
 
-  /** How many of `records` were handed out and not written since. */
+  /** How many of `records` were exported and not written since. */
   count(records: readonly StoredRecord[]): number {
     return records.filter(({ keyId, version }) => this.#versions.get(keyId) === formatVersion(version)).length
   }

@@ -1,7 +1,7 @@
 /**
- * Takes a range over from a node of Torus, which cannot give it: this one fetches it, and brings it to itself in the way of
- * plain nodes. Keys come without names, versions and expiry: they wait on the shelf until somebody asks for them by name; what
- * this node knows of them from before is put back.
+ * Imports a range from a Torus node, which cannot hand it off: this node fetches the range and hands it to itself as a
+ * foreign node would. Values arrive without key, version or expiry, and wait in the UnnamedValueStore until a request
+ * names their key. Metadata that this node remembers from earlier is restored.
  */
 import { createHash } from 'node:crypto'
 import { clockwiseFrom, type Id } from '../../../shared/ids'
@@ -14,16 +14,16 @@ import type { StoredItem, TorusPeer } from './peer'
 import type { UnnamedValueStore } from './unnamed-values'
 import { TORUS_TIMEOUT_MS } from './client'
 
-/** Records lent to nodes of Torus whose name and expiry are remembered, at most. */
+/** The maximum number of records lent to Torus nodes whose key and expiry are remembered. */
 const MAX_LENT = 100_000
 const SWEEP_MS = 1000
 /**
- * The old owner is looked at again until nothing has come to it for so long, ms: other nodes of Torus learn of a new one with
- * their next stabilize, every 3 s, and write there until then.
+ * The old owner is polled until it has had no writes for QUIET_MS. Other Torus nodes keep writing there until their
+ * next stabilize, which runs every 3 s.
  */
 const LOOK_MS = 250
 const QUIET_MS = 7000
-/** Stands for the value of a key that was seen to be deleted. */
+/** Marks a key that was seen to be deleted. */
 const DELETED = new Uint8Array(0)
 
 interface Lent {
@@ -37,23 +37,23 @@ interface Lent {
 
 export interface RangeImportDeps {
   readonly self: NodeRef
-  /** This node, as its own server asks it. */
+  /** This node's RPC handler. */
   readonly handler: () => Handler
   readonly peer: TorusPeer
   readonly unnamedValues: UnnamedValueStore
-  /** The record of an id here; undefined where there is none. */
+  /** The local record of an id, if any. */
   readonly held: (keyId: Id) => StoredRecord | undefined
   readonly serves: (keyId: Id) => boolean
   readonly wall: () => number
-  /** A key was put on the shelf. */
+  /** Called after an unnamed value is stored. */
   readonly shelved: () => void
-  /** Start of this node's own range by its pointers. */
+  /** The start of this node's range according to its pointers. */
   readonly predecessor: () => Id
 }
 
 export class RangeImport {
   readonly #deps: RangeImportDeps
-  /** Old owners that are looked at, each with the end of that. */
+  /** The imports in progress, by the old owner's address. */
   readonly #running = new Map<string, Promise<void>>()
   readonly #over = new Set<string>()
   #closed = false
@@ -70,13 +70,13 @@ export class RangeImport {
     return this.#taken.has(address)
   }
 
-  /** From where a node serves that has just learned of this one: this node's range is still with it. */
+  /** The start of the range that a Torus node still holds when it has only just learned of this node. */
   startBefore({ id }: NodeRef): Id {
     const predecessor = this.#deps.predecessor()
     return predecessor === this.#deps.self.id ? id : predecessor
   }
 
-  /** The node has heard that this one lies before it: takes what is this node's own, once. */
+  /** Imports this node's range, once, from a Torus node that it has notified. */
   takeFrom(to: NodeRef): void {
     if (this.#running.has(to.address) || this.#taken.has(to.address)) return
     const taken = this.#take(to)
@@ -85,7 +85,7 @@ export class RangeImport {
     this.#running.set(to.address, taken)
   }
 
-  /** What is brought to the node from now on is its own: nothing is taken from it any more. */
+  /** Stops importing from the node, because records sent to it from now on belong to it. */
   async stopTaking({ address }: NodeRef): Promise<void> {
     this.#over.add(address)
     await this.#running.get(address)
@@ -94,7 +94,7 @@ export class RangeImport {
   async #take(to: NodeRef): Promise<void> {
     const { self, peer, handler, wall } = this.#deps
     const start = this.startBefore(to)
-    // Nothing is deleted there while writes still come: one between a look and the deletion would go unseen.
+    // Delete nothing there while writes still arrive: a write between a poll and the deletion would be lost.
     const seen = new Map<Id, Uint8Array>()
     let lookedMs = wall()
     const fetch = async (): Promise<number> => {
@@ -131,22 +131,22 @@ export class RangeImport {
   }
 
   /**
-   * A key that was written at the old owner after `sinceMs`, where it had the value `before`: where its name is known it is a
-   * write like any other.
+   * Applies a write that the old owner received after `sinceMs`, when the value there was `before`. If the key is
+   * known, this is an ordinary put.
    */
   async #takeIn(item: StoredItem, before: Uint8Array | undefined, sinceMs: number): Promise<void> {
     const { handler, held } = this.#deps
     const record = held(item.keyId)
     if (record === undefined) return this.shelve(item)
     if (isSame(record.value, item.value)) return
-    // Written here in the same time: writers move from the old owner to this node, so this one is taken for the later.
+    // On concurrent writes the local one wins, because writers move from the old owner to this node.
     if (record.version.wallMs >= sinceMs && !isSame(before, record.value)) return
     const ttlMs = item.ttlSeconds * 1000
     const request = { key: record.key, value: item.value, ttlMs, consistency: 'quorum' } as const
     await handler().handle('put', request, TORUS_TIMEOUT_MS)
   }
 
-  /** A key that was deleted at the old owner goes here too, unless it was written here since. */
+  /** Applies a delete from the old owner, unless the key was written here since. */
   async #takeOut(keyId: Id, before: Uint8Array | undefined): Promise<void> {
     const { handler, held, unnamedValues: shelf, serves } = this.#deps
     if (!serves(keyId)) return
@@ -156,7 +156,7 @@ export class RangeImport {
       await handler().handle('delete', { key: record.key, consistency: 'quorum' }, TORUS_TIMEOUT_MS)
   }
 
-  /** Puts a key that came without its name on the shelf, with what is known of its expiry. */
+  /** Stores an unnamed value, with its expiry if that is known. */
   shelve({ keyId, value, ttlSeconds }: StoredItem): void {
     const { unnamedValues: shelf, wall } = this.#deps
     const known = this.#knownAs(keyId, value)
@@ -166,7 +166,7 @@ export class RangeImport {
     this.#deps.shelved()
   }
 
-  /** A key of another node as a record; null once its life is over. */
+  /** Converts a Torus item to a record; null if it has expired. */
   recordOf({ keyId, value }: StoredItem, writer: Id): StoredRecord | null {
     const known = this.#knownAs(keyId, value)
     const record: StoredRecord = {
@@ -187,7 +187,7 @@ export class RangeImport {
     return { wallMs: this.#deps.wall(), counter: ++this.#count, writer: this.#deps.self.id }
   }
 
-  /** A node of Torus got this record: it keeps the value alone, so the rest is remembered here. */
+  /** Remembers the metadata of a record sent to a Torus node, which stores only the value. */
   lent(address: string, { keyId, key, value, version, expiresAtMs, deleted }: StoredRecord): void {
     this.#lent.delete(keyId)
     if (deleted || this.#lent.size >= MAX_LENT) return
@@ -210,7 +210,7 @@ export class RangeImport {
     return lent !== undefined && lent.digest === digestOfValue(value) ? lent : null
   }
 
-  /** Torus keeps keys for ever: who lent it one with a life takes it back at its end, unless it was written since. */
+  /** Torus never expires keys, so this node deletes a lent key when it expires, unless it was overwritten. */
   #expire(): void {
     const now = this.#deps.wall()
     let waiting = false
@@ -233,8 +233,8 @@ export class RangeImport {
 }
 
 /**
- * The keys that were seen, and are missing among `items`. Those behind the last key that is left do not count: a joiner
- * between the two nodes takes the range up to its end, and an old owner that starts again holds nothing.
+ * The keys that were seen earlier but are missing from `items`. Keys after the last remaining one do not count: a node
+ * that joins between the two takes the range up to its end, and a restarted old owner holds nothing.
  */
 function deletedOf(seen: ReadonlyMap<Id, Uint8Array>, items: readonly StoredItem[], start: Id): Id[] {
   const left = new Set(items.map(({ keyId }) => keyId))

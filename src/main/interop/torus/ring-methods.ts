@@ -1,4 +1,4 @@
-/** The methods of Torus's service that speak of the ring. */
+/** The ring methods of the Torus service. */
 import { between, distance, fingerStart, type Id, nextId, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
@@ -38,7 +38,7 @@ export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
     },
     Notify: ({ node }) => notify(deps, nodeFromWire(node, 'node')),
     async Ping() {
-      // A node that hangs answers nothing, this neither.
+      // A hung node must not answer this either.
       await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
       return { message: 'pong', timestamp: Math.floor(wall() / 1000) }
     },
@@ -69,7 +69,7 @@ function lookups(deps: FacadeDeps): Lookups {
   const { self, handler, hash } = deps
   const find = async (id: Id, timeoutMs: number): Promise<{ owner: NodeRef; path: NodeRef[] }> => {
     const found = await handler.handle('lookup', { id }, timeoutMs)
-    // Torus asks for its own id when it comes back, and must not be told of itself: it would become its own ring.
+    // A returning Torus node looks up its own id. If it got itself as the answer, it would form a ring of its own.
     return found.owner.id === id ? handler.handle('lookup', { id: nextId(SPACE_160, id) }, timeoutMs) : found
   }
   return {
@@ -104,7 +104,7 @@ function lookups(deps: FacadeDeps): Lookups {
 
 type Leaving = Pick<TorusMethods, 'NotifyPredecessorLeaving' | 'NotifySuccessorLeaving' | 'NotifyNodeLeaving'>
 
-/** A leaver may speak for itself alone: a node of ours says goodbye in our own words, and is not sent away in these. */
+/** These notices apply only to Torus nodes. A lab node announces its own departure, and cannot be evicted by them. */
 function leaving(deps: FacadeDeps): Leaving {
   return {
     async NotifyPredecessorLeaving({ newSuccessor }) {
@@ -130,7 +130,7 @@ function leaving(deps: FacadeDeps): Leaving {
   }
 }
 
-/** Its keys are on the shelf by then, so that its range is whole here. */
+/** Takes over a leaving node's range. Its keys are already in the UnnamedValueStore, so the range is complete. */
 async function inherit({ handler, detection: strangers }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
   if (!strangers.isTorus(leaver.address)) return
   const from = { id: leaver.id, life: lifeOf(leaver.address) }
@@ -146,7 +146,7 @@ async function left({ self, handler, detection: strangers }: FacadeDeps, leaver:
   await handler.handle('leaving', { node: leaver, predecessor: self, successors: [] }, TORUS_TIMEOUT_MS)
 }
 
-/** Believes a node only after it answered at its address as itself. */
+/** Accepts a notify only after the node at that address has confirmed its id. */
 async function notify(
   { self, handler, detection: strangers, handedOut }: FacadeDeps,
   node: NodeRef
@@ -155,7 +155,7 @@ async function notify(
     throw new ChordError('invalid', `node is this one: ${node.address}`)
   const { kind, id } = await strangers.meet(node.address)
   if (id !== node.id) throw new ChordError('invalid', `another node lives at ${node.address}: ${id}`)
-  // A node of ours would have said so itself, in our words and with its life.
+  // A lab node would notify through our own service, with its incarnation id.
   if (kind === 'own') return { success: true }
   const request = { node, life: lifeOf(node.address), copies: 0 }
   await handler.handle('notify', request, TORUS_TIMEOUT_MS)
@@ -167,7 +167,7 @@ function neighbours({ handler }: FacadeDeps): Promise<Neighbours> {
   return Promise.resolve(handler.handle('neighbours', {}, TORUS_TIMEOUT_MS))
 }
 
-/** Everybody whose address the node knows from its own tables. */
+/** All nodes whose address is in this node's routing state. */
 async function knownRefs(deps: FacadeDeps): Promise<Map<Id, NodeRef>> {
   const { nodes } = await deps.handler.handle('fingers', {}, TORUS_TIMEOUT_MS)
   const { predecessor, successors } = await neighbours(deps)

@@ -1,11 +1,11 @@
 /**
- * What Torus's nodes leave with this one: copies of keys that others own, and the keys of nodes that left. Torus knows a
- * stored key by its id alone, so what lies here has no name until somebody asks for it by one.
+ * Stores the values that Torus nodes send here: replicas of other nodes' keys, and the keys of nodes that left. Torus
+ * identifies a stored key only by its id, so these values are unnamed until a request supplies the key.
  */
 import type { Id } from '../../../shared/ids'
 import { ChordError } from '../../chord/errors'
 
-/** Bytes of values that strangers may leave here, and how many. */
+/** Limits on the total size and number of values. */
 const MAX_BYTES = 128 * 1024 * 1024
 const MAX_ITEMS = 200_000
 
@@ -14,9 +14,9 @@ export interface Shelved {
   readonly value: Uint8Array
   /** Milliseconds since 1970; 0 for never. */
   readonly expiresAtMs: number
-  /** Whether the key was handed over or taken over; otherwise it is a copy whose owner lives, or did. */
+  /** Whether the key was handed off or imported. Otherwise it is a replica of another owner's key. */
   readonly owned: boolean
-  /** When it came, milliseconds since 1970. */
+  /** The arrival time, in milliseconds since 1970. */
   readonly atMs: number
 }
 
@@ -26,7 +26,7 @@ export class UnnamedValueStore {
   readonly #onFirst: () => void
   #bytes = 0
 
-  /** `onFirst` is told before something is put where nothing is. */
+  /** `onFirst` is called before an item is put into the empty store. */
   constructor(wall: () => number, onFirst: () => void) {
     this.#wall = wall
     this.#onFirst = onFirst
@@ -36,7 +36,7 @@ export class UnnamedValueStore {
     return this.#items.size
   }
 
-  /** Takes an item, in the place of one of the same id. Throws ChordError 'refused' when there is no room. */
+  /** Adds or replaces an item. Throws ChordError 'refused' if the store is full. */
   put(item: Shelved): void {
     const before = this.#items.get(item.keyId)
     const bytes = this.#bytes - (before?.value.length ?? 0) + item.value.length

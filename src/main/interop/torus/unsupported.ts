@@ -1,7 +1,7 @@
 import { ChordError } from '../../chord/errors'
 import { torusDefinition, type TorusMethod, type TorusMethods } from '../../rpc/server/torus-service'
 
-/** The service of a node whose ids have another width than Torus's: it refuses everything, and says why. */
+/** The Torus service of a node whose id width differs from Torus's: every method fails with that reason. */
 export function unsupportedMethods(bits: number): TorusMethods {
   const refuse = (): never => {
     throw new ChordError('refused', `ids of this ring have ${bits} bits, Torus's have 160`)

@@ -1,19 +1,16 @@
-/**
- * Deliberate faults of the ring protocol, each a small change of one step. What the checker is worth shows in that it
- * catches every one of them.
- */
+/** Mutants of the ring protocol, each a small bug in one step. They test the checker, which must catch them. */
 import type { NeighboursReply, RingState, Stepped } from '../../chord/ring/steps'
 import { between, type Id, type IdSpace, nextId, toId, toNumber } from '../../../shared/ids'
 import { CORRECT_RULES, type Rules } from '../rules'
 import { forgetDeadPredecessor, ORIGINAL_RULES, originalJoin, UNSET } from './chord-2001'
 
 export interface Mutant {
-  /** What is wrong with it, in a line. */
+  /** A one-line description of the bug. */
   readonly fault: string
   /** The rule that it breaks. */
   readonly reference: string
   readonly rules: Rules
-  /** Why no check can tell it from the protocol; absent for those that are caught. */
+  /** Why no check can distinguish it from the correct protocol; absent if it is caught. */
   readonly equivalent?: string
 }
 
@@ -22,7 +19,7 @@ const { join, stabilizeFromSuccessor, stabilizeFromPredecessor, rectify, rectify
 type Alive = Exclude<NeighboursReply, 'down'>
 type OnAlive = (state: RingState, answer: Alive, head: Id, r: number) => RingState
 
-/** Changes the join of a node that belongs where it asks. */
+/** Mutates a successful join. */
 function joining(change: (state: RingState, answer: Alive, member: Id, r: number) => RingState): Partial<Rules> {
   return {
     join: (self, member, answer, r) => {
@@ -32,7 +29,7 @@ function joining(change: (state: RingState, answer: Alive, member: Id, r: number
   }
 }
 
-/** Changes what becomes of a list with a dead head. */
+/** Mutates the successor list that results from a dead head. */
 function dropping(change: (space: IdSpace, state: RingState, r: number) => readonly Id[]): Partial<Rules> {
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
@@ -42,7 +39,7 @@ function dropping(change: (space: IdSpace, state: RingState, r: number) => reado
   }
 }
 
-/** Changes the beliefs after step 1 with a live head; what comes next stays. */
+/** Mutates the pointers after step 1 with a live head, but not the next action. */
 function adopting(change: OnAlive): Partial<Rules> {
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
@@ -52,7 +49,7 @@ function adopting(change: OnAlive): Partial<Rules> {
   }
 }
 
-/** Changes what comes after step 1 with a live head. */
+/** Mutates the next action after step 1 with a live head. */
 function following(next: (state: RingState, answer: Alive, head: Id) => Stepped['next']): Partial<Rules> {
   return {
     stabilizeFromSuccessor: (space, state, answer, r) => {
@@ -62,7 +59,7 @@ function following(next: (state: RingState, answer: Alive, head: Id) => Stepped[
   }
 }
 
-/** Changes the beliefs after step 2. */
+/** Mutates the pointers after step 2. */
 function asking(change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState): Partial<Rules> {
   return {
     stabilizeFromPredecessor: (state, peer, answer, r) => {

@@ -1,6 +1,6 @@
 /**
- * A ring of bare steps, in which nothing happens unless it is asked for: a join, a crash, one whole round of one node. So
- * a schedule is played exactly, with the steps of the protocol or with those of a mutant.
+ * A ring that moves only on command: a join, a crash, or one full round of one node. It replays a schedule exactly,
+ * with the correct rules or a mutant's.
  */
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NeighboursReply, RingState } from '../../chord/ring/steps'
@@ -13,7 +13,7 @@ export class RuleRing {
   readonly #r: number
   readonly #rules: Rules
 
-  /** Begins with the Ideal ring of `ids`. */
+  /** Starts with the Ideal ring of `ids`. */
   constructor(space: IdSpace, r: number, rules: Rules, ids: readonly Id[]) {
     this.#space = space
     this.#r = r
@@ -30,13 +30,13 @@ export class RuleRing {
     this.#nodes.delete(id)
   }
 
-  /** The joiner asks the live nodes before its place, the nearest first, until one of them takes it. */
+  /** The joiner tries the live nodes that precede it, nearest first, until one accepts it. */
   join(id: Id): void {
     if (this.#nodes.has(id)) throw new Error(`node is live: ${id}`)
     const live = [...this.#nodes.keys()].sort().reverse()
     for (const member of [...live.filter((one) => one < id), ...live.filter((one) => one > id)]) {
       const joined = this.#rules.join(id, member, this.#answer(member), this.#r)
-      // A lookup names nobody who is dead.
+      // A lookup never returns a dead node.
       if (joined === null || !this.#nodes.has(joined.succ[0] ?? '')) continue
       this.#nodes.set(id, joined)
       return
@@ -44,7 +44,7 @@ export class RuleRing {
     throw new Error(`no node takes the joiner: ${id}`)
   }
 
-  /** One round: the node asks its successors until one lives, then perhaps that one's predecessor, and notifies. */
+  /** One round: finds the first live successor, queries its predecessor if needed, and notifies. */
   stabilize(id: Id): void {
     const { stabilizeFromSuccessor, stabilizeFromPredecessor, checkPredecessor } = this.#rules
     for (let state = this.#state(id); state.succ[0] !== undefined;) {

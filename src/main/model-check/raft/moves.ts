@@ -1,7 +1,7 @@
 /**
- * Everything that may happen next to a group: the pure steps of `src/main/chord/services/raft`, one question with its answer at a
- * time, as driver.ts asks them. A request or an answer may be late, which is the same as lost when it never comes. Whoever wants to
- * stands for election, and everybody listens: what pre-votes and leases keep from happening may happen here.
+ * The transitions of the Raft model: the pure steps of `src/main/chord/services/raft`, one request and reply at a time,
+ * as driver.ts calls them. A message may be delayed, or lost if it never arrives. Any member may campaign at any time
+ * and all members listen, so the model includes the behaviours that pre-votes and leases prevent.
  */
 import { answerVote, countVote, stand, voteRequest } from '../../chord/services/raft/election-steps'
 import { type RaftMember, membersOf } from '../../chord/services/raft/log'
@@ -22,7 +22,7 @@ import type { Move as MoveOf } from '../explore'
 import { Names } from '../names'
 import { type Budget, type Late, type Node, seen, type World } from './world'
 
-/** The steps that are checked; mutants change one of them. */
+/** The steps under test. A mutant changes one of them. */
 export interface GroupRules {
   readonly stand: typeof stand
   readonly answerVote: typeof answerVote
@@ -30,7 +30,7 @@ export interface GroupRules {
   readonly answerAppend: typeof answerAppend
   readonly countAppend: typeof countAppend
   readonly change: typeof change
-  /** What is on the disk when an answer leaves. */
+  /** The state that is on disk when a reply is sent. */
   keep(before: PersistentState, raft: Raft): PersistentState
 }
 
@@ -123,7 +123,7 @@ export class Moves {
       : answerSnapshot(to, message.request)
   }
 
-  /** A request that is answered in time; one whose answer is lost, or late; and one that is late itself. */
+  /** The outcomes of a request: a timely reply, a lost reply, a late reply, or a late request. */
   #exchange<A>(
     world: World,
     name: string,
@@ -154,7 +154,7 @@ export class Moves {
     })
   }
 
-  /** A message comes. The answer to a late request finds nobody who waits for it. */
+  /** Delivers a message. The reply to a late request is dropped, because its sender has stopped waiting. */
   #hear(world: World, message: Late): World {
     const request = 'message' in message ? message.message.request : message.request
     const isAnswer = message.type === 'vote answer' || message.type === 'log answer'
@@ -177,7 +177,7 @@ export class Moves {
     }
   }
 
-  /** One voter more or less. */
+  /** The configurations with one voter added or removed. */
   #changes({ nodes }: World, raft: Raft): Raft[] {
     const members = membersOf(raft.log)
     return nodes.map(({ id, raft: { cell } }) => {
@@ -187,7 +187,7 @@ export class Moves {
     })
   }
 
-  /** The world with one node after a step, and what that breaks. */
+  /** Updates one node after a step, and checks the invariants. */
   #put(world: World, node: Node, next: Raft): World {
     if (next === node.raft) return world
     const raft = this.#names.first(plain(next))
@@ -207,7 +207,7 @@ export class Moves {
   }
 }
 
-/** Without what only guards against needless elections. */
+/** Clears the fields that only prevent needless elections. */
 function plain(raft: Raft): Raft {
   const granted = raft.role === 'leader' ? [] : [...raft.granted].sort()
   const others = raft.others.map((one) => ({ ...one, round: 0, isActive: true }))

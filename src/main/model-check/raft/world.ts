@@ -1,4 +1,4 @@
-/** A few members of a group and the messages between them: the states that the exhaustive check of Raft goes through. All of it is plain data. */
+/** The state of the Raft model, as plain data: a few members and the messages in flight between them. */
 import type { Id } from '../../../shared/ids'
 import type { RaftView } from '../../../shared/services/raft'
 import type { AppendAnswer, VoteAnswer, VoteRequest } from '../../chord/services/raft/messages'
@@ -11,36 +11,36 @@ import { type RaftHistory, NO_HISTORY } from '../../chord/services/raft/invarian
 export interface Node {
   readonly id: Id
   readonly raft: Raft
-  /** What a crash leaves. */
+  /** What survives a crash. */
   readonly saved: PersistentState
 }
 
-/** A message that comes when its sender has given up, or an answer that comes late. */
+/** A request that arrives after its sender has given up, or a late reply. */
 export type Late =
   | { readonly type: 'vote request'; readonly request: VoteRequest }
   | { readonly type: 'vote answer'; readonly request: VoteRequest; readonly answer: VoteAnswer }
   | { readonly type: 'log request'; readonly message: LeaderMessage }
   | { readonly type: 'log answer'; readonly message: LeaderMessage; readonly answer: AppendAnswer }
 
-/** What may still happen. */
+/** How many more of each event may happen. */
 export interface Budget {
-  /** Elections that somebody stands for; the last term is as high. */
+  /** Candidacies, which also bounds the term. */
   readonly terms: number
-  /** Entries beside those with which leaders begin. */
+  /** Entries other than those that start a leader's term. */
   readonly entries: number
-  /** Members that crash and start again, with what they kept. */
+  /** Crashes with a restart from the saved state. */
   readonly crashes: number
-  /** Members that start again with an emptied disk. */
+  /** Restarts with a wiped disk. */
   readonly wipes: number
-  /** Answers that never come. A request that gets lost is one that was not sent. */
+  /** Lost replies. A lost request is equivalent to one that was never sent. */
   readonly lost: number
-  /** Requests and answers that come late, or never. */
+  /** Requests and replies that arrive late or never. */
   readonly late: number
-  /** Messages that begin with the first entry that the other is not known to have, though it was sent before. */
+  /** Retransmissions, which start at the first entry that the follower is not known to have. */
   readonly again: number
-  /** Changes of the members. */
+  /** Membership changes. */
   readonly changes: number
-  /** Logs that are compacted. */
+  /** Log compactions. */
   readonly compactions: number
 }
 
@@ -61,11 +61,11 @@ export interface World {
   readonly late: readonly Late[]
   readonly left: Budget
   readonly history: RaftHistory
-  /** What the last move broke; empty for nothing. */
+  /** The violation that the last move caused; empty if none. */
   readonly broken: string
 }
 
-/** `members` of these nodes are in the group, with nothing in their logs; the others may come into it. */
+/** The initial state: the first `members` nodes form the group with empty logs, and the others may be added. */
 export function start(left: Budget, nodes: number, members: number): World {
   const ids = 'abcde'.slice(0, nodes).split('')
   const all = ids.map((id): RaftMember => ({ id, address: id, cell: `${id}1`, isLearner: false }))
@@ -84,7 +84,7 @@ export function start(left: Budget, nodes: number, members: number): World {
 
 const views = new WeakMap<Raft, RaftView | null>()
 
-/** How a node looks, with all of its log. */
+/** A node's view, with its whole log. */
 export function seen(raft: Raft): RaftView | null {
   const known = views.get(raft)
   if (known !== undefined) return known

@@ -1,6 +1,6 @@
 /**
- * The exhaustive check of the change of views: breadth-first over everything that may happen to four nodes and one key with
- * three copies, so that the first violation has the shortest schedule.
+ * The exhaustive model checker for view changes: a breadth-first search over four nodes and one key with three
+ * replicas, so that the first violation has the shortest schedule.
  */
 import { majorityOf } from '../../../shared/consistency'
 import { overlaps } from '../../chord/arcs'
@@ -11,21 +11,21 @@ import { type Budget, covers, IDS, start, type World } from './world'
 
 export interface ViewCheckOptions {
   readonly budget: Budget
-  /** Copies of the key; three where it is left out. */
+  /** The replication factor. Default: 3. */
   readonly copies?: number
   readonly rules?: ViewRules
-  /** Moves that come first, by their names: a search that begins later gets further. */
+  /** The names of moves to apply first, so that the search starts deeper. */
   readonly after?: readonly string[]
-  /** Ends, undecided, when more states than this are found. */
+  /** The search ends undecided after this many states. */
   readonly maxStates?: number
 }
 
 export interface ViewReport extends Exploration {
-  /** Views that followed on others, in all schedules together. */
+  /** The number of distinct views decided, over all schedules. */
   readonly views: number
 }
 
-/** Checks the change of views exhaustively. Stops at the first broken predicate. */
+/** Checks view changes exhaustively. Stops at the first violation. */
 export function checkViews({
   budget,
   copies = 3,
@@ -48,12 +48,12 @@ export function checkViews({
   return { ...report, views: views.size }
 }
 
-/** What must hold in every state, or why it does not. */
+/** Describes the violated invariant; empty if all hold. */
 function brokenIn(world: World, rules: ViewRules): string {
   const views = world.decisions.flatMap(({ next }) => next)
   const twin = twinsIn(views)
   if (twin !== '') return twin
-  // Beyond what is promised, and said to be so.
+  // A lossy view declares that the guarantees no longer hold.
   if (views.some((view) => view.lossy)) return ''
   const { nodes, acknowledged, crashed } = world
   const newest = views.filter(covers).sort((a, b) => b.epoch - a.epoch)[0]
@@ -72,7 +72,7 @@ function brokenIn(world: World, rules: ViewRules): string {
   return answering.length > 1 ? `two nodes answer: ${answering.map(({ at }) => IDS[at]).join(' and ')}` : ''
 }
 
-/** What the members agree on: `partedMs` is added by whoever finds the decision made without a majority. */
+/** The part of a view that members agree on. `partedMs` is added by a node that finds the decision had no majority. */
 const agreed = (view: View): string => JSON.stringify({ ...view, partedMs: 0 })
 
 function twinsIn(views: readonly View[]): string {

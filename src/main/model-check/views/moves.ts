@@ -1,6 +1,7 @@
 /**
- * Everything that may happen next to views: the pure steps of `src/main/chord/views` in the order that their drivers give
- * them, one question with its answer at a time. An answer may be lost; a decision is heard at any time, or never.
+ * The transitions of the view model: the pure steps of `src/main/chord/replication` in the order that their drivers
+ * call them, one request and reply at a time. A reply may be lost, and a node may learn of a decision at any time or
+ * never.
  */
 import { majorityOf } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
@@ -24,16 +25,16 @@ import {
   type World
 } from './world'
 
-/** The steps that are checked; mutants change one of them. */
+/** The steps under test. A mutant changes one of them. */
 export interface ViewRules {
   readonly support: typeof support
   readonly prepare: typeof prepare
   readonly accept: typeof accept
   readonly install: typeof install
   readonly step: typeof step
-  /** Whether a write that waits is acknowledged when its coordinator itself ends the view. */
+  /** Whether a pending write is acknowledged when its own coordinator ends the view. */
   readonly endAcknowledges: boolean
-  /** Whether a read is answered with what its coordinator merely holds. */
+  /** Whether a read may return a value that only the coordinator holds. */
   readonly answersHeld: boolean
 }
 export const RULES: ViewRules = {
@@ -91,12 +92,12 @@ export class Moves {
     return world.nodes[at] as Node
   }
 
-  /** The live process of a member, or undefined. */
+  /** The index of the live node with this incarnation, or undefined. */
   #at(world: World, { life }: Incarnation): number | undefined {
     return AT.find((at) => this.#node(world, at).isUp && this.#node(world, at).replica.self.life === life)
   }
 
-  // Views that were decided.
+  // Learning decided views.
 
   #hears(world: World, at: number): Move[] {
     return world.decisions.flatMap(({ next }) => {
@@ -105,7 +106,7 @@ export class Moves {
     })
   }
 
-  /** `isOwn`: the node decided it itself. Whatever waits is asked again in the next view: its end acknowledges nothing. */
+  /** `isOwn`: the node made the decision. A pending write is retried in the next view, not acknowledged. */
   #install(world: World, at: number, next: readonly View[], isOwn: boolean): World {
     const node = this.#node(world, at)
     const replica = this.#rules.install(node.replica, next)
@@ -121,7 +122,7 @@ export class Moves {
     return { ...put(world, at, { ...after, clock }), acknowledged }
   }
 
-  // The change of a view.
+  // View changes.
 
   #proposes(world: World, at: number): Move[] {
     const node = this.#node(world, at)
@@ -182,7 +183,7 @@ export class Moves {
           name: `${IDS[at]} proves ${member.id} dead`,
           world: this.#apply(world, at, { type: 'dead', incarnation: member })
         })
-      // Who listens there is asked, whichever life it is in.
+      // The request reaches the node at that address, whatever its incarnation.
       const to = AT.find((one) => this.#node(world, one).isUp && IDS[one] === member.id)
       if (to !== undefined && to !== at) moves.push(...this.#asks(world, at, change, member, to))
     }
@@ -190,13 +191,13 @@ export class Moves {
     return moves
   }
 
-  /** The next question to one of the old members. */
+  /** The next request to a member of the old view. */
   #asks(world: World, at: number, change: ViewChangeState, member: ViewMember, to: number): Move[] {
     const { view, ballot, phase, promised, collected, acceptedBy } = change
     const { replica, held } = this.#node(world, to)
     const own = this.#node(world, at).held
     if (phase === 'preparing' && has(promised, member) && !has(collected, member)) {
-      // Another life of it holds something else, and says so.
+      // Another incarnation has different data, and its reply says so.
       if (replica.self.life !== member.life) return []
       const taken = put(world, at, { held: newer(this.#node(world, at).held, held) })
       const name = `${IDS[at]} takes what ${member.id} holds`
@@ -211,7 +212,7 @@ export class Moves {
         ...answer
       })
     }
-    // What was on its way when the others were enough: nobody else gets it by this change.
+    // Data that arrives after the others sufficed: this view change passes it to no other node.
     const isLate =
       phase !== 'preparing' && has(promised, member) && !has(collected, member) && held.version > own.version
     const late = { name: `${IDS[at]} takes late what ${member.id} holds`, world: put(world, at, { held }) }
@@ -223,7 +224,7 @@ export class Moves {
     return [...came, ...this.#answered(told, at, asked, answer, { type: 'accepted', from: member })]
   }
 
-  /** What was asked for has happened; the answer arrives, or is lost. */
+  /** The request has taken effect, and the reply either arrives or is lost. */
   #answered(told: World, at: number, name: string, answer: AcceptorReply, input: ChangeInput): Move[] {
     const lost = told.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(told, 'losses') }]
     if (answer.verdict === 'granted') return [{ name, world: this.#apply(told, at, input) }, ...lost]
@@ -291,8 +292,8 @@ export class Moves {
   }
 
   /**
-   * What a coordinator holds of an earlier view, or of one that it never finished, is read once a majority of this view has
-   * it. From then on it counts like what was acknowledged: whoever read it must not miss it later.
+   * A value from an earlier view or an unfinished write can be read only once a majority of this view has it. From then
+   * on it counts as acknowledged, because later reads must not miss it.
    */
   #reads(world: World, at: number): Move[] {
     const node = this.#node(world, at)
@@ -328,14 +329,14 @@ export class Moves {
     })
   }
 
-  /** With a majority the write is kept, and then acknowledged. */
+  /** Advances a write that has a majority: first it is stored, then acknowledged. */
   #goesOn(world: World, at: number, pending: Pending): World {
     const node = this.#node(world, at)
     const members =
       node.replica.acceptors.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.copies
     if (pending.granted.length < majorityOf(members)) return world
     const { copy } = pending
-    // Whoever promised takes nothing in: the write waits for the next view, and begins anew there.
+    // A node that has promised accepts no writes: the write starts again in the next view.
     if (pending.phase === 'asks' && groupOfKey(node)?.promised !== null) return put(world, at, { pending: null })
     if (pending.phase === 'writes')
       return { ...put(world, at, { pending: null }), acknowledged: Math.max(world.acknowledged, copy.write) }
@@ -344,7 +345,7 @@ export class Moves {
     return this.#goesOn(kept, at, writes)
   }
 
-  /** A copy outside of the views of its node goes to a coordinator that is sure to be one. */
+  /** Hands off an orphan to a coordinator whose majority still supports it. */
   #sendsHome(world: World, at: number): Move[] {
     const node = this.#node(world, at)
     if (node.held.write === 0 || groupOfKey(node) !== undefined) return []
@@ -377,7 +378,7 @@ export class Moves {
   }
 }
 
-/** Whether a node would answer a read that comes now: a majority of its view supports it. */
+/** Whether a node would answer a read now, which needs the support of a majority of its view. */
 export function canAnswer(world: World, at: number, rules: ViewRules): boolean {
   const node = world.nodes[at] as Node
   const acceptor = groupOfKey(node)

@@ -1,30 +1,29 @@
 /**
- * Four nodes on a small circle, one key with three copies, and all that a change of its view has under way: the states that
- * the exhaustive check of views goes through. All of it is plain data.
+ * The state of the view model, as plain data: four nodes, one key with three replicas, and any view change in progress.
  */
 import type { Id } from '../../../shared/ids'
 import type { ViewChangeState } from '../../chord/replication/view-change-steps'
 import { type Acceptor, install, noViews, type ReplicaState } from '../../chord/replication/acceptor-steps'
 import { coordinatorOf, type ViewMember, NO_PAST, type View, type ViewName } from '../../chord/replication/view'
 
-/** The nodes' ids, clockwise, on a circle of 16. The second one is new on the ring, and the key will be its own. */
+/** The node ids, clockwise on a circle of 16. The second node has just joined and will own the key. */
 export const IDS: readonly Id[] = ['2', '4', '6', 'a']
 export const KEY: Id = '3'
-/** The wall clock of the first coordinator is ahead of all others by so much. */
+/** How far the first coordinator's wall clock is ahead of the others. */
 const AHEAD = 10
 
-/** What a node holds of the key: which write, and its version, by which copies are told apart. */
+/** A node's replica of the key: which write it holds, and the version by which replicas are compared. */
 export interface Copy {
   readonly write: number
   readonly version: number
 }
 
-/** A write that is not acknowledged yet. It begins when a majority has heard of its ceiling. */
+/** An unacknowledged write. It starts once a majority has recorded its ceiling. */
 export interface Pending {
   readonly view: ViewName
   readonly copy: Copy
   readonly phase: 'asks' | 'writes'
-  /** Members that agreed, in this phase. */
+  /** The members that agreed in this phase. */
   readonly granted: readonly Id[]
 }
 
@@ -32,25 +31,25 @@ export interface Node {
   readonly isUp: boolean
   readonly replica: ReplicaState
   readonly held: Copy
-  /** No version that it gives is lower. */
+  /** A lower bound on the versions that the node assigns. */
   readonly clock: number
   readonly change: ViewChangeState | null
   readonly pending: Pending | null
 }
 
-/** What may still happen. */
+/** How many more of each event may happen. */
 export interface Budget {
   /** Proposals of a next view. */
   readonly changes: number
   readonly writes: number
   readonly crashes: number
-  /** Nodes that crashed and start again, empty. */
+  /** Restarts of crashed nodes, with empty state. */
   readonly restarts: number
-  /** Answers that are lost: what was asked for has happened, and nobody knows. */
+  /** Lost replies: the request took effect, but the caller does not know. */
   readonly losses: number
 }
 
-/** What followed on a view. */
+/** The views that were decided to succeed a view. */
 export interface ViewDecision {
   readonly of: ViewName
   readonly next: readonly View[]
@@ -60,7 +59,7 @@ export interface World {
   readonly nodes: readonly Node[]
   readonly decisions: readonly ViewDecision[]
   readonly left: Budget
-  /** n, the copies of the key. */
+  /** n, the replication factor. */
   readonly copies: number
   readonly written: number
   /** The last write that was acknowledged. */
@@ -75,13 +74,13 @@ export function memberOf(nodes: readonly Node[], at: number): ViewMember {
   return { ...self, address: IDS[at] as Id }
 }
 
-/** A node that begins: empty, and in a life of its own. */
+/** An empty node in a new incarnation. */
 export function fresh(at: number, life: number, isUp: boolean): Node {
   const replica = noViews({ id: IDS[at] as Id, life: `${IDS[at]}${life}` })
   return { isUp, replica, held: NOTHING, clock: 0, change: null, pending: null }
 }
 
-/** The third node coordinates the view of the key, with as many nodes behind it as there are copies, and its first write is acknowledged. */
+/** The initial state: the third node coordinates the key's view of `copies` members, and write 1 is acknowledged. */
 export function start(left: Budget, copies: number): World {
   const nodes = IDS.map((_, at) => fresh(at, 0, true))
   const holders = [2, 3, 0].slice(0, copies)

@@ -1,4 +1,4 @@
-/** The calls of a span as a table (RFC 4180), a line each in the order in which they ended. */
+/** Exports the calls of a span as CSV (RFC 4180), one row per call in order of completion. */
 import { csvLine } from '../../../shared/formats/csv'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import type { Pieces } from './evidence'
@@ -24,7 +24,7 @@ const COLUMNS = [
   'seq'
 ] as const satisfies (keyof TracedRpc)[]
 
-/** The table with its header; a cell that nobody knows is empty. */
+/** The table with its header. Unknown values are empty. */
 export function* rpcCsv(rpcs: readonly TracedRpc[]): Pieces {
   yield csvLine(COLUMNS)
   for (const rpc of rpcs) yield csvLine(COLUMNS.map((name) => rpc[name]))

@@ -1,4 +1,4 @@
-/** What a span can be written as, and how. */
+/** The export formats for a span of a recording, and the function that writes them. */
 import type { ExportFormat } from '../../../shared/recording/types'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
 import { TextError } from '../../../shared/util/text'
@@ -12,14 +12,14 @@ import { otlpJson } from './otlp'
 import { htmlReport } from './report'
 import { shivizLog } from './shiviz'
 
-/** Calls that one text holds, at most. */
+/** The maximum number of calls in one export. */
 export const MAX_EXPORT_CALLS = 200_000
-/** Characters that are handed on together. */
+/** The size of the parts in which output is passed on. */
 const PART_CHARS = 1024 * 1024
 
 type TextFormat = Exclude<ExportFormat, 'snapshot'>
 
-/** How each text is written, in about how many pieces for each call, and the kind and the ending of its file. */
+/** For each format: its writer, the approximate number of pieces per call, its MIME type and its file extension. */
 const TEXTS: {
   readonly [F in TextFormat]: { write(evidence: ReportEvidence): Pieces; perCall: number; mime: string; ending: string }
 } = {
@@ -29,7 +29,7 @@ const TEXTS: {
   html: { write: (evidence) => [htmlReport(evidence)], perCall: 1, mime: 'text/html', ending: 'html' }
 }
 
-/** A span that is to be written: the blocks that it lies in, and its bounds. */
+/** A span to export: the blocks that contain it, and its bounds. */
 export interface SpanRequest {
   readonly format: TextFormat
   readonly blocks: readonly BlockParts[]
@@ -37,14 +37,14 @@ export interface SpanRequest {
   readonly toMs: number
 }
 
-/** The next part of a text, and how many of its `total` calls are written. */
+/** The next part of an export, and how many of its `total` calls are written. */
 export interface WrittenPart {
   readonly text: string
   readonly done: number
   readonly total: number
 }
 
-/** Writes a span, and tells each part. Throws TextError where a text would be too long. */
+/** Exports a span, passing each part to `onPart`. Throws TextError if the output would be too long. */
 export function writeSpan(request: SpanRequest, tell: (part: WrittenPart) => void): { mime: string; ending: string } {
   const { format, blocks, fromMs, toMs } = request
   const record = Recording.ofBlocks(blocks)
@@ -69,7 +69,7 @@ export function writeSpan(request: SpanRequest, tell: (part: WrittenPart) => voi
   return { mime, ending }
 }
 
-/** The calls and events of a span. Throws TextError when it holds more calls than a text may. */
+/** The calls and events of a span. Throws TextError if it has too many calls. */
 function spanOf(blocks: Searched, fromMs: number, toMs: number): Pick<ReportEvidence, 'events' | 'rpcs'> {
   const rpcs: TracedRpc[] = []
   const events: ReportEvidence['events'][number][] = []

@@ -1,4 +1,4 @@
-/** Spans of OpenTelemetry in the JSON of OTLP: 64-bit numbers as text, enums as numbers (opentelemetry-proto, trace/v1). */
+/** OpenTelemetry spans in OTLP JSON: 64-bit numbers as strings, enums as numbers (opentelemetry-proto, trace/v1). */
 
 export const SPAN_KIND = { internal: 1, server: 2, client: 3 } as const
 
@@ -21,15 +21,15 @@ export interface Span {
   status: { code: number; message?: string }
 }
 
-/** The status of what went well, or of what did not for this reason. */
+/** The status OK, or ERROR with `reason`. */
 export function spanStatus(ok: boolean, reason: string): Span['status'] {
   return ok ? { code: 1 } : { code: 2, message: reason }
 }
 
-/** When a span began and ended, from milliseconds since 1970. */
+/** A span's start and end, converted from milliseconds since 1970. */
 export function spanTimes(startMs: number, endMs: number): Pick<Span, 'startTimeUnixNano' | 'endTimeUnixNano'> {
   return { startTimeUnixNano: nanos(startMs), endTimeUnixNano: nanos(endMs) }
 }
 
-/** A double holds them to the microsecond. */
+/** A double holds these times to the microsecond. */
 const nanos = (ms: number): string => `${BigInt(Math.round(ms * 1000)) * 1000n}`

@@ -1,14 +1,14 @@
-/** The traces of a span in the JSON of OTLP, which Jaeger, Tempo and the OpenTelemetry collector read. */
+/** Exports traces as OTLP JSON, which Jaeger, Tempo and the OpenTelemetry collector read. */
 import type { Id } from '../../../shared/ids'
 import { type TracedRpc } from '../../../shared/recording/rpc-columns'
 import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/recording/trace'
 import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from './otlp-types'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 
-/** An ExportTraceServiceRequest: a resource for each node, and a span for each trace, each call and each answer. */
+/** An ExportTraceServiceRequest: a resource for each node, and a span for each trace, call and reply. */
 export function* otlpJson({ rpcs, state, writer }: ReportEvidence): Pieces {
   const { startedAt } = state
-  // Made when they are written: all spans at once take ten times the room of the calls.
+  // Spans are built lazily: all at once they would take ten times the memory of the calls.
   const byNode = new Map<Id, (() => Span)[]>()
   const add = (node: Id, span: () => Span): void => {
     const known = byNode.get(node)
@@ -35,7 +35,7 @@ export function* otlpJson({ rpcs, state, writer }: ReportEvidence): Pieces {
   yield ']}'
 }
 
-/** A span for each trace: from the first of its calls to the end of the last one. */
+/** A root span for each trace, from the start of its first call to the end of its last. */
 function rootsOf(rpcs: readonly TracedRpc[], startedAt: number): { node: Id; span: Span }[] {
   const traceOf = new Map(rpcs.map(({ rpc, trace }) => [rpc, trace]))
   const roots = new Map<number, { node: Id; kind: TraceKind; fromMs: number; toMs: number; by: number }>()
@@ -48,7 +48,7 @@ function rootsOf(rpcs: readonly TracedRpc[], startedAt: number): { node: Id; spa
     root.fromMs = Math.min(root.fromMs, startedMs)
     root.toMs = Math.max(root.toMs, endMs)
   }
-  // A call that nothing set off has the number of its trace, and is the root itself.
+  // A call without a cause has the number of its trace, and is the root itself.
   for (const trace of roots.keys()) if (traceOf.has(trace)) roots.delete(trace)
   return [...roots].map(([trace, { node, kind, fromMs, toMs, by }]) => {
     const span: Span = {

@@ -1,13 +1,13 @@
-/** What pages that open without a network are made of: their style, the ring as a picture, tables. */
+/** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
 import { type IdSpace, turnOf } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { isDown } from '../traces'
 import { shortId } from './evidence'
 
-/** A node as pages show it. */
+/** The fields of a node that pages show. */
 export type NodePicture = Pick<NodeView, 'id' | 'address' | 'state' | 'keys' | 'predecessor' | 'successors'>
 
-/** Colours, type and tables in light and dark. */
+/** Colours, fonts and tables, for light and dark mode. */
 const STYLE = `
 :root{color-scheme:light dark;--fg:#1c2128;--dim:#5b6470;--line:#d5dae1;--bg:#fff;--live:#1f7a4d;--dead:#b3261e;--accent:#2458c5}
 @media(prefers-color-scheme:dark){:root{--fg:#e6e9ee;--dim:#9aa4b2;--line:#333b46;--bg:#14181d;--live:#58c08a;--dead:#ff8a80;--accent:#8ab4ff}}
@@ -17,7 +17,7 @@ th,td{text-align:left;padding:2px 12px 2px 0;border-bottom:1px solid var(--line)
 td.n,th.n{text-align:right;font-variant-numeric:tabular-nums}code{font:12px ui-monospace,monospace}.dim{color:var(--dim)}
 svg{max-width:100%;height:auto}svg text{fill:var(--fg);font:10px ui-monospace,monospace}`
 
-/** A page with its title and its body, which is written as it stands. */
+/** A complete page. `body` is inserted without escaping. */
 export function pageOf(title: string, body: string, style = ''): string {
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
@@ -29,7 +29,7 @@ ${body}
 `
 }
 
-/** Nodes at their places, with the pointer to the first successor. */
+/** Draws the nodes at their positions, each with the pointer to its first successor. */
 export function ringPicture(space: IdSpace, nodes: readonly NodePicture[]): string {
   const [size, middle, radius] = [420, 210, 160]
   const place = (id: string, r = radius): [number, number] => {
@@ -53,10 +53,10 @@ export function ringPicture(space: IdSpace, nodes: readonly NodePicture[]): stri
   return `<svg viewBox="0 0 ${size} ${size}" width="${size}" role="img" aria-label="Ring of ${nodes.length} nodes"><circle cx="${middle}" cy="${middle}" r="${radius}" fill="none" stroke="var(--line)"/>${links.join('')}${dots.join('')}</svg>`
 }
 
-/** A length in a picture. */
+/** Formats an SVG coordinate. */
 export const at = (value: number): string => value.toFixed(1)
 
-/** What each node believes. */
+/** A table of each node's state and pointers. */
 export function nodeTable(nodes: readonly NodePicture[]): string {
   const rows = nodes.map(({ id, address, state, keys, predecessor, successors }) => [
     shortId(id),
@@ -69,7 +69,7 @@ export function nodeTable(nodes: readonly NodePicture[]): string {
   return table(['Node', 'Address', 'State', 'Keys', 'Predecessor', 'Successors'], rows)
 }
 
-/** Rows under a head; columns of numbers stand to the right. */
+/** An HTML table. Numeric columns are right-aligned. */
 export function table(head: string[], rows: (string | number)[][]): string {
   if (rows.length === 0) return '<p class="dim">None.</p>'
   const isNumber = head.map((_, i) => rows.every((row) => typeof row[i] === 'number'))
@@ -82,10 +82,10 @@ export function table(head: string[], rows: (string | number)[][]): string {
 
 const ENTITIES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
 
-/** What no XML may hold, not even as an entity: controls but for tabs and ends of lines, and halves of characters. */
+/** Characters that XML forbids even as entities: controls other than tabs and line ends, and lone surrogates. */
 const UNWRITABLE = /(?![\t\n\r])\p{Cc}|\p{Cs}|[\ufffe\uffff]/gu
 
-/** Text as it may stand in a page, or in XML; a control character is written as its escape. */
+/** Escapes text for HTML or XML. Control characters become `\u` escapes. */
 export function escaped(text: string): string {
   return text
     .replace(UNWRITABLE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)

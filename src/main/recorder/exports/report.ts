@@ -1,4 +1,4 @@
-/** A span as one page that opens without a network: pictures as SVG, verdicts, figures and what happened. */
+/** Exports a span as a self-contained HTML page: SVG pictures, invariant verdicts, call statistics and events. */
 import type { Recorded } from '../../../shared/events'
 import { idSpace } from '../../../shared/ids'
 import type { PredicateView } from '../../../shared/model'
@@ -7,12 +7,12 @@ import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { arrivedMs, type ReportEvidence, repliedMs, shortId } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
 
-/** Rows of the longest tables, at most. */
+/** Limits on the length of tables and charts. */
 const MAX_EVENTS = 500
 const SHOWN_TRACES = 3
 const MAX_BARS = 60
 
-/** The page as text. */
+/** Renders the page. */
 export function htmlReport(evidence: ReportEvidence): string {
   const { writer, fromMs, toMs, state, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
@@ -51,7 +51,7 @@ function callTable(rpcs: readonly TracedRpc[]): string {
   return table(['Method', 'Calls', 'Failed', 'Median ms', 'p99 ms'], rows)
 }
 
-/** The longest traces of requests, each as a waterfall. */
+/** The longest request traces, each as a waterfall chart. */
 function longest(rpcs: readonly TracedRpc[]): string {
   const traces = new Map<number, TracedRpc[]>()
   for (const rpc of rpcs) {
@@ -99,7 +99,7 @@ function eventTable(events: readonly Recorded[]): string {
   return `${note}${table(['Lab time s', 'Event', 'Kind', ''], rows)}`
 }
 
-/** What an event says, without its frame. */
+/** Describes an event without its common fields. */
 function about(event: Recorded): string {
   const { type: _, seq: __, atMs: ___, by, lamport: ____, ...rest } = event
   const said =

@@ -1,6 +1,6 @@
 /**
- * A span as a log for ShiViz (Beschastnikh et al., CACM 2016): two lines an event, the host with its vector clock and what
- * happened. docs/past.md has the parser expression of such a log.
+ * Exports a span as a ShiViz log (Beschastnikh et al., CACM 2016). Each event takes two lines: the host with its vector
+ * clock, and a description. docs/past.md has the parser expression.
  */
 import type { Recorded } from '../../../shared/events'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
@@ -8,15 +8,15 @@ import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasSer
 interface Step {
   host: string
   atMs: number
-  /** Steps of one moment come in this order: what is sent before what arrives. */
+  /** Breaks ties in time, so that a send precedes its receipt. */
   order: number
   text: string
-  /** The message that this step sends, or the one that arrives with it. */
+  /** The message that this step sends or receives. */
   sends?: string
   receives?: string
 }
 
-/** The log as text, events in an order in which no message arrives before it was sent. */
+/** The log, ordered so that no message arrives before it was sent. */
 export function* shivizLog({ rpcs, events }: ReportEvidence): Pieces {
   const steps: Step[] = []
   for (const rpc of rpcs) steps.push(...stepsOf(rpc))
@@ -67,7 +67,7 @@ function stepsOf(rpc: ReportEvidence['rpcs'][number]): Step[] {
   ]
 }
 
-/** What a node did by itself. */
+/** The step for a local event of a node, if any. */
 function stepOfEvent(event: Recorded): Step[] {
   if (!('node' in event) || event.type === 'stabilized') return []
   const what = 'cause' in event && typeof event.cause === 'string' ? ` (${event.cause})` : ''

@@ -1,4 +1,4 @@
-/** How every client of ours connects: options and limits in one place. */
+/** Creates gRPC clients. All channel options and limits are set here. */
 import { Client } from '@grpc/grpc-js'
 import type { ChannelOptions } from '@grpc/grpc-js'
 import { isIP } from 'node:net'
@@ -7,21 +7,21 @@ import { checkAddress, parseAddress } from '../security/address'
 import { Credentials } from '../security/credentials'
 import { SERVER_NAME } from '../security/ring-tls'
 
-/** Bound of one gRPC message, both ways. */
+/** The maximum size of a gRPC message, in either direction. */
 export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
 
 const CLIENT_OPTIONS: ChannelOptions = {
   'grpc.enable_retries': 0,
   'grpc.enable_channelz': 0,
   'grpc.enable_http_proxy': 0,
-  // A connection is shared by the whole process, and so is its back-off: one failed dial must not keep others waiting.
+  // The whole process shares a connection and its back-off, so one failed dial must not delay other callers.
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1000,
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
   'grpc.max_send_message_length': MAX_MESSAGE_BYTES
 }
 
-/** A target that names its resolver: an address as it stands could be a scheme of gRPC's (`unix:`), and names need DNS. */
+/** Names the resolver explicitly: a bare address could be read as a gRPC scheme (`unix:`), and host names need DNS. */
 function targetOf(address: string): string {
   const parts = parseAddress(address)
   if (parts === null) throw new ChordError('invalid', `address is not host:port: ${address}`)
@@ -29,7 +29,7 @@ function targetOf(address: string): string {
   return family === 4 ? `ipv4:${address}` : family === 6 ? `ipv6:${address}` : `dns:///${address}`
 }
 
-/** A client that others in this process use as well; `release` when it is no longer needed. */
+/** A reference-counted client, shared within the process. Call `release` when done. */
 export interface SharedClient {
   readonly client: Client
   release(): void
@@ -38,8 +38,8 @@ export interface SharedClient {
 const shared = new Map<string, { client: Client; users: number }>()
 
 /**
- * A client of the server at `address`; it connects at its first call. Making one costs as much as the rest of a link, so
- * all nodes of a process share it, as they share its connection. It ends with its last user: a client of a dead peer would keep dialling it.
+ * Returns a client for `address` that connects on its first call. Creating one costs as much as the rest of a link, so
+ * all nodes of a process share it. The last release closes it, because it would keep dialling a dead peer.
  */
 export function sharedClientTo(address: string, credentials = Credentials.none): SharedClient {
   checkAddress(address)
@@ -58,7 +58,7 @@ export function sharedClientTo(address: string, credentials = Credentials.none):
   return { client: one.client, release }
 }
 
-/** A client of the server at `address` for one user alone; it connects at its first call. */
+/** Returns an unshared client for `address` that connects on its first call. */
 export function clientTo(address: string, credentials = Credentials.none): Client {
   const { interceptors } = credentials
   const named = { ...CLIENT_OPTIONS, 'grpc.ssl_target_name_override': SERVER_NAME, interceptors }

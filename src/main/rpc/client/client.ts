@@ -1,4 +1,4 @@
-/** A client outside the ring: unary calls to one node, for the command line, tests and benchmarks. */
+/** A client outside the ring: makes unary calls to one node, for the command line, tests and benchmarks. */
 import type { Client, ServiceError } from '@grpc/grpc-js'
 import type { Id, IdSpace } from '../../../shared/ids'
 import { SPACE_160 } from '../../../shared/ids'
@@ -13,17 +13,19 @@ import { METHODS } from '../wire/messages'
 import { asIs } from '../wire/protos'
 import { errorOf } from '../wire/status'
 
-/** What gRPC says of an address at which nobody listens, or of which no name server knows. */
+/** gRPC's errors for an address that has no listener or does not resolve. */
 const NOBODY = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
 
-/** Calls end with the answer or with a ChordError. Unlike a peer it needs to know nothing but an address. */
+/** Calls resolve with the reply or reject with ChordError. Unlike a peer, a client needs only an address. */
 export class RingClient {
   readonly address: string
   readonly #client: Client
   readonly #space: IdSpace
   readonly #timeoutMs: number
 
-  /** `address` is `host:port`; `timeoutMs` is the deadline of each call unless it names its own, `credentials` what the node is shown. */
+  /**
+   * `address` is `host:port`. `timeoutMs` is the default timeout of a call; `credentials` are presented to the node.
+   */
   constructor(
     address: string,
     options: { space?: IdSpace; timeoutMs?: number; credentials?: Credentials | undefined } = {}
@@ -46,7 +48,7 @@ export class RingClient {
     return this.call('route', { id, avoid, near: false })
   }
 
-  /** `ttlMs` 0 keeps the key for ever. */
+  /** With `ttlMs` 0 the key never expires. */
   put(key: string, value: Uint8Array, ttlMs = 0, consistency: Consistency = 'quorum'): Promise<ResponseOf<'put'>> {
     return this.call('put', { key, value, ttlMs, consistency })
   }
@@ -63,7 +65,7 @@ export class RingClient {
     return this.call('lookup', { id })
   }
 
-  /** Any unary method by its name. */
+  /** Calls any unary method by name. */
   call<M extends Method>(method: M, request: RequestOf<M>, timeoutMs = this.#timeoutMs): Promise<ResponseOf<M>> {
     const spec = METHODS[method]
     return new Promise((resolve, reject) => {
@@ -87,7 +89,7 @@ export class RingClient {
   #failure(error: ServiceError): ChordError {
     const { code, message } = errorOf(error.code, error.details)
     if (NOBODY.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
-    // Only an answer has headers. A node that says "unavailable" speaks of others.
+    // Only a reply has headers. An "unavailable" that the node itself sent refers to other nodes.
     const isUnreached = code === 'unavailable' && error.metadata.get('content-type').length === 0
     return new ChordError(code, isUnreached ? `node unreachable: ${this.address}: ${message}` : message)
   }

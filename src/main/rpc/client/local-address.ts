@@ -1,15 +1,15 @@
-/** How this machine reaches another node. */
+/** Finds the local address from which this host reaches another node. */
 import { connect } from 'node:net'
 import { ChordError } from '../../chord/errors'
 import { parseAddress } from '../security/address'
 
-/** Hosts of the two ends of a connection, as addresses. */
+/** The IP addresses of the two ends of a connection. */
 export interface LocalRoute {
   own: string
   other: string
 }
 
-/** Connects to `address` for as long as it takes to see how. Rejects with ChordError where nobody answers in time. */
+/** Connects briefly to `address` to see the route. Rejects with ChordError if the connection fails or times out. */
 export function routeTo(address: string, timeoutMs: number): Promise<LocalRoute> {
   const { host, port } = parseAddress(address) ?? { host: '', port: 0 }
   return new Promise((resolve, reject) => {

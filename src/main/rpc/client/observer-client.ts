@@ -1,4 +1,4 @@
-/** An observer's way to a node's process: what it tells, and what it is asked. */
+/** The client of a node's observer service: streams its batches and sends it commands. */
 import type { Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import { clientTo } from './channel'
@@ -10,7 +10,7 @@ import { errorOf } from '../wire/status'
 
 export interface ObserverListener {
   onMessage(told: Told__Output): void
-  /** Told once: the stream is over. */
+  /** Called once, when the stream ends. */
   over(why: ChordError): void
 }
 
@@ -23,7 +23,7 @@ export class ObserverClient {
     this.#client = clientTo(address, credentials)
   }
 
-  /** Listens from the batch after `after` of `run` on, until the returned function is called or the stream is over. */
+  /** Streams the batches of `run` that follow `after`, until the stream ends or the returned function is called. */
   observe(run: string, after: number, { onMessage: told, over }: ObserverListener): () => void {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Observe
     const stream: ClientReadableStream<Told__Output> = this.#client.makeServerStreamRequest(
@@ -48,7 +48,7 @@ export class ObserverClient {
     }
   }
 
-  /** One command. Rejects with ChordError when no answer came. */
+  /** Sends one command. Rejects with ChordError if there is no reply. */
   call(command: string, request: string, timeoutMs: number): Promise<Answer__Output> {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Ask
     return new Promise((resolve, reject) => {

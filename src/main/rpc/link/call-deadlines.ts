@@ -1,10 +1,10 @@
-/** The deadlines of all calls of a node, with one timer for the earliest of them. */
+/** Tracks the deadlines of all calls of a node with a single timer, set for the earliest. */
 import type { Cancel, Clock } from '../../chord/ports'
 import type { Link } from './link'
 
 /**
- * A timer that fires later than this tells of a busy process, ms. The time in which this end could not run says nothing
- * about the peers, whose answers may lie in the socket: it does not count.
+ * A timer that fires later than this means that the process was busy. That time does not count against the peers, whose
+ * replies may already be in the socket.
  */
 const LATE_MS = 20
 
@@ -19,12 +19,12 @@ export class CallDeadlines {
     this.#links = links
   }
 
-  /** A call was made that ends at this time at the latest. */
+  /** Registers the deadline of a new call. */
   awaits(deadlineMs: number): void {
     if (deadlineMs >= this.#armedForMs) return
     this.#armedForMs = deadlineMs
     this.#cancel()
-    // Not closer than a millisecond: deadlines that lie together are swept together.
+    // Wait at least 1 ms, so that one sweep handles deadlines that are close together.
     this.#cancel = this.#clock.deadline(Math.max(1, deadlineMs - this.#clock.now()), this.#sweep)
   }
 
@@ -36,7 +36,7 @@ export class CallDeadlines {
     const now = this.#clock.now()
     const lateMs = now - this.#armedForMs
     this.#armedForMs = Infinity
-    // And a little more: answers are read in the turn after this one.
+    // Add a margin: replies are read on the next tick of the event loop.
     if (lateMs > LATE_MS) for (const link of this.#links()) link.postpone(lateMs + LATE_MS)
     let earliest = Infinity
     for (const link of this.#links()) earliest = Math.min(earliest, link.expire(now))

@@ -1,6 +1,6 @@
 /**
- * Members of the ring that do not speak over links: somebody's own node, which answers the unary methods of
- * proto/own-node.proto and knows no more. What it is asked goes out as unary calls; what it need not know is done without.
+ * Calls custom nodes, which have no links and implement only the unary methods of proto/own-node.proto. Methods that
+ * they need not implement are emulated here.
  */
 import { status } from '@grpc/grpc-js'
 import { type Id, type IdSpace, inArc } from '../../../shared/ids'
@@ -17,16 +17,16 @@ import { asIs } from '../wire/protos'
 import { errorOf } from '../wire/status'
 import { traceMetadata } from '../wire/trace-metadata'
 
-/** How long a node may take to say who it is, ms. */
+/** The timeout of the ping that identifies a node. */
 const MEET_MS = 2000
-/** Own nodes that one node speaks to at once. */
+/** The maximum number of custom peers of one node. */
 const MAX_PLAIN = 256
-/** How long a small node may take for a part of a range, ms. */
+/** How long a custom node may take to accept one part of a range. */
 const BRING_MS = 5000
-/** The pause between looks whether a giver has heard the answer to its last call, ms. */
+/** How often to check whether a node that handed off a range has received the reply to its last call. */
 const HEARD_MS = 10
 
-/** The end of a link that the other side does not know at all. */
+/** The link failed because the peer does not implement links. */
 export class NoLinks extends ChordError {
   constructor(message: string) {
     super('unavailable', message)
@@ -34,7 +34,7 @@ export class NoLinks extends ChordError {
   }
 }
 
-/** A method that the node at the other end does not have. */
+/** The peer does not implement the method. */
 class Unimplemented extends ChordError {
   constructor(message: string) {
     super('refused', message)
@@ -42,15 +42,15 @@ class Unimplemented extends ChordError {
   }
 }
 
-/** A member that speaks unary calls alone. */
+/** A peer that accepts only unary calls. */
 interface Known {
   readonly node: NodeRef
   readonly client: SharedClient
-  /** The life that it spoke of last. */
+  /** The incarnation id that it last reported. */
   life: string
-  /** Methods that it does not have. */
+  /** Methods that it does not implement. */
   readonly lacks: Set<string>
-  /** The end of the range that it gave last, and until when it may still be about to drop its records, ms. */
+  /** The end of the range that it last handed off, and the time until which it may still drop those records. */
   given: { readonly end: Id; readonly untilMs: number } | null
 }
 
@@ -58,7 +58,7 @@ type Instead = {
   [M in Method]?: (to: NodeRef, request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
 }
 
-/** Those that one node has met, by address. */
+/** The custom peers of one node, by address. */
 export class CustomPeers {
   readonly #space: IdSpace
   readonly #credentials: Credentials
@@ -68,7 +68,6 @@ export class CustomPeers {
   readonly #instead: Instead
   #onChange: () => void = () => {}
 
-  /** Those that the node `self` speaks to. */
   constructor(space: IdSpace, credentials: Credentials, self: NodeRef) {
     this.#space = space
     this.#credentials = credentials
@@ -87,7 +86,9 @@ export class CustomPeers {
     }
   }
 
-  /** A giver drops its records when it has the answer to its last call: what is brought back before that goes with them. */
+  /**
+   * Waits for a hand-off to finish: the sender drops the range on the last reply, including records sent back earlier.
+   */
   async #letGo(to: NodeRef): Promise<void> {
     const peer = this.#known.get(to.address)
     while (peer?.given && performance.now() < peer.given.untilMs) {
@@ -101,7 +102,7 @@ export class CustomPeers {
 
   #ringAnswers(): Instead {
     return {
-      // Hints: it looks around in its own time.
+      // These are only hints: the peer stabilizes on its own schedule.
       changed: () => ({}),
       nudge: () => ({}),
       leaving: () => ({}),
@@ -110,7 +111,7 @@ export class CustomPeers {
     }
   }
 
-  /** What plain nodes make of the answers of this one. */
+  /** Wraps this node's handlers to track the ranges that custom peers hand off. */
   around(answers: RpcHandlers): Pick<RpcHandlers, 'bringHome'> {
     return {
       bringHome: async (request, timeoutMs) => {
@@ -125,7 +126,7 @@ export class CustomPeers {
     }
   }
 
-  /** Strays: what such a node does not serve stays here. */
+  /** Sends orphans. Those outside the range that the peer serves count as refused, and stay here. */
   async #bringStrays(
     to: NodeRef,
     request: RequestOf<'bringHome'>,
@@ -137,7 +138,7 @@ export class CustomPeers {
     return { refused: request.records.flatMap((record, i) => (isTheirs(record) ? [] : [i])) }
   }
 
-  /** `listener` is told when a node is met or forgotten. */
+  /** Calls `listener` when a peer is added or forgotten. */
   onChange(listener: () => void): void {
     this.#onChange = listener
   }
@@ -151,8 +152,8 @@ export class CustomPeers {
   }
 
   /**
-   * Asks who lives at the address of `to`, where nobody knows links. Rejects with ChordError: with the words of a node that
-   * does not know our services either, or `off-ring` when another node lives there.
+   * Pings a peer that has no links to learn its identity. Rejects with ChordError: the peer's error if it does not
+   * implement our services either, or `off-ring` if a different node has that address.
    */
   meet(to: NodeRef): Promise<void> {
     let meeting = this.#meeting.get(to.address)
@@ -167,7 +168,7 @@ export class CustomPeers {
     if (this.#known.has(to.address)) return
     if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
     const client = sharedClientTo(to.address, this.#credentials)
-    // It is never asked about views.
+    // View methods are never sent to it.
     const peer: Known = {
       node: to,
       client,
@@ -185,7 +186,7 @@ export class CustomPeers {
     this.#onChange()
   }
 
-  /** Nobody lives there any more; whoever does next is met anew. */
+  /** Drops the peer at `address`. The next node there must be identified again. */
   forget(address: string): void {
     const peer = this.#known.get(address)
     if (peer === undefined) return
@@ -195,7 +196,7 @@ export class CustomPeers {
     this.#onChange()
   }
 
-  /** Asks a node that was met, or does without what it does not know. Rejects with ChordError. */
+  /** Calls a known peer, emulating the method if the peer lacks it. Rejects with ChordError. */
   call<M extends Method>(
     to: NodeRef,
     method: M,
@@ -270,7 +271,7 @@ export class CustomPeers {
     return answer
   }
 
-  /** Another id at the same address means that the node that was meant is gone; another life, that its records are. */
+  /** A different id means that the expected node is gone; a new incarnation means that its records are. */
   #heard(peer: Known, { node, life }: ResponseOf<'ping'>): void {
     if (node.id !== peer.node.id) throw new ChordError('off-ring', `node is not ${peer.node.id}: ${node.id}`)
     if (life !== peer.life) this.#copies.forget(node.id)
@@ -278,14 +279,14 @@ export class CustomPeers {
   }
 }
 
-/** Answers that name the node that speaks. */
+/** Whether the reply to `method` identifies the node. */
 function isAnother(method: Method): boolean {
   return method === 'ping' || method === 'neighbours'
 }
 
 function failure(code: status, details: string, method: Method, { address }: NodeRef): ChordError {
   if (code === status.UNIMPLEMENTED) return new Unimplemented(`method unknown to ${address}: ${method} (${details})`)
-  // Nobody here gave up: the other end broke off.
+  // This end did not cancel, so the peer aborted the call.
   if (code === status.CANCELLED) return new ChordError('unavailable', `call lost: ${method} at ${address}`)
   return errorOf(code, details)
 }

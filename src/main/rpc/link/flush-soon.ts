@@ -1,14 +1,14 @@
-/** Frames of one turn of the event loop travel together: the links of all nodes of a process are flushed at its end. */
+/** Batches frames: all links of the process are flushed together at the end of the event-loop tick. */
 
 export interface Flushable {
-  /** Whether it waits for the flush already. */
+  /** Whether a flush is already scheduled. */
   isWaiting: boolean
   flush(): void
 }
 
 let waiting: Flushable[] = []
 
-/** Has the link flushed at the end of this turn. */
+/** Schedules a flush of `link` for the end of this tick. */
 export function flushSoon(link: Flushable): void {
   if (link.isWaiting) return
   link.isWaiting = true

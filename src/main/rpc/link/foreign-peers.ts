@@ -1,13 +1,13 @@
-/** Peers that know no links: somebody's own nodes, and those of Torus. How one is asked is found out once, when it is met. */
+/** Peers without links: custom nodes and Torus nodes. A peer's kind is detected once, on first contact. */
 import type { NodeRef } from '../../../shared/model'
 import type { Transport } from '../../chord/ports'
 
-/** Those of one kind. */
+/** The peers of one kind. */
 export interface ForeignPeers extends Pick<Transport, 'call'> {
   knows(address: string): boolean
-  /** Resolves when the node is known to be of this kind; rejects with ChordError where it is not. */
+  /** Resolves if the node is of this kind, and rejects with ChordError otherwise. */
   meet(to: NodeRef): Promise<void>
-  /** Nobody lives there any more. */
+  /** Drops the peer at `address`, which is gone. */
   forget(address: string): void
 }
 
@@ -22,12 +22,12 @@ export class ForeignPeerKinds {
     this.#kinds.push(kind)
   }
 
-  /** How the node at an address is asked; undefined for one that was not met. */
+  /** The kind of the node at `address`; undefined if the node is not known. */
   at(address: string): ForeignPeers | undefined {
     return this.#kinds.find((one) => one.knows(address))
   }
 
-  /** Rejects as the first kind does where the node is of none. */
+  /** Detects the node's kind. If none matches, rejects with the error of the first kind. */
   async meet(to: NodeRef): Promise<void> {
     let why: unknown
     for (const kind of this.#kinds) {

@@ -1,6 +1,6 @@
 /**
- * Speaks for plain nodes where views are the subject, of which they know nothing. Such a node holds its range alone. What is
- * brought to it is remembered here, so that it can be compared.
+ * Answers replication RPCs on behalf of foreign nodes, which have no views and hold their range unreplicated. Records
+ * sent to such a node are cached here, so that anti-entropy has something to compare.
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -11,19 +11,19 @@ import { ChordError } from '../../chord/errors'
 import type { ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
 import { NO_PAST, type View } from '../../chord/replication/view'
 
-/** Ranges that are compared with plain nodes at once, at most. */
+/** The maximum number of cached ranges. */
 const MAX_BROUGHT = 64
-/** What was brought is forgotten when nobody has compared it for so long, ms. */
+/** A cached range is dropped after this long without use. */
 const IDLE_MS = 30_000
 
-/** How nodes of one kind are spoken to. */
+/** The operations that differ between kinds of foreign node. */
 export interface ForeignDialect {
-  /** The life that the node is in, and the start of the range that it serves; null while it serves none. */
+  /** The node's incarnation id and the start of the range that it serves (null while it serves none). */
   positionOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
   bring(to: NodeRef, records: readonly StoredRecord[], arc: Arc): Promise<void>
 }
 
-/** What a plain node got of an arc. */
+/** The records of one arc that were sent to a foreign node. */
 interface Brought {
   readonly to: Id
   readonly tree: MerkleTree
@@ -60,7 +60,7 @@ export class ForeignReplicas {
         const { tree } = this.#broughtTo(to, { start, end })
         return { branches: prefixes.map(({ prefix }) => ({ bytes: tree.branch(prefix, start, end) })) }
       },
-      // What it holds it brings by itself.
+      // The node hands off its records on its own initiative.
       fetch: () => ({ records: [], more: false }),
       replacedWrites: () => ({ replaced: [], more: false }),
       viewsOf: async (to, _, timeoutMs) => ({
@@ -72,7 +72,7 @@ export class ForeignReplicas {
     }
   }
 
-  /** The node gets or gives a range, or is in another life: it may drop what was brought, and tells nobody. */
+  /** Drops a node's cache. After a hand-off or a restart the node may discard those records without notice. */
   forget(id: Id): void {
     for (const [name, { to, idle }] of this.#brought) {
       if (to !== id) continue
@@ -103,7 +103,7 @@ export class ForeignReplicas {
     }
   }
 
-  /** Nobody decided on its view with others, so it comes before all that were. */
+  /** No quorum chose this view, so its epoch precedes those of all chosen views. */
   async #viewsOf(to: NodeRef, timeoutMs: number): Promise<View[]> {
     const { life, servedFrom } = await this.#words.positionOf(to, timeoutMs)
     if (servedFrom === null) return []

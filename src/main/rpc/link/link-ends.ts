@@ -1,4 +1,4 @@
-/** How links end: what is told to the peer, and what the end of a link says of the peer. */
+/** The end of a link: the status sent to the peer, and what the status received means for the peer's liveness. */
 import type { ClientDuplexStream, ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
 import { status } from '@grpc/grpc-js'
 import { ChordError, Unsent } from '../../chord/errors'
@@ -7,15 +7,15 @@ import type { Link, LinkStream } from './link'
 import { NoLinks } from './custom-peers'
 import { errorOf, statusObject } from '../wire/status'
 
-/** How grpc-js begins to say that nobody took a connection. */
+/** The prefix of grpc-js's error for a failed connection attempt. */
 const NO_CONNECTION = 'No connection established'
 
-/** Ends a link that a peer dialled, and tells it why. */
+/** Ends an accepted link and sends the peer the reason. */
 export function refuse(stream: ServerDuplexStream<Buffer, Buffer>, error: ChordError): void {
   stream.emit('error', statusObject(error))
 }
 
-/** The stream of a link that this node dialled; `unread` hears what the peer leaves unread. */
+/** Wraps the stream of a dialled link so that `unread` tracks the writes that the peer has not read. */
 export function watched(stream: ClientDuplexStream<Buffer, Buffer>, unread: Backpressure): LinkStream {
   return {
     write: (message) => {
@@ -26,14 +26,14 @@ export function watched(stream: ClientDuplexStream<Buffer, Buffer>, unread: Back
   }
 }
 
-/** The peer went without a goodbye. */
+/** The error for a peer that left without a goodbye. */
 export function lost(link: Link): ChordError {
   return new ChordError('unavailable', `link lost: ${link.peer?.address ?? 'unknown peer'}`)
 }
 
 /**
- * A refused hello means that another node lives there: its peer is gone, and that is certain. A connection that can be
- * made proves nothing then: an id that nobody has would stay on the ring for as long as the address answers.
+ * A refused hello proves that the peer is gone and that another node has its address. A successful connection must not
+ * count as liveness then, or the dead id would stay on the ring for as long as the address answers.
  */
 export function errorOfEnd(link: Link, end: StatusObject): ChordError {
   if (end.code === status.OK || end.code === status.CANCELLED) return lost(link)
@@ -41,7 +41,7 @@ export function errorOfEnd(link: Link, end: StatusObject): ChordError {
   const { message } = errorOf(end.code, end.details)
   if (!link.open && end.details.startsWith(NO_CONNECTION))
     return new Unsent(`link to ${link.peer?.address}: ${message}`)
-  // A node that wants other credentials than ours lives.
+  // A node that rejects our credentials is still alive.
   const isAnother = end.code === status.FAILED_PRECONDITION && !link.open
   return new ChordError(isAnother ? 'off-ring' : 'unavailable', `link to ${link.peer?.address} ended: ${message}`)
 }

@@ -1,4 +1,4 @@
-/** Whether a link is of the node that it names: asked at that node's own address, where nobody else can answer. */
+/** Verifies that a link comes from the node that it claims, by calling that node back at its own address. */
 import { randomBytes } from 'node:crypto'
 import { type ServiceError, status } from '@grpc/grpc-js'
 import type { IdSpace } from '../../../shared/ids'
@@ -14,23 +14,22 @@ import { checkRelease } from './version-check'
 import { errorOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
 
-/** How long the node is waited for, ms. */
 const PROOF_TIMEOUT_MS = 2000
 const NONCE_BYTES = 16
 
-/** A name for a link that nobody guesses. */
+/** Returns an unguessable identifier for a link. */
 export function newNonce(): string {
   return randomBytes(NONCE_BYTES).toString('base64url')
 }
 
-/** Who asks, and what it shows. */
+/** The calling node and its credentials. */
 interface Asker {
   readonly self: NodeRef
   readonly space: IdSpace
   readonly credentials: Credentials
 }
 
-/** Asks the node at the address that `link` names. Resolves with false when it denies, or cannot be asked. */
+/** Asks the claimed peer whether it dialled the link. Resolves with false if it denies that or is unreachable. */
 export function confirmDialer(
   asker: Asker,
   { peer, nonce }: { peer: NodeRef | null; nonce: string },
@@ -44,8 +43,8 @@ export function confirmDialer(
 }
 
 /**
- * What `peer` has against a link of the asker, such as an address that it would not dial; null when nothing, or when it did
- * not answer. Neither end keeps anything of the question.
+ * Returns why `peer` would reject a link from the caller, such as an address that it may not dial. Null if it would
+ * accept or does not answer. Leaves no state at either end.
  */
 export async function objectionOf(asker: Asker, peer: NodeRef): Promise<string | null> {
   const deadline = (ms: number, late: () => void): (() => void) => {
@@ -61,7 +60,7 @@ export async function objectionOf(asker: Asker, peer: NodeRef): Promise<string |
   }
 }
 
-/** Says hello over a link that is for one question alone. Rejects with ChordError. */
+/** Exchanges hellos over a single-use link. Rejects with ChordError. */
 function greet(
   { self, space, credentials }: Asker,
   peer: NodeRef,
@@ -87,7 +86,7 @@ function greet(
     const fail = (error: ChordError): void => finish(() => reject(error))
     const cancel = clock.deadline(PROOF_TIMEOUT_MS, () => fail(new ChordError('timeout', 'no hello in time')))
     stream.on('error', ({ code, details }: ServiceError) => {
-      // A node of another kind, which is called by unary methods alone.
+      // A foreign node, which accepts only unary calls.
       const isForeign = code === status.UNIMPLEMENTED
       fail(isForeign ? new ChordError('unavailable', `peer knows no links: ${peer.address}`) : errorOf(code, details))
     })

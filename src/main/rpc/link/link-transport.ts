@@ -1,4 +1,4 @@
-/** The Transport of a real node: links to its peers, opened on first use, closed when idle. */
+/** The Transport of a real node: one gRPC stream (link) per peer, opened on first use and closed when idle. */
 import type { ClientDuplexStream, ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
 import type { Id, IdSpace } from '../../../shared/ids'
 import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/limits'
@@ -27,19 +27,19 @@ export interface LinkTransportOptions {
   self: NodeRef
   space: IdSpace
   clock: Clock
-  /** Links kept open at most, unless more are in use at once; 64. */
+  /** The maximum number of open links, exceeded only while more are in use. Default: 64. */
   maxLinks?: number
-  /** A link without calls for so long is closed; 60,000. */
+  /** A link is closed after this long without calls. Default: 60,000. */
   idleMs?: number
-  /** A link that nobody said hello over is closed after so long; HALF_MESSAGE_TIMEOUT_MS. */
+  /** A link is closed if no hello arrives within this time. Default: HALF_MESSAGE_TIMEOUT_MS. */
   helloMs?: number
-  /** A link whose peer takes nothing in for so long is broken; READ_TIMEOUT_MS. */
+  /** A link is aborted if its peer reads nothing for this long. Default: READ_TIMEOUT_MS. */
   readMs?: number
-  /** What this node shows to others; nothing when left out. */
+  /** The credentials that this node presents. Default: none. */
   credentials?: Credentials | undefined
-  /** The Lamport clock of the node, one further; its answers have no stamp when this is left out. */
+  /** Advances the node's Lamport clock and returns it. Without this, replies have no timestamp. */
   tick?: () => number
-  /** Told of the size of each message that this node writes, and of each part of a range that it gets. */
+  /** Called with the size of each message that this node writes, and of each part of a range that it receives. */
   onBytes?: (bytes: number) => void
 }
 
@@ -50,11 +50,11 @@ type AcceptedStream = ServerDuplexStream<Buffer, Buffer>
 type DialledStream = ClientDuplexStream<Buffer, Buffer>
 
 /**
- * One link per pair of nodes: the end that asks first dials, the other calls back over the same link. When both dial at
- * once, both settle on the link that the smaller id dialled, and the other closes as soon as its calls have ended.
+ * Keeps one link per pair of nodes: the first caller dials, and the other end calls back over the same link. If both
+ * dial at once, they keep the link that the smaller id dialled and close the other when its calls have ended.
  *
- * Anybody can say hello in the name of a node. A link that came from elsewhere is answered as any stranger is, and becomes
- * the way to the node that it names only after that node, asked at its own address, has vouched for it.
+ * A hello can claim any identity. Requests on an accepted link are therefore treated as unauthenticated, and the link
+ * carries outgoing calls only after the claimed node, called at its own address, has vouched for it.
  */
 export class LinkTransport implements Transport, LinkOwner {
   readonly self: NodeRef
@@ -63,7 +63,7 @@ export class LinkTransport implements Transport, LinkOwner {
 
   readonly sent: (bytes: number) => void
   readonly tick: () => number
-  /** Peers that know no links: plain nodes are asked by unary calls, and there may be other kinds. */
+  /** Peers without links. Custom nodes take unary calls; `others` may hold further kinds. */
   readonly customPeers: CustomPeers
   readonly others: ForeignPeerKinds
 
@@ -73,19 +73,19 @@ export class LinkTransport implements Transport, LinkOwner {
   readonly #idleMs: number
   readonly #helloMs: number
   readonly #readMs: number
-  /** The link to send over, by peer. */
+  /** The link for outgoing calls, by peer. */
   readonly #links = new Map<Id, Link>()
-  /** Accepted links that could become the way to a peer once they are proved: the newest for each id. */
+  /** Accepted links that may carry outgoing calls once verified: the newest for each id. */
   readonly #candidates = new Map<Id, Link>()
   readonly #proofs = new Map<Link, Promise<boolean>>()
-  /** Every link, with how to break it at once. */
+  /** Every link, with a function that aborts it. */
   readonly #all = new Map<Link, (error: ChordError) => void>()
   readonly #deadlines: CallDeadlines
   readonly #lostListeners: ((peer: NodeRef) => void)[] = []
   readonly #lateListeners: ((peer: NodeRef, tookMs: number) => void)[] = []
   #cancelIdleSweep: Cancel | null = null
   #closed = false
-  /** Told of each node that speaks otherwise, whoever dialled. */
+  /** Called for each peer with a different protocol version, whichever end dialled. */
   onOtherRelease: (met: VersionMismatch) => void = () => undefined
   #onEmpty: () => void = () => undefined
 
@@ -105,12 +105,12 @@ export class LinkTransport implements Transport, LinkOwner {
     this.tick = options.tick ?? (() => 0)
   }
 
-  /** Answers requests that come over links from now on. Before that, peers hear `unavailable`. */
+  /** Starts serving requests from links. Until then, peers get `unavailable`. */
   serve(handler: Handler): void {
     this.handler = handler
   }
 
-  /** Number of links, closing ones included. */
+  /** The number of links, including those that are closing. */
   get linkCount(): number {
     return [...this.#all.keys()].filter((link) => !link.isQuestion).length
   }
@@ -161,7 +161,7 @@ export class LinkTransport implements Transport, LinkOwner {
     return this.#links.get(id)?.open === true || this.#candidates.has(id)
   }
 
-  /** Takes a link that a peer dialled, whose certificate says `named`; the server calls it. */
+  /** Called by the server with a link that a peer dialled. `named` is the identity in the peer's certificate. */
   accept(stream: AcceptedStream, named?: Named | null): void {
     if (this.#closed) {
       refuse(stream, new ChordError('unavailable', `node is stopping: ${this.self.id}`))
@@ -196,7 +196,7 @@ export class LinkTransport implements Transport, LinkOwner {
     this.#keepTidy()
   }
 
-  /** Ends every link after what was already written. */
+  /** Flushes and ends every link. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#stop()
@@ -207,7 +207,7 @@ export class LinkTransport implements Transport, LinkOwner {
     cancel()
   }
 
-  /** Ends every link at once, as a process that dies does. */
+  /** Aborts every link, as a crashing process would. */
   crash(): void {
     this.#stop()
     this.#breakAll()
@@ -225,7 +225,7 @@ export class LinkTransport implements Transport, LinkOwner {
     if (link.dialled) return
     const peer = link.peer!
     this.#candidates.set(peer.id, link)
-    // Both dialled: the link of the smaller id stays, if it is its own.
+    // Both ends dialled: keep the link from the smaller id, if it passes verification.
     if (peer.id < this.self.id && this.#links.get(peer.id)?.peer!.address === peer.address) void this.prove(link)
   }
 
@@ -235,7 +235,7 @@ export class LinkTransport implements Transport, LinkOwner {
     return false
   }
 
-  /** Calls over a link that the peer dialled, once it is proved, and else over one of our own. */
+  /** Calls over an accepted link if it passes verification, and otherwise dials a new one. */
   async #callBack<M extends Method>(
     link: Link,
     to: NodeRef,
@@ -247,11 +247,11 @@ export class LinkTransport implements Transport, LinkOwner {
     const untilMs = this.#clock.now() + timeoutMs
     if ((await withTimeout(this.#clock, this.prove(link), timeoutMs)) === null)
       throw new ChordError('timeout', `no answer in time: ${method} at ${to.address}`)
-    // A failed proof took the candidate away.
+    // A failed verification has removed the candidate.
     return this.call(to, method, request, untilMs - this.#clock.now(), trace)
   }
 
-  /** Asks the node that a link names, at its own address, whether the link is its own; if so, it is the way there. */
+  /** Asks the claimed node, at its own address, whether it dialled `link`. If so, the link may carry outgoing calls. */
   prove(link: Link): Promise<boolean> {
     const under = this.#proofs.get(link)
     if (under !== undefined) return under
@@ -265,7 +265,7 @@ export class LinkTransport implements Transport, LinkOwner {
     return proof
   }
 
-  /** A call over a link that the peer has not answered yet: it may be one that knows none. */
+  /** Calls over a link whose hello is still unanswered: the peer may turn out not to implement links. */
   async #firstCall<M extends Method>(
     link: Link,
     to: NodeRef,
@@ -287,7 +287,7 @@ export class LinkTransport implements Transport, LinkOwner {
   #settle(link: Link): void {
     const peer = link.peer!
     const mine = this.#links.get(peer.id)
-    // Who is right about where a node lives is not for links to say: another address replaces nothing.
+    // Links do not decide which address of a node is right, so a link from another address replaces nothing.
     if (mine !== undefined && (mine.peer!.address !== peer.address || peer.id > this.self.id)) return
     this.#links.set(peer.id, link)
     mine?.sendGoodbye()
@@ -328,14 +328,14 @@ export class LinkTransport implements Transport, LinkOwner {
     this.#links.set(to.id, link)
     stream.on('data', (message: Buffer) => this.#receive(link, message))
     stream.on('drain', () => link.drained())
-    // An error is followed by the status; without a listener it would end the process.
+    // A status event follows every error. Without a listener, the error would crash the process.
     stream.on('error', () => undefined)
     stream.on('status', (end: StatusObject) => ended(errorOfEnd(link, end)))
     this.#keepTidy()
     return link
   }
 
-  /** A link whose peer does not speak the protocol is of no use. */
+  /** Aborts the link if the peer violates the protocol. */
   #receive(link: Link, message: Buffer): void {
     try {
       link.receive(message)
@@ -358,7 +358,7 @@ export class LinkTransport implements Transport, LinkOwner {
     return new ChordError('cancelled', `node is stopping: ${this.self.id}`)
   }
 
-  /** Closes the least recently used link above the cap, and sees to it that idle ones are closed. */
+  /** Closes the least recently used link if there are too many, and schedules the sweep of idle links. */
   #keepTidy(): void {
     if (this.#links.size + this.#candidates.size > this.#maxLinks) {
       let oldest: Link | null = null

@@ -1,4 +1,4 @@
-/** One link: a bidirectional stream between two peers over which both ends ask and answer. */
+/** A link: a bidirectional gRPC stream between two peers that multiplexes calls in both directions. */
 import type { IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { MAX_CALLS_PER_LINK, MAX_LINK_BUFFERS_BYTES, MAX_LINK_BUFFER_BYTES } from '../../../shared/limits'
@@ -16,72 +16,72 @@ import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
 import type { MethodSpec } from '../wire/method-spec'
 
-/** What both kinds of gRPC stream have in common, as a link uses it. */
+/** The part of a gRPC client or server stream that a link uses. */
 export interface LinkStream {
   write(message: Buffer): boolean
   end(): void
 }
 
-/** What a link needs of the transport that it belongs to. */
+/** What a link needs from its transport. */
 export interface LinkOwner {
   readonly space: IdSpace
   readonly self: NodeRef
-  /** Null until the node serves. */
+  /** Null until the node starts serving. */
   readonly handler: Handler | null
   now(): number
-  /** The Lamport stamp of an answer that goes out now; 0 for a node without such a clock. */
+  /** The Lamport timestamp for an outgoing reply; 0 if the node has no Lamport clock. */
   tick(): number
-  /** A call was made that ends at this time at the latest. */
+  /** Registers the deadline of a new call. */
   awaits(deadlineMs: number): void
-  /** So many bytes were written. */
+  /** Reports bytes written. */
   sent(bytes: number): void
-  /** The peer said hello. */
+  /** Reports that the peer's hello arrived. */
   opened(link: Link): void
-  /** Whether this node dialled `by` over a link of this nonce. */
+  /** Whether this node dialled `by` on a link with this nonce. */
   vouches(by: NodeRef, nonce: string): boolean
-  /** No more requests are to be sent over this link. */
+  /** Reports that the link takes no more requests. */
   retired(link: Link): void
-  /** Whether the node that this link names says that it dialled it. */
+  /** Whether the node that the link claims to come from confirms that it dialled. */
   prove(link: Link): Promise<boolean>
-  /** An answer came after its deadline. */
+  /** Reports a reply that arrived after its deadline. */
   late(peer: NodeRef, tookMs: number): void
 }
 
-/** A request that is being worked on. */
+/** An incoming request in progress. */
 interface Serving {
   readonly id: number
   readonly spec: MethodSpec
-  /** Whether its caller asks for times: when it arrived and when work on it began, on the monotonic clock, ms. */
+  /** Whether the caller wants timings: when the request arrived and when handling began, on the monotonic clock. */
   readonly isTimed: boolean
   readonly arrivedMs: number
   readonly startedMs: number
 }
 
-/** Frames above this many bytes do not wait for others of their turn. */
+/** A batch of frames above this size is written at once, not at the end of the tick. */
 const FLUSH_BYTES = 256 * 1024
-/** Bytes that wait for the peers of all links of this process. */
+/** Bytes waiting to be sent, over all links of this process. */
 let waitingBytes = 0
 
-/** Speaks the frames of proto/ring.proto over a stream. Who made the stream decides when it is dialled and ended. */
+/** Exchanges the frames of proto/ring.proto over a stream. The transport decides when to dial and end the stream. */
 export class Link {
-  /** Whether this end dialled: that end closes the stream after both said goodbye. */
+  /** Whether this end dialled. The dialler closes the stream after both ends have sent a goodbye. */
   readonly dialled: boolean
-  /** Who is at the other end, by its own word on an accepted link; null until that said hello. */
+  /** The node at the other end. On an accepted link this is the peer's own claim, and null until its hello arrives. */
   peer: NodeRef | null
-  /** Names the link, by the end that dialled. */
+  /** Identifies the link. The dialler chooses it. */
   nonce: string
-  /** The address that the peer's certificate names, or null when it names none; undefined without certificates. */
+  /** The address in the peer's certificate; null if it has none, undefined without TLS. */
   certified: string | null | undefined
-  /** The other end only asked whether this node dialled it. */
+  /** The peer opened this link only to ask whether this node dialled it. */
   isQuestion = false
   #hasProof = false
-  /** Whether the peer answered: there is a connection. */
+  /** Whether the peer's hello has arrived and the link has not ended. */
   open = false
   ended = false
   lastUsedMs: number
-  /** When this end said goodbye, or null. */
+  /** When this end sent its goodbye, or null. */
   goodbyeAtMs: number | null = null
-  /** Whether frames wait for the flush at the end of the turn. */
+  /** Whether a flush is scheduled for the end of the tick. */
   isWaiting = false
 
   readonly #owner: LinkOwner
@@ -89,7 +89,7 @@ export class Link {
   readonly #writer: FrameWriter
   readonly #reader: FrameReader
   readonly #calls = new PendingCalls()
-  /** Requests of the peer that are being worked on; a cancelled one is taken out, and gets no answer. */
+  /** The ids of incoming requests in progress. A cancelled request is removed and gets no reply. */
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
   #onGoodbye = false
@@ -97,7 +97,7 @@ export class Link {
   #queuedBytes = 0
   #accountedBytes = 0
 
-  /** `peer` and `nonce` are those of a link that this end dials; an accepted one has neither yet. */
+  /** `peer` and `nonce` are given for a dialled link. An accepted link learns them from the hello. */
   constructor(owner: LinkOwner, stream: LinkStream, peer: NodeRef | null, nonce = '') {
     const width = idWidth(owner.space)
     this.#owner = owner
@@ -111,17 +111,17 @@ export class Link {
     if (peer !== null) this.#sayHello(peer.id, { nonce })
   }
 
-  /** No calls under way, in either direction. */
+  /** Whether no call is in flight in either direction. */
   get idle(): boolean {
     return this.#calls.size === 0 && this.#serving.size === 0
   }
 
-  /** Whether both ends agreed to close: its end is then no sign of a crash. */
+  /** Whether both ends agreed to close, in which case the end of the link does not indicate a crash. */
   get agreed(): boolean {
     return this.goodbyeAtMs !== null && this.#onGoodbye
   }
 
-  /** Asks the peer. Rejects as the port says. */
+  /** Calls the peer. Rejects as `Transport.call` specifies. */
   call<M extends Method>(
     method: M,
     request: RequestOf<M>,
@@ -137,7 +137,7 @@ export class Link {
       const deadlineMs = now + timeoutMs
       const id = this.#calls.nextId()
       const spec = METHODS[method]
-      // What throws here rejects the promise.
+      // An exception here rejects the promise.
       this.#writer.request(id, spec, timeoutMs, request, trace)
       this.lastUsedMs = now
       const latestMs = deadlineMs + timeoutMs
@@ -156,12 +156,12 @@ export class Link {
     })
   }
 
-  /** Gives every call under way this much more time. */
+  /** Extends the deadline of every pending call. */
   postpone(ms: number): void {
     this.#calls.postpone(ms)
   }
 
-  /** Ends the calls whose time is over, and tells the earliest deadline of the rest. */
+  /** Fails the calls that have timed out, and returns the earliest remaining deadline. */
   expire(nowMs: number): number {
     const earliest = this.#calls.expire(nowMs, this.peer?.address ?? '', (id) => {
       this.#writer.cancel(id)
@@ -171,12 +171,12 @@ export class Link {
     return earliest
   }
 
-  /** Writes what the turn collected as one message; frames for a peer that does not read keep collecting. */
+  /** Writes the frames of this tick as one message. Frames keep accumulating while the peer does not read. */
   flush(): void {
     if (this.#writer.length > 0 && !this.ended && !this.#blocked) this.#push()
   }
 
-  /** The stream takes more. */
+  /** Called when the stream accepts writes again. */
   drained(): void {
     this.#blocked = false
     this.#queuedBytes = 0
@@ -185,13 +185,13 @@ export class Link {
     this.#finish()
   }
 
-  /** A message of the peer arrived. Throws ChordError when it is malformed: the link is then of no use. */
+  /** Handles a message from the peer. Throws ChordError if it is malformed; the link is then unusable. */
   receive(message: Buffer): void {
     this.lastUsedMs = this.#owner.now()
     this.#reader.each(message, this.#visit)
   }
 
-  /** Sends no more requests from here on; the stream closes when every answer has arrived. */
+  /** Stops sending requests. The stream closes when all replies have arrived. */
   sendGoodbye(): void {
     if (this.goodbyeAtMs !== null || this.ended) return
     this.goodbyeAtMs = this.#owner.now()
@@ -201,14 +201,14 @@ export class Link {
     this.#finish()
   }
 
-  /** Calls under way fail with `error`; what was written still goes out, then the stream ends. */
+  /** Flushes written frames, fails pending calls with `error`, and ends the stream. */
   hangUp(error: ChordError): void {
     this.flush()
     this.fail(error)
     this.#stream.end()
   }
 
-  /** The stream is over: everything that waits fails. */
+  /** Marks the link as ended and fails all pending calls. */
   fail(error: ChordError): void {
     this.ended = true
     this.open = false
@@ -217,7 +217,7 @@ export class Link {
     this.#calls.fail(error)
   }
 
-  /** Whether this peer, or all peers together, leave too much unread. */
+  /** Whether too many bytes are waiting for this peer, or for all peers together. */
   get #isFull(): boolean {
     return this.#queuedBytes + this.#writer.length > MAX_LINK_BUFFER_BYTES || waitingBytes > MAX_LINK_BUFFERS_BYTES
   }
@@ -243,7 +243,7 @@ export class Link {
     this.#account()
   }
 
-  /** Keeps count of what waits over all links. */
+  /** Updates the process-wide count of waiting bytes. */
   #account(): void {
     const waiting = this.ended || !this.#blocked ? 0 : this.#queuedBytes + this.#writer.length
     waitingBytes += waiting - this.#accountedBytes
@@ -264,7 +264,7 @@ export class Link {
     else if (head.kind === KIND.cancel) this.#serving.delete(head.id)
     else if (head.kind === KIND.hello) this.#onHello(head)
     else if (head.kind === KIND.goodbye) this.#onGoodbye = true
-    // A frame of an unknown kind comes from a later version: nothing hangs on it.
+    // Unknown frame kinds come from later versions and are safe to ignore.
     if (this.#onGoodbye) {
       this.sendGoodbye()
       this.#finish()
@@ -341,12 +341,12 @@ export class Link {
     }
   }
 
-  /** Whether the other end is the node that it names: this one dialled it there, or it was proved since. */
+  /** Whether the peer's identity is verified: by dialling it, by its certificate, or by calling it back. */
   get #isProved(): boolean {
     return this.dialled || typeof this.certified === 'string' || this.#hasProof
   }
 
-  /** Rejects with ChordError `refused` when the node that this link names knows nothing of it. */
+  /** Rejects with ChordError `refused` unless the claimed node confirms that it dialled this link. */
   async #proved(): Promise<void> {
     this.#hasProof ||= await this.#owner.prove(this)
     if (!this.#hasProof) throw new ChordError('refused', `link is not of the node that it names: ${this.peer!.id}`)
@@ -367,7 +367,7 @@ export class Link {
     )
   }
 
-  /** What this end says of its work, to whoever asks with a trace. */
+  /** The timings that go into the reply to a traced request. */
   #served({ isTimed, arrivedMs, startedMs }: Serving): Served | undefined {
     if (!isTimed) return undefined
     const lamport = this.#owner.tick()
@@ -380,7 +380,7 @@ export class Link {
     try {
       this.#writer.reply(id, spec.response, reply, this.#served(serving))
     } catch (cause) {
-      // The handler answered what the wire cannot carry: its bug, not the caller's.
+      // The reply cannot be encoded: a bug in the handler, not in the caller.
       const error = ChordError.from(cause)
       this.#writer.error(id, statusOf('internal'), `answer to ${spec.name} is malformed: ${error.message}`)
     }

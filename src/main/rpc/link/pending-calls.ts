@@ -1,4 +1,4 @@
-/** The calls over one link that wait for their answers. */
+/** The outgoing calls of one link that await a reply. */
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { ChordError } from '../../chord/errors'
 import { PROMPT_METHODS } from '../../chord/messages'
@@ -6,10 +6,10 @@ import type { CallTrace } from '../../chord/tracing'
 import type { FrameHead } from '../wire/frames'
 import type { MethodSpec } from '../wire/method-spec'
 
-/** Calls remembered after their deadline, for how late their answers come. */
+/** How many timed-out calls are remembered, to measure how late their replies arrive. */
 const MAX_OVERDUE = 64
 const FIRST_SLOTS = 8
-/** Numbers of calls start again after this one. */
+/** Call ids wrap around after this value. */
 const MAX_ID = 0x3fffffff
 
 const emptySlots = (length: number): undefined[] => Array.from({ length })
@@ -20,7 +20,7 @@ export interface OpenCall {
   readonly trace: CallTrace | undefined
   readonly madeAtMs: number
   deadlineMs: number
-  /** However busy this end is, it waits no longer. */
+  /** The limit up to which a busy process may postpone the deadline. */
   readonly latestMs: number
   resolve(reply: never): void
   reject(error: ChordError): void
@@ -28,16 +28,16 @@ export interface OpenCall {
 
 export class PendingCalls {
   /**
-   * Each call lies at its number modulo the length. A Map would do, but the tables that it discards point to each other, so the
-   * garbage collector takes every answered call for alive and copies it twice.
+   * Calls, indexed by id modulo the length. A Map would work, but its discarded tables point to each other, so the
+   * garbage collector treats every finished call as live and copies it twice.
    */
   #slots: (OpenCall | undefined)[] = emptySlots(FIRST_SLOTS)
   #lastId = 0
   size = 0
-  /** When calls were made whose time is over, by their number. */
+  /** The start times of timed-out calls, by id. */
   readonly #overdue = new Map<number, number>()
 
-  /** The number of the next call: one whose slot is free. */
+  /** Returns the next call id whose slot is free. */
   nextId(): number {
     if (2 * this.size >= this.#slots.length) this.#grow()
     do this.#lastId = (this.#lastId % MAX_ID) + 1
@@ -50,7 +50,7 @@ export class PendingCalls {
     this.size++
   }
 
-  /** Takes the call out that this frame answers; a late answer finds none. */
+  /** Removes and returns the call that this frame answers; undefined for a late reply. */
   take({ id, served }: FrameHead): OpenCall | undefined {
     const call = this.#slots[id % this.#slots.length]
     if (call?.id !== id) return undefined
@@ -64,7 +64,7 @@ export class PendingCalls {
     this.size--
   }
 
-  /** In the order in which they were made. */
+  /** The pending calls, oldest first. */
   #all(): OpenCall[] {
     return this.size === 0 ? [] : this.#slots.filter((call) => call !== undefined).sort((a, b) => a.id - b.id)
   }
@@ -75,19 +75,19 @@ export class PendingCalls {
     for (const call of calls) this.#slots[call.id % this.#slots.length] = call
   }
 
-  /** When the call was made that a late answer belongs to; undefined where nobody wants to know. */
+  /** Returns the start time of the call that a late reply belongs to; undefined if it is not tracked. */
   takeOverdue(id: number): number | undefined {
     const madeAtMs = this.#overdue.get(id)
     this.#overdue.delete(id)
     return madeAtMs
   }
 
-  /** Gives every call this much more time, as long as that makes sense. */
+  /** Extends every deadline by `ms`, up to the call's `latestMs`. */
   postpone(ms: number): void {
     for (const call of this.#all()) call.deadlineMs = Math.min(call.deadlineMs + ms, call.latestMs)
   }
 
-  /** Ends the calls to `address` whose time is over. `cancel` is told which the peer need not go on with. Returns the earliest deadline of the rest. */
+  /** Fails timed-out calls, passes those that the peer may abandon to `cancel`, and returns the next deadline. */
   expire(nowMs: number, address: string, cancel: (id: number) => void): number {
     let earliest = Infinity
     for (const call of this.#all()) {
@@ -97,7 +97,7 @@ export class PendingCalls {
       }
       const { id } = call
       this.#remove(call)
-      // An answer that says how long answers take is wanted even now.
+      // A reply that measures latency is useful even when it is late.
       if (PROMPT_METHODS.has(call.spec.name)) this.#overdue.set(id, call.madeAtMs)
       else cancel(id)
       call.reject(new ChordError('timeout', `no answer in time: ${call.spec.name} at ${address}`))
@@ -106,7 +106,7 @@ export class PendingCalls {
     return earliest
   }
 
-  /** Nothing is answered any more. */
+  /** Fails all calls with `error`. */
   fail(error: ChordError): void {
     const calls = this.#all()
     for (const call of calls) this.#remove(call)

@@ -1,9 +1,9 @@
-/** Whether anybody listens: a plain TCP connection, so that the back-off of gRPC has no say in the answer. */
+/** Probes for a listener with a bare TCP connection, so that gRPC's back-off cannot affect the result. */
 import { connect } from 'node:net'
 import type { Clock } from '../../chord/ports'
 import { parseAddress } from '../security/address'
 
-/** `refused` is proof that nobody listens at `address`; `silent` proves nothing. */
+/** `refused` proves that nothing listens at `address`; `silent` proves nothing. */
 export function probeAddress(
   address: string,
   timeoutMs: number,
@@ -20,7 +20,7 @@ export function probeAddress(
       resolve(outcome)
     }
     const cancel = clock.deadline(timeoutMs, () => finish('silent'))
-    // A dial to a free port of the ephemeral range can meet itself.
+    // A connection to a free port in the ephemeral range can connect to itself.
     socket.once('connect', () => finish(socket.localPort === port ? 'refused' : 'alive'))
     socket.once('error', (error: NodeJS.ErrnoException) => finish(error.code === 'ECONNREFUSED' ? 'refused' : 'silent'))
   })

@@ -1,37 +1,37 @@
-/** A ring is of nodes that speak alike: what nodes ask of each other may change with a release. */
+/** Checks that both ends of a link have the same protocol version: RPCs between nodes may change with a release. */
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
-/** The release since which nodes speak as this one does: raised by whoever changes what they ask of each other (docs/releasing.md). */
+/** The release that last changed the RPCs between nodes. Raise it with every such change (docs/releasing.md). */
 export const PROTOCOL_VERSION = '0.2.0'
 
-/** Said by no node: the release before the first that says so. */
+/** The version assumed for a node that sends none: the last release without the field. */
 const SILENT = '0.1.0'
 
 const SENTENCE = 'nodes of two releases: '
 
-/** Whether a message says that two nodes speak as different releases do: what the other end says of it comes as text. */
+/** Whether a message reports a version mismatch. The peer's report arrives only as text. */
 export function isAboutReleases(message: string): boolean {
   return message.startsWith(SENTENCE)
 }
 
-/** The node at the other end of a link speaks as another release does. */
+/** The peer of a link has a different protocol version. */
 export class VersionMismatch extends ChordError {
-  /** Where that node lives, by its own word. */
+  /** The address that the peer claims. */
   readonly address: string
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
     const theirs = `${node.address} is of Torus Lab ${release === '' ? SILENT : release}`
     const sentence = `${SENTENCE}${theirs}, ${self.address} of ${PROTOCOL_VERSION}: install one release for all nodes of a ring`
-    // For the ring of whoever dialled, nobody lives there; whoever was dialled says no, which a released node takes for the same.
+    // The dialler treats the peer as off the ring. The listener answers `refused`, which older releases treat the same.
     super(isDialled ? 'off-ring' : 'refused', sentence)
     this.name = 'VersionMismatch'
     this.address = node.address
   }
 }
 
-/** Throws VersionMismatch where the hello is of a node that speaks otherwise than `self`. */
+/** Throws VersionMismatch if the hello carries a different protocol version. */
 export function checkRelease(self: NodeRef, hello: Hello, isDialled: boolean): void {
   if (hello.release !== PROTOCOL_VERSION) throw new VersionMismatch(self, hello, isDialled)
 }

@@ -1,15 +1,15 @@
-/** Which addresses a node dials. A stranger's message may name any, so each is checked where it enters. */
+/** The allowlist of addresses that a node may dial. A message may name any address, so each is checked on arrival. */
 import { BlockList, isIP } from 'node:net'
 import { ChordError } from '../../chord/errors'
 
-/** Longer than any `[IPv6]:port`, and than names of hosts. */
+/** Longer than any `[IPv6]:port` or host name. */
 const MAX_ADDRESS_CHARS = 280
-/** Addresses that were found good, so that the usual one costs a look into a set. */
+/** The size of the cache of allowed addresses, which reduces the usual check to a set lookup. */
 const MAX_KNOWN = 4096
 
 let networks = loopback()
 const names = new Set<string>()
-/** Ends of names that are allowed with whatever stands before them, each with its leading dot. */
+/** Allowed domain suffixes, each with its leading dot. */
 const domains: string[] = []
 const known = new Set<string>()
 let isClient = false
@@ -21,13 +21,13 @@ function loopback(): BlockList {
   return list
 }
 
-/** Host and port of an address. */
+/** A parsed address. */
 export interface HostPort {
   host: string
   port: number
 }
 
-/** Takes `host:port` or `[IPv6]:port` apart; null for anything else, schemes of resolvers and sockets of files included. */
+/** Parses `host:port` or `[IPv6]:port`. Returns null for anything else, including resolver schemes and Unix sockets. */
 export function parseAddress(address: string): HostPort | null {
   const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([^:/[\]\s%@]+)):(\d{1,5})$/.exec(address)
   if (match === null || address.length > MAX_ADDRESS_CHARS) return null
@@ -38,19 +38,19 @@ export function parseAddress(address: string): HostPort | null {
   return { host: name, port }
 }
 
-/** Host and port as an address. */
+/** Formats a host and port as an address. */
 export function addressOf({ host, port }: HostPort): string {
   return `${isIP(host) === 6 ? `[${host}]` : host}:${port}`
 }
 
-/** Whether an address or a host is one that this machine alone reaches. */
+/** Whether an address or host is reachable only from this computer. */
 export function isLoopback(address: string): boolean {
   return /^(127\.|\[?::1(\]|$)|localhost(:|$))/.test(address)
 }
 
 /**
- * Lets nodes of this process dial the network of `host`, an address of this machine that a node listens on: its /24, or
- * its /64. This machine's loopback is always allowed. A name is allowed as it stands.
+ * Allows this process to dial the /24 or /64 network of `host`, a local address that a node listens on. If `host` is a
+ * name, allows exactly that name. Loopback is always allowed.
  */
 export function allowNetworkOf(host: string): void {
   const family = isIP(host)
@@ -59,13 +59,13 @@ export function allowNetworkOf(host: string): void {
   else names.add(host)
 }
 
-/** Widest networks that a person may allow: more than any private one is the internet. */
+/** The shortest prefixes that a user may allow: anything wider than a private network is the internet. */
 const LEAST_PREFIX = { ipv4: 8, ipv6: 16 } as const
 const DOMAIN = /^\*((?:\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?){2,})$/
 
 /**
- * Lets nodes of this process dial a network that a person names: `10.244.0.0/16`, `fd00:7::/48`, or all names of a domain as
- * `*.ring.example`. Returns false, and allows nothing, for any other text.
+ * Allows this process to dial a network given by the user: `10.244.0.0/16`, `fd00:7::/48`, or a whole domain as in
+ * `*.ring.example`. For any other text, allows nothing and returns false.
  */
 export function allowNetwork(text: string): boolean {
   const domain = DOMAIN.exec(text.toLowerCase())?.[1]
@@ -84,7 +84,7 @@ export function allowNetwork(text: string): boolean {
 }
 
 /**
- * Allows loopback alone again, as at the start of the process. For tests that share a process.
+ * Resets the allowlist to loopback only. For tests that share a process.
  * @internal
  */
 export function forgetNetworks(): void {
@@ -95,8 +95,8 @@ export function forgetNetworks(): void {
 }
 
 /**
- * Reads what a node answers to a client outside the ring, which dials none of the addresses in it: they may be of any
- * network. `read` must not wait for anything.
+ * Runs `read` without the network check. A client outside the ring dials none of the addresses in a reply, so they may
+ * be in any network. `read` must be synchronous.
  */
 export function readAsClient<T>(read: () => T): T {
   isClient = true
@@ -107,7 +107,7 @@ export function readAsClient<T>(read: () => T): T {
   }
 }
 
-/** Refuses an address that no node may dial. Throws ChordError 'invalid' naming it. The empty one is padding. */
+/** Throws ChordError 'invalid' for an address that nodes may not dial. The empty address is padding and passes. */
 export function checkAddress(address: string): string {
   if (address === '' || known.has(address)) return address
   const parts = parseAddress(address)

@@ -1,4 +1,4 @@
-/** A ring's own certificate authority: it says which address a node has, and what a program may do. */
+/** A ring's certificate authority. Its certificates bind a node to an address and a program to a role. */
 import { randomBytes, X509Certificate } from 'node:crypto'
 import forge from 'node-forge'
 import { type Named, nameOf, newKeys } from './ring-tls'
@@ -11,10 +11,10 @@ export interface Pair {
 
 const DAY_MS = 86_400_000
 const AUTHORITY_DAYS = 3650
-/** Clocks of machines differ: a certificate holds from a little before it was made. */
+/** Certificates are backdated by this much, to allow for clock skew. */
 const EARLIER_MS = 300_000
 
-/** Makes the authority of a new ring. */
+/** Creates the authority of a new ring. */
 export async function newAuthority(): Promise<Pair> {
   const name = `Torus ring ${randomBytes(4).toString('hex')}`
   const extensions = [
@@ -25,7 +25,7 @@ export async function newAuthority(): Promise<Pair> {
   return sign({ subject: name, forMs: AUTHORITY_DAYS * DAY_MS, extensions }, null)
 }
 
-/** Issues a certificate that holds for `forMs`. Whoever has made its keys itself gives the public one, and gets none back. */
+/** Issues a certificate valid for `forMs`. A caller with its own key pair passes `publicKey` and gets no key back. */
 export async function issue(authority: Pair, named: Named, forMs: number, publicKey?: string): Promise<Pair> {
   const extensions = [
     { name: 'basicConstraints', cA: false },
@@ -36,7 +36,7 @@ export async function issue(authority: Pair, named: Named, forMs: number, public
   return sign({ subject: named.address ?? named.role, forMs, extensions, publicKey }, authority)
 }
 
-/** The number by which a certificate is revoked. */
+/** The serial number, by which a certificate is revoked. */
 export function serialOf(certificate: string): string {
   return new X509Certificate(certificate).serialNumber
 }
@@ -49,11 +49,11 @@ interface Wanted {
 }
 
 async function sign({ subject, forMs, extensions, publicKey }: Wanted, authority: Pair | null): Promise<Pair> {
-  // The system makes keys many times as fast as the library.
+  // node:crypto generates keys many times faster than forge.
   const pair = publicKey === undefined ? await newKeys() : { publicKey, privateKey: '' }
   const certificate = forge.pki.createCertificate()
   certificate.publicKey = forge.pki.publicKeyFromPem(pair.publicKey)
-  // A first digit below 8: the number is positive, and its text the same everywhere.
+  // A first digit below 8 keeps the number positive, so it is printed the same everywhere.
   certificate.serialNumber = `1${randomBytes(16).toString('hex').slice(1)}`
   certificate.validity.notBefore = new Date(Date.now() - EARLIER_MS)
   certificate.validity.notAfter = new Date(Date.now() + forMs)

@@ -1,4 +1,4 @@
-/** A folder with the certificate of one program or node, as PEM, beside that of the authority that made it. */
+/** Reads a certificate folder: the PEM certificate and key of a program or node, and the authority's certificate. */
 import { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,10 +7,10 @@ import { readTextFileSync } from '../../util/regular-file'
 
 export const AUTHORITY_FILE = 'authority.pem'
 export const OWN_FILES = ['certificate.pem', 'key.pem'] as const
-/** One serial number a line. */
+/** One serial number per line. */
 export const REVOKED_FILE = 'revoked.txt'
 
-/** What the folder holds. Throws where something is missing, or does not hold at the moment. */
+/** Reads the folder. Throws if a file is missing or a certificate is not currently valid. */
 export function readCertificate(folder: string): {
   authority: string
   certificate: string
@@ -25,7 +25,7 @@ export function readCertificate(folder: string): {
   return { ...held, revoked: revokedIn(folder) }
 }
 
-/** Nodes only hang up on whoever shows an expired certificate: its holder can say more. */
+/** Nodes just disconnect a caller whose certificate has expired, so the holder checks it to give a better error. */
 function checkTime(name: string, text: string): void {
   let times: { validFrom: string; validTo: string }
   try {
@@ -39,7 +39,7 @@ function checkTime(name: string, text: string): void {
   if (now < from.getTime()) throw new Error(`${name} does not hold yet: from ${from.toISOString()} on`)
 }
 
-/** Serial numbers that hold no more. */
+/** The serial numbers of revoked certificates. */
 export function revokedIn(folder: string): ReadonlySet<string> {
   const file = join(folder, REVOKED_FILE)
   if (!existsSync(file)) return new Set()

@@ -1,50 +1,50 @@
-/** What a node or a program shows when it calls, and what a node asks of those who call it: the one place for both. */
+/** Authentication in both directions: what a node or program presents, and what a node requires of its callers. */
 import { ChannelCredentials, InterceptingCall, type Interceptor, type Metadata, status } from '@grpc/grpc-js'
 import { isSameToken, mintToken, readToken, ringName, ringOf, type TokenRead } from './ring-token'
 import type { Named, RingTls } from './ring-tls'
 import { isOpen, mayCall, type Role } from './roles'
 
-/** Why a call was turned away. */
+/** Why a call was refused. */
 export interface AuthRefusal {
   readonly code: status
-  /** One sentence that names the value, for the caller and for the log. */
+  /** A message for the caller and the log that names the offending value. */
   readonly details: string
 }
 
-/** Gets a server its certificate, once it knows at which address it listens. */
+/** Obtains a server's certificate once its address is known. */
 export type Certify = (address: string) => Promise<RingTls>
 
-/** How tokens are judged, and the ring that they are of. */
+/** Verifies the tokens of one ring. */
 interface Asked {
   readonly ring: string
   read(token: string): TokenRead
 }
 
 const TOKEN_KEY = 'authorization'
-/** What Torus's nodes and programs show their token in. */
+/** The metadata key in which Torus nodes and clients send their token. */
 const TORUS_KEY = 'x-auth-token'
 const SCHEME = 'Bearer '
 
-/** Credentials of one ring, or none. */
+/** The credentials for one ring, or none. */
 export class Credentials {
   static #count = 0
-  /** Shows nothing, and asks nothing of anybody. */
+  /** Presents nothing and requires nothing. */
   static readonly none = new Credentials('', null)
 
-  /** Tells credentials apart where clients are shared. */
+  /** Distinguishes credentials in the cache of shared clients. */
   readonly key = Credentials.#count++
-  /** The token that is shown with every call; empty when there is none. */
+  /** The token sent with every call; empty if there is none. */
   readonly token: string
-  /** What clients add to each call. */
+  /** Client interceptors that add the token to each call. */
   readonly interceptors: Interceptor[]
-  /** Reads what callers show; null where they need not show a token. */
+  /** Verifies callers' tokens; null if no token is required. */
   readonly #asked: Asked | null
   readonly #certify: Certify | null
   #tls: RingTls | null = null
 
   /**
-   * Those of a member: it shows itself as a peer, and turns away whoever shows no token made with the same secret, or no
-   * certificate of the same authority. `certify` gets the member its own, once it knows where it listens.
+   * Credentials for a member. It presents a peer token, and refuses callers without a token signed with the same secret
+   * or without a certificate from the same authority. `certify` obtains its certificate once its address is known.
    */
   static ofRing(secret: string | null, certify: Certify | null = null): Credentials {
     if (secret === null) return new Credentials('', null, certify)
@@ -54,8 +54,8 @@ export class Credentials {
   }
 
   /**
-   * Those of a member that was not given the secret, only what its peers show: it lets in nobody else. Without a token they show
-   * none.
+   * Credentials for a member that has its peers' token but not the secret, and so accepts only that token. An empty
+   * `token` means that the ring uses none.
    */
   static enrolled(token: string, certify: Certify | null): Credentials {
     const read = (shown: string): TokenRead =>
@@ -65,7 +65,7 @@ export class Credentials {
     return new Credentials(token, token === '' ? null : { ring: ringOf(token), read }, certify)
   }
 
-  /** Those of a program outside the ring, which was given a token, a certificate, or both. */
+  /** Credentials for a program outside the ring that has a token, a certificate, or both. */
   static showing(token: string, tls?: RingTls | null): Credentials {
     const credentials = new Credentials(token, null)
     credentials.#tls = tls ?? null
@@ -79,34 +79,34 @@ export class Credentials {
     this.interceptors = token === '' ? [] : [showing(token)]
   }
 
-  /** Whether callers have to show anything. */
+  /** Whether callers must authenticate. */
   get isRequired(): boolean {
     return this.#asked !== null || this.#certify !== null
   }
 
-  /** What the caller is, by the token that it showed; null where it showed none that holds. */
+  /** The role in the caller's token; null without a valid token. */
   roleOf(metadata: Metadata): Role | null {
     const read = this.#asked?.read(tokenIn(metadata) ?? '')
     return read !== undefined && 'role' in read ? read.role : null
   }
 
-  /** Gets the certificate of a server at this address; null in a ring without. */
+  /** Obtains the certificate for a server at `address`; null in a ring without TLS. */
   async listenAt(address: string): Promise<RingTls | null> {
     if (this.#certify !== null) this.#tls = await this.#certify(address)
     return this.#tls
   }
 
-  /** The certificate that is shown; null when there is none. */
+  /** The certificate to present, or null. */
   get tls(): RingTls | null {
     return this.#tls
   }
 
-  /** How a client connects to the node at `address`. */
+  /** The channel credentials for connecting to the node at `address`. */
   channelTo(address: string): ChannelCredentials {
     return this.#tls?.channelTo(address) ?? ChannelCredentials.createInsecure()
   }
 
-  /** Judges a call by what came with it, and by its caller's certificate in a ring that has them: null lets it through. */
+  /** Authorizes a call by its metadata and, with TLS, by the caller's certificate. Returns null if it is allowed. */
   refusal(path: string, metadata: Metadata, named?: Named | null): AuthRefusal | null {
     if (isOpen(path)) return null
     if (named != null && !mayCall(named.role, path)) return notFor(named.role, path)
@@ -135,7 +135,7 @@ function showing(token: string): Interceptor {
   return (options, nextCall) =>
     new InterceptingCall(nextCall(options), {
       start(metadata, listener, next) {
-        // Callers may use theirs again, for a call to somebody else.
+        // The caller may reuse its metadata for a call to another server.
         const own = metadata.clone()
         own.set(TOKEN_KEY, `${SCHEME}${token}`)
         next(own, listener)

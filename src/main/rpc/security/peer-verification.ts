@@ -1,17 +1,16 @@
 /**
- * Peers are not believed blindly: who introduces itself is heard once the node at the address that it names has said the same.
- * Else whoever reaches the port could put nodes on the ring that are not there, or lead those that are to another address.
+ * Verifies a peer that introduces itself by pinging the address that it claims. Otherwise any process that reaches the
+ * port could add nonexistent nodes to the ring, or redirect real ones to another address.
  */
 import type { NodeRef } from '../../../shared/model'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Transport } from '../../chord/ports'
 
-/** How long a node may take to say who it is, ms. */
 const PATIENCE_MS = 2000
-/** Callers that are remembered. */
+/** The size of the cache of verified peers. */
 const REMEMBERED = 1024
 
-/** Whether a node is where it says; `transport` is the way to ask there. Of those that are linked it is known at once. */
+/** Returns a check that a node is at its claimed address. A verified peer that is still linked passes at once. */
 export function verifyPeers(
   self: NodeRef,
   transport: Pick<Transport, 'call' | 'isLinked'>

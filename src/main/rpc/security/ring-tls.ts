@@ -1,4 +1,4 @@
-/** TLS between the nodes of a ring, each end with a certificate of the ring's own authority. */
+/** Mutual TLS between the nodes of a ring, with certificates from the ring's authority. */
 import { generateKeyPair, X509Certificate } from 'node:crypto'
 import {
   createSecureContext,
@@ -13,13 +13,13 @@ import { type Role, ROLES } from './roles'
 
 const RSA_BITS = 2048
 
-/** What a certificate says of its holder: a role, and for a node the address that others reach it by. */
+/** The identity in a certificate: a role and, for a node, its advertised address. */
 export interface Named {
   readonly role: Role
   readonly address: string | null
 }
 
-/** What an end of a connection needs, as PEM, and which certificates hold no more. */
+/** The PEM material for one end of a connection, and the revocation list. */
 export interface TlsMaterial {
   readonly authority: string
   readonly certificate: string
@@ -28,7 +28,7 @@ export interface TlsMaterial {
   readonly revoked: ReadonlySet<string>
 }
 
-/** A pair of keys for a certificate, as PEM. */
+/** Generates a PEM key pair for a certificate. */
 export function newKeys(): Promise<{ publicKey: string; privateKey: string }> {
   return promisify(generateKeyPair)('rsa', {
     modulusLength: RSA_BITS,
@@ -38,18 +38,18 @@ export function newKeys(): Promise<{ publicKey: string; privateKey: string }> {
 }
 
 /**
- * Every node goes by this name in a handshake: TLS knows no ports, and no IP address may be asked for by name. What counts is
- * the address that the certificate itself names.
+ * The server name of every node in a handshake, because SNI allows neither ports nor IP addresses. Clients verify the
+ * address in the certificate instead.
  */
 export const SERVER_NAME = 'node.torus-lab'
 const SCHEME = 'torus-lab://'
 
-/** The name in a certificate: `torus-lab://10.0.0.1:8440/peer`. */
+/** The subject alternative name of a certificate: `torus-lab://10.0.0.1:8440/peer`. */
 export function nameOf({ role, address }: Named): string {
   return `${SCHEME}${address ?? ''}/${role}`
 }
 
-/** Reads the name in a certificate; null when it is none of a ring. */
+/** Parses the identity in a certificate; null if it is not a ring certificate. */
 export function namedBy(certificate: PeerCertificate | undefined): Named | null {
   const names = (certificate?.subjectaltname ?? '').split(', ')
   const name = names.find((one) => one.startsWith(`URI:${SCHEME}`))?.slice(4 + SCHEME.length)
@@ -58,7 +58,7 @@ export function namedBy(certificate: PeerCertificate | undefined): Named | null 
   return role === undefined ? null : { role, address: address === '' ? null : address }
 }
 
-/** The certificates of one node or program, as they are at the moment. */
+/** The current certificates of one node or program. */
 export class RingTls {
   readonly #context = createSecureContext()
   #material: TlsMaterial
@@ -69,33 +69,33 @@ export class RingTls {
     this.renew(material)
   }
 
-  /** Connections from now on are made with these; those that are open go on, unless their certificate was revoked. */
+  /** Uses `material` for new connections. Open connections continue unless their certificate was revoked. */
   renew(material: TlsMaterial): void {
     this.#material = material
     const options = optionsOf(material)
-    // Clients keep this object for as long as they live, and look into it whenever they connect.
+    // Clients hold this object for their lifetime and read it on every connect.
     this.#context.context = createSecureContext(options).context as unknown
     this.#onRenewed(options)
   }
 
-  /** The options of a server; `onRenewed` is told of those that take their place. */
+  /** Returns the TLS options for a server. `onRenewed` receives the new options after each renewal. */
   serve(onRenewed: (options: SecureContextOptions) => void): TlsOptions {
     this.#onRenewed = onRenewed
-    // Whoever comes with another certificate is turned away by the server, which can then say why.
+    // The server rejects bad certificates itself, so that it can report the reason.
     return { ...optionsOf(this.#material), requestCert: true, rejectUnauthorized: false, ALPNProtocols: ['h2'] }
   }
 
-  /** What a client that is none of gRPC's connects with. */
+  /** The context for clients that do not use gRPC. */
   get context(): SecureContext {
     return this.#context
   }
 
-  /** The serial number of the own certificate. */
+  /** The serial number of this end's certificate. */
   get serial(): string {
     return new X509Certificate(this.#material.certificate).serialNumber
   }
 
-  /** How a client connects to the node at `address`, and to no other. */
+  /** Channel credentials that accept only the node at `address`. */
   channelTo(address: string): ChannelCredentials {
     return ChannelCredentials.createFromSecureContext(this.#context, {
       checkServerIdentity: (_name, certificate) => {
@@ -105,7 +105,7 @@ export class RingTls {
     })
   }
 
-  /** Why a certificate of the ring's authority is not taken, or null. */
+  /** Why a certificate from the ring's authority is rejected, or null. */
   refusal(certificate: PeerCertificate): string | null {
     if (this.#material.revoked.has(certificate.serialNumber))
       return `certificate is revoked: ${certificate.serialNumber}`

@@ -1,26 +1,26 @@
-/** Tokens of a ring: a role and an end, signed with the secret that the ring's nodes share. */
+/** Ring tokens: a role and an expiry time, signed with the secret that the ring's nodes share. */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { ROLES, type Role } from './roles'
 
-/** Tokens begin with this, so that people know one when they see it. */
+/** The prefix that makes a token recognisable. */
 const MARK = 'torus'
 
-/** What a token says, or why it is none of this ring. */
+/** The role in a token, or why the token is refused. */
 export type TokenRead = { readonly role: Role } | { readonly refused: string }
 
-/** A name of the ring that a secret makes, which tells nothing of the secret: for messages, and to tell rings apart. */
+/** Derives a name that identifies the ring in messages and reveals nothing about the secret. */
 export function ringName(secret: string): string {
   return sign(secret, 'ring').toString('hex').slice(0, 8)
 }
 
-/** A token of this role. `expiresAtMs` is wall time, rounded up to a second; without it the token holds as long as the secret. */
+/** Creates a token. `expiresAtMs` is wall time, rounded up to a second; without it the token never expires. */
 export function mintToken(secret: string, role: Role, expiresAtMs: number | null = null): string {
   const expires = expiresAtMs === null ? 0 : Math.ceil(expiresAtMs / 1000)
   const said = `${MARK}.${ringName(secret)}.${role}.${expires}`
   return `${said}.${sign(secret, said).toString('base64url')}`
 }
 
-/** Reads a token that somebody shows. Whoever has no secret learns no more than the ring's name by trying. */
+/** Verifies a caller's token. A caller without the secret learns only the ring's name from the errors. */
 export function readToken(secret: string, name: string, token: string, nowMs: number): TokenRead {
   const end = token.lastIndexOf('.')
   const [mark, ring, role, expires, ...rest] = token.slice(0, Math.max(0, end)).split('.')
@@ -35,12 +35,12 @@ export function readToken(secret: string, name: string, token: string, nowMs: nu
   return known === undefined ? { refused: `token has an unknown role: ${shown(role)}` } : { role: known }
 }
 
-/** The name of the ring that a token is of. */
+/** The name of the ring that a token belongs to. */
 export function ringOf(token: string): string {
   return shown(token.split('.')[1])
 }
 
-/** Whether two tokens are the same, in a time that tells nothing of where they differ. */
+/** Compares two tokens in constant time. */
 export function isSameToken(one: string, other: string): boolean {
   const [a, b] = [Buffer.from(one), Buffer.from(other)]
   return a.length === b.length && timingSafeEqual(a, b)
@@ -50,7 +50,7 @@ function sign(secret: string, text: string): Buffer {
   return createHmac('sha256', secret).update(text).digest()
 }
 
-/** A stranger's word, as far as it fits into a message. */
+/** Sanitises and truncates untrusted text for a message. */
 function shown(text: string | undefined): string {
   return (text ?? '').replace(/[^\w-]/g, '?').slice(0, 16)
 }

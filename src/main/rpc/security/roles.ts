@@ -1,6 +1,6 @@
-/** Who may call what on a node's port, once its ring asks for credentials. */
+/** Which roles may call which methods on a node's port, in a ring that requires credentials. */
 
-/** What a caller is to a ring: a member, a program that reads and writes, one that only looks, or whoever runs it. */
+/** A caller's role: a member, a program that reads and writes, a read-only observer, or the operator. */
 export const ROLES = ['peer', 'client', 'observer', 'admin'] as const
 export type Role = (typeof ROLES)[number]
 
@@ -9,20 +9,20 @@ const members: ReadonlySet<Role> = new Set<Role>(['peer', 'admin'])
 const users: ReadonlySet<Role> = new Set<Role>(['peer', 'client', 'admin'])
 const admins: ReadonlySet<Role> = new Set<Role>(['admin'])
 
-/** Whole services; what stands in no row is for admins alone. */
+/** The roles allowed per service. Unlisted services are for admins only. */
 const SERVICES: Readonly<Record<string, ReadonlySet<Role>>> = {
   'toruslab.Ring': members,
   'toruslab.Storage': members,
   'toruslab.Replicas': members,
   'toruslab.Services': members,
   'protogen.ChordService': members,
-  // What each of them may ask there is said by its commands.
+  // The observer service checks the role for each command.
   'toruslab.Observer': everybody,
   'grpc.reflection.v1.ServerReflection': everybody,
   'grpc.reflection.v1alpha.ServerReflection': everybody
 }
 
-/** Methods for more than their service is for. */
+/** Methods that allow more roles than their service. */
 const METHODS: Readonly<Record<string, ReadonlySet<Role>>> = {
   '/toruslab.Ring/Ping': everybody,
   '/toruslab.Ring/Neighbours': everybody,
@@ -44,10 +44,10 @@ const METHODS: Readonly<Record<string, ReadonlySet<Role>>> = {
   '/protogen.ChordService/Delete': users
 }
 
-/** Health says nothing but whether a node serves, and those who watch over processes have nothing to show. */
+/** The health service reveals only whether a node is serving, and process supervisors have no credentials. */
 const OPEN_SERVICE = '/grpc.health.v1.Health/'
 
-/** Whether a method answers callers without any credentials. */
+/** Whether a method needs no credentials. */
 export function isOpen(path: string): boolean {
   return path.startsWith(OPEN_SERVICE)
 }

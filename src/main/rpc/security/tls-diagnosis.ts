@@ -1,17 +1,17 @@
-/** Why a port hangs up on a client: a ring that speaks TLS says so to its own operator alone. */
+/** Diagnoses a failed TLS connection on the client side: a node reports the reason only to its own operator. */
 import { connect } from 'node:tls'
 import { parseAddress } from './address'
 import { namedBy, type RingTls, SERVER_NAME } from './ring-tls'
 
 /**
- * Shakes hands with the node at `address`, showing `tls`. Resolves with a sentence where that is the fault, and with null where
- * it is not, or where something else than a node listens.
+ * Attempts a handshake with the node at `address`, presenting `tls`. Resolves with a message if TLS is the problem, and
+ * with null if it is not or if the listener is not a node.
  */
 export function secureRefusal(address: string, tls: RingTls | null, timeoutMs: number): Promise<string | null> {
   const place = parseAddress(address)
   if (place === null) return Promise.resolve(null)
   return new Promise((resolve) => {
-    // Nothing is sent over this connection; whose certificate it is stands in the answer.
+    // No data is sent on this connection, so it is safe to inspect the certificate after the handshake.
     const trust = { rejectUnauthorized: false, servername: SERVER_NAME, ALPNProtocols: ['h2'] }
     const socket = connect({ ...place, ...trust, ...(tls === null ? {} : { secureContext: tls.context }) })
     let shown: RingTls | null = null
@@ -25,7 +25,7 @@ export function secureRefusal(address: string, tls: RingTls | null, timeoutMs: n
       else if (tls === null) finish('it speaks TLS, and no certificate was shown')
       else shown = tls
     })
-    // A node that takes the certificate speaks first.
+    // A node that accepts the certificate sends first.
     socket.on('data', () => finish(null))
     const hungUp = (): void => finish(shown === null ? null : `certificate is not taken: ${shown.serial}`)
     socket.on('error', ({ code }: NodeJS.ErrnoException) => {

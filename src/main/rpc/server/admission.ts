@@ -1,4 +1,7 @@
-/** What every call passes before its handler: who may not ask is turned away, a request that never becomes whole ends and so does an answer that nobody reads, and a hung server stays silent. */
+/**
+ * The interceptor in front of every handler. It refuses unauthorized callers, ends calls whose request is never
+ * completed or whose reply is never read, and keeps a hung server silent.
+ */
 import { type Metadata, ServerInterceptingCall } from '@grpc/grpc-js'
 import type { ServerInterceptor } from '@grpc/grpc-js'
 import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../../shared/limits'
@@ -9,33 +12,33 @@ import { endWhenHalf, endWhenUnread } from './stalled-calls'
 
 type Call = Parameters<ServerInterceptor>[1]
 
-/** A stream whose requests pause for so many times as long as one may take is over. */
+/** A request stream ends after it has been idle for this multiple of the timeout for one message. */
 const IDLE_FACTOR = 6
 
 type Listener = (metadata: Metadata, pass: (metadata: Metadata) => void) => void
 
-/** A call that was turned away, and whose it was. */
+/** A refused call and its caller. */
 export interface Refused extends AuthRefusal {
   readonly path: string
-  /** `host:port` of the caller's end. */
+  /** The caller's `host:port`. */
   readonly peer: string
 }
 
 export interface AdmissionOptions {
   halfMessageMs?: number | undefined
   readMs?: number | undefined
-  /** What callers have to show; nothing when left out. */
+  /** What callers must present. Default: nothing. */
   credentials?: Credentials | undefined
   onRefused?: ((refused: Refused) => void) | undefined
-  /** What the certificate of a peer (`host:port`) says; undefined without TLS. */
+  /** The identity in the certificate of a peer (`host:port`); undefined without TLS. */
   named?: (peer: string) => Named | null | undefined
-  /** Whether observers have to show something else, which their service asks for itself. */
+  /** Whether observers have separate credentials, which the observer service checks itself. */
   hasObservers?: () => boolean
 }
 
-/** Watches over the calls of one server. */
+/** Admission control for one server. */
 export class Admission {
-  /** Accepts and never answers, whatever service is asked. Links that come meanwhile are taken up afterwards. */
+  /** While set, calls to any service are accepted but never answered. New links are held until the server resumes. */
   #silent = false
   #held: (() => void)[] = []
   readonly #halfMessageMs: number
@@ -57,14 +60,14 @@ export class Admission {
 
   readonly interceptor: ServerInterceptor = ({ path, requestStream }, call) => {
     endWhenUnread(call, this.#readMs)
-    // What is asked of a hung server is never answered, not even after it was resumed. Who hangs it can resume it.
+    // A call to a hung server is never answered, even after it resumes. Observers are exempt, so they can resume it.
     if (this.#silent && path !== LINK_PATH && !path.startsWith(OBSERVER_PATHS))
       return new ServerInterceptingCall(call, { start: () => undefined })
-    // Links look after themselves: a hello has its own time, and silence of a proved peer is nothing wrong.
+    // Links have their own hello timeout, and a verified peer may stay silent.
     const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.#halfMessageMs)
     const isHeld = this.#silent && path === LINK_PATH
     const hearsMessages = requestStream && waitAgain !== null
-    // To stand between a call and its handler costs an eighth of a unary call.
+    // Intercepting costs an eighth of a unary call, so skip it when possible.
     if (!isHeld && !hearsMessages && !this.#credentials.isRequired) return call as ServerInterceptingCall
     const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
       waitAgain?.(IDLE_FACTOR * this.#halfMessageMs)
@@ -85,7 +88,7 @@ export class Admission {
     if (!hung) for (const next of this.#held.splice(0)) next()
   }
 
-  /** Asks for credentials before anything else of the call is looked at. */
+  /** Checks credentials before the rest of the call is read. */
   #guard(path: string, call: Call): { onReceiveMetadata?: Listener } {
     if (!this.#credentials.isRequired) return {}
     return {

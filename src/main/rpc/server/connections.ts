@@ -1,4 +1,6 @@
-/** The sockets of a node's server: how many, how long half open, and how much may wait for those who do not read. */
+/**
+ * The sockets of a node's server: limits on their number, on half-open time, and on replies that peers leave unread.
+ */
 import { type Server, type Socket, createServer } from 'node:net'
 import { createServer as createTlsServer, type PeerCertificate, type TLSSocket } from 'node:tls'
 import {
@@ -12,30 +14,30 @@ import { Semaphore } from '../../../shared/util/semaphore'
 import { Backpressure } from '../../../shared/util/backpressure'
 import { type Named, namedBy, type RingTls } from '../security/ring-tls'
 
-/** What HTTP/2 begins with: the client's preface and an empty SETTINGS frame, in bytes. */
+/** The size of the HTTP/2 client preface plus an empty SETTINGS frame. */
 const PREFACE_BYTES = 24 + 9
 
-/** How long strangers are waited for, ms. */
+/** How long the server waits for slow callers. */
 export interface ServerTimeouts {
-  /** For a preface or a message to become whole; HALF_MESSAGE_TIMEOUT_MS. */
+  /** For a complete preface or message. Default: HALF_MESSAGE_TIMEOUT_MS. */
   halfMessageMs?: number
-  /** For a peer to read an answer; READ_TIMEOUT_MS. */
+  /** For a peer to read a reply. Default: READ_TIMEOUT_MS. */
   readMs?: number
 }
 
-/** Whom a server with certificates lets in. */
+/** Decides which connections a TLS server accepts. */
 export interface ConnectionGuard {
   readonly tls: RingTls
-  /** Told of each connection that was turned away, with the other end's `host:port`. */
+  /** Called for each refused connection, with the peer's `host:port`. */
   readonly onRefused: (why: string, peer: string) => void
 }
 
-/** Turns for large answers, over all servers of this process. */
+/** Limits the large replies in flight over all servers of this process. */
 const everybody = new Semaphore(MAX_VALUES_AT_ONCE)
 
-/** One peer's connection, and the large answers that are on their way to it. */
+/** One peer's connection and the large replies in flight on it. */
 class Connection {
-  /** What its certificate says of the peer; undefined without TLS. */
+  /** The identity in the peer's certificate; undefined without TLS. */
   readonly named: Named | null | undefined
   readonly certificate: PeerCertificate | undefined
   readonly socket: Socket
@@ -50,7 +52,7 @@ class Connection {
     socket.on('close', () => this.#unread.end())
   }
 
-  /** Resolves when there is room for one more large answer, with what to call when the peer has it. */
+  /** Waits for a slot for one more large reply. Call the returned function when the peer has read it. */
   async capacity(): Promise<() => void> {
     const endOwn = await this.#own.take()
     const end = await everybody.take()
@@ -66,7 +68,7 @@ class Connection {
   }
 }
 
-/** Listens for a server that gets its connections handed in. */
+/** Listens on behalf of a gRPC server and injects the connections into it. */
 export class Connections {
   readonly port: number
   readonly #server: Server
@@ -76,8 +78,8 @@ export class Connections {
   #inject: ((socket: Socket) => void) | null = null
 
   /**
-   * Binds; `port` 0 picks a free one. Rejects with the system's error. `certify` is given the port, and says what the peers
-   * are shown and have to show; they come in once it has.
+   * Binds `port` (0 picks a free one), or rejects with the system error. `certify` receives the bound port and returns
+   * the TLS guard, if any. Connections are accepted only after that.
    */
   static async listen(
     host: string,
@@ -117,7 +119,7 @@ export class Connections {
     else this.#takeSecure(guard, halfMessageMs, readMs)
   }
 
-  /** Lets those in who show a certificate of the ring. */
+  /** Accepts only peers with a certificate of this ring. */
   #takeSecure({ tls, onRefused }: ConnectionGuard, halfMessageMs: number, readMs: number): void {
     const turnAway = (socket: Socket, why: string): void => {
       onRefused(why, `${socket.remoteAddress}:${socket.remotePort}`)
@@ -137,7 +139,7 @@ export class Connections {
       else turnAway(socket, why)
     })
     entrance.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
-      // Peers and probes only look whether anybody listens: whoever hangs up was not turned away.
+      // Probes disconnect as soon as they find a listener, which is not a refusal.
       if (error.code === 'ECONNRESET') socket.destroy()
       else turnAway(socket, `no TLS: ${reasonOf(error)}`)
     })
@@ -150,7 +152,7 @@ export class Connections {
   }
 
   #take(socket: Socket, halfMessageMs: number, readMs: number, certificate: PeerCertificate | undefined): void {
-    // A listener of our own: a broken socket is nobody's uncaught error.
+    // Without this listener, a socket error would be an uncaught exception.
     socket.on('error', () => socket.destroy())
     this.#sockets.add(socket)
     const name = `${socket.remoteAddress}:${socket.remotePort}`
@@ -167,35 +169,35 @@ export class Connections {
     else this.#inject(socket)
   }
 
-  /** Hands connections in from now on, or null keeps them waiting without an answer. */
+  /** Passes connections to `inject`. With null, new connections wait unanswered. */
   handTo(inject: ((socket: Socket) => void) | null): void {
     this.#inject = inject
     if (inject !== null) for (const socket of this.#waiting.splice(0)) if (!socket.destroyed) inject(socket)
   }
 
-  /** The connection of a peer, as gRPC names peers. */
+  /** Finds a connection by gRPC's peer string. */
   of(peer: string): Connection | undefined {
     return this.#open.get(peer)
   }
 
-  /** Takes no new connections. */
+  /** Stops accepting connections. */
   shut(): void {
     if (this.#server.listening) this.#server.close()
   }
 
-  /** Ends every connection at once. */
+  /** Destroys every connection. */
   destroy(): void {
     this.shut()
     for (const socket of this.#sockets) socket.destroy()
   }
 }
 
-/** OpenSSL's own words without the places in its source that it adds to them. */
+/** OpenSSL's reason, without the source locations that it appends. */
 function reasonOf({ message, reason }: Error & { reason?: string }): string {
   return reason ?? message.trim()
 }
 
-/** Node's code for what is wrong with somebody's certificate, in words. */
+/** Describes Node's error code for a rejected certificate. */
 function whyNotTaken(code: unknown, { valid_to: end, serialNumber }: PeerCertificate): string {
   if (code === 'CERT_HAS_EXPIRED') return `certificate expired: ${new Date(end).toISOString()}: ${serialNumber}`
   return code === 'UNABLE_TO_GET_ISSUER_CERT' ? 'certificate is missing' : 'certificate is of another ring'

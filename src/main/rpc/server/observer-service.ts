@@ -1,4 +1,4 @@
-/** The observer's service on a node's port: who may come in, and the pace of whoever listens. */
+/** The observer service on a node's port: authenticates observers and streams to them with back-pressure. */
 import { type Metadata, status, type UntypedServiceImplementation } from '@grpc/grpc-js'
 import type { ServerErrorResponse, ServiceDefinition } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
@@ -12,31 +12,31 @@ import { protos } from '../wire/protos'
 import type { Named } from '../security/ring-tls'
 import type { Role } from '../security/roles'
 
-/** Who tells observers, and does what they ask. */
+/** The source of the observers' stream and the target of their commands. */
 export interface Watched {
-  /** What callers must show. */
+  /** What callers must present. */
   readonly credentials: Credentials
-  /** `wake` is called when there is something to take again. */
+  /** `wake` is called when a new batch is available. */
   watch(from: ObserveRequest__Output, wake: () => void): Watching
-  /** `roles` are those that the caller's token and certificate give it: all of them must allow what it asks. */
+  /** `roles` come from the caller's token and certificate. Each of them must allow the command. */
   call(request: AskRequest__Output, roles: readonly Role[]): Promise<Answer>
 }
 
-/** One observer's place in what is told. */
+/** One observer's cursor in the stream. */
 export interface Watching {
-  /** The next batch, or null while there is none. */
+  /** The next batch, or null if there is none yet. */
   next(): Told | null
   end(): void
 }
 
-/** The service as proto-loader reads it. */
+/** The service definition from proto-loader. */
 export function observerDefinition(): ObserverDefinition {
   return protos()['toruslab.Observer'] as unknown as ObserverDefinition & ServiceDefinition
 }
 
 /**
- * Answers observers; `watched` gives null where nobody may observe, `named` what the certificate of a peer (`host:port`) says,
- * and undefined without TLS.
+ * Implements the service. `watched` returns null if observing is disabled. `named` returns the identity in the
+ * certificate of a peer (`host:port`), or undefined without TLS.
  */
 export function observerImplementation(
   watched: () => Watched | null,

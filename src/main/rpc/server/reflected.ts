@@ -1,4 +1,4 @@
-/** The answers to reflection, by the package that knows them. Loaded when a tool asks (`reflection.ts`). */
+/** Implements gRPC reflection with the reflection package. `reflection.ts` loads this file on first use. */
 import { ReflectionService } from '@grpc/reflection'
 import type { MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js'
 import type { PackageDefinition } from '@grpc/proto-loader'
@@ -10,17 +10,17 @@ import { statusObject } from '../wire/status'
 type Added = Parameters<Server['addService']>
 type Method = MethodDefinition<object, object>
 
-/** A call as the package takes it. */
+/** The part of a call that the package uses. */
 interface Talk {
   on(event: string, listener: (message?: object) => void): void
   write(answer: object): void
   end(): void
 }
 
-/** How the package answers a method, by its path. */
+/** The package's handlers, by method path. */
 const answers = new Map<string, { method: Method; answer: (talk: Talk) => void }>()
 
-/** The package reads its .proto files anew for each server that it is added to: it gets one that only collects. */
+/** The package rereads its .proto files for each server that it is added to, so a stub collects its handlers once. */
 function load(): void {
   const addService = (...[service, implementation]: Added): void => {
     for (const [name, method] of Object.entries(service))
@@ -29,7 +29,7 @@ function load(): void {
   new ReflectionService(mended(protos())).addToServer({ addService } as unknown as Server)
 }
 
-/** Answers a tool that calls the method at `path`. */
+/** Serves a reflection call to the method at `path`. */
 export function reflect(path: string, call: ServerDuplexStream<Buffer, Buffer>): void {
   if (answers.size === 0) load()
   const { method, answer } = answers.get(path)!
@@ -48,9 +48,9 @@ export function reflect(path: string, call: ServerDuplexStream<Buffer, Buffer>):
 }
 
 /**
- * Two things that protobufjs writes otherwise than protobuf demands, for which the clients of Go refuse the whole file: the
- * entry message of a map is named after its field alone (`Statuses`, not `StatusesEntry`), and the end of a reserved range is
- * its last number, not the one behind it.
+ * Repairs two deviations of protobufjs from protobuf, for which Go clients reject the whole file: a map's entry message
+ * lacks its suffix (`Statuses`, not `StatusesEntry`), and the end of a reserved range is inclusive instead of
+ * exclusive.
  */
 function mended(definition: PackageDefinition): PackageDefinition {
   const files = new Map<Buffer, Buffer>()

@@ -1,6 +1,6 @@
 /**
- * What tools learn of the services by reflection. The package that answers them brings a grpc-js of its own, which takes 13 MB
- * in each thread with a node: it is loaded when somebody asks.
+ * The gRPC reflection services. The package that implements them has its own copy of grpc-js, which takes 13 MB in each
+ * thread with a node, so it is loaded on first use.
  */
 import type { ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
 import { asIs } from '../wire/protos'
@@ -9,7 +9,7 @@ import { statusObject } from '../wire/status'
 const VERSIONS = ['v1', 'v1alpha']
 const BYTES = { requestSerialize: asIs, requestDeserialize: asIs, responseSerialize: asIs, responseDeserialize: asIs }
 
-/** One service for each version of it that tools may speak. */
+/** One service for each version of the reflection protocol. */
 export function reflectionServices(): [ServiceDefinition, UntypedServiceImplementation][] {
   return VERSIONS.map((version) => {
     const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`

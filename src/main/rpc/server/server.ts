@@ -1,4 +1,4 @@
-/** The server of a real node: unary methods for everyone, links for peers, reflection and health for tools. */
+/** The gRPC server of a real node: unary methods for any caller, links for peers, reflection and health for tools. */
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity, status } from '@grpc/grpc-js'
 import type {
   handleUnaryCall,
@@ -32,7 +32,7 @@ import { rawTorusService, torusImplementation, type TorusMethods } from './torus
 import type { MethodSpec } from '../wire/method-spec'
 
 const LOOPBACK = '127.0.0.1'
-/** A connection without a call is closed after so long, ms. */
+/** A connection is closed after this long without a call. */
 const IDLE_CONNECTION_MS = 300_000
 const HEALTH_NAMES = [
   '',
@@ -42,37 +42,34 @@ const HEALTH_NAMES = [
   'toruslab.Services',
   'protogen.ChordService'
 ]
-/** Of health: whether the node is on its ring, which it is some time after it answers. */
+/** The health check for whether the node has joined its ring, which happens some time after it starts serving. */
 const READY = 'ready'
 
 export interface RingServerOptions {
   space: IdSpace
-  /** An address of this machine, as other nodes are told of it; 127.0.0.1 unless told otherwise. */
+  /** The local address to bind and advertise. Default: 127.0.0.1. */
   host?: string
   /** 0 for any free port. */
   port: number
   timeouts?: ServerTimeouts
-  /** What callers of Torus's service must show; nothing when it is empty. */
+  /** The token that callers of the Torus service must present; none if empty. */
   torusToken?: string
-  /** What callers of any method have to show; nothing when left out. */
+  /** What callers of any method must present. Default: nothing. */
   credentials?: Credentials | undefined
 }
 
-/** Methods whose answer carries a value: a peer that does not read is not given many. */
+/** Methods whose replies carry values. Only a few such replies may be in flight to a peer that does not read. */
 const LARGE_ANSWERS: ReadonlySet<Method> = new Set<Method>(['get', 'read', 'fetch'])
 
-// Every failure reaches a caller as an error; grpc-js would print some of them once more.
+// Every failure reaches a caller as an error; grpc-js would also print some of them.
 setLogVerbosity(logVerbosity.NONE)
 
-/**
- * Binds first, so that the node's id can follow from its port, and serves once it is given the node: until then it
- * answers `unavailable`.
- */
+/** Binds first, so that the node's id can be derived from the port. Answers `unavailable` until `serve` is called. */
 export class RingServer {
   readonly port: number
   /** `host:port`. */
   readonly address: string
-  /** What callers have to show, and the node that it serves shows itself. */
+  /** What callers must present, and what the served node presents itself. */
   readonly credentials: Credentials | undefined
 
   readonly #server: Server
@@ -86,10 +83,10 @@ export class RingServer {
   #torus: TorusMethods | null = null
   #watched: Watched | null = null
   #crashed = false
-  /** Told of each call or connection that was turned away for what it showed. */
+  /** Called for each call or connection that is refused because of its credentials. */
   onRefused: (refused: Refused) => void = () => undefined
 
-  /** Binds a server. Throws ChordError 'refused' when the port is in use or the address not one of this machine. */
+  /** Binds a server. Throws ChordError 'refused' if the port is in use or the address is not local. */
   static async bind(options: RingServerOptions): Promise<RingServer> {
     const { port, host = LOOPBACK, timeouts: patience = {} } = options
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
@@ -101,7 +98,7 @@ export class RingServer {
       return tls === null ? null : { tls, onRefused }
     }
     const connections = await Connections.listen(host, port, patience, certify).catch((cause: unknown) => {
-      // Not every error is the system's: getting a certificate has its own.
+      // Pass on errors that are not system errors, such as a failure to obtain a certificate.
       if (!(cause instanceof Error && 'syscall' in cause)) throw cause
       throw new ChordError('refused', whyNotBound(cause as NodeJS.ErrnoException, host, port))
     })
@@ -121,12 +118,12 @@ export class RingServer {
       named: (peer) => connections.of(peer)?.named,
       hasObservers: () => this.#watched !== null && this.#watched.credentials !== credentials
     })
-    // Channelz stays on for servers: without it grpc-js does not know its sessions, and could not end them at once.
+    // Channelz stays enabled: without it grpc-js does not track its sessions and cannot abort them.
     const server = new Server({
       'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
       'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
       'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
-      // Whoever connects and asks nothing makes room for others.
+      // Idle connections must not use up the connection limit.
       'grpc.max_connection_idle_ms': IDLE_CONNECTION_MS,
       interceptors: [this.#admission.interceptor]
     })
@@ -162,7 +159,7 @@ export class RingServer {
     for (const service of reflectionServices()) server.addService(...service)
   }
 
-  /** Answers from now on: requests go to `handler`, links to `links`. */
+  /** Starts serving: requests go to `handler`, links to `links`. */
   serve(handler: Handler, links: LinkTransport): void {
     this.#handler = handler
     this.#links = links
@@ -170,28 +167,28 @@ export class RingServer {
     for (const name of HEALTH_NAMES) this.#health.setStatus(name, 'SERVING')
   }
 
-  /** Whether health says that others may count on the node. */
+  /** Sets the readiness that the health service reports. */
   set ready(ready: boolean) {
     this.#health.setStatus(READY, ready ? 'SERVING' : 'NOT_SERVING')
   }
 
-  /** Answers Torus's service from now on; until then it says that the node is starting. */
+  /** Starts serving the Torus service. Until then it answers that the node is starting. */
   serveTorus(methods: TorusMethods): void {
     this.#torus = methods
   }
 
-  /** Tells observers from now on, and does what they ask; until then it refuses them. */
+  /** Starts serving observers. Until then they are refused. */
   serveObservers(watched: Watched): void {
     this.#watched = watched
   }
 
-  /** Answers nothing and nobody while it hangs, as a stuck process: neither its own methods nor health nor reflection. */
+  /** A hung server behaves like a stuck process: it answers neither its own methods nor health nor reflection. */
   set hung(hung: boolean) {
     this.#admission.hung = hung
     this.#connections.handTo(hung ? null : this.#inject)
   }
 
-  /** Stops answering at once, as a process that dies does: connections break, and new ones are refused. */
+  /** Stops like a crashing process: open connections break and new ones are refused. */
   crash(): void {
     this.#crashed = true
     this.#connections.shut()
@@ -199,7 +196,7 @@ export class RingServer {
     this.#connections.destroy()
   }
 
-  /** Takes no new calls, lets those under way end for at most `boundMs`, then breaks what is left. */
+  /** Stops accepting calls, waits at most `boundMs` for those in flight, then aborts the rest. */
   async close(boundMs: number): Promise<void> {
     for (const name of HEALTH_NAMES) this.#health.setStatus(name, 'NOT_SERVING')
     this.#connections.shut()
@@ -233,7 +230,7 @@ export class RingServer {
     callback: sendUnaryData<Buffer>
   ): Promise<void> {
     try {
-      // A call by itself says nothing of its caller.
+      // A unary call does not identify its caller.
       if (MEMBERS_ONLY.has(spec.name)) throw new ChordError('refused', `asked over links alone: ${spec.path}`)
       const request = decode(this.#space, spec.request, call.request)
       if (LARGE_ANSWERS.has(spec.name)) await this.#room(call)
@@ -244,11 +241,11 @@ export class RingServer {
     }
   }
 
-  /** Waits until the caller has read enough of its earlier answers. */
+  /** Waits until the caller has read enough of its earlier replies. */
   async #room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
     const end = await this.#connections.of(call.getPeer())?.capacity()
     if (end === undefined) return
-    // Told once the answer has left for good, or the call has ended some other way.
+    // 'cancelled' also fires once the reply has been fully sent, or the call has ended in any other way.
     call.once('cancelled', end)
     if (!call.cancelled) return
     end()

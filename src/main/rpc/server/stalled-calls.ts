@@ -1,19 +1,19 @@
-/** Ends calls whose caller stalls: it does not finish its request, or does not read the answer. */
+/** Ends calls whose caller stalls, by not finishing its request or not reading the reply. */
 import { type ServerInterceptor, status } from '@grpc/grpc-js'
 import { constants, type ServerHttp2Stream } from 'node:http2'
 import { Backpressure } from '../../../shared/util/backpressure'
 
 type Call = Parameters<ServerInterceptor>[1]
 
-/** How long a connection has to show that only one of its streams is not read, ms. */
+/** The timeout of the ping that shows whether only one stream is stalled or the whole connection. */
 const PING_MS = 5000
 
-/** The HTTP/2 stream of a call. Its name in grpc-js is private. */
+/** The HTTP/2 stream of a call, a private field in grpc-js. */
 function streamOf(call: Call): ServerHttp2Stream {
   return (call as unknown as { readonly stream: ServerHttp2Stream }).stream
 }
 
-/** Ends a call of a server unless its request is whole within `ms`. The function that it returns sets another time. */
+/** Ends a server call unless its request is complete within `ms`. The returned function resets the timeout. */
 export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
   const stream = streamOf(call)
   const end = (): void => {
@@ -29,8 +29,8 @@ export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
 }
 
 /**
- * Ends a call of a server when its caller takes nothing in for `readMs`. grpc-js itself ends a stream once all that was
- * written has left, which is never then; so its HTTP/2 stream is broken.
+ * Ends a server call if its caller reads nothing for `readMs`. grpc-js ends a stream only after all writes have been
+ * sent, which would never happen here, so the HTTP/2 stream is aborted.
  */
 export function endWhenUnread(call: Call, readMs: number): void {
   const stream = streamOf(call)
@@ -46,7 +46,7 @@ export function endWhenUnread(call: Call, readMs: number): void {
   stream.on('close', () => unread.end())
 }
 
-/** What waits in the connection itself is given back only with the connection. */
+/** Aborts the stream. Data buffered in a stalled connection is freed only by destroying the connection too. */
 function breakOff(stream: ServerHttp2Stream, pingMs: number): void {
   const { session } = stream
   stream.close(constants.NGHTTP2_CANCEL)

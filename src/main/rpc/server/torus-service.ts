@@ -1,4 +1,4 @@
-/** Torus's service on a node's port: bytes in, bytes out, and who may ask. What the methods do is told by a handler. */
+/** The Torus service on a node's port: decoding, encoding and the token check. A handler implements the methods. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { type MethodDefinition, status, type UntypedServiceImplementation } from '@grpc/grpc-js'
 import type { handleUnaryCall, ServerUnaryCall, ServiceDefinition } from '@grpc/grpc-js'
@@ -6,30 +6,30 @@ import { ChordError } from '../../chord/errors'
 import type { ChordServiceDefinition } from '../generated/protogen/ChordService'
 import { asIs, protos } from '../wire/protos'
 
-/** The methods by name; the generated definition also has the index signature of any service. */
+/** The method names, without the index signature that the generated definition also has. */
 export type TorusMethod = keyof {
   [M in keyof ChordServiceDefinition as string extends M ? never : number extends M ? never : M]: 1
 }
 type Definition<M extends TorusMethod> = ChordServiceDefinition[M]
-/** What a caller writes, and what a reader gets, of each method. */
+/** The message types of each method, as written and as read. */
 export type TorusRequest<M extends TorusMethod> = Parameters<Definition<M>['requestSerialize']>[0]
 export type TorusReceived<M extends TorusMethod> = ReturnType<Definition<M>['requestDeserialize']>
 export type TorusResponse<M extends TorusMethod> = Parameters<Definition<M>['responseSerialize']>[0]
 export type TorusAnswer<M extends TorusMethod> = ReturnType<Definition<M>['responseDeserialize']>
 
-/** One function for each of the 22 methods. It throws what the caller is to be told. */
+/** One function for each of the 22 methods. The message of a thrown error is sent to the caller. */
 export type TorusMethods = {
   [M in TorusMethod]: (request: TorusReceived<M>, timeoutMs: number) => Promise<TorusResponse<M>> | TorusResponse<M>
 }
 
 const TOKEN_KEY = 'x-auth-token'
 
-/** The service as proto-loader reads it. */
+/** The service definition from proto-loader. */
 export function torusDefinition(): { [M in TorusMethod]: ChordServiceDefinition[M] } {
   return protos()['protogen.ChordService'] as unknown as ChordServiceDefinition
 }
 
-/** The service with messages as bytes, for a server: they are read where their errors can be answered. */
+/** The service with raw bytes as messages, so that the handler can decode them and report decoding errors. */
 export function rawTorusService(): ServiceDefinition {
   return Object.fromEntries(
     Object.entries(torusDefinition()).map(([name, definition]) => [
@@ -46,20 +46,20 @@ export function rawTorusService(): ServiceDefinition {
 }
 
 export interface TorusServiceOptions {
-  /** What answers at this moment; null says that the node is starting. */
+  /** The current handlers; null while the node is starting. */
   methods(): TorusMethods | null
-  /** Whether the server has gone: nobody is answered any more. */
+  /** Whether the server has crashed, after which no reply is sent. */
   gone(): boolean
-  /** Resolves when the caller has read enough of its earlier answers. */
+  /** Resolves when the caller has read enough of its earlier replies. */
   capacity(call: ServerUnaryCall<Buffer, Buffer>): Promise<void>
-  /** What callers must show; nothing when it is empty. */
+  /** The token that callers must present; none if empty. */
   readonly token: string
 }
 
-/** Methods whose answer carries values: a caller that does not read is not given many. */
+/** Methods whose replies carry values. Only a few such replies may be in flight to a caller that does not read. */
 const LARGE_ANSWERS: ReadonlySet<TorusMethod> = new Set<TorusMethod>(['Get', 'GetReplica', 'TransferKeys'])
 
-/** Answers calls of Torus's service. */
+/** Implements the Torus service. */
 export function torusImplementation(options: TorusServiceOptions): UntypedServiceImplementation {
   const definitions = Object.entries(torusDefinition()) as [TorusMethod, AnyDefinition][]
   return Object.fromEntries(
@@ -110,7 +110,7 @@ function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest()
 }
 
-/** Reads a message. Texts must be UTF-8: a reader that mends them would take two keys for one. */
+/** Decodes a message. Strings must be valid UTF-8: lossy decoding would merge two keys into one. */
 function read(definition: AnyDefinition, bytes: Buffer): object {
   let request: object
   try {
@@ -135,7 +135,7 @@ class Refused extends Error {
   }
 }
 
-/** As Torus's nodes do, whatever a handler could not do is UNKNOWN. */
+/** Like Torus nodes, reports every handler failure as UNKNOWN. */
 function failure(cause: unknown): { code: status; details: string } {
   if (cause instanceof Refused) return { code: cause.code, details: cause.message }
   return { code: status.UNKNOWN, details: ChordError.from(cause).message }

@@ -1,4 +1,4 @@
-/** Whole messages to bytes and back, for the unary methods and for streams other than links. */
+/** Encodes and decodes whole messages, for unary methods and for streams other than links. */
 import type { IdSpace } from '../../../shared/ids'
 import type { Shape } from './fields'
 import { idWidth, WireReader, WireWriter } from './protobuf'
@@ -8,7 +8,7 @@ interface Pair {
   readonly reader: WireReader
 }
 
-/** A writer and a reader per width of ids: a message is written or read within one turn, so they can be shared. */
+/** One writer and reader per id width. Encoding and decoding are synchronous, so they can be shared. */
 const pairs = new Map<number, Pair>()
 
 function pairOf(space: IdSpace): Pair {
@@ -21,7 +21,7 @@ function pairOf(space: IdSpace): Pair {
   return pair
 }
 
-/** The protobuf form of a message. Throws ChordError 'invalid' on what the wire cannot carry. */
+/** Encodes a message as protobuf. Throws ChordError 'invalid' for a value that cannot be encoded. */
 export function encode<T>(space: IdSpace, shape: Shape<T>, value: T): Buffer {
   const { writer } = pairOf(space)
   writer.length = 0
@@ -29,7 +29,7 @@ export function encode<T>(space: IdSpace, shape: Shape<T>, value: T): Buffer {
   return writer.take()
 }
 
-/** Reads a whole message. Throws ChordError 'invalid' naming the value. */
+/** Decodes a message. Throws ChordError 'invalid', naming the bad value. */
 export function decode<T>(space: IdSpace, shape: Shape<T>, message: Buffer): T {
   const { reader } = pairOf(space)
   reader.open(message)

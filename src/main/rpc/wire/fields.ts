@@ -1,6 +1,6 @@
 /**
- * Messages as tables of fields: what stands in the .proto files, once more as values, because the hot path encodes
- * straight from and to the protocol core's own objects. One field is one line.
+ * Combinators that describe a protobuf message as a table with one line per field. The tables mirror the .proto files,
+ * so that the hot path can encode and decode the protocol core's own objects directly.
  */
 import type { Id } from '../../../shared/ids'
 import { MAX_LISTED } from '../../../shared/limits'
@@ -10,20 +10,20 @@ import { checkAddress } from '../security/address'
 import { LENGTH, VARINT } from './protobuf'
 import type { WireReader, WireWriter } from './protobuf'
 
-/** How one message is written and read. */
+/** The codec of one message. */
 export interface Shape<T> {
   write(writer: WireWriter, value: T): void
-  /** Reads up to `end`. Throws ChordError 'invalid' naming the value. */
+  /** Reads up to `end`. Throws ChordError 'invalid', naming the bad value. */
   read(reader: WireReader, end: number): T
 }
 
-/** How one field is written and read. */
+/** The codec of one field. */
 export interface Field<V> {
   readonly number: number
   readonly wireTypes: readonly number[]
-  /** What an absent field reads as. */
+  /** The value of an absent field. */
   readonly blank: V
-  /** Whether a message without it is refused. */
+  /** Whether a message without this field is rejected. */
   readonly required: boolean
   put(writer: WireWriter, value: V): void
   /** `before` is the value so far: a repeated field appends to it. */
@@ -33,10 +33,10 @@ export interface Field<V> {
 type Fields<T> = { [K in keyof T]: Field<T[K]> }
 
 /**
- * A message. An absent field has its blank value; `kind` is a constant that does not travel.
+ * Builds the codec of a message. An absent field gets its blank value; `kind` is a constant that is not encoded.
  *
- * Its two functions are made from text, one line for each field: V8 learns the shape of objects for each function of its
- * own, and a loop for all messages, which meets every shape, was measured to take ten times as long.
+ * The two functions are generated from source text, one line per field. V8 learns object shapes per function, and a
+ * generic loop, which sees every shape, was measured to be ten times slower.
  */
 export function message<T extends object>(fields: Fields<Omit<T, 'kind'>>, kind?: string): Shape<T> {
   const list = Object.values(fields) as Field<unknown>[]
@@ -79,7 +79,7 @@ export function empty<T extends object>(): Shape<T> {
   return message<T>({} as Fields<Omit<T, 'kind'>>)
 }
 
-/** A message that is one of several, told apart by `kind`: a oneof of messages. */
+/** A oneof of messages, discriminated by `kind`. */
 export function oneOf<T extends { kind: string }>(variants: {
   [K in T['kind']]: readonly [number, Shape<Extract<T, { kind: K }>>]
 }): Shape<T> {
@@ -122,17 +122,17 @@ const NOTHING = new Uint8Array(0)
 const NESTED = [LENGTH]
 const NUMBER = [VARINT]
 
-/** An id that must be there. */
+/** A required id. */
 export function id(number: number): Field<Id> {
   return { ...idOrEmpty(number), required: true }
 }
 
-/** The id of a node, which must be there. */
+/** A required node id. */
 export function nodeId(number: number): Field<Id> {
   return { ...id(number), take: (reader) => reader.nodeId() }
 }
 
-/** An id that may be absent, as the empty string. */
+/** An optional id; the empty string if absent. */
 export function idOrEmpty(number: number): Field<Id> {
   return {
     number,
@@ -148,7 +148,7 @@ export function idOrEmpty(number: number): Field<Id> {
   }
 }
 
-/** An id that may be absent, as null. */
+/** An optional id; null if absent. */
 export function idOrNull(number: number): Field<Id | null> {
   const { wireTypes, put } = idOrEmpty(number)
   return {
@@ -161,7 +161,7 @@ export function idOrNull(number: number): Field<Id | null> {
   }
 }
 
-/** Ids or texts, each of which may be empty. */
+/** Repeated ids or strings, each of which may be empty. */
 function several(number: number, most: number, as: 'id' | 'text'): Field<string[]> {
   return {
     number,
@@ -200,7 +200,9 @@ export function text(number: number): Field<string> {
   }
 }
 
-/** Where a node is: checked as it enters, so that no message makes a node dial whatever it names. May be empty. */
+/**
+ * A node's address, possibly empty. It is checked on decoding, so no message can make a node dial an arbitrary host.
+ */
 export function address(number: number): Field<string> {
   return { ...text(number), take: (reader) => (reader.checksAddresses ? checkAddress(reader.text()) : reader.text()) }
 }
@@ -218,12 +220,12 @@ export function key(number: number, max: number): Field<string> {
   }
 }
 
-/** A value of at most `max` bytes, copied: a stored value must not keep the whole message that brought it alive. */
+/** A value of at most `max` bytes. It is copied, so that a stored value does not keep the whole message alive. */
 export function value(number: number, max: number): Field<Uint8Array> {
   return { ...valueInPlace(number, max), take: (reader) => reader.bytes(max).slice() }
 }
 
-/** A value of at most `max` bytes that lies in the message as long as somebody looks at it. */
+/** A value of at most `max` bytes, not copied: it keeps the message alive while it is referenced. */
 export function valueInPlace(number: number, max: number): Field<Uint8Array> {
   return {
     number,
@@ -270,7 +272,7 @@ export function bool(number: number): Field<boolean> {
   }
 }
 
-/** One of `names`; its number on the wire is its place. */
+/** An enum: one of `names`, encoded as its index. */
 export function choice<N extends string>(number: number, names: readonly N[]): Field<N> {
   return {
     number,
@@ -318,10 +320,10 @@ export function sints(number: number, most = MAX_LISTED): Field<number[]> {
   }
 }
 
-/** A node as others refer to it. */
+/** A node's id and address. */
 export const nodeRef = message<NodeRef>({ id: id(1), address: address(2) })
 
-/** A nested message that must be there. */
+/** A required nested message. */
 export function one<T>(number: number, shape: Shape<T>): Field<T> {
   return {
     number,
@@ -333,7 +335,7 @@ export function one<T>(number: number, shape: Shape<T>): Field<T> {
   }
 }
 
-/** A nested message that may be absent, as null. */
+/** An optional nested message; null if absent. */
 export function oneOrNull<T>(number: number, shape: Shape<T>): Field<T | null> {
   return {
     number,
@@ -347,7 +349,7 @@ export function oneOrNull<T>(number: number, shape: Shape<T>): Field<T | null> {
   }
 }
 
-/** Nested messages, `most` of them. */
+/** Repeated nested messages, up to `most`. */
 export function many<T>(number: number, shape: Shape<T>, most = MAX_LISTED): Field<T[]> {
   return {
     number,

@@ -1,4 +1,6 @@
-/** What travels with a call about itself (`Trace` and `Served` of proto/ring.proto), written by hand: every frame has it. */
+/**
+ * Codecs for a call's trace context (`Trace` and `Served` in proto/ring.proto), unrolled because every frame has one.
+ */
 import type { Incoming, Served } from '../../chord/tracing'
 import { VARINT } from './protobuf'
 import type { WireReader, WireWriter } from './protobuf'

@@ -1,4 +1,4 @@
-/** The frames of a link: requests, replies, errors and cancellations, many to a gRPC message. */
+/** The frames of a link: requests, replies, errors and cancellations, batched into gRPC messages. */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
@@ -29,7 +29,7 @@ const HELLO_TAG = tagOf(8, LENGTH)
 const TRACE_TAG = tagOf(9, LENGTH)
 const SERVED_TAG = tagOf(10, LENGTH)
 
-/** Collects frames until they are taken as one `Frames` message. A frame that cannot be written leaves no trace. */
+/** Collects frames into one `Frames` message. A frame that fails to encode is rolled back. */
 export class FrameWriter {
   readonly #wire: WireWriter
 
@@ -37,7 +37,7 @@ export class FrameWriter {
     this.#wire = new WireWriter(width)
   }
 
-  /** Bytes waiting. */
+  /** The number of buffered bytes. */
   get length(): number {
     return this.#wire.length
   }
@@ -153,7 +153,7 @@ export class FrameWriter {
   }
 }
 
-/** A frame as it was read. `body` is read with `FrameReader.body`, while the frame is being handled. */
+/** A decoded frame header. Read the body with `FrameReader.body` while the frame is being visited. */
 export interface FrameHead {
   kind: number
   id: number
@@ -163,14 +163,14 @@ export interface FrameHead {
   code: number
   message: string
   hello: Hello | null
-  /** What a request belongs to, and what the callee says in its answer. */
+  /** The trace context of a request, and the callee's timings in a reply. */
   trace: Incoming | undefined
   served: Served | undefined
   bodyStart: number
   bodyEnd: number
 }
 
-/** Reads the frames of received messages, one after the other. */
+/** Decodes the frames of received messages. */
 export class FrameReader {
   readonly #wire: WireReader
   readonly #head: FrameHead = blankHead()
@@ -179,7 +179,7 @@ export class FrameReader {
     this.#wire = new WireReader(width)
   }
 
-  /** Gives each frame of `message` to `visit`, in order. The head is valid only during the visit. */
+  /** Passes each frame of `message` to `visit`, in order. The head is valid only during the visit. */
   each(message: Buffer, visit: (head: FrameHead) => void): void {
     const wire = this.#wire
     wire.open(message)
@@ -198,7 +198,7 @@ export class FrameReader {
     }
   }
 
-  /** The message in the body of the frame being visited. */
+  /** Decodes the body of the frame being visited. */
   body<T>(head: FrameHead, shape: Shape<T>): T {
     this.#wire.position = head.bodyStart
     this.#wire.end = head.bodyEnd
@@ -252,7 +252,7 @@ function blankHead(): FrameHead {
   }
 }
 
-/** In place: a link reads hundreds of thousands of heads a second. */
+/** Reuses the object, because a link reads hundreds of thousands of heads per second. */
 function resetHead(head: FrameHead, position: number): void {
   head.kind = 0
   head.id = 0
@@ -267,7 +267,7 @@ function resetHead(head: FrameHead, position: number): void {
   head.bodyEnd = position
 }
 
-/** An explanation within the bound of texts; a UTF-16 unit is at most three bytes of UTF-8. */
+/** Truncates a message to MAX_TEXT_BYTES. A UTF-16 unit takes at most three bytes of UTF-8. */
 function clip(message: string): string {
   const most = Math.floor(MAX_TEXT_BYTES / 3)
   return message.length <= most ? message : `${message.slice(0, most - 1)}…`

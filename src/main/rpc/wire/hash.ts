@@ -1,34 +1,34 @@
-/** Ids from names: the first bits of SHA-256 (docs/protocol.md §1). */
+/** Hashes names to ids: the leading bits of SHA-256 (docs/protocol.md §1). */
 import * as crypto from 'node:crypto'
 import { type Id, type IdSpace, idSpace, toId } from '../../../shared/ids'
 import { textHash } from '../../../shared/util/text'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 
-/** Places for texts whose ids are remembered: far more than there are requests under way. */
+/** The size of the hash cache: far more than the number of requests in flight. */
 const PLACES = 1024
 
-/** One call, where this Node has it; that takes a third of the time. */
+/** The one-shot API, if this version of Node has it. It takes a third of the time. */
 const { hash } = crypto as { hash?: (algorithm: string, data: string | Uint8Array, encoding: 'hex') => string }
 
-/** The id of a text or of bytes: on 160 bits the first 20 bytes of the hash, on a smaller circle its leading bits. */
+/** The id of a text or of bytes: the first 20 bytes of the hash, or its leading bits in a smaller id space. */
 export function hashId(space: IdSpace, text: string | Uint8Array): Id {
   const whole = hash?.('sha256', text, 'hex') ?? crypto.createHash('sha256').update(text).digest('hex')
-  // Joined, for a mere slice keeps the whole hash alive, and V8 compares slices several times as slowly.
+  // Join to get a flat string: a slice keeps the whole hash alive, and V8 compares slices several times slower.
   const digest = [whole.slice(0, 20), whole.slice(20, 40)].join('')
   return space.bits === 160 ? digest : toId(space, BigInt(`0x${digest}`) >> BigInt(160 - space.bits))
 }
 
-/** The circle whose ids are as long as what the lives of one machine have in common. */
+/** An id space as wide as the prefix that the incarnation ids of one machine share. */
 const MACHINES = idSpace(4 * MACHINE_DIGITS)
 
-/** What the lives of all places of a machine begin with, in the lab that started then; nothing where a node is alone there. */
+/** The incarnation id prefix of a machine's virtual nodes in the lab started at `startedAt`; none without a machine. */
 export function machineDigits(startedAt: number, machine: string | undefined): string | undefined {
   return machine === undefined ? undefined : hashId(MACHINES, `${startedAt} ${machine}`)
 }
 
 /**
- * Hashes texts to ids of one circle, and remembers the last ones: where nodes share a process, a key is hashed by the node
- * that is asked for it and a moment later by its owner.
+ * Returns a hash function that caches recent results. When nodes share a process, a key is hashed by the node that
+ * receives the request and again by its owner a moment later.
  */
 export function hasherOf(space: IdSpace): (text: string) => Id {
   const known = Array.from({ length: PLACES }, () => ({ text: null as string | null, id: '' }))

@@ -1,4 +1,4 @@
-/** Every message of proto/ring.proto, storage.proto and replicas.proto as a table of fields, and every method by name and number. */
+/** Field tables for the messages of proto/ring.proto, storage.proto and replicas.proto, and the table of methods. */
 import type { Id } from '../../../shared/ids'
 import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '../../../shared/limits'
 import { CONSISTENCIES, type Consistency } from '../../../shared/consistency'
@@ -47,14 +47,14 @@ import type { MethodSpec, Row } from './method-spec'
 
 const consistency = (number: number) => choice<Consistency>(number, CONSISTENCIES)
 
-/** The order of a write. */
+/** The version that orders writes. */
 export const version = message<Version>({
   wallMs: uint(1),
   counter: uint(2),
   writer: nodeId(3)
 })
 
-/** A stored value, as it goes from node to node. */
+/** The fields of a stored record. */
 export const recordFields = {
   keyId: id(1),
   key: key(2, MAX_KEY_BYTES),
@@ -66,9 +66,9 @@ export const recordFields = {
   existed: bool(8),
   partedMs: uint(9)
 }
-/** A stored value, as it goes from node to node. */
+/** A stored record, as sent between nodes. */
 export const record = message<StoredRecord>(recordFields)
-/** What was read is shown to somebody and kept nowhere. */
+/** The result of a read is returned and never stored, so its value need not be copied. */
 const readRecord = message<StoredRecord>({ ...recordFields, value: valueInPlace(3, MAX_VALUE_BYTES) })
 
 const party = message<Incarnation>({ id: nodeId(1), life: text(2) })
@@ -109,17 +109,17 @@ const dataReply = oneOf<DataReply>({
   unreachable: [7, message({ start: id(1), end: id(2), reached: uint(3), copies: uint(4) }, 'unreachable')]
 })
 
-/** What the ends of a link say first. */
+/** The handshake of a link. */
 export interface Hello {
   node: NodeRef
   to: Id
-  /** Names a link by the end that dialled; empty in the other direction. */
+  /** The dialler's identifier for the link; empty in the reply. */
   nonce: string
-  /** Asks whether the node dialled a link of this nonce; empty where a link is meant. */
+  /** Asks whether the receiver dialled a link with this nonce; empty for an ordinary link. */
   vouch: string
   /** The answer to `vouch`. */
   vouched: boolean
-  /** `PROTOCOL_VERSION` of the end that speaks; empty before there was one. */
+  /** The sender's `PROTOCOL_VERSION`; empty from releases that had none. */
   release: string
 }
 
@@ -318,7 +318,7 @@ function specs(service: string, rows: Record<string, Row<Method>>): [string, Met
   })
 }
 
-/** Every method by its name. */
+/** The methods by name. */
 export const METHODS = Object.fromEntries([
   ...specs('Ring', ring as unknown as Record<string, Row<Method>>),
   ...specs('Storage', storage as unknown as Record<string, Row<Method>>),
@@ -326,10 +326,10 @@ export const METHODS = Object.fromEntries([
   ...specs('Services', services as unknown as Record<string, Row<Method>>)
 ]) as unknown as { readonly [M in Method]: MethodSpec<M> }
 
-/** What is believed of whoever says it: only members of the ring may, over links on which they proved who they are. */
+/** Methods that trust their caller. Only ring members may call them, and only over verified links. */
 export const MEMBERS_ONLY: ReadonlySet<Method> = new Set<Method>([...REPLICA_METHODS, ...SERVICE_METHODS])
 
-/** Every method by its number in a frame. */
+/** The methods by frame number. */
 export const METHOD_BY_NUMBER: readonly (MethodSpec | undefined)[] = Object.values(METHODS).reduce<
   (MethodSpec | undefined)[]
 >((table, spec) => {

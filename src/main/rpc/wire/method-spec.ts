@@ -2,7 +2,7 @@
 import type { Methods, RequestOf, ResponseOf, Method } from '../../chord/messages'
 import type { Shape } from './fields'
 
-/** How a method stands on the wire. */
+/** A method's identifiers and codecs. */
 export interface MethodSpec<M extends Method = Method> {
   readonly name: M
   /** Its number in a frame. */
@@ -13,5 +13,5 @@ export interface MethodSpec<M extends Method = Method> {
   readonly response: Shape<ResponseOf<M>>
 }
 
-/** Number in a frame, request and response. */
+/** A method's frame number, request codec and response codec. */
 export type Row<M extends Method> = readonly [number, Shape<Methods[M]['request']>, Shape<Methods[M]['response']>]

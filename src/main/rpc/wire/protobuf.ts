@@ -1,7 +1,7 @@
 /**
- * The primitives of the protobuf wire format, for the hot path of the links. Ids go between hex strings and raw bytes
- * without an object in between, and a writer keeps one growing buffer: measured three to five times as fast as the
- * object conversion of proto-loader. That both speak the same format is tested field by field against proto-loader.
+ * Primitives of the protobuf wire format, for the hot path of links. Ids are converted directly between hex strings and
+ * bytes, and a writer reuses one growing buffer. This was measured to be three to five times as fast as proto-loader's
+ * object conversion. Tests compare the two encodings field by field.
  */
 import { isUtf8 } from 'node:buffer'
 import type { Id, IdSpace } from '../../../shared/ids'
@@ -11,24 +11,24 @@ import { ChordError } from '../../chord/errors'
 export const VARINT = 0
 export const LENGTH = 2
 
-/** Bound of every text but keys and values. */
+/** The maximum size of any string other than a key or value. */
 export const MAX_TEXT_BYTES = 1024
 
 const HEX_VALUE = new Uint8Array(128)
 for (let i = 0; i < 16; i++) HEX_VALUE['0123456789abcdef'.charCodeAt(i)] = i
 const TWO_28 = 2 ** 28
 const TWO_32 = 2 ** 32
-/** The ids of nodes that were read last, by their last byte. */
+/** A cache of recently read node ids, indexed by their last byte. */
 const NODE_IDS: Id[] = Array.from({ length: 256 }, () => '')
 
-/** How the ids of one circle travel: `bytes` big-endian bytes, of which `topBits` bits of the first are used. */
+/** The encoding of ids: `bytes` big-endian bytes, with `topBits` bits used in the first. */
 export interface IdWidth {
   readonly digits: number
   readonly bytes: number
   readonly topBits: number
 }
 
-/** The width of the ids of a circle on the wire. */
+/** The wire width of the ids of `space`. */
 export function idWidth(space: IdSpace): IdWidth {
   const bytes = Math.ceil(space.bits / 8)
   if (bytes > MAX_ID_BYTES) throw new RangeError(`id is longer than ${MAX_ID_BYTES} bytes: ${bytes}`)
@@ -46,12 +46,12 @@ export class WireWriter {
     this.#width = width
   }
 
-  /** What was written so far, copied out; the writer is empty again. */
+  /** Returns a copy of the written bytes and empties the writer. */
   take(): Buffer {
     const bytes = Buffer.allocUnsafe(this.length)
     this.#buffer.copy(bytes, 0, 0, this.length)
     this.length = 0
-    // A writer that once carried a large value must not hold its memory for good.
+    // Release the memory of a large value.
     if (this.#buffer.length > 64 * 1024) this.#buffer = Buffer.allocUnsafeSlow(1024)
     return bytes
   }
@@ -73,11 +73,11 @@ export class WireWriter {
     this.length = at
   }
 
-  /** An integer of up to 53 bits, which is what a number holds. */
+  /** An integer of up to 53 bits, the precision of a number. */
   uint53(value: number): void {
     if (value < TWO_32 && value >= 0 && value >>> 0 === value) return this.uint32(value)
     if (!Number.isSafeInteger(value) || value < 0) throw new ChordError('invalid', `not an unsigned integer: ${value}`)
-    // Four groups of seven bits, each with a bit that more follow; what is left fits into 32 bits.
+    // Write four groups of seven bits, each with a continuation bit. The rest fits in 32 bits.
     if (this.#buffer.length - this.length < 8) this.#grow(8)
     const low = value % TWO_28
     for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.length++] = ((low >> shift) & 127) | 128
@@ -88,7 +88,7 @@ export class WireWriter {
     this.uint32((value << 1) ^ (value >> 31))
   }
 
-  /** The bytes of an id, with their length. */
+  /** A length-prefixed id. */
   id(id: Id): void {
     const { digits, bytes } = this.#width
     if (id.length !== digits) throw new ChordError('invalid', `id is not ${digits} hex digits: ${id}`)
@@ -106,7 +106,7 @@ export class WireWriter {
     this.length = at
   }
 
-  /** UTF-8 with its length. */
+  /** A length-prefixed UTF-8 string. */
   text(value: string): void {
     const length = value.length
     if (length < 48 && this.#shortAscii(value, length)) return
@@ -124,13 +124,13 @@ export class WireWriter {
     this.length += value.length
   }
 
-  /** Starts a nested message; give what it returns to `end`. */
+  /** Starts a nested message. Pass the result to `end`. */
   begin(): number {
     if (this.#buffer.length - this.length < 1) this.#grow(1)
     return this.length++
   }
 
-  /** Ends the nested message that `begin` started: its length goes in front. */
+  /** Ends the nested message that `begin` started, and inserts its length in front. */
   end(start: number): void {
     const size = this.length - start - 1
     if (size < 128) {
@@ -173,14 +173,14 @@ export class WireReader {
   #buffer: Buffer = Buffer.alloc(0)
   position = 0
   end = 0
-  /** False where nobody dials what is read. */
+  /** Set to false if the decoded addresses will not be dialled. */
   checksAddresses = true
 
   constructor(width: IdWidth) {
     this.#width = width
   }
 
-  /** Starts over on `buffer`. */
+  /** Starts reading `buffer`. */
   open(buffer: Buffer): void {
     this.#buffer = buffer
     this.position = 0
@@ -193,7 +193,7 @@ export class WireReader {
     if (byte === undefined) throw truncated()
     if (byte < 128) return byte
     let value = byte & 127
-    // Numbers of more than 32 bits come as ten bytes at most; what is above the 32nd bit is cut off.
+    // A wider number takes at most ten bytes. Bits above the 32nd are discarded.
     for (let shift = 7; shift < 70; shift += 7) {
       byte = buffer[this.position++]
       if (byte === undefined) throw truncated()
@@ -205,7 +205,7 @@ export class WireReader {
 
   uint53(): number {
     let value = 0
-    // Most numbers are small: so far a shift will do.
+    // Most numbers are small enough for shifts.
     for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.#buffer[this.position++]
       if (byte === undefined) throw truncated()
@@ -228,14 +228,14 @@ export class WireReader {
     return (value >>> 1) ^ -(value & 1)
   }
 
-  /** The length of what follows, checked against what is there. */
+  /** Reads a length prefix and checks it against the remaining bytes. */
   size(): number {
     const size = this.uint32()
     if (this.position + size > this.end) throw truncated()
     return size
   }
 
-  /** An id; an empty one is the empty string, which stands for an absent one. */
+  /** Reads an id. The empty string stands for an absent id. */
   id(): Id {
     const size = this.size()
     if (size === 0) return ''
@@ -248,7 +248,9 @@ export class WireReader {
     return hex.length === digits ? hex : hex.slice(1)
   }
 
-  /** As `id`. The same few come in every message and stay with every record, so they share their strings. */
+  /**
+   * Like `id`, but interns the string: the same few node ids occur in every message and are stored with every record.
+   */
   nodeId(): Id {
     const place = this.#buffer[this.position + this.#width.bytes] ?? 0
     const known = NODE_IDS[place]!
@@ -257,7 +259,7 @@ export class WireReader {
     return known
   }
 
-  /** Whether this id comes next, with its length. */
+  /** Whether the next bytes are this id with its length prefix. */
   #isNext(id: Id): boolean {
     const { position } = this
     const buffer = this.#buffer
@@ -283,14 +285,14 @@ export class WireReader {
     this.position = at + size
     if (size === 0) return ''
     const text = this.#buffer.toString('utf8', at, at + size)
-    // What is no UTF-8 reads as U+FFFD: two keys that differ in bytes would become one.
+    // Invalid UTF-8 decodes to U+FFFD, which would merge two different keys.
     if (text.includes('\uFFFD') && !isUtf8(this.#buffer.subarray(at, at + size))) {
       throw new ChordError('invalid', `text is not UTF-8: ${JSON.stringify(text.slice(0, 60))}`)
     }
     return text
   }
 
-  /** At most `max` bytes, as they lie in the message: a view that is not a Buffer, whose slices are copies. */
+  /** Returns a view of at most `max` bytes of the message. It is not a Buffer, so `slice` makes a copy. */
   bytes(max: number): Uint8Array {
     const size = this.size()
     if (size > max) throw new ChordError('invalid', `value is longer than ${max} bytes: ${size}`)
@@ -299,7 +301,7 @@ export class WireReader {
     return new Uint8Array(this.#buffer.buffer, at, size)
   }
 
-  /** Steps over a field that this version does not know. */
+  /** Skips an unknown field. */
   skip(wireType: number): void {
     if (wireType === VARINT) this.#varintSkip()
     else if (wireType === LENGTH) this.#lengthSkip()
@@ -310,7 +312,7 @@ export class WireReader {
   }
 
   #lengthSkip(): void {
-    // Not `position += size()`: that would add to the position before the length was read.
+    // Not `position += size()`, which would use the position from before the length prefix.
     const size = this.size()
     this.position += size
   }

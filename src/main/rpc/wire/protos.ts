@@ -1,4 +1,6 @@
-/** The .proto files, loaded once: the services for servers and clients, and the descriptors for reflection. */
+/**
+ * Loads the .proto files once, for the service definitions of servers and clients and the descriptors of reflection.
+ */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,7 +14,7 @@ export const OBSERVER_PATHS = '/toruslab.Observer/'
 
 let loaded: PackageDefinition | undefined
 
-/** Loads the messages of nodes, and those of Torus's nodes, with the options that the generated types were made with. */
+/** Loads our definitions and those of Torus, with the same options as the generated types. */
 export function protos(): PackageDefinition {
   loaded ??= loadSync(
     [
@@ -35,10 +37,10 @@ export function protos(): PackageDefinition {
   return loaded
 }
 
-/** The services of ours that nodes call. */
+/** The services that nodes call on each other. */
 export type NodeService = 'Ring' | 'Storage' | 'Replicas' | 'Services'
 
-/** A service of ours whose messages stay bytes: the messages are read where their errors can be answered. */
+/** A service with raw bytes as messages, so that the handler can decode them and report decoding errors. */
 export function rawService(name: NodeService): ServiceDefinition {
   const service = protos()[`toruslab.${name}`] as ServiceDefinition
   const raw: Record<string, MethodDefinition<Buffer, Buffer>> = {}
@@ -56,12 +58,12 @@ export function rawService(name: NodeService): ServiceDefinition {
   return raw
 }
 
-/** The serializer of messages that are bytes already. */
+/** The identity serializer, for messages that are already bytes. */
 export function asIs(bytes: Buffer): Buffer {
   return bytes
 }
 
-/** The folder `proto` lies beside the sources and beside the bundle, some floors up. */
+/** Finds the `proto` folder, which is some levels above both the sources and the bundle. */
 function protoDir(): string {
   let folder = dirname(fileURLToPath(import.meta.url))
   for (;;) {

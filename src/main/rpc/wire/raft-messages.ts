@@ -1,4 +1,4 @@
-/** The messages of Raft as tables of fields (proto/services.proto). */
+/** Field tables for the Raft messages of proto/services.proto. */
 import type { NodeRef } from '../../../shared/model'
 import type { Base, Content, Entry, RaftMember } from '../../chord/services/raft/log'
 import type { AppendAnswer, RaftMethods, ClientRequest } from '../../chord/services/raft/messages'

@@ -1,11 +1,11 @@
-/** The messages of proto/services.proto as tables of fields. */
+/** Field tables for the messages of proto/services.proto. */
 import type { ServiceMethod } from '../../chord/services/methods'
 import type { Reading } from '../../chord/services/time/messages'
 import { empty, id, idOrEmpty, many, message, nodeRef, one, uint } from './fields'
 import { raft } from './raft-messages'
 import type { Row } from './method-spec'
 
-/** What nodes say to each other for the protocols beside the ring. */
+/** The RPCs of the services that run beside the ring. */
 export const services: { [M in ServiceMethod]: Row<M> } = {
   ...raft,
   time: [

@@ -1,4 +1,4 @@
-/** The one table between the errors of the protocol core and the status codes of gRPC. */
+/** Maps between the error codes of the protocol core and gRPC status codes. */
 import { status } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import type { ChordErrorCode } from '../../chord/errors'
@@ -14,7 +14,7 @@ const STATUS_OF: Record<ChordErrorCode, status> = {
   internal: status.INTERNAL
 }
 
-/** Codes that stand for no error of the core: of gRPC itself, of foreign nodes, and of ports that ask for credentials. */
+/** Statuses that the core never produces. They come from gRPC itself, foreign nodes, or authentication. */
 const FOREIGN: Partial<Record<status, ChordErrorCode>> = {
   [status.OUT_OF_RANGE]: 'invalid',
   [status.UNIMPLEMENTED]: 'invalid',
@@ -29,23 +29,23 @@ const CODE_OF = new Map<number, ChordErrorCode>(
 )
 for (const [chord, code] of Object.entries(STATUS_OF)) CODE_OF.set(code, chord as ChordErrorCode)
 
-/** The gRPC status code of an error of ours. */
+/** The gRPC status for a ChordError code. */
 export function statusOf(code: ChordErrorCode): status {
   return STATUS_OF[code]
 }
 
-/** What gRPC's client itself says when there was no answer: moments and notes on its own workings belong to nobody's sentence. */
+/** The gRPC client's own errors when there is no reply. Their timestamps and internal notes do not help a user. */
 const UNCONNECTED = /^No connection established\. Last error: (.*?)(?: \(\d{4}-[^)]*\))?\. Resolution note:.*$/s
 const LATE = /^Deadline exceeded after ([\d.]+)s.*$/s
 
-/** OpenSSL of a certificate whose authority is not the one that was expected. */
+/** OpenSSL's errors for a certificate from an unexpected authority. */
 const FOREIGN_AUTHORITY =
   /(?:Error: )?(?:self-signed certificate in certificate chain|unable to verify the first certificate)/
 
-/** A node makes a new certificate long before the old one ends: mostly one of the two clocks is wrong. */
+/** A node renews its certificate long before it expires, so this usually means that one of the clocks is wrong. */
 const UNTIMELY = /(?:Error: )?certificate (has expired|is not yet valid)/
 
-/** The details of a gRPC status, in words for people. */
+/** Rewrites the details of a gRPC status for users. */
 export function readableDetails(details: string): string {
   return details
     .replace(UNCONNECTED, 'no connection: $1')
@@ -54,20 +54,20 @@ export function readableDetails(details: string): string {
     .replace(LATE, 'no answer in $1 s')
 }
 
-/** What gRPC itself says of a message, with the status that a node has for a full disk. */
+/** gRPC's error for an oversized message, which has the same status as a node's full disk. */
 export const TOO_LARGE = /larger than/
 
-/** The error of ours that a gRPC status stands for. */
+/** Converts a gRPC status to a ChordError. */
 export function errorOf(code: number, details: string): ChordError {
   if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details))
     return new ChordError('invalid', readableDetails(details))
   return new ChordError(CODE_OF.get(code) ?? 'internal', readableDetails(details))
 }
 
-/** What a gRPC handler answers for whatever was thrown. */
+/** Converts a thrown value to the status that a gRPC handler returns. */
 export function statusObject(cause: unknown): { code: status; details: string } {
   const error = ChordError.from(cause)
-  // A half of a surrogate pair has no UTF-8; gRPC would throw while it writes the status.
+  // A lone surrogate has no UTF-8 encoding, and gRPC would throw while writing the status.
   return { code: statusOf(error.code), details: wholeText(error.message) }
 }
 

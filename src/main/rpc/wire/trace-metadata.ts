@@ -1,4 +1,4 @@
-/** What a call outside of a link belongs to, as gRPC metadata: the `Trace` of proto/ring.proto in a binary entry. */
+/** Carries the trace context of a unary call in gRPC metadata: the `Trace` of proto/ring.proto as a binary entry. */
 import { Metadata } from '@grpc/grpc-js'
 import { SPACE_160 } from '../../../shared/ids'
 import type { Incoming } from '../../chord/tracing'
@@ -6,11 +6,11 @@ import { readTrace, writeTrace } from './frame-trace'
 import { idWidth, WireReader, WireWriter } from './protobuf'
 
 const TRACE_KEY = 'torus-trace-bin'
-// A trace has no ids in it: any width does.
+// A trace contains no ids, so any width works.
 const writer = new WireWriter(idWidth(SPACE_160))
 const reader = new WireReader(idWidth(SPACE_160))
 
-/** The metadata of a call; without a trace it is empty. */
+/** The metadata for a call; empty without a trace. */
 export function traceMetadata(trace: Incoming | undefined): Metadata {
   const metadata = new Metadata()
   if (trace === undefined) return metadata
@@ -19,7 +19,7 @@ export function traceMetadata(trace: Incoming | undefined): Metadata {
   return metadata
 }
 
-/** What a caller said of its call. What cannot be read says nothing: a trace must not cost anybody an answer. */
+/** Reads the caller's trace context. A malformed one is ignored, because tracing must not fail a call. */
 export function traceOf(metadata: Metadata): Incoming | undefined {
   const [bytes] = metadata.get(TRACE_KEY)
   if (!Buffer.isBuffer(bytes)) return undefined

@@ -1,4 +1,4 @@
-/** For tests: the node of examples/typescript in their own process, as it stands or with something changed in it. */
+/** Runs the node of examples/typescript inside the test process, unchanged or with patches. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -8,22 +8,22 @@ const ROOT = resolve(import.meta.dirname, '../../../../..')
 const SOURCES = ['examples/typescript/node.ts', 'proto/own-node.proto'].map((path) =>
   readFileSync(join(ROOT, path), 'utf8')
 )
-// Within the repository, so that it finds gRPC.
+// Inside the repository, so that the node can import gRPC.
 const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/changed-node-testing')
 
-/** A piece of its source, or of own-node.proto, that is there once in the two, and what stands in its place. */
+/** A snippet that occurs exactly once in the source and own-node.proto together, and its replacement. */
 export type Change = readonly [find: string, put: string]
 
 export interface CustomNode {
   readonly address: string
-  /** Resolves when it has handed its range over and stopped. */
+  /** Resolves when the node has handed off its range and stopped. */
   leave(): Promise<void>
   stop(): void
 }
 
-/** A guest in this process: it says where it is by what it exports, and ends when it is told, not with the process. */
+/** Patches for running in this process: the node exports its address, and stops on request, not with the process. */
 const GUEST: readonly Change[] = [
-  // Rounds so short that a test does not wait for them, and as much patience as a busy machine needs.
+  // Short rounds keep tests fast, and a long timeout tolerates a busy machine.
   ['MAX_HOPS] = [200, 1000', 'MAX_HOPS] = [20, 5000'],
   [
     `console.log(\`node \${self.id.toString('hex')} at \${address}\`)
@@ -49,7 +49,7 @@ const rounds = (async () => { for (; !isStopped && (isMember || !isLeaving); `
   [`console.log('left')\nprocess.exit()`, '})()']
 ]
 
-/** Resolves once it answers: alone, or soon a member of the ring of `contact`. */
+/** Resolves once the node answers. With a `contact`, it joins that ring soon after. */
 export async function startChanged(changes: readonly Change[], contact = ''): Promise<CustomNode> {
   mkdirSync(CACHE, { recursive: true })
   const folder = mkdtempSync(join(CACHE, 'node-'))

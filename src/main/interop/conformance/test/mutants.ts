@@ -1,16 +1,16 @@
-/** Nodes that are right, and nodes that are wrong in one place each: the one of examples/typescript, changed. */
+/** Variants of the node in examples/typescript: correct ones, and mutants with one bug each. */
 import type { Change } from './changed-node-testing'
 
 interface Mutant {
   name: string
   changes: readonly Change[]
-  /** Who has to find it, and the flaw that has to be named: method and field, and the sentence. */
+  /** The check that must find the bug, and the violation that it must report: method and field, and message. */
   check: string
   field: string
   message: string
 }
 
-/** Wrong nodes that the same sentence names. */
+/** Mutants that cause the same violation. */
 const told = (check: string, field: string, says: string, rows: Record<string, Change | readonly Change[]>): Mutant[] =>
   Object.entries(rows).map(([name, change]) => {
     const changes = (typeof change[0] === 'string' ? [change] : change) as readonly Change[]
@@ -28,7 +28,7 @@ const stored = (change: string): Change => [STORED, STORED.replace(' })', `, ${c
 const brought = (change: string): Change => [BROUGHT, BROUGHT.replace(', record)', `, { ...record, ${change} })`)]
 const given = (change: string): Change => [GIVE, GIVE.replace('[record]', `[{ ...record, ${change} }]`)]
 
-/** What own-node.proto leaves open, each done in another way than by the example. */
+/** Correct nodes, including one that differs from the example wherever own-node.proto allows. */
 export const RIGHT: readonly { name: string; changes: readonly Change[] }[] = [
   { name: 'is the example', changes: [] },
   {
@@ -44,7 +44,7 @@ export const RIGHT: readonly { name: string; changes: readonly Change[] }[] = [
         `const [small, large] = [false, true].map((isLarge) => arc.filter(({ value }) => value.length > 9999 === isLarge))
          for (const some of [small, ...large.map((one) => [one])]) await call(range.to, 'bringHome', { from, records: some, range })`
       ],
-      // A range that it cannot place is taken for one that it serves already.
+      // A range that does not fit is treated as already served.
       ['demand(serves(range.end),', 'demand(true,'],
       [
         'checkId(node.id)',
@@ -218,7 +218,7 @@ const GIVING: readonly Mutant[] = [
     'gives the first 64 bytes of values': given('value: record.value.subarray(0, 64)')
   }),
   ...told(HAND_OFF, 'BringHome request', 'asks its neighbour for what no node can take', {
-    // They grow by that, some over 1 MiB.
+    // This makes values grow, some beyond 1 MiB.
     'gives values as text': given('value: Buffer.from(record.value.toString())')
   }),
   ...told(HAND_OFF, 'BringHome record.expires_at_ms', 'changes records of a range that it gives away', {

@@ -1,7 +1,7 @@
 /**
- * A node of Torus for tests: its wire, its join, stabilize and leave, and its quirks, as they were seen on the running
- * program. It keeps keys by id alone, forgets lives, resolves the id after the one it is asked for, and does not survive
- * a short id in DeleteTransferredKeys.
+ * A fake Torus node for tests, with the wire format, join, stabilize, leave and quirks observed in the real program. It
+ * stores keys by id only, ignores TTLs, resolves the id after the requested one, and crashes on a short id in
+ * DeleteTransferredKeys.
  */
 import { createHash } from 'node:crypto'
 import { Server, ServerCredentials, type ServiceDefinition, status } from '@grpc/grpc-js'
@@ -27,7 +27,7 @@ export const torusHash = (text: string): Id => createHash('sha256').update(text)
 export class TestPeer {
   readonly self: NodeRef
   readonly client = new TorusClient('')
-  /** Primary keys, and copies of others' keys, by their ids. */
+  /** Its primary keys and its replicas of other nodes' keys, by id. */
   readonly keys = new Map<Id, Buffer>()
   readonly copies = new Map<Id, Buffer>()
   readonly calls: TorusMethod[] = []
@@ -76,7 +76,9 @@ export class TestPeer {
     return this.successors[0] ?? this.self
   }
 
-  /** As Torus joins: successor, its predecessor, the keys between, their deletion there, and only then the notify. */
+  /**
+   * Joins as Torus does: finds the successor and its predecessor, fetches and deletes the keys between, then notifies.
+   */
   async join(address: string): Promise<void> {
     const found = await this.client.call(address, 'FindSuccessor', { id: idToBytes(this.self.id) }, TIMEOUT_MS)
     const successor = nodeFromWire(found.successor, 'successor')
@@ -121,7 +123,7 @@ export class TestPeer {
     )
   }
 
-  /** As Torus's protocol has it: keys to the successor, then the notices. */
+  /** Leaves as Torus's protocol specifies: sends the keys to the successor, then the notices. */
   async leave(): Promise<void> {
     const items = Object.fromEntries([...this.keys].map(([id, value]) => [hexOf(id), value]))
     if (this.keys.size > 0) await this.client.call(this.successor.address, 'BulkStore', { items }, TIMEOUT_MS)
@@ -139,14 +141,13 @@ export class TestPeer {
     this.crash()
   }
 
-  /** Gone at once. */
   crash(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
     this.#server.forceShutdown()
     this.client.close()
   }
 
-  /** What Torus's FindSuccessor does, the id after the wanted one included. */
+  /** Torus's FindSuccessor, including its off-by-one id. */
   async findSuccessor(wanted: Id): Promise<NodeRef> {
     const id = addToId(SPACE_160, wanted, 1n)
     if (inArc(this.self.id, id, this.successor.id)) return this.successor
@@ -238,7 +239,7 @@ export class TestPeer {
         const owner = await this.findSuccessor(torusHash(key))
         if (owner.id !== self.id) return this.client.call(owner.address, 'Delete', { key }, TIMEOUT_MS)
         this.keys.delete(torusHash(key))
-        // By the key's name, where its id belongs.
+        // Torus sends the key where it should send the id.
         await this.client.call(this.successor.address, 'DeleteReplica', { key }, TIMEOUT_MS)
         return success
       }

@@ -1,9 +1,9 @@
-/** Deliberate faults of Kademlia, each a small change of one step, with the predicate that it breaks. */
+/** Mutants of Kademlia, each a small bug in one step, with the predicate that it violates. */
 import { type Id, toNumber } from '../../../../shared/ids'
 import { KADEMLIA_STEPS } from '../../../chord/services/kademlia/kademlia'
 
 export interface KademliaMutant {
-  /** What is wrong with it, in a line. */
+  /** A one-line description of the bug. */
   readonly fault: string
   readonly breaks: 'B1' | 'B2' | 'B3'
   readonly steps: typeof KADEMLIA_STEPS

@@ -1,7 +1,4 @@
-/**
- * Deliberate faults of Raft, each a small change of one step. The exhaustive check of a group finds the predicate that each of them
- * breaks, in the small world that it names.
- */
+/** Mutants of Raft, each a small bug in one step, with the small configuration in which the checker must catch it. */
 import { majorityOf } from '../../../../shared/consistency'
 import { answerVote, countVote } from '../../../chord/services/raft/election-steps'
 import { append, lastIndex, type Log, membersOf } from '../../../chord/services/raft/log'
@@ -12,9 +9,9 @@ import { type GroupRules, RULES } from '../../raft/moves'
 import { type Budget, NOTHING } from '../../raft/world'
 
 export interface GroupMutant extends GroupCheckOptions {
-  /** What is wrong with it, in a line. */
+  /** A one-line description of the bug. */
   readonly fault: string
-  /** What it breaks. */
+  /** The predicate that it violates. */
   readonly predicate: string
 }
 
@@ -32,13 +29,13 @@ function mutant(
   ]
 }
 
-/** Figure 8 of the paper with three members: an entry of term 1 is brought to a majority in term 3. */
+/** Figure 8 of the paper with three members: an entry of term 1 is replicated to a majority in term 3. */
 export const FIGURE_8 = [
   ...['a stands', 'a asks b for its vote', 'c stands', 'c stands', 'c asks b for its vote'],
   ...['a stands', 'a stands', 'a asks b for its vote', 'a brings b 3', 'a brings b 1']
 ] as const
 
-/** The member is changed in a log that is not committed, by a leader that does not know of another such log. */
+/** A membership change is uncommitted, and the next leader does not know of it. */
 const TWO_CHANGES = [
   ...['a stands', 'a asks b for its vote', 'a asks c for its vote', 'a brings b 1', 'a brings c 1', 'a brings d 1'],
   ...['a changes to a b c d e', 'a brings e 1', 'a brings e 1', 'a brings e 1'],
@@ -47,7 +44,7 @@ const TWO_CHANGES = [
 
 const withCommit = (raft: Raft, commit: number): Raft => (commit > raft.commit ? { ...raft, commit } : raft)
 
-/** All entries up to this one, and none behind it. */
+/** Truncates the log after `index`. */
 const cut = (log: Log, index: number): Log => ({ ...log, entries: log.entries.slice(0, index - log.base.index) })
 
 const VOTES = [

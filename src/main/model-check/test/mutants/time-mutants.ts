@@ -1,8 +1,8 @@
-/** Deliberate faults in comparing clocks: each makes a node say too little of its error. */
+/** Mutants of clock comparison. Each makes a node underestimate its error. */
 import { TIME_STEPS, type TimeSteps } from '../../../chord/services/time/time-service'
 
 export interface TimeMutant {
-  /** What is wrong with it, in a line. */
+  /** A one-line description of the bug. */
   readonly fault: string
   readonly steps: TimeSteps
 }

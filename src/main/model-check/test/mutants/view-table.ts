@@ -1,7 +1,4 @@
-/**
- * Deliberate faults of views, each a small change of one step. The exhaustive check of the change of views catches every one
- * of them in the small world that it names.
- */
+/** Mutants of the view change, each a small bug in one step, with the budget in which the checker must catch it. */
 import {
   type ViewChangeState,
   type ChangeInput,
@@ -14,12 +11,12 @@ import { RULES, type ViewRules } from '../../views/moves'
 import type { Budget } from '../../views/world'
 
 export interface ViewMutant {
-  /** What is wrong with it, in a line. */
+  /** A one-line description of the bug. */
   readonly fault: string
   readonly rules: ViewRules
-  /** What happens in the world that shows it. */
+  /** The budget that exposes the bug. */
   readonly world: Budget
-  /** Moves that come first, where the fault shows only after many. */
+  /** Moves to apply first, if the bug shows only after many. */
   readonly after?: readonly string[]
 }
 
@@ -35,7 +32,7 @@ const mutant = (name: string, fault: string, world: Budget, rules: Partial<ViewR
   { fault, world, rules: { ...RULES, ...rules } }
 ]
 
-/** Changes the acceptors that a member goes on with after a step. */
+/** Mutates a member's acceptors after a step. */
 const withGroups = ({ state, answer }: MemberStep, change: (acceptor: Acceptor) => Acceptor): MemberStep => ({
   state: { ...state, acceptors: state.acceptors.map(change) },
   answer
@@ -43,13 +40,13 @@ const withGroups = ({ state, answer }: MemberStep, change: (acceptor: Acceptor) 
 
 type Of<T extends ChangeInput['type']> = ChangeInput & { type: T }
 
-/** Does something else for one kind of what a proposer hears. */
+/** Mutates how a proposer handles one type of input. */
 const on =
   <T extends ChangeInput['type']>(type: T, change: (state: ViewChangeState, input: Of<T>) => ChangeStep): typeof step =>
   (state, input) =>
     input.type === type ? change(state, input as Of<T>) : step(state, input)
 
-/** The promises of the acceptor that a member is asked about are forgotten before it answers. */
+/** Clears a member's promises before it answers. */
 const unpromised = <S extends { acceptors: readonly Acceptor[] }>(state: S): S => ({
   ...state,
   acceptors: state.acceptors.map((acceptor) => ({ ...acceptor, promised: null }))
@@ -146,7 +143,7 @@ const PROPOSER = [
 
 /** The coordinator holds a write that no other member has. */
 export const WRITE_IN_FLIGHT = ['6 begins write 2', '2 hears of write 2'] as const
-/** And another member has begun to end the view without it. */
+/** In addition, another member has begun a view change without that write. */
 export const UNHEARD_PROPOSAL = [
   ...WRITE_IN_FLIGHT,
   'a proposes a2',
