@@ -21,7 +21,7 @@ test('rings of the same identifiers are all reached: the count does not depend o
   expect(report).toMatchObject({ outcome: 'clean', states: 184_136 })
 })
 
-test('each Ideal ring of three, four and five nodes is quiet exactly once', () => {
+test('each Ideal ring of three, four and five nodes has exactly one quiescent state', () => {
   expect(check({ ids: 5, r: 2, guard: 'window' }).quietIdeal).toBe(10 + 5 + 1)
 })
 

@@ -28,14 +28,14 @@ export interface Exploration {
 export class Counterexample extends Error {}
 
 /** The moves that led to a state, as a linked list from the last one back. */
-interface Way {
+interface Path {
   readonly name: string
-  readonly before: Way | null
+  readonly before: Path | null
 }
 
 interface Seen<W> {
   readonly world: W
-  readonly path: Way | null
+  readonly path: Path | null
 }
 
 /** Stops at the first violation, or undecided after `maxStates` states. */
@@ -44,17 +44,17 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
   const known = new Set([names.of(first)])
   let transitions = 0
   let steps = 0
-  const report = (outcome: Exploration['outcome'], broken = '', at: Way | null = null): Exploration => {
+  const report = (outcome: Exploration['outcome'], broken = '', at: Path | null = null): Exploration => {
     const schedule: string[] = []
-    for (let way = at; way !== null; way = way.before) schedule.unshift(way.name)
+    for (let trail = at; trail !== null; trail = trail.before) schedule.unshift(trail.name)
     return { outcome, states: known.size, transitions, steps, broken, schedule }
   }
   // Search layer by layer. Of finished layers, only the state keys and the paths that continue stay in memory.
   for (let layer: Seen<W>[] = [{ world: first, path: null }]; layer.length > 0; steps++) {
     const following: Seen<W>[] = []
-    for (const { world, path: way } of layer) {
+    for (const { world, path: trail } of layer) {
       const broken = model.brokenIn(world)
-      if (broken !== '') return report('safety', broken, way)
+      if (broken !== '') return report('safety', broken, trail)
       if (known.size > maxStates) return report('undecided')
       try {
         for (const move of model.movesFrom(world)) {
@@ -62,10 +62,10 @@ export function explore<W extends object>(model: Model<W>, first: W, maxStates: 
           const name = names.of(move.world)
           if (known.has(name)) continue
           known.add(name)
-          following.push({ world: move.world, path: { name: move.name, before: way } })
+          following.push({ world: move.world, path: { name: move.name, before: trail } })
         }
       } catch (error) {
-        return report(error instanceof Counterexample ? 'safety' : 'crash', String(error), way)
+        return report(error instanceof Counterexample ? 'safety' : 'crash', String(error), trail)
       }
     }
     layer = following

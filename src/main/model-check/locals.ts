@@ -34,20 +34,20 @@ export class Locals {
   }
 
   /** The code for these pointers and this pending query. Throws RangeError if the table is full. */
-  code(state: RingState, asking: number): number {
-    const key = `${state.succ.join()}/${state.pred}/${asking}`
+  code(state: RingState, nextPeer: number): number {
+    const key = `${state.succ.join()}/${state.pred}/${nextPeer}`
     const known = this.#codes.get(key)
     if (known !== undefined) return known
     if (this.states.length === MAX_CODES) throw new RangeError(`node states do not fit the table: ${MAX_CODES}`)
     this.#codes.set(key, this.states.length)
-    return this.#push(state, asking)
+    return this.#push(state, nextPeer)
   }
 
-  #push(state: RingState, asking: number): number {
+  #push(state: RingState, nextPeer: number): number {
     const list = this.states.length === 0 ? 'dead' : state.succ.join()
     let shape = this.#shapes.get(list)
     if (shape === undefined) this.#shapes.set(list, (shape = this.#shapes.size))
-    this.nextPeer.push(asking)
+    this.nextPeer.push(nextPeer)
     this.head.push(state.succ[0] === undefined ? NO_NODE : this.#ids.indexOf(state.succ[0]))
     this.pred.push(this.#ids.indexOf(state.pred))
     this.shape.push(shape)

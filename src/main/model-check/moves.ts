@@ -50,7 +50,7 @@ export class Moves {
   readonly #space: IdSpace
   readonly #moves: Move[] = []
   readonly #stabilize: Int32Array[]
-  readonly #ask: Int32Array[]
+  readonly #query: Int32Array[]
   readonly #rectify: Int32Array[]
   readonly #join: Int32Array[]
 
@@ -63,7 +63,7 @@ export class Moves {
     const tables = (size: number): Int32Array[] => this.ids.map(() => new Int32Array(size).fill(UNKNOWN))
     this.nodes = this.ids.map((_, i) => new Locals(this.ids, i))
     this.#stabilize = tables(MAX_CODES * MAX_CODES)
-    this.#ask = tables(MAX_CODES * MAX_CODES)
+    this.#query = tables(MAX_CODES * MAX_CODES)
     this.#rectify = tables(MAX_CODES * n * 2)
     this.#join = tables(MAX_CODES * n)
   }
@@ -85,13 +85,13 @@ export class Moves {
 
   /** stabilize, step 2: `node` queries the peer chosen in step 1, whose code is `peer` (0: dead). */
   queryPeer(node: number, code: number, peer: number): Move {
-    const table = this.#ask[node]!
+    const table = this.#query[node]!
     let known = table[code * MAX_CODES + peer]!
     if (known === UNKNOWN) {
       const locals = this.nodes[node]!
-      const asked = locals.nextPeer[code]!
+      const target = locals.nextPeer[code]!
       known = this.#record(node, 'stabilizeFromPredecessor', () =>
-        this.rules.stabilizeFromPredecessor(locals.states[code]!, this.ids[asked]!, this.#answer(asked, peer), this.r)
+        this.rules.stabilizeFromPredecessor(locals.states[code]!, this.ids[target]!, this.#answer(target, peer), this.r)
       )
       table[code * MAX_CODES + peer] = known
     }

@@ -147,11 +147,11 @@ export class RingModel {
   #stabilize(node: number, visit: Visit): void {
     const code = this.codes[node]!
     const locals = this.moves.nodes[node]!
-    const asked = locals.nextPeer[code]!
-    if (asked !== NO_NODE) {
-      const move = this.moves.queryPeer(node, code, this.codes[asked]!)
+    const peer = locals.nextPeer[code]!
+    if (peer !== NO_NODE) {
+      const move = this.moves.queryPeer(node, code, this.codes[peer]!)
       this.#apply(node, code, move.code, move.notify)
-      visit('ask', node, asked)
+      visit('ask', node, peer)
     } else if (this.network === 'queue' || this.inboxOf(node) === 0) {
       const head = locals.head[code]!
       const move = this.moves.stabilize(node, code, head === NO_NODE ? 0 : this.codes[head]!)
@@ -165,16 +165,16 @@ export class RingModel {
   #apply(node: number, before: number, after: number, notify: number): void {
     const inbox = this.inbox
     this.codes[node] = after
-    const told = notify === NO_NODE || notify === node ? 0 : this.codes[notify]!
-    if (told !== 0) {
+    const notified = notify === NO_NODE || notify === node ? 0 : this.codes[notify]!
+    if (notified !== 0) {
       if (this.network === 'slot') {
-        this.codes[notify] = this.moves.idle(notify, told)
+        this.codes[notify] = this.moves.idle(notify, notified)
         this.inbox &= ~this.#row(notify)
       }
       this.inbox |= this.#bit(notify, node)
     }
     this.#packNow()
-    if (told !== 0) this.codes[notify] = told
+    if (notified !== 0) this.codes[notify] = notified
     this.codes[node] = before
     this.inbox = inbox
   }

@@ -171,26 +171,26 @@ export class Block implements BlockPiece {
   }
 
   open(): OpenedBlock {
-    return { ...parse(this.#plain(this.#body).toString('utf8')), rpcs: this.calls() }
+    return { ...parse(this.#unpacked(this.#body).toString('utf8')), rpcs: this.calls() }
   }
 
   calls(): RpcColumns | null {
-    return this.#packedCalls === null ? null : columnsFromBytes(this.#plain(this.#packedCalls))
+    return this.#packedCalls === null ? null : columnsFromBytes(this.#unpacked(this.#packedCalls))
   }
 
   async callsLater(): Promise<RpcColumns | null> {
-    return this.#packedCalls === null ? null : columnsFromBytes(await this.#plainLater(this.#packedCalls))
+    return this.#packedCalls === null ? null : columnsFromBytes(await this.#unpackedLater(this.#packedCalls))
   }
 
   async mentions(part: string): Promise<boolean> {
-    return (await this.#plainLater(this.#body)).includes(part)
+    return (await this.#unpackedLater(this.#body)).includes(part)
   }
 
-  #plain(bytes: Buffer): Buffer {
+  #unpacked(bytes: Buffer): Buffer {
     return this.#isPacked ? unpack(bytes) : bytes
   }
 
-  async #plainLater(bytes: Buffer): Promise<Buffer> {
+  async #unpackedLater(bytes: Buffer): Promise<Buffer> {
     return this.#isPacked ? unpackLater(bytes) : bytes
   }
 
@@ -199,8 +199,8 @@ export class Block implements BlockPiece {
     if (this.detail === 'coarse') return this
     const { checkpoint, batches } = this.open()
     const detail = this.detail === 'whole' ? 'quiet' : 'coarse'
-    const kept = batches.map((batch) => (detail === 'quiet' ? withoutTraffic(batch) : eventsOnly(batch)))
-    return Block.of(this.bounds, detail, Buffer.from(JSON.stringify({ checkpoint, batches: kept })), null)
+    const thinned = batches.map((batch) => (detail === 'quiet' ? withoutTraffic(batch) : eventsOnly(batch)))
+    return Block.of(this.bounds, detail, Buffer.from(JSON.stringify({ checkpoint, batches: thinned })), null)
   }
 }
 
@@ -211,25 +211,25 @@ function parse(text: string): { checkpoint: LabState; batches: Batch[] } {
 const isNoCall = (event: Recorded): boolean => event.type !== 'rpc' || event.rpc === undefined
 const withoutCalls = (batch: Batch): Batch => ({ ...batch, events: batch.events.filter(isNoCall) })
 
-const isStory = (event: Recorded<LabEvent>): boolean => !TRAFFIC_TYPES.has(event.type)
-const withoutTraffic = (batch: Batch): Batch => ({ ...batch, events: batch.events.filter(isStory) })
+const isNotTraffic = (event: Recorded<LabEvent>): boolean => !TRAFFIC_TYPES.has(event.type)
+const withoutTraffic = (batch: Batch): Batch => ({ ...batch, events: batch.events.filter(isNotTraffic) })
 
 function eventsOnly({ kind, firstSeq, lastSeq, atMs, events, droppedPulses, rpcs }: Batch): Batch {
   const changes = { nodes: [], removedNodes: [], transfers: [], tasks: [] }
-  return { kind, firstSeq, lastSeq, atMs, events: events.filter(isStory), droppedPulses, rpcs, ...changes }
+  return { kind, firstSeq, lastSeq, atMs, events: events.filter(isNotTraffic), droppedPulses, rpcs, ...changes }
 }
 
 /** The batches of an opened block, with their RPC events restored from the columns. */
 export function wholeBatches({ batches, rpcs }: OpenedBlock): Batch[] {
   if (rpcs === null) return batches
-  const told: Recorded<LabEvent>[] = []
-  for (let row = 0; row < rpcs.seq.length; row++) if (rpcs.seq[row] !== 0) told.push(rpcEventAt(rpcs, row))
-  told.sort((a, b) => a.seq - b.seq)
+  const rpcEvents: Recorded<LabEvent>[] = []
+  for (let row = 0; row < rpcs.seq.length; row++) if (rpcs.seq[row] !== 0) rpcEvents.push(rpcEventAt(rpcs, row))
+  rpcEvents.sort((a, b) => a.seq - b.seq)
   let next = 0
   return batches.map((batch) => {
     const from = next
-    while (next < told.length && (told[next] as Recorded).seq <= batch.lastSeq) next++
+    while (next < rpcEvents.length && (rpcEvents[next] as Recorded).seq <= batch.lastSeq) next++
     if (next === from) return batch
-    return { ...batch, events: [...batch.events, ...told.slice(from, next)].sort((a, b) => a.seq - b.seq) }
+    return { ...batch, events: [...batch.events, ...rpcEvents.slice(from, next)].sort((a, b) => a.seq - b.seq) }
   })
 }

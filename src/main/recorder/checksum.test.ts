@@ -10,15 +10,15 @@ import { readSnapshot } from './snapshot'
 const docs = readFileSync(new URL('../../../docs/snapshot.md', import.meta.url), 'utf8')
 const document = JSON.parse(/```json\n([^]*?)```/.exec(docs)![1]!) as Snapshot
 
-test('a document says that it was changed, and not that it was laid out anew', async () => {
+test('the checksum detects a change, but survives reformatting', async () => {
   const summed = await withSum(document)
   expect(changeOf(JSON.parse(JSON.stringify(summed)))).toBeUndefined()
   expect(changeOf(JSON.parse(JSON.stringify(summed, null, 2)))).toBeUndefined()
   expect(changeOf(document)).toBeUndefined()
-  expect(changeOf({ ...summed, writer: 'somebody' })).toMatch(/^document is not as it was written/)
+  expect(changeOf({ ...summed, writer: 'somebody' })).toMatch(/^document checksum does not match/)
 })
 
-test('wherever a bit flips, the document is refused, or says so, or is what it was', async () => {
+test('after any bit flip, the document is rejected, reported as changed, or unchanged', async () => {
   const bytes = Buffer.from(JSON.stringify(await withSum(document)))
   const silent: string[] = []
   for (let at = 0; at < bytes.length; at++) {

@@ -7,7 +7,7 @@ import { jsonParts } from '../../shared/formats/json-parts'
 import type { Snapshot } from '../../shared/formats/snapshot'
 import { paced } from '../util/pace'
 
-const CHANGED = 'document is not as it was written: its checksum does not fit; it was edited by hand, or is damaged'
+const CHANGED = 'document checksum does not match: the file was edited or is damaged'
 
 /** Adds the checksum to a document, yielding to the event loop while it hashes. */
 export async function withSum(document: Snapshot): Promise<Snapshot> {

@@ -18,10 +18,10 @@ interface Line {
 const BODY_BYTES = 3 * 128 * 1024
 
 /** The line for a span, in parts and without the newline. */
-export async function keysLineOf(stretch: KeySpan): Promise<string[]> {
-  const { fromMs, toMs } = stretch
+export async function keysLineOf(span: KeySpan): Promise<string[]> {
+  const { fromMs, toMs } = span
   const keys = { version: VERSION, fromMs, toMs }
-  const packed = await packParts(jsonParts(stretch))
+  const packed = await packParts(jsonParts(span))
   const pace = new Pacer()
   const sum = beginSum(keys)
   const parts = [`{"keys":${JSON.stringify(keys)},"body":"`]
@@ -57,19 +57,19 @@ export function packedKeysOf(text: string): PackedKeys {
   // A newer line may have other fields.
   if (typeof keys?.version === 'number' && keys.version > VERSION)
     throw new Error(`keys version not supported: ${keys.version} (this lab reads up to ${VERSION})`)
-  if (typeof keys?.version !== 'number' || typeof body !== 'string') throw new Error('keys are damaged: not a stretch')
-  if (line.sum !== sumOf(line)) throw new Error('keys are damaged: their checksum does not fit')
+  if (typeof keys?.version !== 'number' || typeof body !== 'string') throw new Error('keys are damaged: not a span')
+  if (line.sum !== sumOf(line)) throw new Error('keys are damaged: their checksum does not match')
   const packed = Buffer.from(body, 'base64')
   const written = unpack(packed)
-  const stretch: unknown = JSON.parse(written.toString('utf8'))
-  check(stretch)
-  const apart = written.length > LONG_BYTES ? inPieces(stretch) : null
+  const span: unknown = JSON.parse(written.toString('utf8'))
+  check(span)
+  const apart = written.length > LONG_BYTES ? inPieces(span) : null
   return apart === null ? [packed] : [apart.rest, ...apart.pieces].map((part) => packNow(JSON.stringify(part)))
 }
 
 /** The file is untrusted, so check that every index refers to an existing entry. */
-function check(stretch: unknown): void {
-  const parsed = keySpanSchema.safeParse(stretch)
+function check(span: unknown): void {
+  const parsed = keySpanSchema.safeParse(span)
   if (!parsed.success) throw new Error(`keys are malformed: ${parsed.error.issues[0]?.path.join('.') ?? ''}`)
   const { nodes, records, held, changes } = parsed.data
   const isKnown = (node: number, record: number): boolean => node < nodes.length && record < records.length
@@ -81,7 +81,7 @@ function check(stretch: unknown): void {
 export async function spanIn([first, ...pieces]: PackedKeys): Promise<KeySpan> {
   const read = async (packed: Uint8Array | undefined): Promise<unknown> =>
     JSON.parse((await unpackLater(packed ?? new Uint8Array())).toString('utf8'))
-  const stretch = await read(first)
-  for (const piece of pieces) addPiece(stretch, (await read(piece)) as Piece)
-  return stretch as KeySpan
+  const span = await read(first)
+  for (const piece of pieces) addPiece(span, (await read(piece)) as Piece)
+  return span as KeySpan
 }

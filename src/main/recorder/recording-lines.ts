@@ -15,7 +15,7 @@ const MAX_READ_BYTES = 128 * 1024 * 1024
 const DETAILS: readonly Detail[] = ['whole', 'quiet', 'coarse']
 const LINE_VERSION = 1
 /** How many errors are listed. Further ones are only counted. */
-const TOLD_FLAWS = 5
+const MAX_LISTED_ERRORS = 5
 /** How much later than the last batch of its recording a document may have been written. */
 const DOCUMENT_LATER_MS = 1000
 
@@ -92,7 +92,7 @@ export function readLines(
   const last = blocks.at(-1)?.bounds
   // A file that was truncated between two lines has no damaged line.
   if (flaws.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
-    reader.reportError(`record is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
+    reader.reportError(`recording is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
   return reader.read
 }
 
@@ -103,42 +103,42 @@ export class LineReader {
   #lastSeq = -1
   #isFull = false
   /** The number of errors that were counted but not listed. */
-  #untold = 0
+  #unlisted = 0
 
   /** Reads the lines of a text. `prefix` identifies the text in error messages. */
-  take(text: string, { firstLine = 1, place = '' }: { firstLine?: number; place?: string } = {}): void {
+  take(text: string, { firstLine = 1, prefix = '' }: { firstLine?: number; prefix?: string } = {}): void {
     let number = firstLine
     for (const line of eachLine(text)) {
       if (this.#isFull) return
-      if (line.startsWith(KEYS_START)) this.try(`${place}line ${number}`, () => this.#addKeys(packedKeysOf(line)))
-      else if (line.trim() !== '') this.try(`${place}line ${number}`, () => this.add(partsOf(line)))
+      if (line.startsWith(KEYS_START)) this.try(`${prefix}line ${number}`, () => this.#addKeys(packedKeysOf(line)))
+      else if (line.trim() !== '') this.try(`${prefix}line ${number}`, () => this.add(partsOf(line)))
       number++
     }
   }
 
   /** Runs `take`, and reports any error at `location`. */
-  try(place: string, take: () => void): void {
+  try(location: string, take: () => void): void {
     try {
       take()
     } catch (cause) {
-      this.reportError(`${place}: ${(cause as Error).message}`)
+      this.reportError(`${location}: ${(cause as Error).message}`)
     }
   }
 
   /** Reports an unreadable part. The list is capped, because a file may consist entirely of errors. */
-  reportError(sentence: string): void {
+  reportError(message: string): void {
     const { flaws } = this.read
-    if (flaws.length < TOLD_FLAWS) return void flaws.push(sentence)
-    if (this.#untold++ > 0) flaws.pop()
-    flaws.push(`and ${this.#untold} more`)
+    if (flaws.length < MAX_LISTED_ERRORS) return void flaws.push(message)
+    if (this.#unlisted++ > 0) flaws.pop()
+    flaws.push(`and ${this.#unlisted} more`)
   }
 
   #addKeys(packed: PackedKeys): void {
-    if (this.#hasRoom(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
-    else this.reportError(`record is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
+    if (this.#reserve(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
+    else this.reportError(`recording is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
   }
 
-  #hasRoom(bytes: number): boolean {
+  #reserve(bytes: number): boolean {
     this.#bytes += bytes
     this.#isFull = this.#bytes > MAX_READ_BYTES
     return !this.#isFull
@@ -148,11 +148,11 @@ export class LineReader {
   add(parts: BlockParts): void {
     const { fromMs, afterSeq, lastSeq } = parts.bounds
     const { blocks } = this.read
-    if (!this.#hasRoom(parts.body.length + (parts.calls?.length ?? 0))) {
-      this.reportError(`record is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
+    if (!this.#reserve(parts.body.length + (parts.calls?.length ?? 0))) {
+      this.reportError(`recording is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
       return
     }
-    if (afterSeq < this.#lastSeq) throw new Error(`block begins before the one before it ended: event ${afterSeq}`)
+    if (afterSeq < this.#lastSeq) throw new Error(`block overlaps the previous one: event ${afterSeq}`)
     this.#lastSeq = lastSeq
     blocks.push(parts)
   }
@@ -180,7 +180,7 @@ function partsOf(text: string): BlockParts {
     throw new Error(`block version not supported: ${given} (this lab reads up to ${LINE_VERSION})`)
   if (!isLine(line)) throw new Error(`not a block: ${quoted(text.slice(0, 40))}`)
   const { fromMs, toMs, afterSeq, lastSeq, detail } = line.block
-  if (line.sum !== sumOf(line)) throw new Error('block is damaged: its checksum does not fit')
+  if (line.sum !== sumOf(line)) throw new Error('block is damaged: its checksum does not match')
   const bounds = { fromMs, toMs, afterSeq, lastSeq }
   const body = Buffer.from(line.body, 'base64')
   const calls = line.calls === null ? null : Buffer.from(line.calls, 'base64')

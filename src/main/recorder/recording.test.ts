@@ -7,7 +7,7 @@ import { Recording } from './recording'
 
 const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
 
-/** Batch number `n`: one node changes, one call ends and is told, one is not told. */
+/** Batch `n`: one node changes, and two calls end, only one of them with an event. */
 function batch(n: number, log: RpcLog): { batch: Batch; calls: RpcColumns | undefined } {
   const call = (method: string) =>
     ({
@@ -53,74 +53,79 @@ function batch(n: number, log: RpcLog): { batch: Batch; calls: RpcColumns | unde
 }
 
 function filled(count: number, options: ConstructorParameters<typeof Recording>[1]): Recording {
-  const record = new Recording(EMPTY, options)
-  for (const { batch: one, calls } of told(count)) record.append(one, calls === undefined ? [] : [calls])
-  return record
+  const recording = new Recording(EMPTY, options)
+  for (const { batch: one, calls } of batchesOf(count)) recording.append(one, calls === undefined ? [] : [calls])
+  return recording
 }
 
 /** The first `count` batches. */
-function told(count: number): ReturnType<typeof batch>[] {
+function batchesOf(count: number): ReturnType<typeof batch>[] {
   const log = new RpcLog()
   return Array.from({ length: count }, (_, i) => batch(i + 1, log))
 }
 
 test.each([1, 7, 50, 99, 100])('batch %i of many blocks is the moment at its time and at its events', async (n) => {
-  const record = filled(100, { blockMs: 700 })
-  await record.settled()
-  for (const moment of [record.at(n * 100), record.at(n * 100 + 99), record.atSeq(2 * n), record.atSeq(2 * n - 1)]) {
+  const recording = filled(100, { blockMs: 700 })
+  await recording.settled()
+  for (const moment of [
+    recording.at(n * 100),
+    recording.at(n * 100 + 99),
+    recording.atSeq(2 * n),
+    recording.atSeq(2 * n - 1)
+  ]) {
     expect(moment.detail).toBe('whole')
     expect(moment.state).toMatchObject({ keys: n, seq: 2 * n, atMs: n * 100 })
     expect(moment.state.nodes.find(({ id }) => id === `${n % 3}`)?.keys).toBe(n)
   }
 })
 
-test('before its first batch the record shows the state that it began with', () => {
+test('before its first batch the recording shows its initial state', () => {
   expect(filled(3, {}).at(50).state.keys).toBe(0)
   expect(new Recording(EMPTY).at(0).state).toBe(EMPTY)
 })
 
-test('batches come back as they were told, their calls in their places', async () => {
-  const record = filled(40, { blockMs: 700 })
-  await record.settled()
-  expect(record.batches(1200, 2900, 100)).toEqual(
-    told(29)
+test('batches are restored as they were appended, including their RPC events', async () => {
+  const recording = filled(40, { blockMs: 700 })
+  await recording.settled()
+  expect(recording.batches(1200, 2900, 100)).toEqual(
+    batchesOf(29)
       .slice(12)
       .map((one) => one.batch)
   )
-  expect(record.batches(1200, 2900, 3)).toHaveLength(3)
+  expect(recording.batches(1200, 2900, 3)).toHaveLength(3)
 })
 
 test('the log is paged backwards over blocks', async () => {
-  const record = filled(40, { blockMs: 700 })
-  await record.settled()
-  const { events, oldestSeq } = record.page(31, 20)
+  const recording = filled(40, { blockMs: 700 })
+  await recording.settled()
+  const { events, oldestSeq } = recording.page(31, 20)
   expect(events.map(({ seq }) => seq)).toEqual(Array.from({ length: 20 }, (_, i) => 11 + i))
   expect(oldestSeq).toBe(1)
-  expect(record.page(Infinity, 1000).events).toHaveLength(80)
+  expect(recording.page(Infinity, 1000).events).toHaveLength(80)
 })
 
-test('every call is kept, told or not', async () => {
-  const record = filled(40, { blockMs: 700 })
-  await record.settled()
-  const calls = record.calls(1000, 2000, 1000)
+test('every call is retained, with or without an event', async () => {
+  const recording = filled(40, { blockMs: 700 })
+  await recording.settled()
+  const calls = recording.calls(1000, 2000, 1000)
   expect(calls.reduce((sum, { rows }) => sum + rows.length, 0)).toBe(20)
-  expect(record.calls(0, 4000, 5).flatMap(({ rows }) => rows)).toHaveLength(5)
+  expect(recording.calls(0, 4000, 5).flatMap(({ rows }) => rows)).toHaveLength(5)
 })
 
-test('over its budget the record loses calls first, then moments, then its oldest stretch; never a story in between', async () => {
-  const record = filled(400, { blockMs: 700, budgetBytes: 12_000 })
-  await record.settled()
-  const { stretches, bytes, fromMs } = record.info
+test('over budget, a recording drops calls, then moments, then its oldest span, but never events in between', async () => {
+  const recording = filled(400, { blockMs: 700, budgetBytes: 12_000 })
+  await recording.settled()
+  const { stretches, bytes, fromMs } = recording.info
   expect(bytes).toBeLessThan(20_000)
   expect(stretches.at(-1)?.detail).toBe('whole')
   expect(stretches.some(({ detail }) => detail !== 'whole')).toBe(true)
-  expect(record.at(40_000).state.keys).toBe(400)
-  // What is left of a coarse stretch is the state at its start, and all of its events.
-  const coarse = record.at(fromMs)
+  expect(recording.at(40_000).state.keys).toBe(400)
+  // A coarse span retains its checkpoint and all of its events.
+  const coarse = recording.at(fromMs)
   expect(coarse.state.atMs).toBe(fromMs)
-  const { events } = record.page(Infinity, 10_000)
-  const stories = events.filter((event) => event.type === 'user').map(({ seq }) => seq)
-  expect(stories).toEqual(Array.from({ length: stories.length }, (_, i) => 2 * (400 - stories.length + i) + 1))
+  const { events } = recording.page(Infinity, 10_000)
+  const retained = events.filter((event) => event.type === 'user').map(({ seq }) => seq)
+  expect(retained).toEqual(Array.from({ length: retained.length }, (_, i) => 2 * (400 - retained.length + i) + 1))
 })
 
 test('a flipped bit is found when the block is opened', async () => {
@@ -130,12 +135,12 @@ test('a flipped bit is found when the block is opened', async () => {
   expect(() => unpack(packed)).toThrow(/data|check|distance|code|length/)
 })
 
-test('calls of another host, whose rows begin anew, begin a block of their own', () => {
-  const record = filled(3, {})
+test('calls of a new host, whose numbering restarts, start a new block', () => {
+  const recording = filled(3, {})
   const { batch: one, calls } = batch(4, new RpcLog())
-  record.append(one, calls === undefined ? [] : [calls])
+  recording.append(one, calls === undefined ? [] : [calls])
   expect(
-    record.batches(0, 400, 10).map(({ events }) => events.map((event) => event.type === 'rpc' && event.rpc))
+    recording.batches(0, 400, 10).map(({ events }) => events.map((event) => event.type === 'rpc' && event.rpc))
   ).toEqual([
     [false, 2],
     [false, 4],

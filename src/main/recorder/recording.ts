@@ -44,7 +44,7 @@ export class Recording {
   /** The size of the finished blocks when last counted. */
   #bytes = 0
   #rpcs = 0
-  readonly #written: TimelineWriter
+  readonly #timeline: TimelineWriter
   /** Number of the next call. */
   #nextCall = 1
   /** The thinning in progress. Blocks are thinned one at a time, in the background. */
@@ -59,7 +59,7 @@ export class Recording {
   constructor(state: LabState, options: RecordingOptions = {}) {
     this.#options = { ...DEFAULTS, ...options }
     this.#state = state
-    this.#written = new TimelineWriter(state.load)
+    this.#timeline = new TimelineWriter(state.load)
   }
 
   /** Restores a recording from blocks; it ends with the last one. Throws if there are none. */
@@ -68,14 +68,14 @@ export class Recording {
       Block.ofPacked(bounds, detail, viewOf(body), calls === null ? null : viewOf(calls))
     )
     const [first] = blocks
-    if (first === undefined) throw new Error('record has no block')
-    const record = new Recording(first.open().checkpoint)
-    record.#blocks = blocks
-    record.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
-    record.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    for (const { tape } of parts) record.#written.join(tape)
-    record.#state = record.at(Infinity).state
-    return record
+    if (first === undefined) throw new Error('recording has no block')
+    const recording = new Recording(first.open().checkpoint)
+    recording.#blocks = blocks
+    recording.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
+    recording.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
+    for (const { tape } of parts) recording.#timeline.join(tape)
+    recording.#state = recording.at(Infinity).state
+    return recording
   }
 
   /** The compressed blocks that overlap [fromMs, toMs], including the one being written. */
@@ -121,7 +121,7 @@ export class Recording {
     const text = this.#writer.append(batch, calls)
     this.#sink?.add(text, calls)
     this.#state = foldBatch(this.#state, batch)
-    this.#written.add(batch)
+    this.#timeline.add(batch)
     for (const columns of calls) this.#rpcs += columns.atMs.length
   }
 
@@ -167,21 +167,21 @@ export class Recording {
 
   /** The timeline, with the last `events` events. */
   tape(events: number): Tape {
-    return this.#written.tape(events)
+    return this.#timeline.tape(events)
   }
 
   get info(): RecordingInfo {
     const state = this.#state
     const writer = this.#writer
-    const stretches = this.#stretches
+    const spans = this.#spans
     const bytes = this.#bytes + (writer?.size ?? 0)
-    const fromMs = stretches[0]?.fromMs ?? state.atMs
+    const fromMs = spans[0]?.fromMs ?? state.atMs
     const fromSeq = this.#pieces[0]?.bounds.afterSeq ?? state.seq
-    return { fromMs, toMs: state.atMs, fromSeq, toSeq: state.seq, bytes, rpcs: this.#rpcs, stretches }
+    return { fromMs, toMs: state.atMs, fromSeq, toSeq: state.seq, bytes, rpcs: this.#rpcs, stretches: spans }
   }
 
   /** The level of detail over time, oldest first. Adjacent blocks with the same detail are merged. */
-  get #stretches(): RecordingSpan[] {
+  get #spans(): RecordingSpan[] {
     const all: RecordingSpan[] = []
     for (const { bounds, detail } of this.#pieces) {
       const { fromMs, toMs } = bounds

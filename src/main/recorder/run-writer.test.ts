@@ -13,7 +13,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, density: [] } as unknown as LabState
 
-/** Batch `n`, with text that does not get smaller by packing. */
+/** Batch `n`, with incompressible text. */
 const batch = (n: number): Batch => ({
   ...{ kind: 'batch', firstSeq: n, lastSeq: n, atMs: n * 100, nodes: [], removedNodes: [], transfers: [], tasks: [] },
   events: [{ type: 'user', action: 'x', text: noise(n), nodes: [], seq: n, atMs: n * 100 }],
@@ -22,16 +22,16 @@ const batch = (n: number): Batch => ({
 const noise = (n: number): string => Array.from({ length: 40 }, (_, i) => Math.sin(n * 100 + i).toString(36)).join('')
 
 async function keep(run: string, count: number): Promise<void> {
-  const record = new Recording(EMPTY, { blockMs: 500 })
+  const recording = new Recording(EMPTY, { blockMs: 500 })
   const refuse = (reason: string): never => {
     throw new Error(reason)
   }
-  await record.keepIn(new RunWriter(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, refuse))
-  for (let n = 1; n <= count; n++) record.append(batch(n))
-  await record.keepIn(null)
+  await recording.keepIn(new RunWriter(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, refuse))
+  for (let n = 1; n <= count; n++) recording.append(batch(n))
+  await recording.keepIn(null)
 }
 
-test('runs stay within their room: the oldest files go, and whoever opens what is left is told', async () => {
+test('runs stay within their limit: the oldest files are deleted, and reading the rest reports that', async () => {
   const [old, other] = [runName(1e12, 1), runName(1e12 + 5, 2)]
   await keep(old, 20)
   expect((await savedRuns(folder)).map(({ run }) => run)).toEqual([old])
@@ -45,7 +45,7 @@ test('runs stay within their room: the oldest files go, and whoever opens what i
   expect(bytes).toBe(runs[0]?.bytes)
   expect(bytes).toBeLessThanOrEqual(60_000)
   expect(bytes).toBeGreaterThan(40_000)
-  const { blocks, flaws } = await readRun(join(folder, other), async (path) => readFileSync(path, 'utf8'))
-  expect(flaws).toEqual([expect.stringMatching(/^what was older made room for newer records: \d+ files$/)])
+  const { blocks, flaws: violations } = await readRun(join(folder, other), async (path) => readFileSync(path, 'utf8'))
+  expect(violations).toEqual([expect.stringMatching(/^older parts were deleted to free space: \d+ files$/)])
   expect(Recording.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 400, seq: 400 })
 })

@@ -10,6 +10,7 @@ import type { LabState } from '../../shared/model'
 import type { SavedRunInfo } from '../../shared/recording/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import { messageOf } from '../../shared/util/errors'
+import { plural } from '../../shared/util/words'
 import type { Batch } from '../../shared/api/stream'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
@@ -44,11 +45,11 @@ const fileName = (number: number, ending: 'blocks' | 'open' | 'keys'): string =>
 export class RunWriter implements RecordingSink {
   readonly #parent: string
   readonly #folder: string
-  readonly #bounds: RetentionLimits
+  readonly #limits: RetentionLimits
   readonly #onError: (reason: string) => void
   #file = 1
   #fileBytes = 0
-  #isTroubled = false
+  #isFailing = false
   /** The number of the current block, and its lines that wait to be written. */
   #open = 0
   #waiting: string[] = []
@@ -61,7 +62,7 @@ export class RunWriter implements RecordingSink {
   constructor(parent: string, run: string, bounds: RetentionLimits, onError: (reason: string) => void) {
     this.#parent = parent
     this.#folder = join(parent, run)
-    this.#bounds = bounds
+    this.#limits = bounds
     this.#onError = onError
   }
 
@@ -79,29 +80,29 @@ export class RunWriter implements RecordingSink {
 
   end(begun: number | null, line: string): Promise<void> {
     this.#flush()
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const text = `${line}\n`
-      if (this.#fileBytes > 0 && this.#fileBytes + text.length > this.#bounds.fileBytes) {
+      if (this.#fileBytes > 0 && this.#fileBytes + text.length > this.#limits.fileBytes) {
         this.#file++
         this.#fileBytes = 0
       }
       await this.#append(fileName(this.#file, 'blocks'), text)
       this.#fileBytes += text.length
       if (begun !== null) await rm(join(this.#folder, fileName(begun, 'open')), { force: true })
-      await makeRoom(this.#parent, this.#bounds.mostBytes)
+      await freeSpace(this.#parent, this.#limits.mostBytes)
     })
   }
 
   /** Whether the next key span must list all held replicas, so that it can start a self-contained file. */
   get wantsHeld(): boolean {
     return (
-      this.#keysBytes === 0 || this.#keysBytes - this.#heldBytes > Math.max(this.#bounds.fileBytes, this.#heldBytes)
+      this.#keysBytes === 0 || this.#keysBytes - this.#heldBytes > Math.max(this.#limits.fileBytes, this.#heldBytes)
     )
   }
 
   /** Writes a key span, given as the parts of its line. */
   addKeys(line: readonly string[], isHeld: boolean): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const bytes = line.reduce((sum, part) => sum + part.length, 1)
       if (isHeld) {
         this.#keysFile++
@@ -110,21 +111,21 @@ export class RunWriter implements RecordingSink {
       }
       await this.#append(fileName(this.#keysFile, 'keys'), [...line, '\n'])
       this.#keysBytes += bytes
-      await makeRoom(this.#parent, this.#bounds.mostBytes)
+      await freeSpace(this.#parent, this.#limits.mostBytes)
     })
   }
 
   /** Lines that arrive during a write are batched into the next one. */
   #write(line: string): void {
     this.#waiting.push(line)
-    if (this.#waiting.length === 1) void this.#inTurn(() => this.#appendWaiting(this.#open))
+    if (this.#waiting.length === 1) void this.#enqueue(() => this.#appendWaiting(this.#open))
   }
 
   /** Queues the waiting lines for the current block, to which they belong. */
   #flush(): void {
     const open = this.#open
     const lines = this.#take()
-    if (lines !== '') void this.#inTurn(() => this.#append(fileName(open, 'open'), lines))
+    if (lines !== '') void this.#enqueue(() => this.#append(fileName(open, 'open'), lines))
   }
 
   async #appendWaiting(open: number): Promise<void> {
@@ -144,15 +145,15 @@ export class RunWriter implements RecordingSink {
     await writeFile(join(this.#folder, name), text, { flag: 'a', mode: 0o600 })
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#writing = this.#writing.then(work).then(
-      () => void (this.#isTroubled = false),
+      () => void (this.#isFailing = false),
       (cause: unknown) => {
         // Start a new file, so that a partial write does not corrupt what follows.
         this.#file++
         this.#fileBytes = this.#keysBytes = 0
-        if (!this.#isTroubled) this.#onError(messageOf(cause))
-        this.#isTroubled = true
+        if (!this.#isFailing) this.#onError(messageOf(cause))
+        this.#isFailing = true
       }
     )
     return this.#writing
@@ -165,7 +166,7 @@ function sumOf(text: string, calls: readonly string[]): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-interface JsonSettingsFile {
+interface RunFile {
   path: string
   run: string
   name: string
@@ -175,20 +176,20 @@ interface JsonSettingsFile {
 }
 
 /** The files of all runs: oldest run first, and by modification time within a run. */
-async function filesIn(parent: string): Promise<JsonSettingsFile[]> {
-  const files: JsonSettingsFile[] = []
+async function filesIn(parent: string): Promise<RunFile[]> {
+  const files: RunFile[] = []
   for (const run of (await namesIn(parent)).filter(isRun)) {
-    const own: JsonSettingsFile[] = []
+    const ofRun: RunFile[] = []
     for (const name of await namesIn(join(parent, run))) {
       if (![BLOCKS, OPEN, KEYS].some((kind) => kind.test(name))) continue
       const path = join(parent, run, name)
       const stats = await stat(path).catch(() => null)
-      if (stats !== null) own.push({ path, run, name, bytes: stats.size, atMs: stats.mtimeMs })
+      if (stats !== null) ofRun.push({ path, run, name, bytes: stats.size, atMs: stats.mtimeMs })
     }
     // The last key file applies to everything after it, so it counts as the newest.
-    const keys = own.filter(({ name }) => KEYS.test(name)).at(-1)
-    if (keys !== undefined) keys.atMs = Math.max(...own.map(({ atMs }) => atMs))
-    files.push(...own.sort((a, b) => a.atMs - b.atMs))
+    const keys = ofRun.filter(({ name }) => KEYS.test(name)).at(-1)
+    if (keys !== undefined) keys.atMs = Math.max(...ofRun.map(({ atMs }) => atMs))
+    files.push(...ofRun.sort((a, b) => a.atMs - b.atMs))
   }
   return files
 }
@@ -203,7 +204,7 @@ async function namesIn(folder: string): Promise<string[]> {
   }
 }
 
-async function makeRoom(parent: string, mostBytes: number): Promise<void> {
+async function freeSpace(parent: string, mostBytes: number): Promise<void> {
   const files = await filesIn(parent)
   let bytes = files.reduce((sum, file) => sum + file.bytes, 0)
   for (const [i, file] of files.entries()) {
@@ -245,10 +246,10 @@ export async function readRun(folder: string, readText: (path: string) => Promis
   for (const name of [...names.filter((one) => KEYS.test(one)), ...blocks]) {
     const text = await readText(join(folder, name)).catch((cause: Error) => cause)
     if (text instanceof Error) reader.reportError(`${name}: ${text.message}`)
-    else reader.take(text, { place: `${name} ` })
+    else reader.take(text, { prefix: `${name} ` })
   }
   const first = Number(BLOCKS.exec(blocks[0] ?? '')?.[1] ?? 1)
-  if (first > 1) reader.read.flaws.unshift(`what was older made room for newer records: ${first - 1} files`)
+  if (first > 1) reader.read.flaws.unshift(`older parts were deleted to free space: ${plural(first - 1, 'file')}`)
   for (const name of names.filter((one) => OPEN.test(one))) {
     const read = await readText(join(folder, name))
       .then(openBlock)
@@ -269,11 +270,11 @@ async function openBlock(text: string): Promise<{ parts: BlockParts; error: stri
   const head = lineIn<{ state: LabState }>(lines[0] as string, 'state')
   if (head === null) throw new Error('line 1: beginning is cut off or damaged')
   const writer = new BlockWriter(head.state)
-  let flaw: string | null = null
-  for (let at = 1; at < lines.length && flaw === null; at++) {
+  let error: string | null = null
+  for (let at = 1; at < lines.length && error === null; at++) {
     if (lines[at] === '') continue
     const line = lineIn<{ batch: Batch; calls: string[] }>(lines[at] as string, 'batch')
-    if (line === null) flaw = `line ${at + 1}: batch is cut off or damaged`
+    if (line === null) error = `line ${at + 1}: batch is cut off or damaged`
     else
       writer.append(
         line.batch,
@@ -284,7 +285,7 @@ async function openBlock(text: string): Promise<{ parts: BlockParts; error: stri
   const tape = tapeOf(head.state.load, writer.open().batches)
   const block = writer.close()
   await block.packed
-  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, error: flaw }
+  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, error }
 }
 
 /** Parses a line; null if it is malformed or its checksum does not match. */

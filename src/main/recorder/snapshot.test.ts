@@ -54,7 +54,7 @@ test('a document comes back as it was written', () => {
 
 type Fields = Record<string, unknown>
 
-/** A document of which any field may be spoilt. */
+/** A document in which any field may be corrupted. */
 interface Loose {
   settings: Fields
   nodes: Fields[]
@@ -63,16 +63,16 @@ interface Loose {
   clock: Fields
 }
 
-/** Changes a document, or gives another one instead. */
+/** Changes a document, or returns a replacement. */
 type Spoil = (document: Loose) => unknown
 
-/** Spoils the one key. */
+/** Corrupts the only key. */
 const key =
   (fields: Fields): Spoil =>
   ({ keys }) =>
     void Object.assign(keys[0]!, fields)
 
-const flaws: [name: string, spoil: Spoil, message: string | RegExp][] = [
+const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
   ['an array', () => [], 'snapshot is not an object: []'],
   ['another format', (d) => ({ ...d, format: 'zip' }), 'snapshot format is not torus-lab-snapshot: "zip"'],
   ['no format', (d) => ({ ...d, format: undefined }), 'snapshot format is not torus-lab-snapshot: null'],
@@ -131,7 +131,7 @@ const flaws: [name: string, spoil: Spoil, message: string | RegExp][] = [
   ['an end beyond all dates', key({ expiresAt: 8.64e15 + 2 }), /snapshot keys.0.expiresAt: .*: 8640000000000002$/],
   ['an end between two milliseconds', key({ expiresAt: 1.5 }), /snapshot keys.0.expiresAt: .*: 1.5$/],
   ['a version that is none', key({ version: 'first' }), 'snapshot keys.0.version: not a version: "first"'],
-  ['a holder twice', key({ holders: [A, A] }), 'snapshot keys.0.holders: a node comes twice'],
+  ['a holder twice', key({ holders: [A, A] }), 'snapshot keys.0.holders: duplicate node'],
   [
     'fingers beyond the circle',
     ({ nodes }) => void (nodes[0]!['fingers'] = [{ from: 3, to: 1, node: A }]),
@@ -143,11 +143,11 @@ const flaws: [name: string, spoil: Spoil, message: string | RegExp][] = [
     /snapshot nodes: .*1024.*: \[\{"address".{60,70}…$/
   ],
   ['a time that is none', (d) => ({ ...d, exportedAt: 'soon' }), 'snapshot exportedAt: not a time: "soon"'],
-  ['a stranger', ({ keys }) => void keys[0]!.holders.push(B), `snapshot keys.0.holders: unknown node: ${B}`],
+  ['an unknown holder', ({ keys }) => void keys[0]!.holders.push(B), `snapshot keys.0.holders: unknown node: ${B}`],
   ['a bad end', ({ latency }) => void (latency[0]!['from'] = 'ff'), 'snapshot latency: not an id of 160 bits: ff']
 ]
 
-test.each(flaws)('%s is refused by name', (_name, spoil, message) => {
+test.each(violations)('%s is refused by name', (_name, spoil, message) => {
   const document = JSON.parse(JSON.stringify(snapshot())) as Loose
   const spoilt = spoil(document) ?? document
   expect(() => read(spoilt)).toThrow(SnapshotError)
@@ -182,5 +182,5 @@ test('keys of one id are told apart on a small circle', () => {
   }
   const keys = names.map((name) => ({ ...document.keys[0]!, key: name, id, holders: [other] }))
   const ring = { ...document, settings: { ...document.settings, bits: 1 }, latency: [], nodes: [node], keys }
-  expect(read(ring).keys.map((record) => record.key)).toEqual(names)
+  expect(read(ring).keys.map((recording) => recording.key)).toEqual(names)
 })

@@ -34,7 +34,7 @@ export function buildSnapshot(
   const { bits, successors, stabilizeIntervalMs, replicas = 1 } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
   // A node may hold keys a moment before it first appears in the state.
-  const told = (key: SnapshotRecord): SnapshotRecord =>
+  const withKnownHolders = (key: SnapshotRecord): SnapshotRecord =>
     key.holders.every((holder) => known.has(holder))
       ? key
       : { ...key, holders: key.holders.filter((holder) => known.has(holder)) }
@@ -49,7 +49,7 @@ export function buildSnapshot(
     latency: latencyOf(state.faults),
     health: { level: health.level, sentence: health.sentence, broken: health.broken, lostKeys: health.lostKeys },
     nodes: state.nodes.map(snapshotNode),
-    keys: keys.map(told),
+    keys: keys.map(withKnownHolders),
     events
   }
 }
@@ -146,10 +146,11 @@ function checkKeys({ keys }: Snapshot, nodes: ReadonlySet<Id>, hash: (key: strin
       throw new SnapshotError(`snapshot keys.${i}.id: not the hash of ${quoted(key)}, which is ${right}: ${id}`)
     if (seen.has(key)) throw new SnapshotError(`snapshot keys.${i}.key: duplicate key: ${quoted(key)}`)
     seen.add(key)
-    const stranger = holders.find((holder) => !nodes.has(holder))
-    if (stranger !== undefined) throw new SnapshotError(`snapshot keys.${i}.holders: unknown node: ${stranger}`)
+    const unknownHolder = holders.find((holder) => !nodes.has(holder))
+    if (unknownHolder !== undefined)
+      throw new SnapshotError(`snapshot keys.${i}.holders: unknown node: ${unknownHolder}`)
     if (new Set(holders).size < holders.length)
-      throw new SnapshotError(`snapshot keys.${i}.holders: a node comes twice: ${quoted(holders)}`)
+      throw new SnapshotError(`snapshot keys.${i}.holders: duplicate node: ${quoted(holders)}`)
   })
 }
 

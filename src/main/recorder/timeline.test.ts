@@ -19,7 +19,7 @@ const batch = (atMs: number, rpcs: number, after?: LoadView) =>
     ...(after === undefined ? {} : { load: after })
   }) as never
 
-test('a tape has what was done in each second, whichever blocks its batches are in', () => {
+test('the timeline counts each second, whichever blocks its batches are in', () => {
   const batches = [batch(400, 2, load(5)), batch(900, 1), batch(1100, 4, load(8, 1000)), batch(1200, 1, load(9, 1000))]
   const whole = tapeOf(load(3), batches)
   expect(whole.seconds).toEqual([
@@ -39,6 +39,6 @@ test('a tape has what was done in each second, whichever blocks its batches are 
   expect(joined.tape()).toEqual(whole)
 })
 
-test('a host that counts from the beginning takes nothing away', () => {
+test('a host whose counters restart does not reduce the totals', () => {
   expect(tapeOf(load(100), [batch(10, 0, load(2)), batch(20, 0, load(5))]).seconds[0]?.requests).toBe(3)
 })

@@ -202,9 +202,9 @@ function* callsOf(blocks: Searched): Iterable<RpcColumns> {
 /** Duration statistics for traces of `kind`, from the start of the first call to the end of the last. */
 function durationsOf(blocks: Searched, kind: TraceKind): CallStatistics | null {
   const spans = new Map<number, { fromMs: number; toMs: number }>()
-  let looked = 0
+  let scanned = 0
   for (const columns of callsOf(blocks)) {
-    for (let row = 0; row < columns.trace.length && looked < COMPARED_CALLS; row++, looked++) {
+    for (let row = 0; row < columns.trace.length && scanned < COMPARED_CALLS; row++, scanned++) {
       const { trace, startedMs, tookMs, kind: ownKind } = tracedRpcAt(columns, row)
       if (ownKind !== kind) continue
       const span = spans.get(trace)

@@ -14,7 +14,7 @@ afterEach(() => channel?.port1.close())
 const LONG = { name: 'long', items: Array.from({ length: 100_000 }, (_, i) => `${i}`) }
 const SHORT = { name: 'short', items: [] }
 
-/** Sends messages from one end to the other: what came there, in order, and how many turns others had until the last. */
+/** Sends messages across a port. Returns what arrived, in order, and how many event-loop ticks passed. */
 async function travelled(
   messages: readonly Message[],
   keepsOrder: boolean
@@ -30,7 +30,7 @@ async function travelled(
   return { came, turns }
 }
 
-test('a long message comes whole, and others have their turns while it comes', async () => {
+test('a long message arrives complete, without blocking the event loop', async () => {
   const { came, turns } = await travelled([LONG], false)
   expect(came).toEqual([LONG])
   // One for each piece at least.

@@ -17,17 +17,17 @@ type Part<Message> = { rest: Message } | { piece: Piece } | { isWhole: true } | 
  */
 export class ChunkedPort<Out extends object, In extends object> {
   readonly #port: Port
-  readonly #hear: (message: In) => void
+  readonly #onMessage: (message: In) => void
   readonly #keepsOrder: boolean
-  #coming: In | null = null
+  #incoming: In | null = null
   #sending = 0
   #sent: Promise<void> = Promise.resolve()
   #taken: () => void = () => undefined
 
   /** With `keepsOrder`, a short message waits for any long one before it. */
-  constructor(port: Port, hear: (message: In) => void, keepsOrder: boolean) {
+  constructor(port: Port, onMessage: (message: In) => void, keepsOrder: boolean) {
     this.#port = port
-    this.#hear = hear
+    this.#onMessage = onMessage
     this.#keepsOrder = keepsOrder
     port.on('message', (message) => this.#receive(message as In | Part<In>))
   }
@@ -60,11 +60,11 @@ export class ChunkedPort<Out extends object, In extends object> {
 
   #receive(message: In | Part<In>): void {
     if ('isTaken' in message) this.#taken()
-    else if ('rest' in message) this.#coming = message.rest
+    else if ('rest' in message) this.#incoming = message.rest
     else if ('piece' in message) {
-      addPiece(this.#coming, message.piece)
+      addPiece(this.#incoming, message.piece)
       void turn().then(() => this.#post({ isTaken: true }))
-    } else if ('isWhole' in message) this.#hear(this.#coming as In)
-    else this.#hear(message)
+    } else if ('isWhole' in message) this.#onMessage(this.#incoming as In)
+    else this.#onMessage(message)
   }
 }

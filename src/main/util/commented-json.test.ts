@@ -4,7 +4,7 @@ import { ValidationError, MAX_COMMENTED_CHARS, readBySchema, readCommented } fro
 
 const schema = z.strictObject({ name: z.string(), steps: z.array(z.strictObject({ at: z.number() })) })
 
-const flawsOf = (text: string): string[] => {
+const issuesOf = (text: string): string[] => {
   try {
     readBySchema(schema, text)
     return []
@@ -14,15 +14,15 @@ const flawsOf = (text: string): string[] => {
   }
 }
 
-describe('JSON that people write', () => {
+describe('JSON with comments', () => {
   it('may have comments and trailing commas', () => {
     const text = '// what it is\n{ "name": "a", /* none yet */ "steps": [{ "at": 1, },], }\n'
     expect(readBySchema(schema, text)).toEqual({ name: 'a', steps: [{ at: 1 }] })
   })
 
-  it('is refused with every flaw at its place, in the order of the text', () => {
+  it('is refused with every issue and its position, in text order', () => {
     const text = '{\n  "nam": "a",\n  "steps": [\n    { "at": "soon" },\n    { "at": 2, "wehn": 3 }\n  ]\n}'
-    expect(flawsOf(text)).toEqual([
+    expect(issuesOf(text)).toEqual([
       '1:1 name: missing: string expected',
       '2:3 nam: unknown field: "nam"',
       '4:7 steps.0.at: Invalid input: expected number, received string: "soon"',
@@ -31,10 +31,10 @@ describe('JSON that people write', () => {
     expect(() => readBySchema(schema, text)).toThrow(/^line 1, column 1: name: /)
   })
 
-  it('is refused where it is no JSON, and where a name comes twice', () => {
-    expect(flawsOf('{\n  "name": "a"\n  "steps": []\n}')).toEqual(['3:3 : not JSON: comma expected'])
-    expect(flawsOf('')).toEqual(['1:1 : not JSON: value expected'])
-    expect(flawsOf('{ "name": "a",\n  "name": "b", "steps": [] }')).toEqual([
+  it('is refused if it is invalid or has a duplicate key', () => {
+    expect(issuesOf('{\n  "name": "a"\n  "steps": []\n}')).toEqual(['3:3 : not JSON: comma expected'])
+    expect(issuesOf('')).toEqual(['1:1 : not JSON: value expected'])
+    expect(issuesOf('{ "name": "a",\n  "name": "b", "steps": [] }')).toEqual([
       '2:3 : duplicate name, first on line 1: "name"'
     ])
   })

@@ -25,10 +25,10 @@ export class ValidationError extends TextError {
   override name = 'ValidationError'
   readonly issues: readonly ValidationIssue[]
 
-  constructor(flaws: readonly ValidationIssue[]) {
-    const [first] = flaws
+  constructor(issues: readonly ValidationIssue[]) {
+    const [first] = issues
     super(first === undefined ? 'malformed text' : describeIssue(first))
-    this.issues = flaws
+    this.issues = issues
   }
 }
 
@@ -50,7 +50,7 @@ export function readCommented(given: string): CommentedJson {
   if (given.length > MAX_COMMENTED_CHARS)
     throw new TextError(`text is too long: ${given.length} characters (limit ${MAX_COMMENTED_CHARS})`)
   const text = wholeText(given)
-  const at = (offset: number): TextPosition => placeIn(text, offset)
+  const at = (offset: number): TextPosition => positionIn(text, offset)
   const deep = tooDeep(text)
   if (deep !== null)
     throw new ValidationError([
@@ -79,26 +79,26 @@ export function readCommented(given: string): CommentedJson {
 
 /** Reads JSON with comments and validates it. Throws ValidationError with all issues, in text order. */
 export function readBySchema<T>(schema: z.ZodType<T>, text: string): T {
-  const { value, positionOf: placeOf } = readCommented(text)
+  const { value, positionOf } = readCommented(text)
   const parsed = schema.safeParse(value)
   if (parsed.success) return parsed.data
-  const flaws = parsed.error.issues
-    .flatMap((issue) => flawsOf(issue, value))
+  const issues = parsed.error.issues
+    .flatMap((issue) => issuesOf(issue, value))
     .map(({ path, message }): ValidationIssue => ({
-      ...placeOf(path),
+      ...positionOf(path),
       path: path.map(String).join('.'),
       message: shortened(message)
     }))
-  throw new ValidationError(flaws.sort((a, b) => a.line - b.line || a.column - b.column))
+  throw new ValidationError(issues.sort((a, b) => a.line - b.line || a.column - b.column))
 }
 
-interface Flawed {
+interface PathIssue {
   path: PropertyKey[]
   message: string
 }
 
 /** Reports an unknown key at its own position rather than at the enclosing object. */
-function flawsOf(issue: z.core.$ZodIssue, value: unknown): Flawed[] {
+function issuesOf(issue: z.core.$ZodIssue, value: unknown): PathIssue[] {
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map((name) => ({ path: [...issue.path, name], message: `unknown field: ${quoted(name)}` }))
   const found = issue.path.reduce<unknown>(
@@ -175,7 +175,7 @@ function valueOf(node: Node): unknown {
   return Object.fromEntries(fields)
 }
 
-function placeIn(text: string, offset: number): TextPosition {
+function positionIn(text: string, offset: number): TextPosition {
   const before = text.slice(0, offset)
   const lineStart = Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1
   return { line: lineAt(text, offset), column: offset - lineStart + 1 }

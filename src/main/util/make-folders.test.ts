@@ -13,7 +13,7 @@ it('makes all folders of a path, and leaves those that are there', () => {
   expect(existsSync(join(folder, 'a', 'b', 'c'))).toBe(true)
 })
 
-it('says why there can be no folder', () => {
+it('reports why a folder cannot be created', () => {
   writeFileSync(join(folder, 'file'), '')
   expect(() => makeFolders(join(folder, 'file', 'below'))).toThrow('ENOTDIR')
   expect(() => makeFolders(join(folder, 'file'))).toThrow('EEXIST')

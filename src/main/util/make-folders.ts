@@ -12,7 +12,7 @@ export function makeFolders(folder: string, mode?: number): void {
   try {
     mkdirSync(folder, { mode })
   } catch (cause) {
-    // Somebody else may have made it meanwhile.
+    // Another process may have created it in the meantime.
     if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) throw cause
   }
 }

@@ -16,7 +16,7 @@ test('all items, never more than the limit at once', async () => {
   expect(seen.sort((a, b) => a - b)).toEqual([...Array(50).keys()])
 })
 
-test('after a failure nothing more is begun', async () => {
+test('no item is started after a failure', async () => {
   const begun: number[] = []
   const run = inParallel(Array(50).keys(), 2, async (i) => {
     begun.push(i)

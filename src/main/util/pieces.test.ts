@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { addPiece, inPieces } from './pieces'
 
-test('data with long lists and texts is the same once its pieces are together again', () => {
+test('data with long lists and strings is the same after reassembly', () => {
   const records = Array.from({ length: 5000 }, (_, i) => ({ key: `key-${i}`, value: 'x'.repeat(200), holders: ['a'] }))
   const packed = Array.from({ length: 100 }, (_, i) => `${i}`.padEnd(100_000))
   const text = '€'.repeat(2_000_000)
@@ -12,7 +12,7 @@ test('data with long lists and texts is the same once its pieces are together ag
   expect(pieces.length).toBeGreaterThan(5)
   for (const piece of pieces) addPiece(apart?.rest, piece)
   expect(apart?.rest).toEqual(whole)
-  // Whoever sent it still has it.
+  // The sender's data is unchanged.
   expect(whole.value.records).toHaveLength(5000)
 })
 

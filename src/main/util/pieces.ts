@@ -69,9 +69,9 @@ function weightOf(value: unknown): number {
 /** Adds a piece back to `rest`. Pieces must be added in order. */
 export function addPiece(rest: unknown, { at, items }: Piece): void {
   const name = at.at(-1) as string
-  let place = rest as Record<string, unknown>
-  for (const step of at.slice(0, -1)) place = place[step] as Record<string, unknown>
-  const list = place[name]
-  if (typeof list === 'string') place[name] = list + items.join('')
+  let parent = rest as Record<string, unknown>
+  for (const step of at.slice(0, -1)) parent = parent[step] as Record<string, unknown>
+  const list = parent[name]
+  if (typeof list === 'string') parent[name] = list + items.join('')
   else for (const item of items) (list as unknown[]).push(item)
 }

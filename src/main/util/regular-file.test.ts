@@ -33,7 +33,7 @@ describe.each([
   })
 
   test.runIf(process.platform !== 'win32')(
-    'a pipe, a device and a folder are refused, and waited for by nobody',
+    'a pipe, a device and a folder are refused without blocking',
     async () => {
       const pipe = join(folder, 'pipe')
       rmSync(pipe, { force: true })
@@ -58,7 +58,7 @@ describe.each([
     await expect(read(write(Buffer.from('{}', 'utf16le')), 100)).resolves.toContain('\0')
   })
 
-  test('what is not there is named', async () => {
+  test('a missing file is named', async () => {
     await expect(read(join(folder, 'none'), 1)).rejects.toThrow(`no such file: ${join(folder, 'none')}`)
   })
 })

@@ -25,7 +25,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   ENOTDIR: 'no such file',
   EACCES: 'not allowed to read',
   EPERM: 'not allowed to read',
-  ELOOP: 'links lead in a circle',
+  ELOOP: 'symbolic links form a loop',
   ENAMETOOLONG: 'name is too long'
 }
 

@@ -21,7 +21,7 @@ function openElsewhere(platform: string, times: number): void {
     })
 }
 
-test('a file that somebody reads just now is replaced a moment later on Windows', () => {
+test('on Windows, a file that is being read is replaced a moment later', () => {
   const folder = mkdtempSync(join(tmpdir(), 'whole-'))
   const file = join(folder, 'settings.json')
   openElsewhere('win32', 2)

@@ -1,4 +1,4 @@
-/** Files that are written while the disk is full, or where something else than a file stands. */
+/** Writing files while the disk is full, or to a path that is not a regular file. */
 import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
@@ -62,8 +62,8 @@ describe.skipIf(!hasDisk)('on a full disk', () => {
   })
 })
 
-describe('a file that a person named', () => {
-  test('keeps its rights, and the links that lead to it', () => {
+describe('a file that the user named', () => {
+  test('keeps its permissions and the symbolic links to it', () => {
     const [file, link] = [join(folder, 'file'), join(folder, 'link')]
     writeFileSync(file, 'before')
     chmodSync(file, 0o640)
@@ -89,7 +89,7 @@ describe('a file that a person named', () => {
   })
 })
 
-test('a file that must be new leaves the one that is there', () => {
+test('writeNew leaves an existing file alone', () => {
   const file = join(folder, 'once')
   writeNew(file, 'first', true)
   expect(() => writeNew(file, 'second')).toThrow(`file exists: ${file}`)

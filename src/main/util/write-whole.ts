@@ -41,7 +41,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
  * that is not a regular file is replaced, not written to. Throws FileError and leaves the old file intact.
  */
 export function writeWhole(file: string, text: string): void {
-  telling(file, () => {
+  withFileError(file, () => {
     makeFolders(dirname(file))
     replace(file, Buffer.from(text), (handle) => fchmodSync(handle, 0o600))
   })
@@ -52,20 +52,20 @@ export function writeWhole(file: string, text: string): void {
  * directly to a pipe or device. Throws FileError.
  */
 export function writeNamed(file: string, text: string, { makesFolder = false } = {}): void {
-  telling(file, () => {
+  withFileError(file, () => {
     if (makesFolder) makeFolders(dirname(file))
     const bytes = Buffer.from(text)
     const before = statSync(file, { throwIfNoEntry: false })
     const isNew = before === undefined && lstatSync(file, { throwIfNoEntry: false }) === undefined
     if (isNew) replace(file, bytes)
-    else if (before?.isFile() === true) replaceKept(realpathSync(file), bytes, before)
+    else if (before?.isFile() === true) replaceExisting(realpathSync(file), bytes, before)
     else writeFileSync(file, bytes)
   })
 }
 
 /** Creates a file; `isSecret` makes it private to the owner. Throws FileError, with `EEXIST` if the file exists. */
 export function writeNew(file: string, text: string, isSecret = false): void {
-  telling(file, () => {
+  withFileError(file, () => {
     const handle = openSync(file, 'wx', isSecret ? 0o600 : 0o666)
     try {
       fill(handle, Buffer.from(text))
@@ -96,7 +96,7 @@ function replace(file: string, bytes: Buffer, prepare: (handle: number) => void 
 /** Errors that mean that the temporary file cannot be created or renamed, so the file is written in place. */
 const IN_PLACE: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EBUSY', 'EXDEV'])
 
-function replaceKept(file: string, bytes: Buffer, { uid, gid, mode }: Stats): void {
+function replaceExisting(file: string, bytes: Buffer, { uid, gid, mode }: Stats): void {
   try {
     replace(file, bytes, (handle) => {
       const { uid: ours, gid: group } = fstatSync(handle)
@@ -129,7 +129,7 @@ function fill(handle: number, bytes: Buffer, prepare: (handle: number) => void =
   }
 }
 
-function telling(file: string, work: () => void): void {
+function withFileError(file: string, work: () => void): void {
   try {
     work()
   } catch (cause) {

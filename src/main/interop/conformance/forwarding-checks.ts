@@ -20,22 +20,22 @@ export async function checkThrough(session: ConformanceSession, partner: Partner
 
 async function checkPutThrough(session: ConformanceSession, partner: Partner, key: string): Promise<boolean> {
   const request = { key, value: BINARY, ttlMs: HOUR_MS, consistency }
-  const put = await session.need('put', request, 'does not bring a value to the owner of its key')
+  const put = await session.need('put', request, 'does not forward a value to the owner of its key')
   if (put === null) return false
   const { id } = partner.self
-  session.hold(put.owner?.id === id, 'put', 'owner', id, put.owner?.id, 'does not name the owner that it asked')
-  const came = partner.records.get(key)
-  const says = 'does not bring a value to the owner of its key as it was put'
-  if (!holdValue(session, ['put', 'value'], BINARY, came?.value, says) || came === undefined) return false
+  session.hold(put.owner?.id === id, 'put', 'owner', id, put.owner?.id, 'does not name the owner that it called')
+  const received = partner.records.get(key)
+  const message = 'does not forward a value unchanged to the owner of its key'
+  if (!holdValue(session, ['put', 'value'], BINARY, received?.value, message) || received === undefined) return false
   const got = await session.need('get', { key, consistency })
   if (got === null) return false
-  const gives = 'does not give back what the owner of a key has'
+  const gives = 'does not return what the owner of a key stores'
   holdValue(session, ['get', 'value'], BINARY, got.found ? got.value : null, gives)
   return session.hold(
-    got.expiresAtMs === came.expiresAtMs,
+    got.expiresAtMs === received.expiresAtMs,
     'get',
     'expires_at_ms',
-    came.expiresAtMs,
+    received.expiresAtMs,
     got.expiresAtMs,
     gives
   )
@@ -45,21 +45,21 @@ async function checkDeleteThrough(session: ConformanceSession, partner: Partner,
   for (const existed of [true, false]) {
     const reply = await session.need('delete', { key, consistency })
     if (reply === null) return
-    const says = 'says something else of a deleted key than its owner'
-    session.hold(reply.existed === existed, 'delete', 'existed', existed, reply.existed, says)
+    const message = 'disagrees with the owner on whether a deleted key existed'
+    session.hold(reply.existed === existed, 'delete', 'existed', existed, reply.existed, message)
   }
   const isDeleted = partner.records.get(key)?.deleted === true
-  session.hold(isDeleted, 'delete', 'deleted', true, isDeleted, 'does not have the owner of a key delete it')
+  session.hold(isDeleted, 'delete', 'deleted', true, isDeleted, 'does not forward a delete to the owner of its key')
 }
 
 /** A node farther away than the partner notifies. The partner is alive, so it must remain the predecessor. */
 async function checkFarther(session: ConformanceSession, partner: Partner): Promise<void> {
   const node = { id: addToId(SPACE_160, session.id, EIGHTH), address: partner.self.address }
   await session.call('notify', { ...partner.introduction, node, life: randomBytes(16).toString('hex') })
-  const place = await session.need('neighbours', {})
+  const position = await session.need('neighbours', {})
   const { id } = partner.self
-  const says = 'takes a predecessor that is farther away than the one that it has'
-  session.hold(place?.predecessor.id === id, 'notify', 'predecessor', id, place?.predecessor.id, says)
+  const message = 'replaces its predecessor with one that is farther away'
+  session.hold(position?.predecessor.id === id, 'notify', 'predecessor', id, position?.predecessor.id, message)
 }
 
 /** Offers a range in the middle of the partner's, which no node could legitimately hand off to this one. */
@@ -69,6 +69,6 @@ async function checkMisplaced(session: ConformanceSession, partner: Partner): Pr
   await session.call('bringHome', { from, records: [], range: { start, end, whole: true } })
   // It may refuse the range or treat it as already served, but its served range must not change.
   const served = (await session.need('neighbours', {}))?.servedFrom
-  const says = 'serves from a range on that does not lie beside its own'
-  session.hold(served === partner.self.id, 'bringHome', 'served_from', partner.self.id, served, says)
+  const message = 'serves a range that is not adjacent to its own'
+  session.hold(served === partner.self.id, 'bringHome', 'served_from', partner.self.id, served, message)
 }

@@ -60,11 +60,11 @@ async function storeArc(session: ConformanceSession, end: Id): Promise<StoredRec
 async function checkNotify(session: ConformanceSession, partner: Partner): Promise<boolean> {
   const { id } = partner.self
   if ((await session.need('notify', partner.introduction)) === null) return false
-  const place = async () => (await session.call('neighbours', {})).reply
+  const position = async () => (await session.call('neighbours', {})).reply
   const isTaken = await session.within(
     async () => {
       await session.call('notify', partner.introduction)
-      return (await place())?.predecessor.id
+      return (await position())?.predecessor.id
     },
     (got) => got === id,
     {
@@ -76,13 +76,13 @@ async function checkNotify(session: ConformanceSession, partner: Partner): Promi
   )
   if (!isTaken) return false
   const isNext = await session.within(
-    async () => (await place())?.successors[0]?.id,
+    async () => (await position())?.successors[0]?.id,
     (got) => got === id,
     {
       method: 'neighbours',
       field: 'successors[0]',
       expected: id,
-      message: 'is alone and never takes its predecessor as successor'
+      message: 'is alone and never adopts its predecessor as successor'
     }
   )
   if (!isNext) return false
@@ -111,19 +111,19 @@ async function checkGive(
     method: 'bringHome',
     field: 'caller',
     expected: 'a call at its predecessor with range.whole',
-    message: 'never gives its predecessor the range that is its own'
+    message: 'never hands off its predecessor’s range'
   })
   if (partner.refused !== null) {
     const { method, message } = partner.refused
-    const says = 'asks its neighbour for what no node can take'
-    return session.hold(false, method, 'request', 'as own-node.proto has it', message, says)
+    const invalid = 'sends its neighbour an invalid request'
+    return session.hold(false, method, 'request', 'as own-node.proto specifies', message, invalid)
   }
   if (!isGiven) return false
-  const differs = 'gives another range than that of its predecessor'
+  const differs = 'hands off a range other than its predecessor’s'
   session.hold(other() === undefined, 'bringHome', 'range.end', id, other()?.end, differs)
   holdGiven(session, partner, stored)
   const key = stored[0]?.key as string
-  await checkUnderWay(session, key)
+  await checkDuringHandOff(session, key)
   partner.accept()
   await session.within(
     async () => (await session.call('neighbours', {})).reply?.servedFrom,
@@ -132,37 +132,44 @@ async function checkGive(
       method: 'neighbours',
       field: 'served_from',
       expected: id,
-      message: 'goes on serving a range that it gave away'
+      message: 'keeps serving a range that it handed off'
     }
   )
   const read = await session.need('read', readOf(key))
-  const moved = 'answers for a range that it gave away'
+  const moved = 'answers for a range that it handed off'
   return session.hold(read?.kind === 'moved', 'read', 'outcome', 'moved', read?.kind, moved)
 }
 
 /** Checks that every stored record arrived unchanged. */
 function holdGiven(session: ConformanceSession, partner: Partner, stored: readonly StoredRecord[]): void {
-  const came = stored.filter(({ key }) => partner.records.has(key))
-  const lacks = 'leaves records out of a range that it gives away'
+  const received = stored.filter(({ key }) => partner.records.has(key))
+  const lacks = 'omits records from a range that it hands off'
   const all = `${stored.length} keys`
-  session.hold(came.length === stored.length, 'bringHome', 'records', all, `${came.length} keys`, lacks)
-  const changes = 'changes records of a range that it gives away'
-  came.every((record) => holdRecord(session, 'bringHome', record, partner.records.get(record.key), changes))
-  const most = 'brings more than 2 MiB of records in one call'
+  session.hold(received.length === stored.length, 'bringHome', 'records', all, `${received.length} keys`, lacks)
+  const changes = 'changes records of a range that it hands off'
+  received.every((record) => holdRecord(session, 'bringHome', record, partner.records.get(record.key), changes))
+  const most = 'sends more than 2 MiB of records in one call'
   const bytes = partner.mostBytes
   session.hold(bytes <= MOST_BYTES, 'bringHome', 'records', `at most ${MOST_BYTES} bytes`, `${bytes} bytes`, most)
   const givers = [...partner.givers].join()
-  session.hold(givers === session.id, 'bringHome', 'from.id', session.id, givers, 'does not say who brings records')
+  session.hold(
+    givers === session.id,
+    'bringHome',
+    'from.id',
+    session.id,
+    givers,
+    'does not identify itself as the sender of records'
+  )
 }
 
 /** Accesses a key while the last part of its range is unacknowledged, when the receiver may already serve it. */
-async function checkUnderWay(session: ConformanceSession, key: string): Promise<void> {
+async function checkDuringHandOff(session: ConformanceSession, key: string): Promise<void> {
   const [write, read] = await Promise.all([
     session.call('write', writeOf(key, 'late', 'f9'), HELD_MS),
     session.call('read', readOf(key), HELD_MS)
   ])
-  const says = 'acknowledges a write of a range on its way that the other node does not get'
-  session.hold(write.reply?.kind !== 'written', 'write', 'outcome', 'moved', write.reply?.kind, says)
-  const reads = 'reads from a range on its way that the other node may serve already'
+  const message = 'acknowledges a write during a hand-off that the new owner does not get'
+  session.hold(write.reply?.kind !== 'written', 'write', 'outcome', 'moved', write.reply?.kind, message)
+  const reads = 'answers a read during a hand-off, when the new owner may already serve the key'
   session.hold(read.reply?.kind !== 'found', 'read', 'outcome', 'moved', read.reply?.kind, reads)
 }

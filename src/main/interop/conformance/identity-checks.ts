@@ -18,7 +18,7 @@ export async function checkIdentity(session: ConformanceSession): Promise<void> 
     'node.address',
     address,
     first.node.address,
-    'says another address than its own'
+    'reports an address other than its own'
   )
   session.hold(
     first.node.id === expected,
@@ -34,7 +34,7 @@ export async function checkIdentity(session: ConformanceSession): Promise<void> 
     'life',
     'at least 24 hex digits',
     first.life,
-    'has a life that others may have too'
+    'has an incarnation id that is too short to be unique'
   )
   session.hold(
     second.life === first.life,
@@ -42,7 +42,7 @@ export async function checkIdentity(session: ConformanceSession): Promise<void> 
     'life',
     first.life,
     second.life,
-    'says another life with each answer'
+    'reports a different incarnation id in each reply'
   )
 }
 
@@ -50,25 +50,32 @@ export async function checkIdentity(session: ConformanceSession): Promise<void> 
 export async function checkPosition(session: ConformanceSession): Promise<Neighbours | null> {
   const first = await session.need('neighbours', {})
   if (first === null) return null
-  const look = async (): Promise<Neighbours | null> => (await session.call('neighbours', {})).reply
-  await session.within(look, (place) => place?.servedFrom != null, {
+  const poll = async (): Promise<Neighbours | null> => (await session.call('neighbours', {})).reply
+  await session.within(poll, (position) => position?.servedFrom != null, {
     method: 'neighbours',
     field: 'served_from',
     expected: 'the start of its range',
     message: 'never serves a range'
   })
-  const place = (await look()) ?? first
+  const position = (await poll()) ?? first
   const { id } = session
-  session.hold(place.node.id === id, 'neighbours', 'node.id', id, place.node.id, 'says another id than in Ping')
   session.hold(
-    place.life === session.life,
+    position.node.id === id,
+    'neighbours',
+    'node.id',
+    id,
+    position.node.id,
+    'reports a different id than in Ping'
+  )
+  session.hold(
+    position.life === session.life,
     'neighbours',
     'life',
     session.life,
-    place.life,
-    'says another life than in Ping'
+    position.life,
+    'reports a different incarnation id than in Ping'
   )
-  const ids = place.successors.filter(({ address }) => address !== '').map((ref) => ref.id)
+  const ids = position.successors.filter(({ address }) => address !== '').map((ref) => ref.id)
   session.hold(ids.length > 0, 'neighbours', 'successors', 'at least one node', 'none', 'has no successor')
   const isOrdered = ids.every(
     (one, i) => (ids.length === 1 && one === id) || between(i === 0 ? id : (ids[i - 1] as Id), one, id)
@@ -81,27 +88,27 @@ export async function checkPosition(session: ConformanceSession): Promise<Neighb
     ids,
     'has a successor list out of order'
   )
-  return place
+  return position
 }
 
-export async function checkRoute(session: ConformanceSession, place: Neighbours): Promise<void> {
+export async function checkRoute(session: ConformanceSession, position: Neighbours): Promise<void> {
   const own = await session.need('route', { id: session.id, avoid: [], near: false })
   if (own === null) return
-  const said = own.kind === 'owner' ? own.owner.id : own.kind
+  const reported = own.kind === 'owner' ? own.owner.id : own.kind
   if (
-    session.hold(said === session.id, 'route', 'owner', session.id, said, 'does not own its own id') &&
+    session.hold(reported === session.id, 'route', 'owner', session.id, reported, 'does not own its own id') &&
     own.kind === 'owner'
   ) {
     session.hold(
-      own.predecessor === place.predecessor.id,
+      own.predecessor === position.predecessor.id,
       'route',
       'owner.predecessor',
-      place.predecessor.id,
+      position.predecessor.id,
       own.predecessor,
-      'names another predecessor in Route than in Neighbours'
+      'names a different predecessor in Route than in Neighbours'
     )
   }
-  const head = place.successors[0]
+  const head = position.successors[0]
   if (head === undefined || head.id === session.id) return
   const next = await session.need('route', { id: head.id, avoid: [], near: false })
   const named = next?.kind === 'owner' ? next.owner.id : next?.kind
@@ -118,13 +125,13 @@ export async function checkRoute(session: ConformanceSession, place: Neighbours)
 /** Checks a ring member's pointers against its true neighbours. */
 export function checkAmongOthers(
   session: ConformanceSession,
-  place: Neighbours,
+  position: Neighbours,
   { predecessor, next }: { predecessor: Id; next: Id | undefined }
 ): void {
-  const before = place.predecessor.id
-  const says = 'answers notify but never takes a predecessor'
-  session.hold(before === predecessor, 'notify', 'predecessor', predecessor, before, says)
-  const head = place.successors[0]?.id
-  const wrong = 'does not take the node next to it as successor'
+  const before = position.predecessor.id
+  const message = 'answers notify but never takes a predecessor'
+  session.hold(before === predecessor, 'notify', 'predecessor', predecessor, before, message)
+  const head = position.successors[0]?.id
+  const wrong = 'does not adopt the next node as successor'
   if (next !== undefined) session.hold(head === next, 'neighbours', 'successors[0]', next, head, wrong)
 }

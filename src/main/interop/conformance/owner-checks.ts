@@ -15,8 +15,8 @@ type Write = ReturnType<typeof writeOf>
 export async function written(session: ConformanceSession, request: Write): Promise<Written | null> {
   const reply = await session.need('write', request)
   if (reply === null || reply.kind === 'written') return reply
-  const says = 'does not write a key of its own range'
-  session.hold(false, 'write', 'outcome', 'written', reply.kind, says)
+  const message = 'does not write a key of its own range'
+  session.hold(false, 'write', 'outcome', 'written', reply.kind, message)
   return null
 }
 
@@ -31,24 +31,24 @@ export async function recordAt(session: ConformanceSession, key: string): Promis
   const reply = await session.need('read', readOf(key))
   if (reply?.kind === 'found') return reply.record
   if (reply !== null) {
-    const says = 'does not read a key of its own range'
-    session.hold(false, 'read', 'outcome', 'found', reply.kind, says)
+    const message = 'does not read a key of its own range'
+    session.hold(false, 'read', 'outcome', 'found', reply.kind, message)
   }
   return undefined
 }
 
-export async function checkOwner(session: ConformanceSession, place: Neighbours): Promise<void> {
-  const from = place.servedFrom
+export async function checkOwner(session: ConformanceSession, position: Neighbours): Promise<void> {
+  const from = position.servedFrom
   const key = from === null ? null : keyWithin(from, session.id, `own ${session.mark}`)
   if (from === null || key === null) return
   await checkVersions(session, key)
   // In a larger ring the node would have to forward the records to their owner.
-  if (place.successors[0]?.id === session.id) await checkBrought(session)
+  if (position.successors[0]?.id === session.id) await checkReceived(session)
   const other = from === session.id ? null : keyWithin(session.id, from, 'other')
   if (other === null) return
   const moved = await session.need('read', readOf(other))
-  const says = 'answers for a key that it does not serve'
-  session.hold(moved?.kind === 'moved', 'read', 'outcome', 'moved', moved?.kind, says)
+  const message = 'answers for a key that it does not serve'
+  session.hold(moved?.kind === 'moved', 'read', 'outcome', 'moved', moved?.kind, message)
 }
 
 async function checkVersions(session: ConformanceSession, key: string): Promise<void> {
@@ -60,7 +60,7 @@ async function checkVersions(session: ConformanceSession, key: string): Promise<
   if (first === null) return
   const held = await recordAt(session, key)
   if (held === undefined) return
-  const changes = 'does not give back the record that was written'
+  const changes = 'does not return the record that was written'
   if (!holdRecord(session, 'read', recordOf(request, first.version), held, changes)) return
   const retry = await written(session, request)
   if (retry === null) return
@@ -73,22 +73,29 @@ async function checkVersions(session: ConformanceSession, key: string): Promise<
     const deleted = await written(session, writeOf(key, '', `c${existed}`, { deleted: true }))
     if (deleted === null) return
     holdNewer(session, second.version, deleted.version)
-    const says = 'does not say whether there was a key that another node has it delete'
-    session.hold(deleted.existed === existed, 'write', 'written.existed', existed, deleted.existed, says)
+    const message = 'does not report whether a key existed when another node deletes it'
+    session.hold(deleted.existed === existed, 'write', 'written.existed', existed, deleted.existed, message)
   }
   const gone = await recordAt(session, key)
   if (gone !== undefined)
-    session.hold(gone === null, 'read', 'found.record', null, gone?.key, 'gives back the record of a deleted key')
+    session.hold(gone === null, 'read', 'found.record', null, gone?.key, 'returns the record of a deleted key')
 }
 
 function holdNewer(session: ConformanceSession, before: Version, after: Version): void {
-  const says = 'gives a later write no newer version'
+  const message = 'does not give a later write a newer version'
   const isNewer = compareVersions(after, before) > 0
-  session.hold(isNewer, 'write', 'written.version', `newer than ${formatVersion(before)}`, formatVersion(after), says)
+  session.hold(
+    isNewer,
+    'write',
+    'written.version',
+    `newer than ${formatVersion(before)}`,
+    formatVersion(after),
+    message
+  )
 }
 
 /** Sends records without a range. The newer one must win, in either order of arrival. */
-async function checkBrought(session: ConformanceSession): Promise<void> {
+async function checkReceived(session: ConformanceSession): Promise<void> {
   const key = `brought ${session.mark}`
   const writer = addToId(SPACE_160, session.id, 1n)
   const wallMs = Date.now() + AHEAD_MS
@@ -98,18 +105,18 @@ async function checkBrought(session: ConformanceSession): Promise<void> {
     session.need('bringHome', { from: { id: writer, life: session.life }, records: [record], range: null })
   const low = '0'.repeat(39)
   const steps: [record: StoredRecord, stays: boolean, says: string][] = [
-    [made('first', 5), true, 'does not keep a record that is brought'],
+    [made('first', 5), true, 'does not store a record that it is sent'],
     [made('older', 4), false, 'lets an older record replace a newer one'],
     [made('newer', 10), true, 'does not let a newer record replace an older one'],
     [made('lower writer', 10, `${low}1`), false, 'does not order versions by their writer'],
     [made('higher writer', 10, 'f'.repeat(40)), true, 'does not order versions by their writer']
   ]
   let held: StoredRecord | null = null
-  for (const [record, stays, says] of steps) {
+  for (const [record, stays, message] of steps) {
     if ((await bring(record)) === null) return
     if (stays) held = record
     const got = await recordAt(session, key)
-    if (got === undefined || held === null || !holdRecord(session, 'bringHome', held, got, says)) return
+    if (got === undefined || held === null || !holdRecord(session, 'bringHome', held, got, message)) return
   }
   const late = await written(session, writeOf(key, 'late', 'e5'))
   if (late === null || held === null) return
@@ -117,6 +124,7 @@ async function checkBrought(session: ConformanceSession): Promise<void> {
   await written(session, writeOf(key, '', 'f6', { deleted: true }))
   if ((await bring(held)) === null) return
   const back = await recordAt(session, key)
-  const says = 'lets an older copy bring a deleted key back'
-  if (back !== undefined) session.hold(back === null, 'bringHome', 'records', 'the key stays deleted', back?.key, says)
+  const message = 'lets an older copy restore a deleted key'
+  if (back !== undefined)
+    session.hold(back === null, 'bringHome', 'records', 'the key stays deleted', back?.key, message)
 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { RuleViolation } from '../../../shared/model'
 import { Repeated } from './persistent-violations'
 
-const flaw = (field: string, got = '1'): RuleViolation => ({
+const violation = (field: string, got = '1'): RuleViolation => ({
   method: 'Notify',
   field,
   expected: '2',
@@ -10,14 +10,14 @@ const flaw = (field: string, got = '1'): RuleViolation => ({
   says: 'is wrong'
 })
 
-it('takes a flaw for one when five looks in a row found it, and its neighbours were the same', () => {
+it('reports a violation that five consecutive checks found while the neighbours stayed the same', () => {
   const repeated = new Repeated()
-  const looks = (count: number, around: string): RuleViolation[][] =>
-    Array.from({ length: count }, (_, i) => repeated.take([flaw('predecessor', String(i))], around))
-  expect(looks(5, 'a b')).toEqual([[], [], [], [], [flaw('predecessor', '4')]])
-  // Another neighbour: it may be on its way to know.
-  expect(looks(4, 'a c').flat()).toEqual([])
+  const checks = (count: number, around: string): RuleViolation[][] =>
+    Array.from({ length: count }, (_, i) => repeated.take([violation('predecessor', String(i))], around))
+  expect(checks(5, 'a b')).toEqual([[], [], [], [], [violation('predecessor', '4')]])
+  // The neighbours changed, and the node may not have noticed yet.
+  expect(checks(4, 'a c').flat()).toEqual([])
   expect(repeated.take([], 'a c')).toEqual([])
-  expect(looks(4, 'a c').flat()).toEqual([])
-  expect(repeated.take([flaw('predecessor'), flaw('other')], 'a c')).toEqual([flaw('predecessor')])
+  expect(checks(4, 'a c').flat()).toEqual([])
+  expect(repeated.take([violation('predecessor'), violation('other')], 'a c')).toEqual([violation('predecessor')])
 })

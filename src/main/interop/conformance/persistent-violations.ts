@@ -2,7 +2,7 @@
 import type { RuleViolation } from '../../../shared/model'
 
 /** The number of consecutive checks in which a violation must appear. */
-const LOOKS = 5
+const MIN_CHECKS = 5
 
 const nameOf = ({ method, field, says }: RuleViolation): string => JSON.stringify([method, field, says])
 
@@ -14,10 +14,10 @@ export class Repeated {
    * Takes the violations of one check and returns those that have persisted. `around` identifies the node's neighbours;
    * the counts restart when it changes.
    */
-  take(flaws: readonly RuleViolation[], around: string): RuleViolation[] {
+  take(violations: readonly RuleViolation[], around: string): RuleViolation[] {
     const before = around === this.#around ? this.#seen : new Map<string, number>()
     this.#around = around
-    this.#seen = new Map(flaws.map((flaw) => [nameOf(flaw), (before.get(nameOf(flaw)) ?? 0) + 1]))
-    return flaws.filter((flaw) => (this.#seen.get(nameOf(flaw)) ?? 0) >= LOOKS)
+    this.#seen = new Map(violations.map((violation) => [nameOf(violation), (before.get(nameOf(violation)) ?? 0) + 1]))
+    return violations.filter((violation) => (this.#seen.get(nameOf(violation)) ?? 0) >= MIN_CHECKS)
   }
 }

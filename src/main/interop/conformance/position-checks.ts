@@ -8,10 +8,10 @@ import type { ConformanceSession } from './session'
 const QUARTER = 1n << 158n
 
 /** A lone node must serve the whole ring and name itself as the owner of every id. */
-export async function checkRoutes(session: ConformanceSession, place: Neighbours): Promise<void> {
-  await checkRoute(session, place)
+export async function checkRoutes(session: ConformanceSession, position: Neighbours): Promise<void> {
+  await checkRoute(session, position)
   const { node } = session
-  if (place.successors[0]?.id !== node.id) return
+  if (position.successors[0]?.id !== node.id) return
   // Its predecessor may have left a moment ago.
   await session.within(
     async () => (await session.call('neighbours', {})).reply?.servedFrom,
@@ -20,7 +20,8 @@ export async function checkRoutes(session: ConformanceSession, place: Neighbours
   )
   for (const steps of [1n, QUARTER, 3n * QUARTER, SPACE_160.size - 1n])
     // A predecessor that has left remains in place until another node notifies.
-    if (!(await holdOwner(session, addToId(SPACE_160, node.id, steps), node, [node.id, place.predecessor.id]))) return
+    if (!(await holdOwner(session, addToId(SPACE_160, node.id, steps), node, [node.id, position.predecessor.id])))
+      return
 }
 
 /** In a ring of two, checks the owner at both ends of each arc. */
@@ -36,8 +37,8 @@ export async function checkPair(session: ConformanceSession, partner: NodeRef): 
     if (!(await holdOwner(session, id, owner, [predecessor]))) return
     const found = await session.need('lookup', { id })
     if (found === null) return
-    const says = 'finds another owner than the node at or after the id'
-    if (!session.hold(isSame(found.owner, owner), 'lookup', 'owner', owner, found.owner, says)) return
+    const message = 'finds an owner other than the node at or after the id'
+    if (!session.hold(isSame(found.owner, owner), 'lookup', 'owner', owner, found.owner, message)) return
   }
 }
 
@@ -45,8 +46,8 @@ async function holdOwner(session: ConformanceSession, id: Id, owner: NodeRef, be
   const reply = await session.need('route', { id, avoid: [], near: false })
   if (reply === null) return false
   const isRight = reply.kind === 'owner' && isSame(reply.owner, owner) && before.includes(reply.predecessor)
-  const says = 'does not name the node at or after an id as its owner, with the one before it'
-  return session.hold(isRight, 'route', 'owner', { owner, predecessor: before[0] }, reply, says)
+  const message = 'does not name the node at or after an id as its owner, with that node’s predecessor'
+  return session.hold(isRight, 'route', 'owner', { owner, predecessor: before[0] }, reply, message)
 }
 
 const isSame = (a: NodeRef, b: NodeRef): boolean => a.id === b.id && a.address === b.address

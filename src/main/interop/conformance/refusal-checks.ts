@@ -50,9 +50,9 @@ function refusals(): [what: string, method: Method, request: Buffer][] {
 
 export async function checkBadInput(session: ConformanceSession): Promise<void> {
   for (const [what, method, request] of refusals()) {
-    const asked = await session.callRaw(method, request)
-    const got = asked.code === 'MALFORMED' ? 'OK' : asked.code
-    const says = got === 'OK' ? `takes ${what}` : `refuses ${what} with another status`
-    session.hold(got === 'INVALID_ARGUMENT', method, 'status', 'INVALID_ARGUMENT', got, says)
+    const result = await session.callRaw(method, request)
+    const got = result.code === 'MALFORMED' ? 'OK' : result.code
+    const message = got === 'OK' ? `accepts ${what}` : `refuses ${what} with the wrong status`
+    session.hold(got === 'INVALID_ARGUMENT', method, 'status', 'INVALID_ARGUMENT', got, message)
   }
 }

@@ -11,7 +11,7 @@ import { checkBadInput } from './refusal-checks'
 /** These checks are independent of each other. */
 const CHECKS: readonly (readonly [
   name: string,
-  run: (session: ConformanceSession, place: Neighbours) => Promise<void>
+  run: (session: ConformanceSession, position: Neighbours) => Promise<void>
 ])[] = [
   ['routes', checkRoutes],
   ['keys', checkKeys],
@@ -23,24 +23,24 @@ const CHECKS: readonly (readonly [
 /** Collects violations in `session`. `onStart` gets the name of each check; `only` selects one of `CHECKS`. */
 export async function runChecks(
   session: ConformanceSession,
-  tell: (name: string) => void = () => undefined,
+  onStart: (name: string) => void = () => undefined,
   only?: string
 ): Promise<void> {
   const start = (name: string): void => {
-    tell(name)
+    onStart(name)
     session.done.push(name)
   }
   start('identity')
   await checkIdentity(session)
   if (session.id === '') return
   start('place')
-  const place = await checkPosition(session)
-  if (place === null) return
-  const isAlone = place.successors[0]?.id === session.id
+  const position = await checkPosition(session)
+  if (position === null) return
+  const isAlone = position.successors[0]?.id === session.id
   for (const [name, run] of CHECKS) {
     // No partner joins a larger ring: the node's membership there already shows that hand-off works.
     if ((only !== undefined && name !== only) || (run === checkNeighbour && !isAlone)) continue
     start(name)
-    await run(session, place)
+    await run(session, position)
   }
 }

@@ -61,11 +61,11 @@ export function holdValue(
   [method, field]: [Method, string],
   expected: Uint8Array,
   got: Uint8Array | null | undefined,
-  says: string
+  message: string
 ): boolean {
   if (got != null && Buffer.compare(expected, got) === 0) return true
   const from = got == null ? 0 : firstDifference(expected, got)
-  return session.hold(false, method, field, part(expected, from), got == null ? null : part(got, from), says)
+  return session.hold(false, method, field, part(expected, from), got == null ? null : part(got, from), message)
 }
 
 /** Reports a violation for the first field in which a record differs from the expected one. */
@@ -74,17 +74,17 @@ export function holdRecord(
   method: Method,
   expected: StoredRecord,
   got: StoredRecord | null | undefined,
-  says: string
+  message: string
 ): boolean {
-  if (got == null) return session.hold(false, method, 'record', `key ${JSON.stringify(expected.key)}`, null, says)
+  if (got == null) return session.hold(false, method, 'record', `key ${JSON.stringify(expected.key)}`, null, message)
   const [before, after] = [formatVersion(expected.version), formatVersion(got.version)]
-  if (!session.hold(before === after, method, 'record.version', before, after, says)) return false
+  if (!session.hold(before === after, method, 'record.version', before, after, message)) return false
   for (const field of ['key', 'keyId', 'expiresAtMs', 'deleted', 'operation'] as const)
     if (got[field] !== expected[field]) {
       const name = field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)
-      return session.hold(false, method, `record.${name}`, expected[field], got[field], says)
+      return session.hold(false, method, `record.${name}`, expected[field], got[field], message)
     }
-  return holdValue(session, [method, 'record.value'], expected.value, got.value, says)
+  return holdValue(session, [method, 'record.value'], expected.value, got.value, message)
 }
 
 function firstDifference(a: Uint8Array, b: Uint8Array): number {

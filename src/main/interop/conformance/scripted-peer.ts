@@ -58,7 +58,7 @@ export class Partner {
       if (inArc(from, id, to)) return partner
       partner.close()
     }
-    throw new Error(`no port gives a neighbour its place, of ${MOST_PORTS}`)
+    throw new Error(`no port gives the partner a suitable id, ports tried: ${MOST_PORTS}`)
   }
 
   private constructor(of: NodeRef) {

@@ -15,7 +15,7 @@ import { readableDetails } from '../../rpc/wire/status'
 /** The timeout of a call, and the time allowed for the node's periodic work to take effect. */
 const ANSWER_MS = 3000
 const DOES_WITHIN_MS = 6000
-const LOOK_AGAIN_MS = 50
+const POLL_MS = 50
 
 /** A reply or a gRPC status. MALFORMED means that the reply cannot be decoded. */
 export interface CallResult<M extends Method> {
@@ -85,43 +85,49 @@ export class ConformanceSession {
   async need<M extends Method>(
     method: M,
     request: RequestOf<M>,
-    says = `does not answer ${wireName(method)}`
+    violation = `does not answer ${wireName(method)}`
   ): Promise<ResponseOf<M> | null> {
     const { reply, code, message } = await this.call(method, request)
     if (reply !== null) return reply
     if (code === 'MALFORMED')
-      this.report(method, 'response', `a ${wireName(method)}Response`, message, 'gives an answer that cannot be read')
-    else this.report(method, 'status', 'OK', `${code}: ${message}`, says)
+      this.report(method, 'response', `a ${wireName(method)}Response`, message, 'sends a reply that cannot be decoded')
+    else this.report(method, 'status', 'OK', `${code}: ${message}`, violation)
     return null
   }
 
   /** Reports a violation unless `isRight`, and returns `isRight`. */
-  hold(isRight: boolean, method: Method, field: string, expected: unknown, got: unknown, says: string): boolean {
-    if (!isRight) this.report(method, field, expected, got, says)
+  hold(isRight: boolean, method: Method, field: string, expected: unknown, got: unknown, violation: string): boolean {
+    if (!isRight) this.report(method, field, expected, got, violation)
     return isRight
   }
 
   /** Like `hold`, for outcomes that take some rounds: polls until the result is right, and returns it. */
   async within<T>(
-    look: () => Promise<T> | T,
+    poll: () => Promise<T> | T,
     isRight: (got: T) => boolean,
-    told: Awaited,
+    awaited: Awaited,
     ms = this.#doesWithinMs
   ): Promise<{ got: T } | null> {
     const untilMs = performance.now() + ms
     for (;;) {
-      const got = await look()
+      const got = await poll()
       if (isRight(got)) return { got }
       if (performance.now() > untilMs) {
-        this.report(told.method, told.field, told.expected, got, told.message)
+        this.report(awaited.method, awaited.field, awaited.expected, got, awaited.message)
         return null
       }
-      await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS))
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }
 
-  report(method: Method, field: string, expected: unknown, got: unknown, says: string): void {
-    this.violations.push({ method: wireName(method), field, expected: shown(expected), got: shown(got), says })
+  report(method: Method, field: string, expected: unknown, got: unknown, violation: string): void {
+    this.violations.push({
+      method: wireName(method),
+      field,
+      expected: shown(expected),
+      got: shown(got),
+      says: violation
+    })
   }
 
   close(): void {

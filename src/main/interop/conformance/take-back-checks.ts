@@ -8,7 +8,7 @@ import { holdRecord, readOf } from './samples'
 
 export async function checkTakeBack(session: ConformanceSession, partner: Partner): Promise<void> {
   const records = [...partner.records.values()]
-  if (!(await unparkRing(session, partner, records))) return
+  if (!(await returnRange(session, partner, records))) return
   partner.close()
   const servedFrom = async (): Promise<Id | null | undefined> =>
     (await session.call('neighbours', {})).reply?.servedFrom
@@ -19,19 +19,19 @@ export async function checkTakeBack(session: ConformanceSession, partner: Partne
     message: 'does not serve the range that it was given'
   })
   if (!isServed) return
-  await checkKept(session, records)
+  await checkReturned(session, records)
   const list = async (): Promise<Id[] | undefined> =>
     (await session.call('neighbours', {})).reply?.successors.map((ref) => ref.id)
   await session.within(list, (ids) => ids?.includes(partner.self.id) === false, {
     method: 'neighbours',
     field: 'successors',
     expected: `without ${partner.self.id}`,
-    message: 'keeps a node in its list that is gone'
+    message: 'keeps a dead node in its successor list'
   })
 }
 
 /** Sends one record per call, and marks the last call as completing the range. */
-async function unparkRing(
+async function returnRange(
   session: ConformanceSession,
   partner: Partner,
   records: readonly StoredRecord[]
@@ -45,7 +45,7 @@ async function unparkRing(
         method: 'bringHome',
         field: 'status',
         expected: 'OK',
-        message: 'never takes the range of a predecessor that leaves'
+        message: 'never accepts the range of a leaving predecessor'
       }
     )
     if (!isTaken) return false
@@ -59,7 +59,7 @@ const partOf = (session: ConformanceSession, partner: Partner, records: StoredRe
   range: { start: session.id, end: partner.self.id, whole }
 })
 
-async function checkKept(session: ConformanceSession, records: readonly StoredRecord[]): Promise<void> {
+async function checkReturned(session: ConformanceSession, records: readonly StoredRecord[]): Promise<void> {
   for (const record of records) {
     // The node may not have noticed yet that its predecessor has left, and may try to hand the range off again.
     const read = await session.within(
@@ -75,7 +75,7 @@ async function checkKept(session: ConformanceSession, records: readonly StoredRe
     const reply = read?.got
     if (reply?.kind !== 'found') return
     const changes = 'loses or changes records of a range that it was given'
-    const revives = 'gives back a key that was deleted elsewhere'
+    const revives = 'returns a key that was deleted elsewhere'
     const isRight = isVisible(record, Date.now())
       ? holdRecord(session, 'read', record, reply.record, changes)
       : session.hold(reply.record === null, 'read', 'found.record', null, reply.record?.key, revives)

@@ -70,8 +70,8 @@ export class TorusAdapter implements ForeignPeers {
     request: RequestOf<M>,
     timeoutMs: number
   ): Promise<ResponseOf<M>> {
-    if (method in SERVICE_OF) throw new ChordError('refused', `node is of another program: ${to.id}`)
-    const answer = this.#answers[method as keyof Answers] as unknown as (...asked: unknown[]) => Promise<ResponseOf<M>>
+    if (method in SERVICE_OF) throw new ChordError('refused', `node runs another program: ${to.id}`)
+    const answer = this.#answers[method as keyof Answers] as unknown as (...args: unknown[]) => Promise<ResponseOf<M>>
     return await answer(to, request, timeoutMs)
   }
 
@@ -184,11 +184,11 @@ export class TorusAdapter implements ForeignPeers {
 
   async #neighbours(to: NodeRef, timeoutMs: number): Promise<ResponseOf<'neighbours'>> {
     const { self, peer, taking } = this.#deps
-    const place = await peer.position(to.address, timeoutMs)
-    const successors = await this.#longEnough(to, place, timeoutMs)
-    const predecessor = place.predecessor ?? to
-    const isAlone = place.predecessor === null && successors.every(({ id }) => id === to.id)
-    let servedFrom: Id | null = isAlone ? to.id : (place.predecessor?.id ?? null)
+    const position = await peer.position(to.address, timeoutMs)
+    const successors = await this.#longEnough(to, position, timeoutMs)
+    const predecessor = position.predecessor ?? to
+    const isAlone = position.predecessor === null && successors.every(({ id }) => id === to.id)
+    let servedFrom: Id | null = isAlone ? to.id : (position.predecessor?.id ?? null)
     // Torus adopts this node on the first notify, before this node has fetched its range.
     if (servedFrom === self.id && !taking.hasTakenFrom(to)) servedFrom = taking.startBefore(to)
     const life = lifeOf(to.address)
@@ -197,11 +197,11 @@ export class TorusAdapter implements ForeignPeers {
 
   /** Extends the list with that of its first entry, because Torus's own grows by only one entry every three seconds. */
   async #longEnough(to: NodeRef, { successors }: TorusPosition, timeoutMs: number): Promise<NodeRef[]> {
-    const { self, successors: r, detection: strangers, peer, links } = this.#deps
+    const { self, successors: r, detection, peer, links } = this.#deps
     const [first = to] = successors
     if (successors.length !== 1 || first.id === to.id || first.id === self.id) return [first, ...successors.slice(1, r)]
     try {
-      const more = strangers.isTorus(first.address)
+      const more = detection.isTorus(first.address)
         ? await peer.position(first.address, timeoutMs)
         : await links.call(first, 'neighbours', {}, timeoutMs)
       return [first, ...more.successors].slice(0, r)

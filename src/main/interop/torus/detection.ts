@@ -7,9 +7,9 @@ import type { TorusClient } from './client'
 import { idFromBytes } from './ids'
 
 /** The timeout of the calls that identify a node. */
-const ASK_MS = 2000
+const IDENTIFY_MS = 2000
 /** The maximum number of Torus nodes to remember. A ring with more is hardly a lab's ring. */
-const MAX_STRANGERS = 256
+const MAX_TORUS_NODES = 256
 
 type Kind = 'own' | 'torus'
 
@@ -17,7 +17,7 @@ export class TorusDetection {
   readonly #client: TorusClient
   /** The ids of Torus nodes, by `host:port`. */
   readonly #known = new Map<string, Id>()
-  readonly #asking = new Map<string, Promise<{ kind: Kind; id: Id }>>()
+  readonly #pending = new Map<string, Promise<{ kind: Kind; id: Id }>>()
   #onChange: () => void = () => {}
 
   constructor(client: TorusClient) {
@@ -42,12 +42,12 @@ export class TorusDetection {
   meet(address: string): Promise<{ kind: Kind; id: Id }> {
     const known = this.#known.get(address)
     if (known !== undefined) return Promise.resolve({ kind: 'torus', id: known })
-    let asking = this.#asking.get(address)
-    if (asking === undefined) {
-      asking = this.#ask(address).finally(() => this.#asking.delete(address))
-      this.#asking.set(address, asking)
+    let pending = this.#pending.get(address)
+    if (pending === undefined) {
+      pending = this.#identify(address).finally(() => this.#pending.delete(address))
+      this.#pending.set(address, pending)
     }
-    return asking
+    return pending
   }
 
   /** Drops the node at `address`. The next node there must be identified again. */
@@ -57,8 +57,8 @@ export class TorusDetection {
     this.#onChange()
   }
 
-  async #ask(address: string): Promise<{ kind: Kind; id: Id }> {
-    const own = new RingClient(address, { timeoutMs: ASK_MS })
+  async #identify(address: string): Promise<{ kind: Kind; id: Id }> {
+    const own = new RingClient(address, { timeoutMs: IDENTIFY_MS })
     try {
       return { kind: 'own', id: (await own.ping()).node.id }
     } catch (cause) {
@@ -66,12 +66,13 @@ export class TorusDetection {
     } finally {
       own.close()
     }
-    const { node } = await this.#client.call(address, 'GetNodeInfo', {}, ASK_MS)
+    const { node } = await this.#client.call(address, 'GetNodeInfo', {}, IDENTIFY_MS)
     if (node === null || `${node.host}:${node.port}` !== address) {
       throw new ChordError('refused', `node does not know its own address: ${address}`)
     }
     const id = idFromBytes(node.id)
-    if (this.#known.size >= MAX_STRANGERS) throw new ChordError('refused', `too many strangers: ${MAX_STRANGERS}`)
+    if (this.#known.size >= MAX_TORUS_NODES)
+      throw new ChordError('refused', `too many foreign nodes: ${MAX_TORUS_NODES}`)
     this.#known.set(address, id)
     this.#onChange()
     return { kind: 'torus', id }

@@ -58,10 +58,10 @@ export class TorusFacade {
   readonly #options: FacadeOptions
   readonly #client: TorusClient
   readonly #peer: TorusPeer
-  readonly #shelf: UnnamedValueStore
-  readonly #handedOut = new RangeExport()
+  readonly #unnamedValues: UnnamedValueStore
+  readonly #rangeExport = new RangeExport()
   readonly #givenTo = new WeakMap<Shelved, Id>()
-  readonly #taking: RangeImport
+  readonly #rangeImport: RangeImport
   #node: FacadeNode | null = null
   #again: NodeJS.Timeout | null = null
   #closed = false
@@ -72,17 +72,17 @@ export class TorusFacade {
     this.#client = new TorusClient(token, options.credentials)
     this.#peer = new TorusPeer(this.#client, wall)
     this.detection = new TorusDetection(this.#client)
-    this.#shelf = new UnnamedValueStore(wall, () => options.onUnnamedValues(this))
-    this.#taking = new RangeImport({
+    this.#unnamedValues = new UnnamedValueStore(wall, () => options.onUnnamedValues(this))
+    this.#rangeImport = new RangeImport({
       self,
       peer: this.#peer,
-      unnamedValues: this.#shelf,
-      handler: () => this.#there().handler,
+      unnamedValues: this.#unnamedValues,
+      handler: () => this.#attached().handler,
       held: (keyId) => this.#recordOf(keyId),
       serves: (keyId) => this.#serves(keyId),
       wall,
       shelved: () => this.servedChanged(),
-      predecessor: () => this.#there().predecessor()
+      predecessor: () => this.#attached().predecessor()
     })
   }
 
@@ -94,18 +94,20 @@ export class TorusFacade {
       client: this.#client,
       peer: this.#peer,
       detection: this.detection,
-      taking: this.#taking,
+      taking: this.#rangeImport,
       successors: this.#options.successors
     })
   }
 
   /** Called before a range is compared with a peer. If the peer will serve it, sends the unnamed values ahead. */
   async giveAhead(to: NodeRef, { start, end }: Arc, onAnswer: () => void): Promise<void> {
-    if (this.#shelf.size === 0) return
+    if (this.#unnamedValues.size === 0) return
     // A mere replica would send them back seconds later, overwriting newer writes and deletes.
-    if (to.id !== end && this.#there().copies() > 1 && !this.#there().leaves()) return
-    await this.#taking.stopTaking(to)
-    const items = this.#shelf.where(({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId)))
+    if (to.id !== end && this.#attached().copies() > 1 && !this.#attached().leaves()) return
+    await this.#rangeImport.stopTaking(to)
+    const items = this.#unnamedValues.where(
+      ({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId))
+    )
     try {
       await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS, onAnswer)
       for (const item of items) this.#givenTo.set(item, to.id)
@@ -120,7 +122,7 @@ export class TorusFacade {
    * there is no such value or the node does not serve the id.
    */
   adopt(keyId: Id, key: string): StoredRecord | undefined {
-    const item = this.#serves(keyId) ? this.#shelf.get(keyId) : null
+    const item = this.#serves(keyId) ? this.#unnamedValues.get(keyId) : null
     if (item === null) return undefined
     const { value, expiresAtMs, atMs } = item
     const version = { wallMs: atMs, counter: 0, writer: this.#options.self.id }
@@ -129,7 +131,7 @@ export class TorusFacade {
 
   /** Drops the unnamed value at `keyId`, which a local write supersedes. */
   outrank(keyId: Id): void {
-    this.#shelf.delete(keyId)
+    this.#unnamedValues.delete(keyId)
   }
 
   /** Attaches the node and returns the service's methods. */
@@ -143,9 +145,9 @@ export class TorusFacade {
       handler: node.handler,
       store: node.store,
       detection: this.detection,
-      unnamedValues: this.#shelf,
-      handedOut: this.#handedOut,
-      taking: this.#taking,
+      unnamedValues: this.#unnamedValues,
+      handedOut: this.#rangeExport,
+      taking: this.#rangeImport,
       fingers: () => node.fingers(),
       keyCount: () => node.keyCount(),
       copyCount: () => node.copyCount(),
@@ -158,7 +160,7 @@ export class TorusFacade {
    * Called when the served range changes or unnamed values arrive. Forwards those outside the range to their owners.
    */
   servedChanged(): void {
-    if (this.#closed || this.#again !== null || this.#shelf.size === 0) return
+    if (this.#closed || this.#again !== null || this.#unnamedValues.size === 0) return
     const send = async (): Promise<void> => {
       await this.#sendOn()
       this.#again = null
@@ -168,7 +170,7 @@ export class TorusFacade {
   }
 
   #unserved(): Shelved[] {
-    return this.#shelf.where(({ keyId, owned }) => owned && !this.#serves(keyId))
+    return this.#unnamedValues.where(({ keyId, owned }) => owned && !this.#serves(keyId))
   }
 
   /** Forwards to one owner at a time, clockwise. Failures are retried later. */
@@ -189,7 +191,7 @@ export class TorusFacade {
 
   async #ownerOf(id: Id): Promise<NodeRef | null> {
     try {
-      return (await this.#there().handler.handle('lookup', { id }, TORUS_TIMEOUT_MS)).owner
+      return (await this.#attached().handler.handle('lookup', { id }, TORUS_TIMEOUT_MS)).owner
     } catch {
       return null
     }
@@ -201,11 +203,12 @@ export class TorusFacade {
     await this.#peer.storeItems(owner.address, unsent, TORUS_TIMEOUT_MS)
     // The range, or a newer value, may have arrived here in the meantime.
     for (const item of items)
-      if (!this.#serves(item.keyId) && this.#shelf.get(item.keyId) === item) this.#shelf.delete(item.keyId)
+      if (!this.#serves(item.keyId) && this.#unnamedValues.get(item.keyId) === item)
+        this.#unnamedValues.delete(item.keyId)
   }
 
   #recordOf(keyId: Id): StoredRecord | undefined {
-    for (const record of this.#there().store.range(idBefore(keyId), keyId)) return record
+    for (const record of this.#attached().store.range(idBefore(keyId), keyId)) return record
     return undefined
   }
 
@@ -217,11 +220,11 @@ export class TorusFacade {
   close(): void {
     this.#closed = true
     if (this.#again !== null) clearTimeout(this.#again)
-    this.#taking.close()
+    this.#rangeImport.close()
     this.#client.close()
   }
 
-  #there(): FacadeNode {
+  #attached(): FacadeNode {
     if (this.#node === null) throw new Error('facade has no node yet')
     return this.#node
   }

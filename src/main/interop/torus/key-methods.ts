@@ -58,25 +58,31 @@ function requests(deps: FacadeDeps): Pick<TorusMethods, 'Get' | 'Set' | 'Delete'
 }
 
 function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetReplica' | 'DeleteReplica'> {
-  const { unnamedValues: shelf, hash, wall } = deps
+  const { unnamedValues, hash, wall } = deps
   return {
     SetReplica({ key, value, ttlSeconds }) {
       if (ttlSeconds < 0) throw new ChordError('invalid', `time to live is negative: ${ttlSeconds}`)
       const expiresAtMs = ttlSeconds === 0 ? 0 : wall() + ttlSeconds * 1000
-      shelf.put({ keyId: storedKey(key), value: new Uint8Array(value), expiresAtMs, owned: false, atMs: wall() })
+      unnamedValues.put({
+        keyId: storedKey(key),
+        value: new Uint8Array(value),
+        expiresAtMs,
+        owned: false,
+        atMs: wall()
+      })
       return { success: true }
     },
     GetReplica({ key }) {
       const keyId = storedKey(key)
-      const value = shelf.get(keyId)?.value ?? liveAt(deps, keyId)?.value
+      const value = unnamedValues.get(keyId)?.value ?? liveAt(deps, keyId)?.value
       return value === undefined ? { found: false, value: NO_BYTES } : { found: true, value: Buffer.from(value) }
     },
     DeleteReplica({ key }) {
       if (key === '') throw new ChordError('invalid', 'key cannot be empty')
       const asId = idFromHex(key)
-      if (asId !== null) shelf.delete(asId)
+      if (asId !== null) unnamedValues.delete(asId)
       // Torus sends the key here where it should send the id.
-      shelf.delete(hash(key))
+      unnamedValues.delete(hash(key))
       return { success: true }
     }
   }
@@ -145,6 +151,6 @@ function liveAt({ store, wall }: FacadeDeps, keyId: Id): StoredRecord | undefine
 
 function storedKey(key: string): Id {
   const id = idFromHex(key)
-  if (id === null) throw new ChordError('invalid', `key is no id in hex: ${JSON.stringify(key.slice(0, 60))}`)
+  if (id === null) throw new ChordError('invalid', `key is not a hex id: ${JSON.stringify(key.slice(0, 60))}`)
   return id
 }

@@ -1,4 +1,4 @@
-/** What a node of Torus is asked. */
+/** Calls to a Torus node. */
 import { Server, ServerCredentials, status } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
 import { ChordError } from '../../chord/errors'
@@ -8,21 +8,21 @@ import { TorusPeer } from './peer'
 import { speaksAnother } from './detection'
 import { TestPeer, torusHash } from './test/test-peer'
 
-test('an address that no node may dial fails the question alone', async () => {
+test('a forbidden address fails only that call', async () => {
   const there = await TestPeer.start()
   const client = new TorusClient('')
   onTestFinished(() => {
     client.close()
     there.crash()
   })
-  // A name that nobody allowed. Should the guard fail, the call reaches the peer of this test and nobody else.
+  // A name that is not allowed. If the guard fails, the call reaches only this test's peer.
   const address = there.self.address.replace('127.0.0.1', 'localhost')
-  // Two calls begin at once: one that threw instead of rejecting would leave the other to end the process.
-  const place = new TorusPeer(client, Date.now).position(address, 1000)
-  await expect(place).rejects.toThrow(`address is of no network of this ring: ${address}`)
+  // Two calls start at once: if one threw instead of rejecting, the other's rejection would crash the process.
+  const position = new TorusPeer(client, Date.now).position(address, 1000)
+  await expect(position).rejects.toThrow(`address is outside the networks of this ring: ${address}`)
 })
 
-test('a range that is too large for one message comes in parts', async () => {
+test('a range that is too large for one message is fetched in parts', async () => {
   const there = await TestPeer.start()
   const client = new TorusClient('')
   onTestFinished(() => {

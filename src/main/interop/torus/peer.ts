@@ -90,11 +90,11 @@ export class TorusPeer {
     const { successors } = await this.#client.call(address, 'GetSuccessorList', {}, timeoutMs)
     const behind = successors.map((node) => nodeFromWire(node, 'successor')).filter((one) => one.address !== address)
     const key = hexOf(record.keyId)
-    const tell = (to: string): Promise<unknown> =>
+    const send = (to: string): Promise<unknown> =>
       isLive
         ? this.#client.call(to, 'SetReplica', { key, value: Buffer.from(record.value), ttlSeconds: 0 }, timeoutMs)
         : this.#client.call(to, 'DeleteReplica', { key }, timeoutMs)
-    await Promise.allSettled(behind.map((one) => tell(one.address)))
+    await Promise.allSettled(behind.map((one) => send(one.address)))
   }
 
   /** Stores the live values among `records`. Deletions are skipped, because the node has nothing to delete. */

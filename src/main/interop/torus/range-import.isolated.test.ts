@@ -1,4 +1,4 @@
-/** A range is taken from a node of Torus while clients write at both nodes. */
+/** Importing a range from a Torus node while clients write at both nodes. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Id } from '../../../shared/ids'
 import type { StoredRecord } from '../../chord/messages'
@@ -17,17 +17,17 @@ afterEach(() => void vi.useRealTimers())
 function scene() {
   const there = new Map<Id, string>([[KEY, 'old']])
   const here = new Map<Id, StoredRecord>()
-  const shelf = new UnnamedValueStore(Date.now, () => undefined)
+  const unnamedValues = new UnnamedValueStore(Date.now, () => undefined)
   const hooks = { onServed: (): void => undefined, onCheck: (_count: number): void => undefined }
   const write = (keyId: Id, value: string): void => {
     const version = { wallMs: Date.now(), counter: 1, writer: KEY }
     here.set(keyId, { keyId, key: keyId, value: Buffer.from(value), version } as unknown as StoredRecord)
   }
-  let looks = 0
+  let polls = 0
   const peer = {
     range: async () => {
       const items = [...there].map(([keyId, value]) => ({ keyId, value: Buffer.from(value), ttlSeconds: 0 }))
-      hooks.onCheck(++looks)
+      hooks.onCheck(++polls)
       return items
     },
     deleteRange: async () => there.clear()
@@ -38,7 +38,7 @@ function scene() {
     self: { id: '8'.repeat(40), address: '127.0.0.1:1' },
     handler: () => ({ handle }) as unknown as Handler,
     peer,
-    unnamedValues: shelf,
+    unnamedValues,
     held: (keyId) => here.get(keyId),
     serves: () => true,
     wall: Date.now,
@@ -46,11 +46,11 @@ function scene() {
     predecessor: () => '0'.repeat(40)
   })
   const take = (): void => taking.takeFrom({ id: '9'.repeat(40), address: '127.0.0.1:2' })
-  const read = (keyId: Id): string | undefined => (here.get(keyId) ?? shelf.get(keyId))?.value.toString()
+  const read = (keyId: Id): string | undefined => (here.get(keyId) ?? unnamedValues.get(keyId))?.value.toString()
   return { there, hooks, write, take, read }
 }
 
-test('a write that comes to the old owner right after a look is not deleted unseen', async () => {
+test('a write that reaches the old owner right after a poll is not lost', async () => {
   const { there, hooks, take, read } = scene()
   hooks.onCheck = (count) => void (count === 2 && there.set(OTHER, 'late'))
   take()
@@ -58,7 +58,7 @@ test('a write that comes to the old owner right after a look is not deleted unse
   expect([read(OTHER), there.size]).toEqual(['late', 0])
 })
 
-test('what was fetched at first does not replace what was written here since', async () => {
+test('the first fetch does not replace later local writes', async () => {
   const { hooks, write, take, read } = scene()
   hooks.onServed = () => write(KEY, 'new')
   take()
@@ -66,7 +66,7 @@ test('what was fetched at first does not replace what was written here since', a
   expect(read(KEY)).toBe('new')
 })
 
-test('of two writes between two looks the one here stays, and later ones at the old owner count', async () => {
+test('of two writes between two polls the local one wins, and later writes at the old owner apply', async () => {
   const { there, write, take, read } = scene()
   take()
   await vi.advanceTimersByTimeAsync(1100)

@@ -21,7 +21,7 @@ const SWEEP_MS = 1000
  * The old owner is polled until it has had no writes for QUIET_MS. Other Torus nodes keep writing there until their
  * next stabilize, which runs every 3 s.
  */
-const LOOK_MS = 250
+const POLL_MS = 250
 const QUIET_MS = 7000
 /** Marks a key that was seen to be deleted. */
 const DELETED = new Uint8Array(0)
@@ -96,21 +96,21 @@ export class RangeImport {
     const start = this.startBefore(to)
     // Delete nothing there while writes still arrive: a write between a poll and the deletion would be lost.
     const seen = new Map<Id, Uint8Array>()
-    let lookedMs = wall()
+    let polledMs = wall()
     const fetch = async (): Promise<number> => {
       const atMs = wall()
       const items = await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)
       const written = items.filter(({ keyId, value }) => !isSame(seen.get(keyId), value))
       const deleted = deletedOf(seen, items, start)
       for (const item of written) {
-        await this.#takeIn(item, seen.get(item.keyId), lookedMs)
+        await this.#takeIn(item, seen.get(item.keyId), polledMs)
         seen.set(item.keyId, item.value)
       }
       for (const keyId of deleted) {
         await this.#takeOut(keyId, seen.get(keyId))
         seen.set(keyId, DELETED)
       }
-      lookedMs = atMs
+      polledMs = atMs
       return written.length + deleted.length
     }
     for (const item of await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)) {
@@ -121,9 +121,9 @@ export class RangeImport {
     const range = { start, end: self.id, whole: true }
     await handler().handle('bringHome', { from, records: [], range }, TORUS_TIMEOUT_MS)
     this.#taken.add(to.address)
-    for (let newsMs = wall(); wall() < newsMs + QUIET_MS && !this.#closed && !this.#over.has(to.address);) {
-      if ((await fetch().catch(() => 0)) > 0) newsMs = wall()
-      if (!this.#over.has(to.address)) await new Promise((resolve) => setTimeout(resolve, LOOK_MS).unref())
+    for (let changedMs = wall(); wall() < changedMs + QUIET_MS && !this.#closed && !this.#over.has(to.address);) {
+      if ((await fetch().catch(() => 0)) > 0) changedMs = wall()
+      if (!this.#over.has(to.address)) await new Promise((resolve) => setTimeout(resolve, POLL_MS).unref())
     }
     if (this.#closed) return
     await fetch()
@@ -148,21 +148,21 @@ export class RangeImport {
 
   /** Applies a delete from the old owner, unless the key was written here since. */
   async #takeOut(keyId: Id, before: Uint8Array | undefined): Promise<void> {
-    const { handler, held, unnamedValues: shelf, serves } = this.#deps
+    const { handler, held, unnamedValues, serves } = this.#deps
     if (!serves(keyId)) return
     const record = held(keyId)
-    if (record === undefined) shelf.delete(keyId)
+    if (record === undefined) unnamedValues.delete(keyId)
     else if (isSame(before, record.value))
       await handler().handle('delete', { key: record.key, consistency: 'quorum' }, TORUS_TIMEOUT_MS)
   }
 
   /** Stores an unnamed value, with its expiry if that is known. */
   shelve({ keyId, value, ttlSeconds }: StoredItem): void {
-    const { unnamedValues: shelf, wall } = this.#deps
+    const { unnamedValues, wall } = this.#deps
     const known = this.#knownAs(keyId, value)
     const expiresAtMs = ttlSeconds > 0 ? wall() + ttlSeconds * 1000 : (known?.expiresAtMs ?? 0)
     if (expiresAtMs !== 0 && expiresAtMs <= wall()) return
-    shelf.put({ keyId, value, expiresAtMs, owned: true, atMs: wall() })
+    unnamedValues.put({ keyId, value, expiresAtMs, owned: true, atMs: wall() })
     this.#deps.shelved()
   }
 

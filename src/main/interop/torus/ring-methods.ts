@@ -24,7 +24,7 @@ type RingMethod =
   | 'NotifyNodeLeaving'
 
 export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
-  const { self, handler, unnamedValues: shelf, wall } = deps
+  const { self, handler, unnamedValues, wall } = deps
   return {
     ...lookups(deps),
     ...leaving(deps),
@@ -44,7 +44,7 @@ export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
     },
     async GetNodeInfo() {
       await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
-      const counts = { keyCount: deps.keyCount(), replicaCount: deps.copyCount() + shelf.size }
+      const counts = { keyCount: deps.keyCount(), replicaCount: deps.copyCount() + unnamedValues.size }
       return { node: { ...nodeToWire(self), httpPort: deps.httpPort(), ...counts } }
     },
     async GetFingerTable() {
@@ -131,8 +131,8 @@ function leaving(deps: FacadeDeps): Leaving {
 }
 
 /** Takes over a leaving node's range. Its keys are already in the UnnamedValueStore, so the range is complete. */
-async function inherit({ handler, detection: strangers }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
-  if (!strangers.isTorus(leaver.address)) return
+async function inherit({ handler, detection }: FacadeDeps, leaver: NodeRef, start: Id): Promise<void> {
+  if (!detection.isTorus(leaver.address)) return
   const from = { id: leaver.id, life: lifeOf(leaver.address) }
   const range = { start, end: leaver.id, whole: true }
   await Promise.resolve(handler.handle('bringHome', { from, records: [], range }, TORUS_TIMEOUT_MS)).catch(
@@ -140,21 +140,21 @@ async function inherit({ handler, detection: strangers }: FacadeDeps, leaver: No
   )
 }
 
-async function left({ self, handler, detection: strangers }: FacadeDeps, leaver: NodeRef): Promise<void> {
-  if (!strangers.isTorus(leaver.address) || leaver.id === self.id) return
-  strangers.forget(leaver.address)
+async function left({ self, handler, detection }: FacadeDeps, leaver: NodeRef): Promise<void> {
+  if (!detection.isTorus(leaver.address) || leaver.id === self.id) return
+  detection.forget(leaver.address)
   await handler.handle('leaving', { node: leaver, predecessor: self, successors: [] }, TORUS_TIMEOUT_MS)
 }
 
 /** Accepts a notify only after the node at that address has confirmed its id. */
 async function notify(
-  { self, handler, detection: strangers, handedOut }: FacadeDeps,
+  { self, handler, detection, handedOut }: FacadeDeps,
   node: NodeRef
 ): Promise<{ success: boolean }> {
   if (node.id === self.id || node.address === self.address)
     throw new ChordError('invalid', `node is this one: ${node.address}`)
-  const { kind, id } = await strangers.meet(node.address)
-  if (id !== node.id) throw new ChordError('invalid', `another node lives at ${node.address}: ${id}`)
+  const { kind, id } = await detection.meet(node.address)
+  if (id !== node.id) throw new ChordError('invalid', `another node runs at ${node.address}: ${id}`)
   // A lab node would notify through our own service, with its incarnation id.
   if (kind === 'own') return { success: true }
   const request = { node, life: lifeOf(node.address), copies: 0 }

@@ -41,7 +41,7 @@ export class UnnamedValueStore {
     const before = this.#items.get(item.keyId)
     const bytes = this.#bytes - (before?.value.length ?? 0) + item.value.length
     if (bytes > MAX_BYTES || (before === undefined && this.#items.size >= MAX_ITEMS)) {
-      throw new ChordError('refused', `no room for more of others' keys: ${this.#items.size} are here`)
+      throw new ChordError('refused', `too many keys from Torus nodes: ${this.#items.size}`)
     }
     if (this.#items.size === 0) this.#onFirst()
     this.#bytes = bytes

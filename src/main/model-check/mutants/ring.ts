@@ -60,7 +60,9 @@ function following(next: (state: RingState, answer: Alive, head: Id) => Stepped[
 }
 
 /** Mutates the pointers after step 2. */
-function asking(change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState): Partial<Rules> {
+function querying(
+  change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState
+): Partial<Rules> {
   return {
     stabilizeFromPredecessor: (state, peer, answer, r) => {
       const stepped = stabilizeFromPredecessor(state, peer, answer, r)
@@ -159,12 +161,12 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   ],
   'pad-far': [
     'a list is padded with the identifier before its own node',
-    'protocol.md §2 step 1: an artificial id that skips nobody',
+    'protocol.md §2 step 1: an artificial id that skips no node',
     dropping((space, state) => [...state.succ.slice(1), previousId(space, state.self)])
   ],
   'pad-skip-one': [
     'a list is padded with the second identifier after its last entry',
-    'protocol.md §2 step 1: an artificial id that skips nobody',
+    'protocol.md §2 step 1: an artificial id that skips no node',
     dropping((space, state) => [...state.succ.slice(1), nextId(space, nextId(space, last(state.succ)))])
   ],
   'pad-predecessor': [
@@ -240,11 +242,15 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
           : { state: { ...state, succ: [peer, ...answer.succ].slice(0, r) }, next: { do: 'notify', peer } }
     }
   ],
-  'ask-in-vain': ['the node that was asked is never adopted', 'protocol.md §2 step 2: alive', asking((state) => state)],
+  'ask-in-vain': [
+    'the node that was asked is never adopted',
+    'protocol.md §2 step 2: alive',
+    querying((state) => state)
+  ],
   'adopt-dead': [
     'the node that was asked is adopted though it did not answer',
     'protocol.md §2 step 2: dead: keep',
-    asking((state, peer, answer, r) =>
+    querying((state, peer, answer, r) =>
       answer === 'down'
         ? { ...state, succ: [peer, ...state.succ].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
@@ -253,7 +259,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'dead-costs-head': [
     'when the node that was asked is dead, the live head is dropped',
     'protocol.md §2 step 2: dead: keep',
-    asking((state, peer, answer, r) =>
+    querying((state, peer, answer, r) =>
       answer === 'down'
         ? { ...state, succ: [...state.succ.slice(1), peer].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
@@ -262,7 +268,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'adopt-list-only': [
     "the asked node's list is adopted without the node",
     'protocol.md §2 step 2: [p, ...succ(p)]',
-    asking((state, peer, answer, r) =>
+    querying((state, peer, answer, r) =>
       answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: answer.succ.slice(0, r) }
@@ -271,14 +277,14 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'adopt-head-only': [
     'the asked node is put before the old list, and its own list is ignored',
     'protocol.md §2 step 2: [p, ...succ(p)]',
-    asking((state, peer, answer, r) =>
+    querying((state, peer, answer, r) =>
       answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: [peer, ...state.succ].slice(0, r) }
     )
   ],
   'notify-nobody': [
-    'nobody is ever notified',
+    'no node is ever notified',
     'protocol.md §2 steps 1 and 2: notify',
     {
       stabilizeFromSuccessor: (space, state, answer, r) => {
@@ -298,7 +304,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   ],
   'rectify-never': ['a notification changes nothing', 'protocol.md §2 rectify', rectifying((state) => state)],
   'rectify-always': [
-    'whoever notifies becomes the predecessor',
+    'any node that notifies becomes the predecessor',
     'protocol.md §2 rectify: between(pred, q, n)',
     rectifying((state, candidate) => (candidate === state.self ? state : { ...state, pred: candidate }))
   ],
@@ -320,7 +326,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
     rectifying((state, candidate, alive) => (alive ? state : { ...state, pred: candidate }))
   ],
   'rectify-blind-ping': [
-    'the predecessor is taken for alive unless the candidate is nearer',
+    'the predecessor is assumed alive unless the candidate is nearer',
     'protocol.md §2 rectify: otherwise, if pred is dead',
     { rectifyNeedsPing: () => false }
   ],
@@ -355,9 +361,9 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
 
 const EQUIVALENT: Record<string, string> = {
   'adopt-head-only':
-    'An entry put into an extended successor list skips nobody that the list did not skip, so principals stay principals; ' +
+    'An entry put into an extended successor list skips no node that the list did not skip, so principals stay principals; ' +
     'the asked node answered and the old entries but the last stay, so a live entry stays; and step 1 of the next round ' +
-    'adopts the list that step 2 left out. It costs one round, and no promise.'
+    'adopts the list that step 2 left out. It costs one round, and breaks no guarantee.'
 }
 
 /** Every mutant by name. */

@@ -7,8 +7,8 @@ test.each([
   ['a crash', { terms: 2, crashes: 1 }],
   ['an emptied disk', { terms: 2, wipes: 1 }],
   ['entries and a log that is compacted', { terms: 1, entries: 2, compactions: 1 }]
-])('what Raft promises holds in every schedule of three members with %s', (_name, more) => {
-  // Whoever stands first is called a.
+])('Raft’s invariants hold in every schedule of three members with %s', (_name, more) => {
+  // By symmetry, the first candidate is a.
   const report = checkGroup({ budget: { ...NOTHING, ...more }, after: ['a stands'] })
   expect(report).toMatchObject({ outcome: 'clean', broken: '' })
   expect(report.states).toBeGreaterThan(500)

@@ -65,7 +65,7 @@ export class Moves {
   }
 
   #of(world: World, node: Node): Move[] {
-    const { id, raft, saved: kept } = node
+    const { id, raft, saved } = node
     const { left } = world
     const moves: Move[] = []
     const may = (what: keyof Budget, name: string, next: Raft): void => {
@@ -73,17 +73,17 @@ export class Moves {
         moves.push({ name: `${id} ${name}`, world: this.#put(spend(world, what), node, next) })
     }
     may('terms', 'stands', this.#rules.stand(raft))
-    may('crashes', 'crashes', restart(kept))
-    may('wipes', 'loses its disk', restart({ ...kept, cell: `${id}2`, term: 0, vote: '', log: EMPTY_LOG }))
+    may('crashes', 'crashes', restart(saved))
+    may('wipes', 'loses its disk', restart({ ...saved, cell: `${id}2`, term: 0, vote: '', log: EMPTY_LOG }))
     may('compactions', 'compacts', compact(raft))
-    if (raft.role === 'candidate') moves.push(...this.#asks(world, node))
+    if (raft.role === 'candidate') moves.push(...this.#requestsVotes(world, node))
     if (raft.role !== 'leader') return moves
     may('entries', 'writes', propose(raft, { kind: 'set', name: 'config/x', value: String(left.entries), ttlMs: 0 }))
     for (const next of this.#changes(world, raft)) may('changes', `changes to ${namesOf(membersOf(next.log))}`, next)
-    return [...moves, ...this.#brings(world, node)]
+    return [...moves, ...this.#replicates(world, node)]
   }
 
-  #asks(world: World, { id, raft }: Node): Move[] {
+  #requestsVotes(world: World, { id, raft }: Node): Move[] {
     return membersOf(raft.log).flatMap(({ cell }) => {
       if (raft.granted.includes(cell)) return []
       const request = voteRequest(raft, cell, true)
@@ -95,19 +95,19 @@ export class Moves {
     })
   }
 
-  #brings(world: World, { id, raft }: Node): Move[] {
+  #replicates(world: World, { id, raft }: Node): Move[] {
     return raft.others.flatMap((progress) => {
       const again = { ...progress, next: progress.match + 1 }
       return [
-        ...this.#bring(world, `${id} brings ${progress.member.id}`, messageTo(raft, progress)),
+        ...this.#replicate(world, `${id} brings ${progress.member.id}`, messageTo(raft, progress)),
         ...(world.left.again > 0 && again.next < progress.next
-          ? this.#bring(spend(world, 'again'), `${id} brings ${progress.member.id} again`, messageTo(raft, again))
+          ? this.#replicate(spend(world, 'again'), `${id} brings ${progress.member.id} again`, messageTo(raft, again))
           : [])
       ]
     })
   }
 
-  #bring(world: World, name: string, message: LeaderMessage): Move[] {
+  #replicate(world: World, name: string, message: LeaderMessage): Move[] {
     const { request } = message
     const what = 'entries' in request ? request.entries.map((one) => one.term).join(' ') || 'nothing' : 'a base'
     return this.#exchange(world, `${name} ${what}`, request.to, {
@@ -128,43 +128,43 @@ export class Moves {
     world: World,
     name: string,
     cell: string,
-    way: { late: Late; deliver(to: Raft): { raft: Raft; answer: A | null }; answered(answer: A): Late }
+    exchange: { late: Late; deliver(to: Raft): { raft: Raft; answer: A | null }; answered(answer: A): Late }
   ): Move[] {
     const to = world.nodes.find((one) => one.id === cell[0]) as Node
-    const { raft, answer } = way.deliver(to.raft)
+    const { raft, answer } = exchange.deliver(to.raft)
     if (answer === null) return []
-    const asked = this.#put(world, to, raft)
-    const answered = way.answered(answer)
-    const moves = [{ name, world: this.#hear(asked, answered) }]
-    if (world.left.lost > 0) moves.push({ name: `${name}, the answer is lost`, world: spend(asked, 'lost') })
+    const delivered = this.#put(world, to, raft)
+    const answered = exchange.answered(answer)
+    const moves = [{ name, world: this.#deliver(delivered, answered) }]
+    if (world.left.lost > 0) moves.push({ name: `${name}, the answer is lost`, world: spend(delivered, 'lost') })
     if (world.left.late === 0) return moves
-    const afterwards = spend(asked, 'late')
+    const afterwards = spend(delivered, 'late')
     const later = spend(world, 'late')
     return [
       ...moves,
       { name: `${name}, the answer is late`, world: { ...afterwards, late: [...afterwards.late, answered] } },
-      { name: `${name}, the request is late`, world: { ...later, late: [...later.late, way.late] } }
+      { name: `${name}, the request is late`, world: { ...later, late: [...later.late, exchange.late] } }
     ]
   }
 
   #comeLate(world: World): Move[] {
     return world.late.map((one, at) => {
       const rest = { ...world, late: world.late.filter((_, i) => i !== at) }
-      return { name: `late ${one.type} comes`, world: this.#hear(rest, one) }
+      return { name: `late ${one.type} comes`, world: this.#deliver(rest, one) }
     })
   }
 
   /** Delivers a message. The reply to a late request is dropped, because its sender has stopped waiting. */
-  #hear(world: World, message: Late): World {
+  #deliver(world: World, message: Late): World {
     const request = 'message' in message ? message.message.request : message.request
     const isAnswer = message.type === 'vote answer' || message.type === 'log answer'
     const cell = isAnswer ? request.from : request.to
     const node = world.nodes.find((one) => one.id === cell[0]) as Node
     if (isAnswer && node.raft.cell !== cell) return world
-    return this.#put(world, node, this.#heard(node.raft, message))
+    return this.#put(world, node, this.#handle(node.raft, message))
   }
 
-  #heard(raft: Raft, one: Late): Raft {
+  #handle(raft: Raft, one: Late): Raft {
     switch (one.type) {
       case 'vote request':
         return this.#rules.answerVote(raft, one.request).raft
@@ -190,10 +190,10 @@ export class Moves {
   /** Updates one node after a step, and checks the invariants. */
   #put(world: World, node: Node, next: Raft): World {
     if (next === node.raft) return world
-    const raft = this.#names.first(plain(next))
-    const kept = this.#names.first(this.#rules.keep(node.saved, raft))
-    if (raft === node.raft && kept === node.saved) return world
-    const after = this.#names.first<Node>({ ...node, raft, saved: kept })
+    const raft = this.#names.first(normalized(next))
+    const saved = this.#names.first(this.#rules.keep(node.saved, raft))
+    if (raft === node.raft && saved === node.saved) return world
+    const after = this.#names.first<Node>({ ...node, raft, saved })
     const nodes = world.nodes.map((one) => (one.id === node.id ? after : one))
     const views = viewsOf(nodes)
     const history = remember(world.history, views)
@@ -208,7 +208,7 @@ export class Moves {
 }
 
 /** Clears the fields that only prevent needless elections. */
-function plain(raft: Raft): Raft {
+function normalized(raft: Raft): Raft {
   const granted = raft.role === 'leader' ? [] : [...raft.granted].sort()
   const others = raft.others.map((one) => ({ ...one, round: 0, isActive: true }))
   return { ...raft, leader: '', isLed: false, isOut: false, tried: '', round: 0, granted, others }

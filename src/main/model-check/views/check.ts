@@ -58,9 +58,9 @@ function brokenIn(world: World, rules: ViewRules): string {
   const { nodes, acknowledged, crashed } = world
   const newest = views.filter(covers).sort((a, b) => b.epoch - a.epoch)[0]
   if (newest !== undefined && crashed < majorityOf(world.copies)) {
-    const lives = new Set(newest.members.map((one) => one.life))
+    const incarnations = new Set(newest.members.map((one) => one.life))
     const isHeld = nodes.some(
-      ({ isUp, replica, held }) => isUp && lives.has(replica.self.life) && held.write >= acknowledged
+      ({ isUp, replica, held }) => isUp && incarnations.has(replica.self.life) && held.write >= acknowledged
     )
     if (!isHeld) return `write ${acknowledged} is outside of the view of epoch ${newest.epoch}`
   }

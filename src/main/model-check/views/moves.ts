@@ -53,8 +53,8 @@ type Move = MoveOf<World>
 class TwoDecisions extends Counterexample {}
 
 const AT = IDS.map((_, at) => at)
-const has = (parties: readonly Incarnation[], one: Incarnation): boolean =>
-  parties.some((party) => party.life === one.life)
+const has = (incarnations: readonly Incarnation[], one: Incarnation): boolean =>
+  incarnations.some((other) => other.life === one.life)
 
 /** The world with one node changed. */
 function put(world: World, at: number, change: Partial<Node>): World {
@@ -77,12 +77,12 @@ export class Moves {
     const up = AT.filter((at) => this.#node(world, at).isUp)
     return [
       ...up.flatMap((at) => [
-        ...this.#hears(world, at),
+        ...this.#learns(world, at),
         ...this.#proposes(world, at),
         ...this.#changes(world, at),
         ...this.#writes(world, at),
         ...this.#reads(world, at),
-        ...this.#sendsHome(world, at)
+        ...this.#handsOff(world, at)
       ]),
       ...this.#crashes(world)
     ]
@@ -99,7 +99,7 @@ export class Moves {
 
   // Learning decided views.
 
-  #hears(world: World, at: number): Move[] {
+  #learns(world: World, at: number): Move[] {
     return world.decisions.flatMap(({ next }) => {
       const after = this.#install(world, at, next, false)
       return after === world ? [] : [{ name: `${IDS[at]} hears of epoch ${next[0]?.epoch}`, world: after }]
@@ -113,12 +113,12 @@ export class Moves {
     if (replica === node.replica) return world
     const { pending } = node
     const isOver = pending !== null && !replica.acceptors.some(({ view }) => sameView(view, pending.view))
-    const isKept = this.#rules.endAcknowledges && isOver && isOwn && pending.phase === 'writes'
+    const isAcknowledged = this.#rules.endAcknowledges && isOver && isOwn && pending.phase === 'writes'
     const after = { ...node, replica, pending: isOver ? null : pending }
     const acceptor = groupOfKey(after)
     const begins = acceptor !== undefined && coordinates(after, acceptor)
     const clock = begins ? Math.max(node.clock, acceptor.view.floorMs) : node.clock
-    const acknowledged = isKept ? Math.max(world.acknowledged, pending.copy.write) : world.acknowledged
+    const acknowledged = isAcknowledged ? Math.max(world.acknowledged, pending.copy.write) : world.acknowledged
     return { ...put(world, at, { ...after, clock }), acknowledged }
   }
 
@@ -185,14 +185,14 @@ export class Moves {
         })
       // The request reaches the node at that address, whatever its incarnation.
       const to = AT.find((one) => this.#node(world, one).isUp && IDS[one] === member.id)
-      if (to !== undefined && to !== at) moves.push(...this.#asks(world, at, change, member, to))
+      if (to !== undefined && to !== at) moves.push(...this.#requests(world, at, change, member, to))
     }
     if (change.phase === 'pushing') moves.push(...this.#pushes(world, at, change))
     return moves
   }
 
   /** The next request to a member of the old view. */
-  #asks(world: World, at: number, change: ViewChangeState, member: ViewMember, to: number): Move[] {
+  #requests(world: World, at: number, change: ViewChangeState, member: ViewMember, to: number): Move[] {
     const { view, ballot, phase, promised, collected, acceptedBy } = change
     const { replica, held } = this.#node(world, to)
     const own = this.#node(world, at).held
@@ -205,8 +205,8 @@ export class Moves {
     }
     if (phase === 'preparing' && !has(promised, member)) {
       const { state, answer } = this.#rules.prepare(replica, view, ballot)
-      const told = put(world, to, { replica: state })
-      return this.#answered(told, at, `${member.id} is asked to promise`, answer, {
+      const delivered = put(world, to, { replica: state })
+      return this.#answered(delivered, at, `${member.id} is asked to promise`, answer, {
         type: 'promised',
         from: member,
         ...answer
@@ -219,17 +219,17 @@ export class Moves {
     const came = isLate && replica.self.life === member.life ? [late] : []
     if (phase !== 'accepting' || has(acceptedBy, member)) return came
     const { state, answer } = this.#rules.accept(replica, view, ballot, change.next)
-    const told = put(world, to, { replica: state })
-    const asked = `${member.id} is asked to accept`
-    return [...came, ...this.#answered(told, at, asked, answer, { type: 'accepted', from: member })]
+    const delivered = put(world, to, { replica: state })
+    const label = `${member.id} is asked to accept`
+    return [...came, ...this.#answered(delivered, at, label, answer, { type: 'accepted', from: member })]
   }
 
   /** The request has taken effect, and the reply either arrives or is lost. */
-  #answered(told: World, at: number, name: string, answer: AcceptorReply, input: ChangeInput): Move[] {
-    const lost = told.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(told, 'losses') }]
-    if (answer.verdict === 'granted') return [{ name, world: this.#apply(told, at, input) }, ...lost]
+  #answered(delivered: World, at: number, name: string, answer: AcceptorReply, input: ChangeInput): Move[] {
+    const lost = delivered.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(delivered, 'losses') }]
+    if (answer.verdict === 'granted') return [{ name, world: this.#apply(delivered, at, input) }, ...lost]
     if (answer.verdict === 'stranger') return []
-    const ended = put(told, at, { change: null })
+    const ended = put(delivered, at, { change: null })
     return [{ name: `${name}: ${answer.verdict}`, world: this.#install(ended, at, answer.newer, false) }, ...lost]
   }
 
@@ -280,7 +280,7 @@ export class Moves {
   #writes(world: World, at: number): Move[] {
     const node = this.#node(world, at)
     const { pending } = node
-    if (pending !== null) return this.#spreads(world, at, pending)
+    if (pending !== null) return this.#replicates(world, at, pending)
     const acceptor = groupOfKey(node)
     if (acceptor === undefined || !coordinates(node, acceptor) || acceptor.promised !== null || world.left.writes === 0)
       return []
@@ -288,7 +288,7 @@ export class Moves {
     const { start, end, epoch } = acceptor.view
     const begun: Pending = { view: { start, end, epoch }, copy, phase: 'asks', granted: [IDS[at] as Id] }
     const after = put({ ...spend(world, 'writes'), written: copy.write }, at, { pending: begun })
-    return [{ name: `${IDS[at]} begins write ${copy.write}`, world: this.#goesOn(after, at, begun) }]
+    return [{ name: `${IDS[at]} begins write ${copy.write}`, world: this.#advance(after, at, begun) }]
   }
 
   /**
@@ -303,10 +303,10 @@ export class Moves {
     if (this.#rules.answersHeld) return [{ name, world: { ...world, acknowledged: held.write } }]
     const { start, end, epoch } = (groupOfKey(node) as { view: View }).view
     const read: Pending = { view: { start, end, epoch }, copy: held, phase: 'writes', granted: [IDS[at] as Id] }
-    return [{ name, world: this.#goesOn(put(world, at, { pending: read }), at, read) }]
+    return [{ name, world: this.#advance(put(world, at, { pending: read }), at, read) }]
   }
 
-  #spreads(world: World, at: number, pending: Pending): Move[] {
+  #replicates(world: World, at: number, pending: Pending): Move[] {
     const node = this.#node(world, at)
     const acceptor = node.replica.acceptors.find(({ view }) => sameView(view, pending.view))
     return (acceptor?.view.members ?? []).flatMap((member) => {
@@ -321,16 +321,16 @@ export class Moves {
       )
       if (answer.verdict !== 'granted') return []
       const held = pending.phase === 'writes' ? newer(there.held, pending.copy) : there.held
-      const told = put(world, to, { replica: state, held })
+      const delivered = put(world, to, { replica: state, held })
       const granted = { ...pending, granted: [...pending.granted, member.id] }
       const name = `${member.id} ${pending.phase === 'writes' ? 'keeps' : 'hears of'} write ${pending.copy.write}`
-      const lost = world.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(told, 'losses') }]
-      return [{ name, world: this.#goesOn(put(told, at, { pending: granted }), at, granted) }, ...lost]
+      const lost = world.left.losses === 0 ? [] : [{ name: `${name}, unheard`, world: spend(delivered, 'losses') }]
+      return [{ name, world: this.#advance(put(delivered, at, { pending: granted }), at, granted) }, ...lost]
     })
   }
 
   /** Advances a write that has a majority: first it is stored, then acknowledged. */
-  #goesOn(world: World, at: number, pending: Pending): World {
+  #advance(world: World, at: number, pending: Pending): World {
     const node = this.#node(world, at)
     const members =
       node.replica.acceptors.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.copies
@@ -341,12 +341,12 @@ export class Moves {
     if (pending.phase === 'writes')
       return { ...put(world, at, { pending: null }), acknowledged: Math.max(world.acknowledged, copy.write) }
     const writes: Pending = { ...pending, phase: 'writes', granted: [IDS[at] as Id] }
-    const kept = put(world, at, { pending: writes, held: newer(node.held, copy), clock: copy.version })
-    return this.#goesOn(kept, at, writes)
+    const stored = put(world, at, { pending: writes, held: newer(node.held, copy), clock: copy.version })
+    return this.#advance(stored, at, writes)
   }
 
   /** Hands off an orphan to a coordinator whose majority still supports it. */
-  #sendsHome(world: World, at: number): Move[] {
+  #handsOff(world: World, at: number): Move[] {
     const node = this.#node(world, at)
     if (node.held.write === 0 || groupOfKey(node) !== undefined) return []
     return AT.flatMap((to) => {
@@ -367,9 +367,13 @@ export class Moves {
   #crashes(world: World): Move[] {
     return AT.flatMap((at) => {
       const { isUp, replica } = this.#node(world, at)
-      const lives = Number(replica.self.life.slice(1))
+      const incarnations = Number(replica.self.life.slice(1))
       if (isUp && world.left.crashes > 0) {
-        const after = put({ ...spend(world, 'crashes'), crashed: world.crashed + 1 }, at, fresh(at, lives + 1, false))
+        const after = put(
+          { ...spend(world, 'crashes'), crashed: world.crashed + 1 },
+          at,
+          fresh(at, incarnations + 1, false)
+        )
         return [{ name: `${IDS[at]} crashes`, world: after }]
       }
       if (isUp || world.left.restarts === 0) return []

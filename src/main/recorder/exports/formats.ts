@@ -45,19 +45,21 @@ export interface WrittenPart {
 }
 
 /** Exports a span, passing each part to `onPart`. Throws TextError if the output would be too long. */
-export function writeSpan(request: SpanRequest, tell: (part: WrittenPart) => void): { mime: string; ending: string } {
+export function writeSpan(request: SpanRequest, onPart: (part: WrittenPart) => void): { mime: string; ending: string } {
   const { format, blocks, fromMs, toMs } = request
-  const record = Recording.ofBlocks(blocks)
-  const { state } = record.at(toMs)
+  const recording = Recording.ofBlocks(blocks)
+  const { state } = recording.at(toMs)
   const { write, perCall, mime, ending } = TEXTS[format]
-  const span = spanOf(record.searched, fromMs, toMs)
+  const span = spanOf(recording.searched, fromMs, toMs)
   const total = span.rpcs.length
   let [part, chars, pieces] = ['', 0, 0]
   const hand = (done: number): void => {
     chars += part.length
     if (chars > MAX_SNAPSHOT_CHARS)
-      throw new TextError(`span is too long a text: more than ${MAX_SNAPSHOT_CHARS} characters; choose a shorter one`)
-    tell({ text: part, done, total })
+      throw new TextError(
+        `span is too long to export: more than ${MAX_SNAPSHOT_CHARS} characters; choose a shorter one`
+      )
+    onPart({ text: part, done, total })
     part = ''
   }
   for (const piece of write({ writer: `torus-lab ${state.version}`, fromMs, toMs, state, ...span })) {

@@ -1,6 +1,7 @@
 /** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
 import { type IdSpace, turnOf } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
 import { isDown } from '../traces'
 import { shortId } from './evidence'
 
@@ -32,25 +33,25 @@ ${body}
 /** Draws the nodes at their positions, each with the pointer to its first successor. */
 export function ringPicture(space: IdSpace, nodes: readonly NodePicture[]): string {
   const [size, middle, radius] = [420, 210, 160]
-  const place = (id: string, r = radius): [number, number] => {
+  const pointOf = (id: string, r = radius): [number, number] => {
     const angle = turnOf(space, id) * 2 * Math.PI
     return [middle + r * Math.sin(angle), middle - r * Math.cos(angle)]
   }
   const byId = new Set(nodes.map(({ id }) => id))
   const links = nodes.flatMap(({ id, successors: [head], state }) => {
     if (head === undefined || !byId.has(head) || isDown(state)) return []
-    const [[x1, y1], [x2, y2]] = [place(id), place(head)]
+    const [[x1, y1], [x2, y2]] = [pointOf(id), pointOf(head)]
     const isLong = (turnOf(space, head) - turnOf(space, id) + 1) % 1 > 0.5 ? 1 : 0
     return `<path d="M${at(x1)} ${at(y1)}A${radius} ${radius} 0 ${isLong} 1 ${at(x2)} ${at(y2)}" fill="none" stroke="var(--accent)" opacity=".5"/>`
   })
   const dots = nodes.map(({ id, state, keys }) => {
-    const [[x, y], [tx, ty]] = [place(id), place(id, radius + 24)]
+    const [[x, y], [tx, ty]] = [pointOf(id), pointOf(id, radius + 24)]
     const colour = isDown(state) ? 'var(--dead)' : 'var(--live)'
-    const label = `${shortId(id)}: ${state}, ${keys} keys`
+    const label = `${shortId(id)}: ${state}, ${plural(keys, 'key')}`
     const dot = `<circle cx="${at(x)}" cy="${at(y)}" r="5" fill="${colour}"><title>${escaped(label)}</title></circle>`
     return `${dot}<text x="${at(tx)}" y="${at(ty)}" text-anchor="middle">${escaped(id.slice(0, 4))}</text>`
   })
-  return `<svg viewBox="0 0 ${size} ${size}" width="${size}" role="img" aria-label="Ring of ${nodes.length} nodes"><circle cx="${middle}" cy="${middle}" r="${radius}" fill="none" stroke="var(--line)"/>${links.join('')}${dots.join('')}</svg>`
+  return `<svg viewBox="0 0 ${size} ${size}" width="${size}" role="img" aria-label="Ring of ${plural(nodes.length, 'node')}"><circle cx="${middle}" cy="${middle}" r="${radius}" fill="none" stroke="var(--line)"/>${links.join('')}${dots.join('')}</svg>`
 }
 
 /** Formats an SVG coordinate. */

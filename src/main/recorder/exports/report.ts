@@ -3,6 +3,7 @@ import type { Recorded } from '../../../shared/events'
 import { idSpace } from '../../../shared/ids'
 import type { PredicateView } from '../../../shared/model'
 import { quantile } from '../../../shared/util/quantile'
+import { plural } from '../../../shared/util/words'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { arrivedMs, type ReportEvidence, repliedMs, shortId } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
@@ -17,7 +18,7 @@ export function htmlReport(evidence: ReportEvidence): string {
   const { writer, fromMs, toMs, state, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
   const sections = [
-    section('Condition', `<p>${escaped(state.health.sentence)}</p>${verdicts(state.health.predicates)}`),
+    section('Health', `<p>${escaped(state.health.sentence)}</p>${verdicts(state.health.predicates)}`),
     section('Ring', ringPicture(idSpace(state.settings.bits), state.nodes)),
     section('Nodes', nodeTable(state.nodes)),
     section('Calls', callTable(rpcs)),
@@ -25,7 +26,7 @@ export function htmlReport(evidence: ReportEvidence): string {
     section('What happened', eventTable(events))
   ]
   const started = new Date(state.startedAt + toMs).toISOString()
-  const about = `Written by ${escaped(writer)} of a ring at ${started}: ${rpcs.length} calls, ${events.length} events.`
+  const about = `Written by ${escaped(writer)} for the ring at ${started}: ${plural(rpcs.length, 'call')}, ${plural(events.length, 'event')}.`
   return pageOf(title, `<h1>${escaped(title)}</h1><p class="dim">${about}</p>\n${sections.join('\n')}`)
 }
 
@@ -65,7 +66,7 @@ function longest(rpcs: readonly TracedRpc[]): string {
     return { calls, fromMs, tookMs: Math.max(...calls.map((rpc) => rpc.startedMs + rpc.tookMs)) - fromMs }
   })
   spans.sort((a, b) => b.tookMs - a.tookMs)
-  if (spans.length === 0) return '<p class="dim">No request of a person in this span.</p>'
+  if (spans.length === 0) return '<p class="dim">No user requests in this span.</p>'
   return spans
     .slice(0, SHOWN_TRACES)
     .map(({ calls, fromMs, tookMs }) => waterfall(calls, fromMs, tookMs))
@@ -87,28 +88,28 @@ function waterfall(calls: readonly TracedRpc[], fromMs: number, tookMs: number):
     return `<text x="0" y="${y + 9}" xml:space="preserve">${escaped(label)}</text>${bar(rpc.startedMs, endMs, colour, 0.5)}${worked}`
   })
   const height = 26 + shown.length * row
-  const text = `${calls.length} calls in ${tookMs.toFixed(2)} ms from ${seconds(fromMs)} s on`
+  const text = `${plural(calls.length, 'call')} in ${tookMs.toFixed(2)} ms, starting at ${seconds(fromMs)} s`
   return `<svg viewBox="0 0 ${width} ${height}" width="${width}" role="img" aria-label="${text}"><text x="0" y="10">${text}</text>${bars.join('')}</svg>`
 }
 
 function eventTable(events: readonly Recorded[]): string {
-  const told = events.filter(({ type }) => type !== 'rpc' && type !== 'stabilized' && type !== 'rpc-started')
-  const last = told.slice(-MAX_EVENTS)
+  const listed = events.filter(({ type }) => type !== 'rpc' && type !== 'stabilized' && type !== 'rpc-started')
+  const last = listed.slice(-MAX_EVENTS)
   const rows = last.map((event) => [seconds(event.atMs), event.seq, event.type, about(event)])
-  const note = told.length > last.length ? `<p class="dim">The last ${last.length} of ${told.length}.</p>` : ''
+  const note = listed.length > last.length ? `<p class="dim">The last ${last.length} of ${listed.length}.</p>` : ''
   return `${note}${table(['Lab time s', 'Event', 'Kind', ''], rows)}`
 }
 
 /** Describes an event without its common fields. */
 function about(event: Recorded): string {
   const { type: _, seq: __, atMs: ___, by, lamport: ____, ...rest } = event
-  const said =
+  const text =
     event.type === 'user' || event.type === 'error'
       ? event.text
       : event.type === 'health-changed'
         ? event.sentence
         : JSON.stringify(rest).slice(0, 300)
-  return by === undefined ? said : `${said} · by ${by.kind} ${by.trace}`
+  return by === undefined ? text : `${text} · by ${by.kind} ${by.trace}`
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3)

@@ -22,22 +22,22 @@ export function* shivizLog({ rpcs, events }: ReportEvidence): Pieces {
   for (const rpc of rpcs) steps.push(...stepsOf(rpc))
   for (const event of events) steps.push(...stepOfEvent(event))
   steps.sort((a, b) => a.atMs - b.atMs || a.order - b.order)
-  const places = new Map<string, number>()
-  for (const { host } of steps) if (!places.has(host)) places.set(host, places.size)
-  const hosts = [...places.keys()]
+  const indexes = new Map<string, number>()
+  for (const { host } of steps) if (!indexes.has(host)) indexes.set(host, indexes.size)
+  const hosts = [...indexes.keys()]
   const clocks = hosts.map(() => new Uint32Array(hosts.length))
   const sent = new Map<string, Uint32Array>()
-  for (const { host, text, sends, receives: hears } of steps) {
-    const place = places.get(host) as number
-    const clock = clocks[place] as Uint32Array
-    const heard = hears === undefined ? undefined : sent.get(hears)
-    if (heard !== undefined) {
+  for (const { host, text, sends, receives } of steps) {
+    const index = indexes.get(host) as number
+    const clock = clocks[index] as Uint32Array
+    const received = receives === undefined ? undefined : sent.get(receives)
+    if (received !== undefined) {
       // A message arrives once.
-      sent.delete(hears as string)
+      sent.delete(receives as string)
       for (let i = 0; i < clock.length; i++)
-        if ((heard[i] as number) > (clock[i] as number)) clock[i] = heard[i] as number
+        if ((received[i] as number) > (clock[i] as number)) clock[i] = received[i] as number
     }
-    clock[place] = (clock[place] as number) + 1
+    clock[index] = (clock[index] as number) + 1
     if (sends !== undefined) sent.set(sends, clock.slice())
     const known: string[] = []
     for (let i = 0; i < clock.length; i++) if (clock[i] !== 0) known.push(`"${hosts[i]}":${clock[i]}`)
@@ -50,17 +50,17 @@ function stepsOf(rpc: ReportEvidence['rpcs'][number]): Step[] {
   const [request, reply] = [`${rpc.rpc}?`, `${rpc.rpc}!`]
   const { method, kind, startedMs, tookMs, ok } = rpc
   const end = { host: from, atMs: startedMs + tookMs, order: 3 }
-  const asked: Step = {
+  const start: Step = {
     host: from,
     atMs: startedMs,
     order: 0,
     text: `ask ${to} to ${method} (${kind})`,
     sends: request
   }
-  if (!wasServed(rpc)) return [asked, { ...end, text: `${method} at ${to} failed: ${rpc.error ?? 'failed'}` }]
+  if (!wasServed(rpc)) return [start, { ...end, text: `${method} at ${to} failed: ${rpc.error ?? 'failed'}` }]
   const outcome = ok ? 'answer' : `error ${rpc.error ?? 'failed'}`
   return [
-    asked,
+    start,
     { host: to, atMs: arrivedMs(rpc), order: 1, text: `${method} asked by ${from}`, receives: request },
     { host: to, atMs: repliedMs(rpc), order: 2, text: `${outcome} to ${from}: ${method}`, sends: reply },
     { ...end, text: `${outcome} of ${to}: ${method}`, receives: reply }

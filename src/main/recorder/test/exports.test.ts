@@ -31,7 +31,7 @@ const call = (rpc: number, more: Partial<TracedRpc>): TracedRpc => ({
   ...more
 })
 
-/** A asks B, which asks C meanwhile; then A asks C, which does not answer. */
+/** A calls B, which calls C; then A calls C, which does not answer. */
 const RPCS: TracedRpc[] = [
   call(3, { parent: 2, hop: 1, from: B, to: C, startedMs: 105, tookMs: 2, thereMs: 0.5, queueMs: 0, handlerMs: 1 }),
   call(2, { startedMs: 100 }),
@@ -99,7 +99,7 @@ test('ShiViz: two lines an event, read by the documented expression; a receiver 
   expect(at('aaaaaaaa', 'failed: timeout')?.clock['cccccccc']).toBe(2)
 })
 
-test('OTLP: calls are spans of their traces, each below what it was made for', () => {
+test('OTLP: calls are spans of their traces, each a child of its cause', () => {
   const { resourceSpans } = JSON.parse([...otlpJson(EVIDENCE)].join('')) as {
     resourceSpans: { resource: object; scopeSpans: { spans: { [name: string]: string | number }[] }[] }[]
   }
@@ -118,7 +118,7 @@ test('OTLP: calls are spans of their traces, each below what it was made for', (
   expect(spans.filter((span) => span['kind'] === 2)).toHaveLength(2)
 })
 
-test('OTLP: a call that nothing set off is the root of its trace, and not its own parent', () => {
+test('OTLP: a call without a cause is the root of its trace, and not its own parent', () => {
   const alone = call(7, { trace: 7 })
   const below = call(8, { trace: 7, parent: 7, hop: 1, from: B, to: C })
   const { resourceSpans } = JSON.parse([...otlpJson({ ...EVIDENCE, rpcs: [alone, below] })].join('')) as {
@@ -141,7 +141,7 @@ test('CSV: a line for each call, unknown cells empty, quotes doubled', () => {
   expect(lines[3]).toContain(`"write, ""quoted""",120,10,,,,false,timeout,`)
 })
 
-test('the page needs no network and shows texts as texts', () => {
+test('the page needs no network and escapes text', () => {
   const page = htmlReport(EVIDENCE)
   expect(page).toContain('<svg')
   expect(page).toContain('3 nodes &lt;script&gt;')

@@ -14,7 +14,7 @@ import { asIs } from '../wire/protos'
 import { errorOf } from '../wire/status'
 
 /** gRPC's errors for an address that has no listener or does not resolve. */
-const NOBODY = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
+const NO_LISTENER = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
 
 /** Calls resolve with the reply or reject with ChordError. Unlike a peer, a client needs only an address. */
 export class RingClient {
@@ -88,7 +88,7 @@ export class RingClient {
 
   #failure(error: ServiceError): ChordError {
     const { code, message } = errorOf(error.code, error.details)
-    if (NOBODY.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
+    if (NO_LISTENER.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
     // Only a reply has headers. An "unavailable" that the node itself sent refers to other nodes.
     const isUnreached = code === 'unavailable' && error.metadata.get('content-type').length === 0
     return new ChordError(code, isUnreached ? `node unreachable: ${this.address}: ${message}` : message)

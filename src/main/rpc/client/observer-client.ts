@@ -9,7 +9,7 @@ import { observerDefinition } from '../server/observer-service'
 import { errorOf } from '../wire/status'
 
 export interface ObserverListener {
-  onMessage(told: Told__Output): void
+  onMessage(message: Told__Output): void
   /** Called once, when the stream ends. */
   over(why: ChordError): void
 }
@@ -24,7 +24,7 @@ export class ObserverClient {
   }
 
   /** Streams the batches of `run` that follow `after`, until the stream ends or the returned function is called. */
-  observe(run: string, after: number, { onMessage: told, over }: ObserverListener): () => void {
+  observe(run: string, after: number, { onMessage: message, over }: ObserverListener): () => void {
     const { path, requestSerialize, responseDeserialize } = observerDefinition().Observe
     const stream: ClientReadableStream<Told__Output> = this.#client.makeServerStreamRequest(
       path,
@@ -39,7 +39,7 @@ export class ObserverClient {
       isOver = true
       over(why)
     }
-    stream.on('data', told)
+    stream.on('data', message)
     stream.on('error', (cause: ServiceError) => end(this.#failure(cause)))
     stream.on('end', () => end(new ChordError('unavailable', `stream ended: ${this.address}`)))
     return () => {

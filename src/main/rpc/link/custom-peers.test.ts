@@ -1,4 +1,4 @@
-/** Peers that answer unary calls and know no links, and the part of our messages that they are made from. */
+/** Peers that have unary methods but no links, and the subset of our messages that they implement. */
 import { loadSync } from '@grpc/proto-loader'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -19,18 +19,18 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-/** What a plain node says of itself. */
+/** The state that a custom node reports. */
 interface Place {
   servedFrom: string | null
   life: string
-  /** Keys that were brought to it. */
+  /** The keys that were sent to it. */
   keys: string[]
 }
 
 const serving = (servedFrom: string | null): Place => ({ servedFrom, life: 'a1', keys: [] })
 
-/** A node that has these methods alone, and says that it is `id`. It takes ranges as own-node.proto has it. */
-async function plainNode(id: string, methods: (keyof CustomHandlers)[], place = serving(id)): Promise<NodeRef> {
+/** A node with only these methods that claims to be `id`. It accepts ranges as own-node.proto specifies. */
+async function customNode(id: string, methods: (keyof CustomHandlers)[], place = serving(id)): Promise<NodeRef> {
   const at = (): NodeRef => ({ id, address: server.address })
   const answers: CustomHandlers = {
     ping: () => ({ node: at(), life: place.life }),
@@ -62,12 +62,12 @@ function transport(): LinkTransport {
   return links
 }
 
-test('a peer without links is asked by unary calls, and done without where it knows no more', async () => {
-  const peer = await plainNode(THEIRS, ['ping', 'neighbours', 'lookup'])
+test('a peer without links gets unary calls, and the methods that it lacks are emulated', async () => {
+  const peer = await customNode(THEIRS, ['ping', 'neighbours', 'lookup'])
   const links = transport()
   let changes = 0
   links.customPeers.onChange(() => changes++)
-  // Calls that are made at once share what is found out.
+  // Concurrent calls share one detection.
   const both = [links.call(peer, 'ping', {}, 5000), links.call(peer, 'neighbours', {}, 5000)] as const
   expect(await both[0]).toEqual({ node: peer, life: 'a1' })
   expect(await both[1]).toMatchObject({ node: peer, servedFrom: THEIRS })
@@ -79,7 +79,7 @@ test('a peer without links is asked by unary calls, and done without where it kn
   // It holds its range alone.
   const { views } = await links.call(peer, 'viewsOf', { start: OURS, end: THEIRS }, 5000)
   expect(views).toMatchObject([{ start: THEIRS, end: THEIRS, epoch: 0, members: [{ ...peer, life: 'a1' }] }])
-  // What cannot be done without is refused: no sign of death, and no fault of the request.
+  // A method that cannot be emulated is refused, which implies neither a dead peer nor an invalid request.
   const route = links.call(peer, 'route', { id: OWNER, avoid: [], near: true }, 5000)
   await expect(route).rejects.toMatchObject({
     code: 'refused',
@@ -89,8 +89,8 @@ test('a peer without links is asked by unary calls, and done without where it kn
   expect(changes).toBe(1)
 })
 
-test('strays that a peer without links does not serve stay here', async () => {
-  const peer = await plainNode(THEIRS, ['ping', 'neighbours', 'bringHome'], serving(OURS))
+test('orphans that a peer without links does not serve stay here', async () => {
+  const peer = await customNode(THEIRS, ['ping', 'neighbours', 'bringHome'], serving(OURS))
   const version = { wallMs: 1, counter: 0, writer: OURS }
   const records = [OURS, THEIRS, OWNER].map((keyId): StoredRecord => {
     return recordWith({ keyId, key: keyId, version })
@@ -99,7 +99,7 @@ test('strays that a peer without links does not serve stay here', async () => {
   expect(await transport().call(peer, 'bringHome', request, 5000)).toEqual({ refused: [0, 2] })
 })
 
-/** Brings one record of an arc, whose key is its end. */
+/** Sends one record of an arc, with the arc's end as its key. */
 async function push(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void> {
   const records = [recordWith({ keyId: arc.end, key: arc.end, version: { wallMs: 1, counter: 0, writer: OURS } })]
   await links.call(peer, 'push', { from: { id: OURS, life: 'c3' }, ...arc, records, replaced: [] }, 5000)
@@ -107,9 +107,9 @@ async function push(links: LinkTransport, peer: NodeRef, arc: Arc): Promise<void
 
 const NEAR = { start: THEIRS, end: OWNER }
 
-test('what was brought to a peer without links does not count for its next life', async () => {
+test('records sent to a peer without links do not count for its next incarnation', async () => {
   const place = serving(null)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const peer = await customNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
   const links = transport()
   const tree = () => links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
   const empty = await tree()
@@ -120,23 +120,23 @@ test('what was brought to a peer without links does not count for its next life'
   expect(await tree()).toEqual(empty)
 })
 
-test('a range goes back to a peer without links only after that one has dropped what it gave', async () => {
+test('a range is sent back to a peer without links only after it has dropped its old records', async () => {
   const place = serving(THEIRS)
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
+  const peer = await customNode(OWNER, ['ping', 'neighbours', 'bringHome'], place)
   const links = transport()
   await links.call(peer, 'ping', {}, 5000)
   const { bringHome } = links.customPeers.around({ bringHome: () => ({ refused: [] }) } as never)
   await bringHome({ from: { id: OWNER, life: 'a1' }, records: [], range: { ...NEAR, whole: true } }, 5000)
   // The answer is slower than what follows it.
-  const heard = sleep(200).then(() => Object.assign(place, serving(null)))
+  const received = sleep(200).then(() => Object.assign(place, serving(null)))
   await links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
   await push(links, peer, NEAR)
-  await heard
+  await received
   expect(place.keys).toEqual([OWNER])
 })
 
-test('what a peer without links was given counts as brought no more: it may pass that on', async () => {
-  const peer = await plainNode(OWNER, ['ping', 'neighbours', 'bringHome'], serving(null))
+test('a hand-off to a peer without links clears its cache, because it may pass the records on', async () => {
+  const peer = await customNode(OWNER, ['ping', 'neighbours', 'bringHome'], serving(null))
   const links = transport()
   const tree = () => links.call(peer, 'branches', { ...NEAR, prefixes: [{ prefix: '' }] }, 5000)
   const empty = await tree()
@@ -147,7 +147,7 @@ test('what a peer without links was given counts as brought no more: it may pass
 })
 
 test('another id at the address of a peer without links means that the peer is gone', async () => {
-  const peer = await plainNode(THEIRS, ['ping', 'neighbours'])
+  const peer = await customNode(THEIRS, ['ping', 'neighbours'])
   const links = transport()
   const meant = { id: OWNER, address: peer.address }
   await expect(links.call(meant, 'neighbours', {}, 5000)).rejects.toMatchObject({ code: 'off-ring' })
@@ -156,8 +156,8 @@ test('another id at the address of a peer without links means that the peer is g
   await expect(links.call(meant, 'ping', {}, 5000)).rejects.toMatchObject({ code: 'off-ring' })
 })
 
-test('a server that knows neither links nor us is no peer', async () => {
-  const peer = await plainNode(THEIRS, [])
+test('a server with neither links nor our services is not a peer', async () => {
+  const peer = await customNode(THEIRS, [])
   const links = transport()
   const refused = links.call(peer, 'ping', {}, 5000)
   await expect(refused).rejects.toMatchObject({
@@ -178,7 +178,7 @@ interface Described {
   type: { name: string; field?: Field[]; value?: { name: string; number: number }[]; method?: object[] }
 }
 
-test('own-node.proto is a part of ring.proto and storage.proto: what it has is the same there', () => {
+test('own-node.proto is an exact subset of ring.proto and storage.proto', () => {
   const read = (...files: string[]): Record<string, Described> =>
     loadSync(files, { includeDirs: [PROTO_DIR] }) as unknown as Record<string, Described>
   const [part, whole] = [read('own-node.proto'), read('ring.proto', 'storage.proto')]

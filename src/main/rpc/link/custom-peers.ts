@@ -20,11 +20,11 @@ import { traceMetadata } from '../wire/trace-metadata'
 /** The timeout of the ping that identifies a node. */
 const MEET_MS = 2000
 /** The maximum number of custom peers of one node. */
-const MAX_PLAIN = 256
+const MAX_CUSTOM_PEERS = 256
 /** How long a custom node may take to accept one part of a range. */
 const BRING_MS = 5000
 /** How often to check whether a node that handed off a range has received the reply to its last call. */
-const HEARD_MS = 10
+const POLL_MS = 10
 
 /** The link failed because the peer does not implement links. */
 export class NoLinks extends ChordError {
@@ -54,7 +54,7 @@ interface Known {
   given: { readonly end: Id; readonly untilMs: number } | null
 }
 
-type Instead = {
+type Emulated = {
   [M in Method]?: (to: NodeRef, request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
 }
 
@@ -62,45 +62,45 @@ type Instead = {
 export class CustomPeers {
   readonly #space: IdSpace
   readonly #credentials: Credentials
-  readonly #copies: ForeignReplicas
+  readonly #replicas: ForeignReplicas
   readonly #known = new Map<string, Known>()
   readonly #meeting = new Map<string, Promise<void>>()
-  readonly #instead: Instead
+  readonly #emulated: Emulated
   #onChange: () => void = () => {}
 
   constructor(space: IdSpace, credentials: Credentials, self: NodeRef) {
     this.#space = space
     this.#credentials = credentials
-    this.#copies = new ForeignReplicas({
+    this.#replicas = new ForeignReplicas({
       positionOf: (to, timeoutMs) => this.call(to, 'neighbours', {}, timeoutMs),
       bring: async (to, records, arc) => {
         const from = { id: self.id, life: '' }
         await this.call(to, 'bringHome', { from, records, range: { ...arc, whole: false } }, BRING_MS)
       }
     })
-    const { answers } = this.#copies
-    this.#instead = {
+    const { answers } = this.#replicas
+    this.#emulated = {
       ...this.#ringAnswers(),
       ...answers,
-      branches: (to, request, timeoutMs) => this.#letGo(to).then(() => answers.branches(to, request, timeoutMs))
+      branches: (to, request, timeoutMs) => this.#awaitDrop(to).then(() => answers.branches(to, request, timeoutMs))
     }
   }
 
   /**
    * Waits for a hand-off to finish: the sender drops the range on the last reply, including records sent back earlier.
    */
-  async #letGo(to: NodeRef): Promise<void> {
+  async #awaitDrop(to: NodeRef): Promise<void> {
     const peer = this.#known.get(to.address)
     while (peer?.given && performance.now() < peer.given.untilMs) {
       const { given } = peer
       const { servedFrom } = await this.call(to, 'neighbours', {}, BRING_MS)
       if (servedFrom !== null && inArc(servedFrom, given.end, to.id))
-        await new Promise((resolve) => setTimeout(resolve, HEARD_MS))
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       else if (peer.given === given) peer.given = null
     }
   }
 
-  #ringAnswers(): Instead {
+  #ringAnswers(): Emulated {
     return {
       // These are only hints: the peer stabilizes on its own schedule.
       changed: () => ({}),
@@ -118,7 +118,7 @@ export class CustomPeers {
         const { from, range } = request
         const answer = await answers.bringHome(request, timeoutMs)
         if (range?.whole !== true) return answer
-        this.#copies.forget(from.id)
+        this.#replicas.forget(from.id)
         for (const peer of this.#known.values())
           if (peer.node.id === from.id) peer.given = { end: range.end, untilMs: performance.now() + BRING_MS }
         return answer
@@ -127,12 +127,12 @@ export class CustomPeers {
   }
 
   /** Sends orphans. Those outside the range that the peer serves count as refused, and stay here. */
-  async #bringStrays(
+  async #bringOrphans(
     to: NodeRef,
     request: RequestOf<'bringHome'>,
     timeoutMs: number
   ): Promise<ResponseOf<'bringHome'>> {
-    await this.#callOrDoWithout(to, 'bringHome', request, timeoutMs)
+    await this.#callOrEmulate(to, 'bringHome', request, timeoutMs)
     const { servedFrom } = await this.call(to, 'neighbours', {}, timeoutMs)
     const isTheirs = ({ keyId }: StoredRecord): boolean => servedFrom !== null && inArc(servedFrom, keyId, to.id)
     return { refused: request.records.flatMap((record, i) => (isTheirs(record) ? [] : [i])) }
@@ -166,18 +166,19 @@ export class CustomPeers {
 
   async #meet(to: NodeRef): Promise<void> {
     if (this.#known.has(to.address)) return
-    if (this.#known.size >= MAX_PLAIN) throw new ChordError('refused', `too many nodes without links: ${MAX_PLAIN}`)
+    if (this.#known.size >= MAX_CUSTOM_PEERS)
+      throw new ChordError('refused', `too many nodes without links: ${MAX_CUSTOM_PEERS}`)
     const client = sharedClientTo(to.address, this.#credentials)
     // View methods are never sent to it.
     const peer: Known = {
       node: to,
       client,
       life: '',
-      lacks: new Set(Object.keys(this.#copies.answers)),
+      lacks: new Set(Object.keys(this.#replicas.answers)),
       given: null
     }
     try {
-      await this.#ask(peer, 'ping', {}, MEET_MS)
+      await this.#send(peer, 'ping', {}, MEET_MS)
     } catch (cause) {
       peer.client.release()
       throw cause
@@ -191,7 +192,7 @@ export class CustomPeers {
     const peer = this.#known.get(address)
     if (peer === undefined) return
     this.#known.delete(address)
-    this.#copies.forget(peer.node.id)
+    this.#replicas.forget(peer.node.id)
     peer.client.release()
     this.#onChange()
   }
@@ -205,13 +206,13 @@ export class CustomPeers {
     trace?: CallTrace
   ): Promise<ResponseOf<M>> {
     const range = method === 'bringHome' ? (request as RequestOf<'bringHome'>).range : undefined
-    if (range?.whole === true) this.#copies.forget(to.id)
+    if (range?.whole === true) this.#replicas.forget(to.id)
     return range === null
-      ? (this.#bringStrays(to, request as RequestOf<'bringHome'>, timeoutMs) as Promise<ResponseOf<M>>)
-      : this.#callOrDoWithout(to, method, request, timeoutMs, trace)
+      ? (this.#bringOrphans(to, request as RequestOf<'bringHome'>, timeoutMs) as Promise<ResponseOf<M>>)
+      : this.#callOrEmulate(to, method, request, timeoutMs, trace)
   }
 
-  async #callOrDoWithout<M extends Method>(
+  async #callOrEmulate<M extends Method>(
     to: NodeRef,
     method: M,
     request: RequestOf<M>,
@@ -223,17 +224,17 @@ export class CustomPeers {
     if (peer.node.id !== to.id) {
       throw new ChordError('off-ring', `node is not ${to.id}: ${peer.node.id}`)
     }
-    const instead = this.#instead[method] as Instead[M]
-    if (instead !== undefined && peer.lacks.has(method)) return instead(to, request, timeoutMs)
+    const emulate = this.#emulated[method] as Emulated[M]
+    if (emulate !== undefined && peer.lacks.has(method)) return emulate(to, request, timeoutMs)
     try {
-      return await this.#ask(peer, method, request, timeoutMs, trace)
+      return await this.#send(peer, method, request, timeoutMs, trace)
     } catch (cause) {
       const error = ChordError.from(cause)
-      if (error.code === 'off-ring' && isAnother(method)) this.forget(to.address)
+      if (error.code === 'off-ring' && identifiesNode(method)) this.forget(to.address)
       if (!(error instanceof Unimplemented)) throw error
       peer.lacks.add(method)
-      if (instead === undefined) throw error
-      return instead(to, request, timeoutMs)
+      if (emulate === undefined) throw error
+      return emulate(to, request, timeoutMs)
     }
   }
 
@@ -241,7 +242,7 @@ export class CustomPeers {
     for (const address of [...this.#known.keys()]) this.forget(address)
   }
 
-  async #ask<M extends Method>(
+  async #send<M extends Method>(
     peer: Known,
     method: M,
     request: RequestOf<M>,
@@ -267,20 +268,20 @@ export class CustomPeers {
       )
     })
     const answer = decode(this.#space, spec.response, reply)
-    if (isAnother(method)) this.#heard(peer, answer as ResponseOf<'ping'>)
+    if (identifiesNode(method)) this.#checkIdentity(peer, answer as ResponseOf<'ping'>)
     return answer
   }
 
   /** A different id means that the expected node is gone; a new incarnation means that its records are. */
-  #heard(peer: Known, { node, life }: ResponseOf<'ping'>): void {
+  #checkIdentity(peer: Known, { node, life }: ResponseOf<'ping'>): void {
     if (node.id !== peer.node.id) throw new ChordError('off-ring', `node is not ${peer.node.id}: ${node.id}`)
-    if (life !== peer.life) this.#copies.forget(node.id)
+    if (life !== peer.life) this.#replicas.forget(node.id)
     peer.life = life
   }
 }
 
 /** Whether the reply to `method` identifies the node. */
-function isAnother(method: Method): boolean {
+function identifiesNode(method: Method): boolean {
   return method === 'ping' || method === 'neighbours'
 }
 

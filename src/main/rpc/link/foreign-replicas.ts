@@ -40,21 +40,21 @@ type Answers = {
 }
 
 export class ForeignReplicas {
-  readonly #words: ForeignDialect
+  readonly #dialect: ForeignDialect
   readonly #brought = new Map<string, Brought>()
   readonly answers: Answers
 
-  constructor(words: ForeignDialect) {
-    this.#words = words
+  constructor(dialect: ForeignDialect) {
+    this.#dialect = dialect
     const refuse = (to: NodeRef): never => {
-      throw new ChordError('refused', `plain node shares no view: ${to.address}`)
+      throw new ChordError('refused', `foreign node shares no view: ${to.address}`)
     }
     this.answers = {
       ...{ replicate: refuse, confirm: refuse, prepare: refuse, accept: refuse },
-      install: async (to, _, timeoutMs) => ({ life: (await words.positionOf(to, timeoutMs)).life }),
+      install: async (to, _, timeoutMs) => ({ life: (await dialect.positionOf(to, timeoutMs)).life }),
       push: async (to, { start, end, records }, timeoutMs) => {
         await this.#bring(to, { start, end }, records)
-        return { life: (await words.positionOf(to, timeoutMs)).life }
+        return { life: (await dialect.positionOf(to, timeoutMs)).life }
       },
       branches: (to, { start, end, prefixes }) => {
         const { tree } = this.#broughtTo(to, { start, end })
@@ -96,7 +96,7 @@ export class ForeignReplicas {
 
   async #bring(to: NodeRef, arc: Arc, records: readonly StoredRecord[]): Promise<void> {
     const brought = this.#broughtTo(to, arc)
-    if (records.length > 0) await this.#words.bring(to, records, arc)
+    if (records.length > 0) await this.#dialect.bring(to, records, arc)
     for (const record of records) {
       brought.tree.changed(brought.records.get(record.key), record)
       brought.records.set(record.key, record)
@@ -105,7 +105,7 @@ export class ForeignReplicas {
 
   /** No quorum chose this view, so its epoch precedes those of all chosen views. */
   async #viewsOf(to: NodeRef, timeoutMs: number): Promise<View[]> {
-    const { life, servedFrom } = await this.#words.positionOf(to, timeoutMs)
+    const { life, servedFrom } = await this.#dialect.positionOf(to, timeoutMs)
     if (servedFrom === null) return []
     const members = [{ id: to.id, life, address: to.address }]
     return [{ start: servedFrom, end: to.id, epoch: 0, members, ...NO_PAST }]

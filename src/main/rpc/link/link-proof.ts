@@ -23,7 +23,7 @@ export function newNonce(): string {
 }
 
 /** The calling node and its credentials. */
-interface Asker {
+interface Caller {
   readonly self: NodeRef
   readonly space: IdSpace
   readonly credentials: Credentials
@@ -31,12 +31,12 @@ interface Asker {
 
 /** Asks the claimed peer whether it dialled the link. Resolves with false if it denies that or is unreachable. */
 export function confirmDialer(
-  asker: Asker,
+  caller: Caller,
   { peer, nonce }: { peer: NodeRef | null; nonce: string },
   clock: Pick<Clock, 'deadline'>
 ): Promise<boolean> {
   if (peer === null || peer.address === '' || nonce === '') return Promise.resolve(false)
-  return greet(asker, peer, nonce, clock).then(
+  return greet(caller, peer, nonce, clock).then(
     ({ node, vouched }) => node.id === peer.id && vouched,
     () => false
   )
@@ -46,13 +46,13 @@ export function confirmDialer(
  * Returns why `peer` would reject a link from the caller, such as an address that it may not dial. Null if it would
  * accept or does not answer. Leaves no state at either end.
  */
-export async function objectionOf(asker: Asker, peer: NodeRef): Promise<string | null> {
+export async function objectionOf(caller: Caller, peer: NodeRef): Promise<string | null> {
   const deadline = (ms: number, late: () => void): (() => void) => {
     const timer = setTimeout(late, ms)
     return () => clearTimeout(timer)
   }
   try {
-    checkRelease(asker.self, await greet(asker, peer, newNonce(), { deadline }), false)
+    checkRelease(caller.self, await greet(caller, peer, newNonce(), { deadline }), false)
     return null
   } catch (cause) {
     const { code, message } = ChordError.from(cause)
@@ -62,7 +62,7 @@ export async function objectionOf(asker: Asker, peer: NodeRef): Promise<string |
 
 /** Exchanges hellos over a single-use link. Rejects with ChordError. */
 function greet(
-  { self, space, credentials }: Asker,
+  { self, space, credentials }: Caller,
   peer: NodeRef,
   nonce: string,
   clock: Pick<Clock, 'deadline'>
@@ -88,7 +88,11 @@ function greet(
     stream.on('error', ({ code, details }: ServiceError) => {
       // A foreign node, which accepts only unary calls.
       const isForeign = code === status.UNIMPLEMENTED
-      fail(isForeign ? new ChordError('unavailable', `peer knows no links: ${peer.address}`) : errorOf(code, details))
+      fail(
+        isForeign
+          ? new ChordError('unavailable', `peer does not support links: ${peer.address}`)
+          : errorOf(code, details)
+      )
     })
     stream.on('end', () => fail(new ChordError('unavailable', 'link ended without a hello')))
     stream.on('data', (message: Buffer) => {

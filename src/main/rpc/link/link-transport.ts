@@ -230,8 +230,8 @@ export class LinkTransport implements Transport, LinkOwner {
   }
 
   vouches(by: NodeRef, nonce: string): boolean {
-    for (const { dialled, nonce: own, peer } of this.#all.keys())
-      if (dialled && own === nonce && peer!.id === by.id && peer!.address === by.address) return true
+    for (const { dialled, nonce: isOwn, peer } of this.#all.keys())
+      if (dialled && isOwn === nonce && peer!.id === by.id && peer!.address === by.address) return true
     return false
   }
 
@@ -255,11 +255,11 @@ export class LinkTransport implements Transport, LinkOwner {
   prove(link: Link): Promise<boolean> {
     const under = this.#proofs.get(link)
     if (under !== undefined) return under
-    const proof = confirmDialer(this, link, this.#clock).then((own) => {
+    const proof = confirmDialer(this, link, this.#clock).then((isOwn) => {
       this.#proofs.delete(link)
       if (this.#candidates.get(link.peer!.id) === link) this.#candidates.delete(link.peer!.id)
-      if (own && !link.ended && link.goodbyeAtMs === null && !this.#closed) this.#settle(link)
-      return own
+      if (isOwn && !link.ended && link.goodbyeAtMs === null && !this.#closed) this.#settle(link)
+      return isOwn
     })
     this.#proofs.set(link, proof)
     return proof
@@ -294,7 +294,7 @@ export class LinkTransport implements Transport, LinkOwner {
   }
 
   late(peer: NodeRef, tookMs: number): void {
-    for (const tell of this.#lateListeners) tell(peer, tookMs)
+    for (const listener of this.#lateListeners) listener(peer, tookMs)
   }
 
   retired(link: Link): void {
@@ -348,9 +348,9 @@ export class LinkTransport implements Transport, LinkOwner {
   #ended(link: Link, error: ChordError): void {
     if (!this.#all.delete(link)) return
     this.retired(link)
-    const told = link.open && !link.agreed && !this.#closed
+    const isLost = link.open && !link.agreed && !this.#closed
     link.fail(this.#closed ? this.#stopping() : error)
-    if (told) for (const listener of this.#lostListeners) listener(link.peer!)
+    if (isLost) for (const listener of this.#lostListeners) listener(link.peer!)
     if (this.#all.size === 0) this.#onEmpty()
   }
 
@@ -372,8 +372,8 @@ export class LinkTransport implements Transport, LinkOwner {
   readonly #sweepIdle = (): void => {
     this.#cancelIdleSweep = null
     const since = this.#clock.now() - this.#idleMs
-    for (const [link, tear] of [...this.#all]) {
-      if (link.goodbyeAtMs !== null && link.goodbyeAtMs <= since) tear(lost(link))
+    for (const [link, abort] of [...this.#all]) {
+      if (link.goodbyeAtMs !== null && link.goodbyeAtMs <= since) abort(lost(link))
       else if (link.idle && link.lastUsedMs <= since) link.sendGoodbye()
     }
     if (this.#all.size > 0) this.#cancelIdleSweep = this.#clock.deadline(this.#idleMs / 2, this.#sweepIdle)
@@ -389,6 +389,6 @@ export class LinkTransport implements Transport, LinkOwner {
   }
 
   #breakAll(): void {
-    for (const tear of [...this.#all.values()]) tear(this.#stopping())
+    for (const abort of [...this.#all.values()]) abort(this.#stopping())
   }
 }

@@ -92,7 +92,7 @@ export class Link {
   /** The ids of incoming requests in progress. A cancelled request is removed and gets no reply. */
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
-  #onGoodbye = false
+  #gotGoodbye = false
   #blocked = false
   #queuedBytes = 0
   #accountedBytes = 0
@@ -108,7 +108,7 @@ export class Link {
     this.lastUsedMs = owner.now()
     this.#writer = new FrameWriter(width)
     this.#reader = new FrameReader(width)
-    if (peer !== null) this.#sayHello(peer.id, { nonce })
+    if (peer !== null) this.#sendHello(peer.id, { nonce })
   }
 
   /** Whether no call is in flight in either direction. */
@@ -118,7 +118,7 @@ export class Link {
 
   /** Whether both ends agreed to close, in which case the end of the link does not indicate a crash. */
   get agreed(): boolean {
-    return this.goodbyeAtMs !== null && this.#onGoodbye
+    return this.goodbyeAtMs !== null && this.#gotGoodbye
   }
 
   /** Calls the peer. Rejects as `Transport.call` specifies. */
@@ -222,7 +222,7 @@ export class Link {
     return this.#queuedBytes + this.#writer.length > MAX_LINK_BUFFER_BYTES || waitingBytes > MAX_LINK_BUFFERS_BYTES
   }
 
-  #sayHello(to: string, proof: { nonce?: string; vouched?: boolean } = {}): void {
+  #sendHello(to: string, proof: { nonce?: string; vouched?: boolean } = {}): void {
     this.#writer.hello(this.#owner.self, to, proof)
     this.#wrote()
   }
@@ -263,9 +263,9 @@ export class Link {
     else if (head.kind === KIND.error) this.#calls.take(head)?.reject(errorOf(head.code, head.message))
     else if (head.kind === KIND.cancel) this.#serving.delete(head.id)
     else if (head.kind === KIND.hello) this.#onHello(head)
-    else if (head.kind === KIND.goodbye) this.#onGoodbye = true
+    else if (head.kind === KIND.goodbye) this.#gotGoodbye = true
     // Unknown frame kinds come from later versions and are safe to ignore.
-    if (this.#onGoodbye) {
+    if (this.#gotGoodbye) {
       this.sendGoodbye()
       this.#finish()
     }
@@ -280,18 +280,18 @@ export class Link {
       checkRelease(self, hello, true)
     } else {
       if (this.certified !== undefined && this.certified !== hello.node.address)
-        throw new ChordError('invalid', `certificate is of ${this.certified}, hello of ${hello.node.address}`)
+        throw new ChordError('invalid', `certificate is for ${this.certified}, hello from ${hello.node.address}`)
       if (hello.to !== self.id) throw new ChordError('refused', `node is not ${hello.to}: ${self.id}`)
       checkRelease(self, hello, false)
       if (hello.vouch !== '') {
         this.isQuestion = true
-        this.#sayHello(hello.node.id, { vouched: this.#owner.vouches(hello.node, hello.vouch) })
+        this.#sendHello(hello.node.id, { vouched: this.#owner.vouches(hello.node, hello.vouch) })
         return
       }
       if (this.open) throw new ChordError('invalid', `second hello: ${hello.node.id}`)
       this.peer = hello.node
       this.nonce = hello.nonce
-      this.#sayHello(hello.node.id)
+      this.#sendHello(hello.node.id)
     }
     this.open = true
     this.#owner.opened(this)
@@ -349,7 +349,7 @@ export class Link {
   /** Rejects with ChordError `refused` unless the claimed node confirms that it dialled this link. */
   async #proved(): Promise<void> {
     this.#hasProof ||= await this.#owner.prove(this)
-    if (!this.#hasProof) throw new ChordError('refused', `link is not of the node that it names: ${this.peer!.id}`)
+    if (!this.#hasProof) throw new ChordError('refused', `link is not from the node that it names: ${this.peer!.id}`)
   }
 
   #answerLater(serving: Serving, reply: Promise<ResponseOf<Method>>): void {

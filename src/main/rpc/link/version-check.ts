@@ -7,13 +7,13 @@ import type { Hello } from '../wire/messages'
 export const PROTOCOL_VERSION = '0.2.0'
 
 /** The version assumed for a node that sends none: the last release without the field. */
-const SILENT = '0.1.0'
+const UNVERSIONED = '0.1.0'
 
-const SENTENCE = 'nodes of two releases: '
+const PREFIX = 'nodes of two releases: '
 
 /** Whether a message reports a version mismatch. The peer's report arrives only as text. */
 export function isAboutReleases(message: string): boolean {
-  return message.startsWith(SENTENCE)
+  return message.startsWith(PREFIX)
 }
 
 /** The peer of a link has a different protocol version. */
@@ -22,10 +22,10 @@ export class VersionMismatch extends ChordError {
   readonly address: string
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
-    const theirs = `${node.address} is of Torus Lab ${release === '' ? SILENT : release}`
-    const sentence = `${SENTENCE}${theirs}, ${self.address} of ${PROTOCOL_VERSION}: install one release for all nodes of a ring`
+    const theirs = `${node.address} runs Torus Lab ${release === '' ? UNVERSIONED : release}`
+    const message = `${PREFIX}${theirs}, ${self.address} runs ${PROTOCOL_VERSION}: install one release for all nodes of a ring`
     // The dialler treats the peer as off the ring. The listener answers `refused`, which older releases treat the same.
-    super(isDialled ? 'off-ring' : 'refused', sentence)
+    super(isDialled ? 'off-ring' : 'refused', message)
     this.name = 'VersionMismatch'
     this.address = node.address
   }

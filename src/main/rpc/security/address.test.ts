@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { allowNetwork, allowNetworkOf, checkAddress, forgetNetworks, parseAddress } from './address'
 
-const FOREIGN = 'address is of no network of this ring'
+const FOREIGN = 'address is outside the networks of this ring'
 
 afterEach(forgetNetworks)
 
@@ -21,7 +21,7 @@ test.each([
   'user@127.0.0.1:80',
   ' 127.0.0.1:80',
   `${'a'.repeat(300)}:1`
-])('%j is no address', (address) => {
+])('%j is not an address', (address) => {
   expect(() => checkAddress(address)).toThrow('address is not host:port')
 })
 
@@ -29,7 +29,7 @@ test.each(['10.0.0.1:80', '169.254.169.254:80', 'dns:53', 'example.com:80'])('%j
   expect(() => checkAddress(address)).toThrow(`${FOREIGN}: ${address}`)
 })
 
-test('an address of this machine is taken, and of the network of a node once it listens there', () => {
+test('loopback is allowed, and so is a node’s network once the node listens there', () => {
   for (const address of ['', '127.0.0.1:1', '127.9.8.7:65535', '[::1]:50051'])
     expect(checkAddress(address)).toBe(address)
   expect(() => checkAddress('192.0.2.77:50051')).toThrow(FOREIGN)
@@ -39,7 +39,7 @@ test('an address of this machine is taken, and of the network of a node once it 
   expect(parseAddress('[::1]:50051')).toEqual({ host: '::1', port: 50_051 })
 })
 
-test('an address of a network or domain that a person allowed is taken, and of none beside it', () => {
+test('a network or domain that the user allowed is accepted, and no adjacent one', () => {
   const addresses = ['198.51.100.9:1', '[2001:db8:7::9]:1', 'node-1.ring.example:1']
   for (const address of addresses) expect(() => checkAddress(address)).toThrow(FOREIGN)
   for (const network of ['198.51.100.0/25', '2001:db8:7::/48', '*.Ring.example'])
@@ -49,7 +49,7 @@ test('an address of a network or domain that a person allowed is taken, and of n
     expect(() => checkAddress(address)).toThrow(FOREIGN)
 })
 
-test('networks, names and domains are forgotten, also for addresses that were taken before', () => {
+test('resetting forgets networks, names and domains, including cached addresses', () => {
   allowNetworkOf('192.0.2.5')
   allowNetworkOf('localhost')
   allowNetwork('*.ring.example')

@@ -116,7 +116,7 @@ export function checkAddress(address: string): string {
   const { host } = parts
   const family = isIP(host)
   const allowed = family === 0 ? isAllowedName(host) : networks.check(host, family === 4 ? 'ipv4' : 'ipv6')
-  if (!allowed) throw new ChordError('invalid', `address is of no network of this ring: ${shown(address)}`)
+  if (!allowed) throw new ChordError('invalid', `address is outside the networks of this ring: ${shown(address)}`)
   if (known.size < MAX_KNOWN) known.add(address)
   return address
 }

@@ -36,7 +36,7 @@ function checkTime(name: string, text: string): void {
   const [from, to] = [new Date(times.validFrom), new Date(times.validTo)]
   const now = Date.now()
   if (now > to.getTime()) throw new Error(`${name} expired: ${to.toISOString()}`)
-  if (now < from.getTime()) throw new Error(`${name} does not hold yet: from ${from.toISOString()} on`)
+  if (now < from.getTime()) throw new Error(`${name} is not valid until: ${from.toISOString()}`)
 }
 
 /** The serial numbers of revoked certificates. */

@@ -1,4 +1,4 @@
-/** Who gets an answer from a node whose ring asks for tokens, over every way to ask: methods, links and streams. */
+/** Which callers a ring with tokens admits to unary methods, links and streams. */
 import { afterEach, expect, test } from 'vitest'
 import type { Refused } from '../server/admission'
 import { RingClient } from '../client/client'
@@ -40,7 +40,7 @@ test('a token that is missing, malformed, foreign, forged or expired is named, a
     ['letmein', 'token is malformed'],
     [
       mintToken('another secret', 'admin'),
-      `token is of another ring: ${ringName('another secret')}, not ${ringName(SECRET)}`
+      `token is for another ring: ${ringName('another secret')}, not ${ringName(SECRET)}`
     ],
     [good.replace('.client.', '.admin.'), 'token is forged'],
     [`${good.slice(0, -4)}AAAA`, 'token is forged'],
@@ -49,20 +49,20 @@ test('a token that is missing, malformed, foreign, forged or expired is named, a
   for (const [token, message] of cases) {
     await expect(client(node, token).ping(), token).rejects.toMatchObject({ code: 'refused', message })
   }
-  expect(refused.map(({ details }) => details)).toEqual(cases.map(([, says]) => says))
+  expect(refused.map(({ details }) => details)).toEqual(cases.map(([, message]) => message))
   expect(refused[0]).toMatchObject({ path: '/toruslab.Ring/Ping', peer: expect.stringContaining('127.0.0.1:') })
   expect((await client(node, good).ping()).node.id).toBe(ID.a)
   expect((await client(node, mintToken(SECRET, 'client', Date.now() + 60_000)).ping()).node.id).toBe(ID.a)
 })
 
-test('each role may do its own and no more', async () => {
+test('each role may call only its own methods', async () => {
   const node = await member(ID.a, Credentials.ofRing(SECRET))
-  const asks = {
+  const calls = {
     look: (one: RingClient) => one.ping(),
     write: (one: RingClient) => one.delete('key'),
     belong: (one: RingClient) => one.call('leaving', { node: node.ref, predecessor: node.ref, successors: [] } as never)
   }
-  const may: Record<Role, (keyof typeof asks)[]> = {
+  const may: Record<Role, (keyof typeof calls)[]> = {
     observer: ['look'],
     client: ['look', 'write'],
     peer: ['look', 'write', 'belong'],
@@ -70,12 +70,12 @@ test('each role may do its own and no more', async () => {
   }
   for (const [role, allowed] of Object.entries(may)) {
     const one = client(node, mintToken(SECRET, role as Role))
-    for (const [name, ask] of Object.entries(asks)) {
-      const message = await ask(one).then(
+    for (const [name, call] of Object.entries(calls)) {
+      const message = await call(one).then(
         () => '',
         (error: Error) => error.message
       )
-      // What the handler makes of a call is its own affair: here it counts who gets that far.
+      // Only admission matters here, not the handler's result.
       expect(message.startsWith('role may not call '), `${role} ${name}`).toBe(!allowed.includes(name as never))
     }
   }
@@ -90,9 +90,9 @@ test('links are for members with the same secret', async () => {
   expect(refused).toEqual([])
 
   for (const credentials of [undefined, Credentials.ofRing('another secret')]) {
-    const stranger = await member('c'.repeat(40), credentials)
-    // Not `off-ring`: a node that turns this one away is alive, and must not be taken for dead.
-    await expect(stranger.links.call(a.ref, 'ping', {}, 2000)).rejects.toMatchObject({ code: 'unavailable' })
+    const outsider = await member('c'.repeat(40), credentials)
+    // Not `off-ring`: a node that refuses this one is alive, and must not be considered dead.
+    await expect(outsider.links.call(a.ref, 'ping', {}, 2000)).rejects.toMatchObject({ code: 'unavailable' })
   }
   expect(refused.map(({ path }) => path)).toEqual(['/toruslab.Ring/Link', '/toruslab.Ring/Link'])
 })

@@ -15,7 +15,7 @@ export interface AuthRefusal {
 export type Certify = (address: string) => Promise<RingTls>
 
 /** Verifies the tokens of one ring. */
-interface Asked {
+interface Verifier {
   readonly ring: string
   read(token: string): TokenRead
 }
@@ -38,7 +38,7 @@ export class Credentials {
   /** Client interceptors that add the token to each call. */
   readonly interceptors: Interceptor[]
   /** Verifies callers' tokens; null if no token is required. */
-  readonly #asked: Asked | null
+  readonly #verifier: Verifier | null
   readonly #certify: Certify | null
   #tls: RingTls | null = null
 
@@ -61,7 +61,7 @@ export class Credentials {
     const read = (shown: string): TokenRead =>
       isSameToken(shown, token)
         ? { role: 'peer' }
-        : { refused: 'token is of no node of the ring, and this one takes no other' }
+        : { refused: 'token is not the peer token, the only one that this node accepts' }
     return new Credentials(token, token === '' ? null : { ring: ringOf(token), read }, certify)
   }
 
@@ -72,21 +72,21 @@ export class Credentials {
     return credentials
   }
 
-  private constructor(token: string, asked: Asked | null, certify: Certify | null = null) {
+  private constructor(token: string, verifier: Verifier | null, certify: Certify | null = null) {
     this.token = token
-    this.#asked = asked
+    this.#verifier = verifier
     this.#certify = certify
     this.interceptors = token === '' ? [] : [showing(token)]
   }
 
   /** Whether callers must authenticate. */
   get isRequired(): boolean {
-    return this.#asked !== null || this.#certify !== null
+    return this.#verifier !== null || this.#certify !== null
   }
 
   /** The role in the caller's token; null without a valid token. */
   roleOf(metadata: Metadata): Role | null {
-    const read = this.#asked?.read(tokenIn(metadata) ?? '')
+    const read = this.#verifier?.read(tokenIn(metadata) ?? '')
     return read !== undefined && 'role' in read ? read.role : null
   }
 
@@ -110,10 +110,11 @@ export class Credentials {
   refusal(path: string, metadata: Metadata, named?: Named | null): AuthRefusal | null {
     if (isOpen(path)) return null
     if (named != null && !mayCall(named.role, path)) return notFor(named.role, path)
-    if (this.#asked === null) return null
+    if (this.#verifier === null) return null
     const token = tokenIn(metadata)
-    if (token === null) return { code: status.UNAUTHENTICATED, details: `token is missing: ring ${this.#asked.ring}` }
-    const read = this.#asked.read(token)
+    if (token === null)
+      return { code: status.UNAUTHENTICATED, details: `token is missing: ring ${this.#verifier.ring}` }
+    const read = this.#verifier.read(token)
     if ('refused' in read) return { code: status.UNAUTHENTICATED, details: read.refused }
     if (mayCall(read.role, path)) return null
     return notFor(read.role, path)

@@ -6,7 +6,7 @@ import type { NodeRef } from '../../../shared/model'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Transport } from '../../chord/ports'
 
-const PATIENCE_MS = 2000
+const TIMEOUT_MS = 2000
 /** The size of the cache of verified peers. */
 const REMEMBERED = 1024
 
@@ -17,7 +17,7 @@ export function verifyPeers(
 ): (node: NodeRef, timeoutMs: number) => true | Promise<boolean> {
   const confirmed = new Map<string, string>()
   const confirm = async (node: NodeRef, timeoutMs: number): Promise<boolean> => {
-    const { node: found } = await transport.call(node, 'ping', {}, Math.min(timeoutMs, PATIENCE_MS))
+    const { node: found } = await transport.call(node, 'ping', {}, Math.min(timeoutMs, TIMEOUT_MS))
     if (found.id !== node.id || found.address !== node.address) return false
     confirmed.delete(node.id)
     confirmed.set(node.id, node.address)

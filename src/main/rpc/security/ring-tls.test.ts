@@ -1,4 +1,4 @@
-/** Nodes that know each other by certificates of their ring's own authority. */
+/** Nodes that authenticate each other with certificates from their ring's authority. */
 import { afterEach, beforeAll, expect, test } from 'vitest'
 import { status } from '@grpc/grpc-js'
 import type { Refused } from '../server/admission'
@@ -32,7 +32,7 @@ interface TlsNode extends TestNode {
   refused: Refused[]
 }
 
-/** A member of the ring; its certificate is for `address` where that is not its own. */
+/** A ring member. If `address` is given, its certificate names that instead of its real address. */
 async function member(id: string, address?: string): Promise<TlsNode> {
   const refused: Refused[] = []
   let own: { tls: RingTls; material: TlsMaterial } | undefined
@@ -53,9 +53,9 @@ function client({ ref }: TestNode, tls: RingTls | null): RingClient {
   return one
 }
 
-test('members ask each other both ways, and programs within the role of their certificate', async () => {
+test('members call each other both ways, and programs call within the role of their certificate', async () => {
   const [a, b] = [await member(ID.a), await member(ID.b)]
-  // Whoever only looks whether a node listens is told of to nobody.
+  // A probe for a listener is not reported as a refusal.
   expect(await probeAddress(a.ref.address, 3000, new SystemClock())).toBe('alive')
   expect(await a.links.call(b.ref, 'ping', {}, 3000)).toMatchObject({ node: b.ref })
   expect(await b.links.call(a.ref, 'ping', {}, 3000)).toMatchObject({ node: a.ref })
@@ -66,7 +66,7 @@ test('members ask each other both ways, and programs within the role of their ce
   expect([...a.refused, ...b.refused]).toMatchObject([{ code: status.PERMISSION_DENIED, details: message }])
 })
 
-test('a certificate that is missing, foreign, expired or revoked is no way in', async () => {
+test('a missing, foreign, expired or revoked certificate is refused', async () => {
   const node = await member(ID.a)
   const named: Named = { role: 'client', address: null }
   const good = await material(named)
@@ -74,41 +74,41 @@ test('a certificate that is missing, foreign, expired or revoked is no way in', 
   node.tls.renew({ ...node.material, revoked: new Set([serialOf(revoked.certificate)]) })
   const cases: [RingTls | null, string][] = [
     [null, 'no TLS: wrong version number'],
-    [new RingTls(await material(named, await newAuthority())), 'certificate is of another ring'],
+    [new RingTls(await material(named, await newAuthority())), 'certificate is for another ring'],
     [new RingTls(await material(named, authority, -1000)), 'certificate expired: 2'],
     [new RingTls(revoked), `certificate is revoked: ${serialOf(revoked.certificate)}`]
   ]
   for (const [tls, why] of cases) {
-    const told = node.refused.length
+    const reported = node.refused.length
     await expect(client(node, tls).ping(), why).rejects.toMatchObject({ code: 'unavailable' })
-    // Those of the cases before go on dialling.
-    const reasons = node.refused.slice(told).map(({ details }) => details)
+    // The clients of the earlier cases keep dialling.
+    const reasons = node.refused.slice(reported).map(({ details }) => details)
     expect(reasons, why).toContainEqual(expect.stringContaining(why))
   }
   expect((await client(node, new RingTls(good)).ping()).node).toEqual(node.ref)
-  // The other way round: what a client sees whose clock is ahead of the node's.
+  // The reverse case: a client whose clock is ahead of the node's.
   node.tls.renew(await material({ role: 'peer', address: node.ref.address }, authority, -1000))
   await expect(client(node, new RingTls(good)).ping()).rejects.toThrow(
     'certificate of the node has expired by the clock of this machine'
   )
 })
 
-test('nobody says hello for another node, and nobody stands in at its address', async () => {
+test('a node cannot send a hello as another node or impersonate it at its address', async () => {
   const a = await member(ID.a)
   const b = await member(ID.b)
-  // It lives at its own address, and its certificate is of another one.
+  // Its certificate names a different address from the one that it listens on.
   const liar = await member(ID.c, b.ref.address)
   await expect(liar.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({
     code: 'unavailable',
-    message: expect.stringContaining(`certificate is of ${b.ref.address}, hello of ${liar.ref.address}`)
+    message: expect.stringContaining(`certificate is for ${b.ref.address}, hello from ${liar.ref.address}`)
   })
   await expect(a.links.call(liar.ref, 'ping', {}, 3000)).rejects.toMatchObject({
     code: 'unavailable',
-    message: expect.stringContaining(`certificate is of another node: ${b.ref.address}, not ${liar.ref.address}`)
+    message: expect.stringContaining(`certificate is for another node: ${b.ref.address}, not ${liar.ref.address}`)
   })
 })
 
-test('certificates are renewed while the ring goes on, and a revoked member is cut off', async () => {
+test('certificates are renewed while the ring runs, and a revoked member is disconnected', async () => {
   const [a, b] = [await member(ID.a), await member(ID.b)]
   await b.links.call(a.ref, 'ping', {}, 3000)
   const next = await material({ role: 'peer', address: b.ref.address })

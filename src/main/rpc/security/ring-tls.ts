@@ -114,7 +114,7 @@ export class RingTls {
 
   #isOf(address: string, certificate: PeerCertificate): string | null {
     const named = namedBy(certificate)
-    return named?.address === address ? null : `certificate is of another node: ${named?.address}, not ${address}`
+    return named?.address === address ? null : `certificate is for another node: ${named?.address}, not ${address}`
   }
 }
 

@@ -16,8 +16,8 @@ export function ringName(secret: string): string {
 /** Creates a token. `expiresAtMs` is wall time, rounded up to a second; without it the token never expires. */
 export function mintToken(secret: string, role: Role, expiresAtMs: number | null = null): string {
   const expires = expiresAtMs === null ? 0 : Math.ceil(expiresAtMs / 1000)
-  const said = `${MARK}.${ringName(secret)}.${role}.${expires}`
-  return `${said}.${sign(secret, said).toString('base64url')}`
+  const payload = `${MARK}.${ringName(secret)}.${role}.${expires}`
+  return `${payload}.${sign(secret, payload).toString('base64url')}`
 }
 
 /** Verifies a caller's token. A caller without the secret learns only the ring's name from the errors. */
@@ -25,7 +25,7 @@ export function readToken(secret: string, name: string, token: string, nowMs: nu
   const end = token.lastIndexOf('.')
   const [mark, ring, role, expires, ...rest] = token.slice(0, Math.max(0, end)).split('.')
   if (mark !== MARK || expires === undefined || rest.length > 0) return { refused: 'token is malformed' }
-  if (ring !== name) return { refused: `token is of another ring: ${shown(ring)}, not ${name}` }
+  if (ring !== name) return { refused: `token is for another ring: ${shown(ring)}, not ${name}` }
   const shownMac = Buffer.from(token.slice(end + 1), 'base64url')
   const mac = sign(secret, token.slice(0, end))
   if (shownMac.length !== mac.length || !timingSafeEqual(shownMac, mac)) return { refused: 'token is forged' }

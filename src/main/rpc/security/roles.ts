@@ -4,7 +4,7 @@
 export const ROLES = ['peer', 'client', 'observer', 'admin'] as const
 export type Role = (typeof ROLES)[number]
 
-const everybody: ReadonlySet<Role> = new Set(ROLES)
+const allRoles: ReadonlySet<Role> = new Set(ROLES)
 const members: ReadonlySet<Role> = new Set<Role>(['peer', 'admin'])
 const users: ReadonlySet<Role> = new Set<Role>(['peer', 'client', 'admin'])
 const admins: ReadonlySet<Role> = new Set<Role>(['admin'])
@@ -17,28 +17,28 @@ const SERVICES: Readonly<Record<string, ReadonlySet<Role>>> = {
   'toruslab.Services': members,
   'protogen.ChordService': members,
   // The observer service checks the role for each command.
-  'toruslab.Observer': everybody,
-  'grpc.reflection.v1.ServerReflection': everybody,
-  'grpc.reflection.v1alpha.ServerReflection': everybody
+  'toruslab.Observer': allRoles,
+  'grpc.reflection.v1.ServerReflection': allRoles,
+  'grpc.reflection.v1alpha.ServerReflection': allRoles
 }
 
 /** Methods that allow more roles than their service. */
 const METHODS: Readonly<Record<string, ReadonlySet<Role>>> = {
-  '/toruslab.Ring/Ping': everybody,
-  '/toruslab.Ring/Neighbours': everybody,
-  '/toruslab.Ring/Route': everybody,
-  '/toruslab.Storage/Lookup': everybody,
+  '/toruslab.Ring/Ping': allRoles,
+  '/toruslab.Ring/Neighbours': allRoles,
+  '/toruslab.Ring/Route': allRoles,
+  '/toruslab.Storage/Lookup': allRoles,
   '/toruslab.Storage/Put': users,
   '/toruslab.Storage/Get': users,
   '/toruslab.Storage/Delete': users,
-  '/protogen.ChordService/Ping': everybody,
-  '/protogen.ChordService/GetNodeInfo': everybody,
-  '/protogen.ChordService/FindSuccessor': everybody,
-  '/protogen.ChordService/FindSuccessorWithPath': everybody,
-  '/protogen.ChordService/GetPredecessor': everybody,
-  '/protogen.ChordService/GetSuccessorList': everybody,
-  '/protogen.ChordService/GetFingerTable': everybody,
-  '/protogen.ChordService/LookupPath': everybody,
+  '/protogen.ChordService/Ping': allRoles,
+  '/protogen.ChordService/GetNodeInfo': allRoles,
+  '/protogen.ChordService/FindSuccessor': allRoles,
+  '/protogen.ChordService/FindSuccessorWithPath': allRoles,
+  '/protogen.ChordService/GetPredecessor': allRoles,
+  '/protogen.ChordService/GetSuccessorList': allRoles,
+  '/protogen.ChordService/GetFingerTable': allRoles,
+  '/protogen.ChordService/LookupPath': allRoles,
   '/protogen.ChordService/Get': users,
   '/protogen.ChordService/Set': users,
   '/protogen.ChordService/Delete': users

@@ -66,14 +66,14 @@ export class Admission {
     // Links have their own hello timeout, and a verified peer may stay silent.
     const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.#halfMessageMs)
     const isHeld = this.#silent && path === LINK_PATH
-    const hearsMessages = requestStream && waitAgain !== null
+    const watchesMessages = requestStream && waitAgain !== null
     // Intercepting costs an eighth of a unary call, so skip it when possible.
-    if (!isHeld && !hearsMessages && !this.#credentials.isRequired) return call as ServerInterceptingCall
+    if (!isHeld && !watchesMessages && !this.#credentials.isRequired) return call as ServerInterceptingCall
     const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
       waitAgain?.(IDLE_FACTOR * this.#halfMessageMs)
       pass(message)
     }
-    const listener = { ...this.#guard(path, call), ...(hearsMessages ? { onReceiveMessage } : {}) }
+    const listener = { ...this.#guard(path, call), ...(watchesMessages ? { onReceiveMessage } : {}) }
     return new ServerInterceptingCall(call, {
       start: (next) => (isHeld ? void this.#held.push(() => next(listener)) : next(listener))
     })

@@ -33,7 +33,7 @@ export interface ConnectionGuard {
 }
 
 /** Limits the large replies in flight over all servers of this process. */
-const everybody = new Semaphore(MAX_VALUES_AT_ONCE)
+const processSlots = new Semaphore(MAX_VALUES_AT_ONCE)
 
 /** One peer's connection and the large replies in flight on it. */
 class Connection {
@@ -55,7 +55,7 @@ class Connection {
   /** Waits for a slot for one more large reply. Call the returned function when the peer has read it. */
   async capacity(): Promise<() => void> {
     const endOwn = await this.#own.take()
-    const end = await everybody.take()
+    const end = await processSlots.take()
     this.#unread.sent()
     let ended = false
     return () => {
@@ -84,7 +84,7 @@ export class Connections {
   static async listen(
     host: string,
     port: number,
-    patience: ServerTimeouts,
+    timeouts: ServerTimeouts,
     certify: (port: number) => Promise<ConnectionGuard | null>
   ): Promise<Connections> {
     const server = createServer()
@@ -104,15 +104,15 @@ export class Connections {
     try {
       const guard = await certify(bound)
       server.off('connection', tooEarly)
-      return new Connections(server, bound, patience, guard)
+      return new Connections(server, bound, timeouts, guard)
     } catch (cause) {
       server.close()
       throw cause
     }
   }
 
-  private constructor(server: Server, port: number, patience: ServerTimeouts, guard: ConnectionGuard | null) {
-    const { halfMessageMs = HALF_MESSAGE_TIMEOUT_MS, readMs = READ_TIMEOUT_MS } = patience
+  private constructor(server: Server, port: number, timeouts: ServerTimeouts, guard: ConnectionGuard | null) {
+    const { halfMessageMs = HALF_MESSAGE_TIMEOUT_MS, readMs = READ_TIMEOUT_MS } = timeouts
     this.#server = server
     this.port = port
     if (guard === null) server.on('connection', (socket) => this.#take(socket, halfMessageMs, readMs, undefined))
@@ -200,5 +200,5 @@ function reasonOf({ message, reason }: Error & { reason?: string }): string {
 /** Describes Node's error code for a rejected certificate. */
 function whyNotTaken(code: unknown, { valid_to: end, serialNumber }: PeerCertificate): string {
   if (code === 'CERT_HAS_EXPIRED') return `certificate expired: ${new Date(end).toISOString()}: ${serialNumber}`
-  return code === 'UNABLE_TO_GET_ISSUER_CERT' ? 'certificate is missing' : 'certificate is of another ring'
+  return code === 'UNABLE_TO_GET_ISSUER_CERT' ? 'certificate is missing' : 'certificate is for another ring'
 }

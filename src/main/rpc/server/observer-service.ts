@@ -55,16 +55,16 @@ export function observerImplementation(
     Observe: (call) => {
       try {
         const watching = admit(call).watched.watch(call.request, () => pump())
-        let hasRoom = true
+        let isWritable = true
         const pump = (): void => {
-          while (hasRoom && !call.cancelled) {
-            const told = watching.next()
-            if (told === null) return
-            hasRoom = call.write(told)
+          while (isWritable && !call.cancelled) {
+            const message = watching.next()
+            if (message === null) return
+            isWritable = call.write(message)
           }
         }
         call.on('drain', () => {
-          hasRoom = true
+          isWritable = true
           pump()
         })
         call.on('cancelled', () => watching.end())

@@ -11,22 +11,25 @@ type Added = Parameters<Server['addService']>
 type Method = MethodDefinition<object, object>
 
 /** The part of a call that the package uses. */
-interface Talk {
+interface ReflectionCall {
   on(event: string, listener: (message?: object) => void): void
   write(answer: object): void
   end(): void
 }
 
 /** The package's handlers, by method path. */
-const answers = new Map<string, { method: Method; answer: (talk: Talk) => void }>()
+const answers = new Map<string, { method: Method; answer: (call: ReflectionCall) => void }>()
 
 /** The package rereads its .proto files for each server that it is added to, so a stub collects its handlers once. */
 function load(): void {
   const addService = (...[service, implementation]: Added): void => {
     for (const [name, method] of Object.entries(service))
-      answers.set(method.path, { method: method as Method, answer: implementation[name] as (talk: Talk) => void })
+      answers.set(method.path, {
+        method: method as Method,
+        answer: implementation[name] as (call: ReflectionCall) => void
+      })
   }
-  new ReflectionService(mended(protos())).addToServer({ addService } as unknown as Server)
+  new ReflectionService(repaired(protos())).addToServer({ addService } as unknown as Server)
 }
 
 /** Serves a reflection call to the method at `path`. */
@@ -52,12 +55,12 @@ export function reflect(path: string, call: ServerDuplexStream<Buffer, Buffer>):
  * lacks its suffix (`Statuses`, not `StatusesEntry`), and the end of a reserved range is inclusive instead of
  * exclusive.
  */
-function mended(definition: PackageDefinition): PackageDefinition {
+function repaired(definition: PackageDefinition): PackageDefinition {
   const files = new Map<Buffer, Buffer>()
   const entries = Object.entries(definition).map(([name, one]) => {
     if (!('fileDescriptorProtos' in one)) return [name, one] as const
     const fileDescriptorProtos = (one.fileDescriptorProtos as Buffer[]).map((bytes) => {
-      const known = files.get(bytes) ?? mend(bytes)
+      const known = files.get(bytes) ?? repair(bytes)
       files.set(bytes, known)
       return known
     })
@@ -66,16 +69,16 @@ function mended(definition: PackageDefinition): PackageDefinition {
   return Object.fromEntries(entries) as PackageDefinition
 }
 
-function mend(bytes: Buffer): Buffer {
+function repair(bytes: Buffer): Buffer {
   const file = descriptor.FileDescriptorProto.decode(bytes) as IFileDescriptorProto
-  for (const message of file.messageType ?? []) mendMessage(message)
+  for (const message of file.messageType ?? []) repairMessage(message)
   return Buffer.from(descriptor.FileDescriptorProto.encode(file).finish())
 }
 
-function mendMessage(message: IDescriptorProto): void {
+function repairMessage(message: IDescriptorProto): void {
   for (const range of message.reservedRange ?? []) if (range.end !== undefined) range.end++
   for (const nested of message.nestedType ?? []) {
-    mendMessage(nested)
+    repairMessage(nested)
     const { name } = nested
     if (nested.options?.mapEntry !== true || name === undefined || name.endsWith('Entry')) continue
     nested.name = `${name}Entry`

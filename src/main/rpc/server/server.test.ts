@@ -108,10 +108,10 @@ describe('unary methods', () => {
   )
 
   test('refuse what breaks a limit, by name, before the node sees it', async () => {
-    const asked: string[] = []
+    const pending: string[] = []
     const node = await started({
       handle: (method) => {
-        asked.push(method)
+        pending.push(method)
         return {} as never
       }
     })
@@ -135,7 +135,7 @@ describe('unary methods', () => {
       code: status.INVALID_ARGUMENT,
       details: 'id is not 20 bytes: 21'
     })
-    expect(asked).toEqual([])
+    expect(pending).toEqual([])
   })
 
   test('say that the node is starting until it serves', async () => {
@@ -173,20 +173,20 @@ describe('tools', () => {
     const Reflection = loaded.grpc.reflection[version]!.ServerReflection
     const client = foreign(Reflection, node.ref.address) as Client & { ServerReflectionInfo(): NodeJS.ReadWriteStream }
     const call = client.ServerReflectionInfo()
-    const ask = (request: object): Promise<Record<string, unknown>> =>
+    const send = (request: object): Promise<Record<string, unknown>> =>
       new Promise((resolve, reject) => {
         call.once('data', resolve)
         call.once('error', reject)
         call.write(request as never)
       })
-    const { listServicesResponse } = await ask({ listServices: '' })
+    const { listServicesResponse } = await send({ listServices: '' })
     const names = (listServicesResponse as { service: { name: string }[] }).service.map((service) => service.name)
     expect(names).toEqual(expect.arrayContaining(['toruslab.Ring', 'toruslab.Storage', 'grpc.health.v1.Health']))
-    const { fileDescriptorResponse } = await ask({ fileContainingSymbol: 'toruslab.Ring.Route' })
+    const { fileDescriptorResponse } = await send({ fileContainingSymbol: 'toruslab.Ring.Route' })
     const files = (fileDescriptorResponse as { fileDescriptorProto: Buffer[] }).fileDescriptorProto
     expect(Buffer.concat(files).includes('RouteRequest')).toBe(true)
-    // Clients of Go take no file with a reserved range that ends where it begins.
-    const reserving = await ask({ fileContainingSymbol: 'toruslab.Replicas.Prepare' })
+    // Go clients reject a file with a reserved range that ends where it begins.
+    const reserving = await send({ fileContainingSymbol: 'toruslab.Replicas.Prepare' })
     const ranges = (reserving.fileDescriptorResponse as { fileDescriptorProto: Buffer[] }).fileDescriptorProto
       .flatMap((bytes) => (descriptor.FileDescriptorProto.decode(bytes) as IFileDescriptorProto).messageType ?? [])
       .flatMap(({ name, reservedRange = [] }) => reservedRange.map(({ start, end }) => `${name} ${start}-${end}`))
@@ -248,15 +248,15 @@ describe('a port', () => {
 
 describe('a crashed server', () => {
   test('ends open links and calls, and refuses new ones', async () => {
-    let asked: () => void = () => undefined
-    const reached = new Promise<void>((resolve) => (asked = resolve))
+    let pending: () => void = () => undefined
+    const reached = new Promise<void>((resolve) => (pending = resolve))
     const node = await started({
       handle: () => {
-        asked()
+        pending()
         return new Promise(() => undefined)
       }
     })
-    // A link that some other program opened, and a unary call under way.
+    // A link that another program opened, and a unary call in flight.
     const other = foreign(Client as never, node.ref.address) as Client
     const stream = other.makeBidiStreamRequest(LINK_PATH, asIs, asIs)
     const linkEnd = new Promise<{ code: number }>((resolve) => stream.on('status', resolve))
@@ -273,13 +273,13 @@ describe('a crashed server', () => {
     await expect(clientOf(node.ref.address).ping()).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  test('does not answer what it was asked before', async () => {
+  test('does not answer earlier calls', async () => {
     let answer: (value: never) => void = () => undefined
-    let asked: () => void = () => undefined
-    const reached = new Promise<void>((resolve) => (asked = resolve))
+    let pending: () => void = () => undefined
+    const reached = new Promise<void>((resolve) => (pending = resolve))
     const node = await started({
       handle: () => {
-        asked()
+        pending()
         return new Promise((resolve) => (answer = resolve))
       }
     })
@@ -292,13 +292,13 @@ describe('a crashed server', () => {
 })
 
 describe('close', () => {
-  test('lets calls under way end', async () => {
+  test('lets calls in flight finish', async () => {
     let answer: (value: never) => void = () => undefined
-    let asked: () => void = () => undefined
-    const reached = new Promise<void>((resolve) => (asked = resolve))
+    let pending: () => void = () => undefined
+    const reached = new Promise<void>((resolve) => (pending = resolve))
     const node = await started({
       handle: () => {
-        asked()
+        pending()
         return new Promise((resolve) => (answer = resolve))
       }
     })
@@ -310,12 +310,12 @@ describe('close', () => {
     await closed
   })
 
-  test('breaks off what does not end within the bound', async () => {
-    let asked: () => void = () => undefined
-    const reached = new Promise<void>((resolve) => (asked = resolve))
+  test('aborts calls that do not finish in time', async () => {
+    let pending: () => void = () => undefined
+    const reached = new Promise<void>((resolve) => (pending = resolve))
     const node = await started({
       handle: () => {
-        asked()
+        pending()
         return new Promise(() => undefined)
       }
     })

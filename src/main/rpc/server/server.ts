@@ -88,7 +88,7 @@ export class RingServer {
 
   /** Binds a server. Throws ChordError 'refused' if the port is in use or the address is not local. */
   static async bind(options: RingServerOptions): Promise<RingServer> {
-    const { port, host = LOOPBACK, timeouts: patience = {} } = options
+    const { port, host = LOOPBACK, timeouts = {} } = options
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw new ChordError('invalid', `port not in 0..65535: ${port}`)
     const certify = async (bound: number): Promise<ConnectionGuard | null> => {
@@ -97,7 +97,7 @@ export class RingServer {
         server.onRefused({ code: status.UNAUTHENTICATED, details, peer, path: '' })
       return tls === null ? null : { tls, onRefused }
     }
-    const connections = await Connections.listen(host, port, patience, certify).catch((cause: unknown) => {
+    const connections = await Connections.listen(host, port, timeouts, certify).catch((cause: unknown) => {
       // Pass on errors that are not system errors, such as a failure to obtain a certificate.
       if (!(cause instanceof Error && 'syscall' in cause)) throw cause
       throw new ChordError('refused', whyNotBound(cause as NodeJS.ErrnoException, host, port))
@@ -108,11 +108,11 @@ export class RingServer {
   }
 
   private constructor(connections: Connections, options: RingServerOptions) {
-    const { space, host = LOOPBACK, timeouts: patience, torusToken = '', credentials } = options
+    const { space, host = LOOPBACK, timeouts, torusToken = '', credentials } = options
     this.#connections = connections
     this.credentials = credentials
     this.#admission = new Admission({
-      ...patience,
+      ...timeouts,
       credentials,
       onRefused: (refused) => this.onRefused(refused),
       named: (peer) => connections.of(peer)?.named,
@@ -144,7 +144,7 @@ export class RingServer {
     const torus = torusImplementation({
       methods: () => this.#torus,
       gone: () => this.#crashed,
-      capacity: (call) => this.#room(call),
+      capacity: (call) => this.#capacity(call),
       token: torusToken
     })
     server.addService(rawTorusService(), torus)
@@ -231,9 +231,10 @@ export class RingServer {
   ): Promise<void> {
     try {
       // A unary call does not identify its caller.
-      if (MEMBERS_ONLY.has(spec.name)) throw new ChordError('refused', `asked over links alone: ${spec.path}`)
+      if (MEMBERS_ONLY.has(spec.name))
+        throw new ChordError('refused', `method is only available over links: ${spec.path}`)
       const request = decode(this.#space, spec.request, call.request)
-      if (LARGE_ANSWERS.has(spec.name)) await this.#room(call)
+      if (LARGE_ANSWERS.has(spec.name)) await this.#capacity(call)
       const reply = await this.#serving().handle(spec.name, request, timeLeftMs(call), traceOf(call.metadata))
       if (!this.#crashed) callback(null, encode(this.#space, spec.response, reply))
     } catch (cause) {
@@ -242,7 +243,7 @@ export class RingServer {
   }
 
   /** Waits until the caller has read enough of its earlier replies. */
-  async #room(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
+  async #capacity(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
     const end = await this.#connections.of(call.getPeer())?.capacity()
     if (end === undefined) return
     // 'cancelled' also fires once the reply has been fully sent, or the call has ended in any other way.

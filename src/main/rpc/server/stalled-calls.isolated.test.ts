@@ -1,4 +1,4 @@
-/** Whoever reads nothing of what a node sends is let go of, and what waited for it is given back. */
+/** A node disconnects a caller that reads nothing, and frees the data buffered for it. */
 import { type ClientHttp2Stream, connect } from 'node:http2'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
@@ -22,7 +22,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-/** A node that has a new value of 1 MiB for everyone who asks. */
+/** A node that returns a new 1 MiB value for every request. */
 async function giver(): Promise<TestNode> {
   const owner = { id: HIGH, address: '127.0.0.1:1' }
   const value = (): Uint8Array => new Uint8Array(MIB)
@@ -56,7 +56,7 @@ function deaf(
   return { stream, over: () => closed }
 }
 
-function asking(times: number): Buffer[] {
+function calling(times: number): Buffer[] {
   const frames = new FrameWriter(idWidth(SPACE_160))
   frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH)
   for (let id = 1; id <= times; id++) frames.request(id, METHODS.get, 60_000, { key: 'k', consistency: 'quorum' })
@@ -72,7 +72,7 @@ const bytesInUse = (): number => {
 test.each([5, 60])('a link whose peer leaves %i values unread ends, and gives their memory back', async (values) => {
   const node = await giver()
   const before = bytesInUse()
-  const { over } = deaf(node, LINK_PATH, asking(values))
+  const { over } = deaf(node, LINK_PATH, calling(values))
   await expect.poll(() => node.links.linkCount).toBe(1)
   await expect.poll(over).toBe(true)
   expect(node.links.linkCount).toBe(0)

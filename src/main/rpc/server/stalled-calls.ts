@@ -18,7 +18,7 @@ export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
   const stream = streamOf(call)
   const end = (): void => {
     if (!stream.readableEnded)
-      call.sendStatus({ code: status.DEADLINE_EXCEEDED, details: 'request is not whole in time' })
+      call.sendStatus({ code: status.DEADLINE_EXCEEDED, details: 'request was not completed in time' })
   }
   let timer = setTimeout(end, ms).unref()
   stream.on('close', () => clearTimeout(timer))

@@ -85,13 +85,13 @@ async function answer(
   call: ServerUnaryCall<Buffer, Buffer>,
   name: TorusMethod,
   definition: AnyDefinition,
-  { methods, capacity: room, token }: TorusServiceOptions
+  { methods, capacity, token }: TorusServiceOptions
 ): Promise<Buffer> {
   checkToken(token, call.metadata.get(TOKEN_KEY)[0])
   const request = read(definition, call.request)
   const handlers = methods()
   if (handlers === null) throw new Refused(status.UNAVAILABLE, 'node is starting')
-  if (LARGE_ANSWERS.has(name)) await room(call)
+  if (LARGE_ANSWERS.has(name)) await capacity(call)
   const deadline = call.getDeadline()
   const timeoutMs = deadline === Infinity ? Infinity : Math.max(1, Number(deadline) - Date.now())
   const handler = handlers[name] as (request: object, timeoutMs: number) => Promise<object> | object

@@ -42,7 +42,7 @@ const record: fc.Arbitrary<StoredRecord> = fc.record({
   existed: fc.boolean(),
   partedMs: uint
 })
-const party = fc.record({ id, life: text })
+const incarnation = fc.record({ id, life: text })
 
 const kind = <K extends string>(name: K) => fc.constant(name)
 const member = fc.record({ id, address: fc.constant('127.0.0.1:1'), cell: text, isLearner: fc.boolean() })
@@ -60,7 +60,7 @@ const entry = fc.record({
   ),
   operation: text
 })
-const wish = fc.oneof(
+const clientRequest = fc.oneof(
   fc.record({ kind: kind('get'), name: text }),
   fc.record({ kind: kind('set'), ...setting }),
   fc.record({ kind: kind('delete'), name: text }),
@@ -105,7 +105,7 @@ const raft: Pick<Arbitraries, keyof RaftMethods> = {
   },
   raftInvite: { request: fc.record({ group: text, isTrial: fc.boolean() }), response: fc.record({ cell: text }) },
   raftAsk: {
-    request: fc.record({ group: text, wish, operation: text, since: uint }),
+    request: fc.record({ group: text, wish: clientRequest, operation: text, since: uint }),
     response: fc.record({ index: uint, found: fc.array(item, { maxLength: 5 }) })
   }
 }
@@ -222,29 +222,29 @@ export const arbitraryMessages: Arbitraries = {
   read: { request: fc.record({ keyId: id, key, consistency }), response: dataReply },
   bringHome: {
     request: fc.record({
-      from: party,
+      from: incarnation,
       records: fc.array(record, { maxLength: 3 }),
       range: fc.option(fc.record({ start: id, end: id, whole: fc.boolean() }))
     }),
     response: fc.record({ refused: fc.array(fc.nat(300), { maxLength: 10 }) })
   },
   replicate: {
-    request: fc.record({ view: viewName, from: party, ceilingMs: uint, records, replaced: replacedWrites }),
+    request: fc.record({ view: viewName, from: incarnation, ceilingMs: uint, records, replaced: replacedWrites }),
     response: viewAnswer
   },
-  confirm: { request: fc.record({ view: viewName, from: party, ceilingMs: uint }), response: viewAnswer },
+  confirm: { request: fc.record({ view: viewName, from: incarnation, ceilingMs: uint }), response: viewAnswer },
   prepare: {
-    request: fc.record({ view, from: party, ballot }),
+    request: fc.record({ view, from: incarnation, ballot }),
     response: fc.record({
       answer: viewAnswer,
       accepted: fc.option(fc.record({ ballot, next: views })),
       ceilingMs: uint
     })
   },
-  accept: { request: fc.record({ view: viewName, from: party, ballot, next: views }), response: viewAnswer },
+  accept: { request: fc.record({ view: viewName, from: incarnation, ballot, next: views }), response: viewAnswer },
   install: { request: fc.record({ views }), response: lifeOnly },
   push: {
-    request: fc.record({ from: party, start: id, end: id, records, replaced: replacedWrites }),
+    request: fc.record({ from: incarnation, start: id, end: id, records, replaced: replacedWrites }),
     response: lifeOnly
   },
   branches: {
@@ -275,7 +275,7 @@ export const arbitraryMessages: Arbitraries = {
     response: fc.record({ receivedMs: uint, sentMs: uint, shownMs: uint, follows: fc.oneof(id, fc.constant('')) })
   },
   findClosest: { request: fc.record({ id, node }), response: fc.record({ nodes }) },
-  retire: { request: fc.record({ from: party }), response: nothing },
+  retire: { request: fc.record({ from: incarnation }), response: nothing },
   put: {
     request: fc.record({ key, value, ttlMs: uint, consistency }),
     response: fc.record({ owner: node, path: nodes, version: text })

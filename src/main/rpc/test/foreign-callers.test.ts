@@ -1,4 +1,4 @@
-/** What strangers do to the port of a node, and what it costs. */
+/** Misbehaving callers on a node's port, and the resources that they can consume. */
 import { connect as connectHttp2 } from 'node:http2'
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
 import { connect } from 'node:net'
@@ -24,8 +24,8 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-async function started(handler?: Handler, patience = {}): Promise<TestNode> {
-  const node: TestNode = await testNode(ID, handler ?? pingHandler(() => node.ref), { timeouts: patience })
+async function started(handler?: Handler, timeouts = {}): Promise<TestNode> {
+  const node: TestNode = await testNode(ID, handler ?? pingHandler(() => node.ref), { timeouts })
   cleanups.push(() => node.close())
   return node
 }
@@ -43,7 +43,7 @@ function session(node: TestNode): ClientHttp2Session {
   return made
 }
 
-/** Opens a call as a program of its own would, and leaves it to the test to send and to read. */
+/** Opens a raw call, and leaves sending and reading to the test. */
 function call(to: ClientHttp2Session, path: string): ClientHttp2Stream {
   const stream = to.request({
     ':method': 'POST',
@@ -75,7 +75,7 @@ describe('half open', () => {
     }
   )
 
-  test('a message that never becomes whole ends its call, and no other', async () => {
+  test('an incomplete message ends its call, and no other', async () => {
     const node = await started(undefined, { halfMessageMs: 50 })
     const to = session(node)
     const half = call(to, METHODS.notify.path)
@@ -89,14 +89,14 @@ describe('half open', () => {
     expect(trailers['grpc-status']).toBe('0')
   })
 
-  test('a call that takes long, once it is asked, is left alone', async () => {
-    let heard: (answer: (value: never) => void) => void = () => undefined
-    const asked = new Promise<(value: never) => void>((resolve) => (heard = resolve))
-    const slow: Handler = { handle: () => new Promise((resolve) => heard(resolve)) }
+  test('a slow call with a complete request is left alone', async () => {
+    let received: (answer: (value: never) => void) => void = () => undefined
+    const pending = new Promise<(value: never) => void>((resolve) => (received = resolve))
+    const slow: Handler = { handle: () => new Promise((resolve) => received(resolve)) }
     const node = await started(slow, { halfMessageMs: 300 })
     const reply = clientOf(node).call('nudge', {})
-    const answer = await asked
-    // A half call that begins later is over first: time has gone by for the whole one too.
+    const answer = await pending
+    // An incomplete call that starts later times out first, so the timeout has passed for the complete one too.
     const half = call(session(node), METHODS.notify.path)
     half.write('half')
     await new Promise((resolve) => half.once('response', resolve))
@@ -105,35 +105,35 @@ describe('half open', () => {
   })
 })
 
-describe('a client that asks for values and never reads', () => {
+describe('a client that requests values and never reads', () => {
   const value = new Uint8Array(1024 * 1024)
   const get = framed(encode(SPACE_160, METHODS.get.request, { key: 'k', consistency: 'quorum' }))
 
   function giver(): { handler: Handler; asked: () => number } {
-    let asked = 0
+    let pending = 0
     const reply = { found: true, value, expiresAtMs: 0, owner: { id: ID, address: '127.0.0.1:1' }, path: [] }
     const handle = (method: string): never => {
       if (method !== 'get') return {} as never
-      asked++
+      pending++
       return reply as never
     }
-    return { handler: { handle: handle as Handler['handle'] }, asked: () => asked }
+    return { handler: { handle: handle as Handler['handle'] }, asked: () => pending }
   }
 
   test('is given a few, and the others get theirs', async () => {
-    const { handler, asked } = giver()
+    const { handler, asked: pending } = giver()
     const node = await started(handler)
     const to = session(node)
     for (let i = 0; i < 200; i++) call(to, METHODS.get.path).end(get)
-    await expect.poll(asked).toBe(MAX_VALUES_PER_CONNECTION)
+    await expect.poll(pending).toBe(MAX_VALUES_PER_CONNECTION)
     const client = clientOf(node)
     const answers = await Promise.all(Array.from({ length: 50 }, () => client.get('k')))
     expect(answers.map(({ value: got }) => got.length)).toEqual(answers.map(() => value.length))
-    expect(asked()).toBe(MAX_VALUES_PER_CONNECTION + 50)
+    expect(pending()).toBe(MAX_VALUES_PER_CONNECTION + 50)
   })
 
   test('loses its connection after a while', async () => {
-    // Whoever reads has to get its megabyte in that time, on a busy machine too.
+    // A client that does read must get its megabyte within this time, even on a busy machine.
     const node = await started(giver().handler, { readMs: 500 })
     const socket = connect(node.server.port, '127.0.0.1').resume()
     cleanups.push(() => socket.destroy())
@@ -159,7 +159,7 @@ describe('a hung server', () => {
     }
     const health = new loaded.grpc.health.v1.Health(node.ref.address, credentials.createInsecure())
     cleanups.push(() => health.close())
-    const ask = (path: string, timeoutMs: number): Promise<number> =>
+    const send = (path: string, timeoutMs: number): Promise<number> =>
       new Promise((resolve) =>
         health.makeUnaryRequest(path, asIs, asIs, Buffer.alloc(0), { deadline: Date.now() + timeoutMs }, (error) =>
           resolve(error?.code ?? status.OK)
@@ -167,29 +167,29 @@ describe('a hung server', () => {
       )
     const paths = [METHODS.ping.path, '/grpc.health.v1.Health/Check', '/grpc.health.v1.Health/List']
     const reflection = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo'
-    for (const path of paths) expect(await ask(path, 20_000), path).toBe(status.OK)
+    for (const path of paths) expect(await send(path, 20_000), path).toBe(status.OK)
     node.server.hung = true
-    for (const path of [...paths, reflection]) expect(await ask(path, 100), path).toBe(status.DEADLINE_EXCEEDED)
-    const stranger = new RingClient(node.ref.address, { timeoutMs: 100 })
-    cleanups.push(() => stranger.close())
-    await expect(stranger.ping()).rejects.toMatchObject({ code: 'timeout' })
+    for (const path of [...paths, reflection]) expect(await send(path, 100), path).toBe(status.DEADLINE_EXCEEDED)
+    const impostor = new RingClient(node.ref.address, { timeoutMs: 100 })
+    cleanups.push(() => impostor.close())
+    await expect(impostor.ping()).rejects.toMatchObject({ code: 'timeout' })
     node.server.hung = false
-    for (const path of paths) expect(await ask(path, 20_000), path).toBe(status.OK)
+    for (const path of paths) expect(await send(path, 20_000), path).toBe(status.OK)
   })
 })
 
-// Each names the node of the test: should the guard fail, the call reaches nobody else. address.test.ts has foreign ones.
+// Each names this test's node, so a failing guard reaches no other host. address.test.ts covers remote addresses.
 test.each([
   'localhost:PORT',
   'dns:///localhost:PORT',
   'ipv4:127.0.0.1:PORT',
   'http://127.0.0.1:PORT',
   ' 127.0.0.1:PORT'
-])('the address %j is refused where a message brings it, and is not dialled', async (form) => {
-  const asked: string[] = []
+])('the address %j is refused in a message, and is not dialled', async (form) => {
+  const pending: string[] = []
   const node = await started({
     handle: (method) => {
-      asked.push(method)
+      pending.push(method)
       return {} as never
     }
   })
@@ -201,17 +201,17 @@ test.each([
   const leaving = { node: node.ref, predecessor: ref, successors: [ref] }
   await expect(client.call('leaving', leaving)).rejects.toMatchObject(refused)
   await expect(node.links.call({ id: '9'.repeat(40), address }, 'ping', {}, 20_000)).rejects.toMatchObject(refused)
-  expect(asked).toEqual([])
+  expect(pending).toEqual([])
 })
 
-test('a client outside the ring, which dials nobody, reads addresses of any network', async () => {
+test('a client outside the ring, which dials no other node, reads addresses of any network', async () => {
   const far = { id: ID, address: 'localhost:1' }
   const node = await started(pingHandler(() => far))
   expect(await clientOf(node).ping()).toMatchObject({ node: far })
   await expect(node.links.call(node.ref, 'ping', {}, 20_000)).rejects.toMatchObject({ code: 'invalid' })
 })
 
-test('a list without end is refused by its bound', async () => {
+test('an endless list is refused at its limit', async () => {
   const node = await started({ handle: () => ({}) as never })
   const avoid = Array.from({ length: MAX_LISTED + 1 }, () => ID)
   await expect(clientOf(node).route(ID, avoid)).rejects.toMatchObject({
@@ -220,6 +220,6 @@ test('a list without end is refused by its bound', async () => {
   })
 })
 
-test('half a character in a message ends no process', () => {
+test('a lone surrogate in a message does not crash the process', () => {
   expect(statusObject(new Error('key: \ud83d')).details).toBe('key: \ufffd')
 })

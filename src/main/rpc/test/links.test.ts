@@ -23,7 +23,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-/** Real time with a hand on the deadlines: `skip` makes it later, and runs what is due. */
+/** A real clock with controllable deadlines: `skip` advances it and runs what is due. */
 class SkippedClock extends SystemClock {
   #skippedMs = 0
   readonly #timers = new Map<() => void, number>()
@@ -66,7 +66,7 @@ async function node(
 const ping = (from: TestNode, to: TestNode): Promise<{ node: NodeRef }> => from.links.call(to.ref, 'ping', {}, LONG_MS)
 
 describe('links', () => {
-  test('serve both ends: the one who was called calls back over the same link', async () => {
+  test('serve both ends: the callee calls back over the same link', async () => {
     const a = await node(LOW)
     const b = await node(HIGH)
     expect(await ping(a, b)).toEqual({ node: b.ref, life: 'a1' })
@@ -92,7 +92,7 @@ describe('links', () => {
     expect(await ping(a, a)).toEqual({ node: a.ref, life: 'a1' })
   })
 
-  test('refuse a node that means another one', async () => {
+  test('refuse a hello that is meant for another node', async () => {
     const a = await node(LOW)
     const b = await node(HIGH)
     const mistaken = { id: 'c'.repeat(40), address: b.ref.address }
@@ -137,7 +137,7 @@ describe('links', () => {
     expect(await ping(b, a)).toEqual({ node: a.ref, life: 'a1' })
   })
 
-  test('take an answer that came while this end stood still, and wait for none much longer', async () => {
+  test('accept a reply that arrived while this end was paused, but extend the deadline only so far', async () => {
     const clock = new SkippedClock()
     // It answers a nudge, and nothing else.
     const handle = (method: string): unknown => (method === 'nudge' ? {} : new Promise(() => undefined))
@@ -153,7 +153,7 @@ describe('links', () => {
     await expect(silent).rejects.toMatchObject({ code: 'timeout' })
   })
 
-  test('answer what is under way before they close', async () => {
+  test('answer calls in flight before they close', async () => {
     const clock = new SkippedClock()
     let answer: (value: never) => void = () => undefined
     const slow: Handler = { handle: () => new Promise((resolve) => (answer = resolve)) }
@@ -169,7 +169,7 @@ describe('links', () => {
     expect(await call).toEqual({})
   })
 
-  test('are capped: the least recently used one makes room', async () => {
+  test('are capped: the least recently used one is closed', async () => {
     const a = await node(LOW, { maxLinks: 3 })
     const peers = await Promise.all(['4', '5', '6', '7'].map((digit) => node(digit.repeat(40))))
     for (const peer of peers.slice(0, 3)) await ping(a, peer)
@@ -209,7 +209,7 @@ describe('links', () => {
   })
 })
 
-/** A server that speaks gRPC but no frames: what arrives is for the test to see. */
+/** A gRPC server that does not interpret frames, so that the test can inspect what arrives. */
 async function silentServer(onMessage: (message: Buffer, stream: ServerDuplexStream<Buffer, Buffer>) => void) {
   const server = new Server()
   server.addService(rawService('Ring'), {
@@ -230,7 +230,7 @@ async function silentServer(onMessage: (message: Buffer, stream: ServerDuplexStr
 describe('on the wire', () => {
   const reader = new FrameReader(idWidth(SPACE_160))
 
-  test('all frames of one turn travel as one message, and a call that timed out is cancelled', async () => {
+  test('all frames of one tick are sent as one message, and a call that timed out is cancelled', async () => {
     const messages: number[][] = []
     const peer = await silentServer((message) => {
       const kinds: number[] = []
@@ -242,7 +242,7 @@ describe('on the wire', () => {
     const calls = Array.from({ length: 50 }, () =>
       a.links.call(peer, 'fingers', {}, LONG_MS).catch((cause) => cause.code)
     )
-    // Their time is up once they are there, however long connecting takes.
+    // Time them out only after they have arrived, however long connecting takes.
     await vi.waitFor(() => expect(messages).toHaveLength(1))
     clock.skip(LONG_MS)
     clock.skip(LONG_MS)
@@ -251,7 +251,7 @@ describe('on the wire', () => {
     expect(messages[0]).toEqual([KIND.hello, ...Array.from({ length: 50 }, () => KIND.request)])
   })
 
-  test('a peer that speaks rubbish loses its link, and the calls fail', async () => {
+  test('a peer that sends garbage loses its link, and the calls fail', async () => {
     const peer = await silentServer((_message, stream) => stream.write(Buffer.from([0x0a, 0x7f, 1, 2, 3])))
     const a = await node(LOW)
     await expect(a.links.call(peer, 'ping', {}, LONG_MS)).rejects.toMatchObject({ name: 'ChordError' })
@@ -259,10 +259,10 @@ describe('on the wire', () => {
   })
 })
 
-/** A program that says what it likes over a link to `to`. */
-function stranger(to: TestNode): {
-  say(write: (frames: FrameWriter) => void): void
-  heard: number[]
+/** A client that sends arbitrary frames over a link to `to`. */
+function rawClient(to: TestNode): {
+  send(write: (frames: FrameWriter) => void): void
+  received: number[]
   stream: ClientDuplexStream<Buffer, Buffer>
   ended: Promise<void>
 } {
@@ -271,76 +271,76 @@ function stranger(to: TestNode): {
   const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)
   const frames = new FrameWriter(idWidth(SPACE_160))
   const reader = new FrameReader(idWidth(SPACE_160))
-  const heard: number[] = []
-  stream.on('data', (message: Buffer) => reader.each(message, (head) => heard.push(head.kind)))
+  const received: number[] = []
+  stream.on('data', (message: Buffer) => reader.each(message, (head) => received.push(head.kind)))
   stream.on('error', () => undefined)
   const ended = new Promise<void>((resolve) => stream.on('status', () => resolve()))
   cleanups.push(() => stream.cancel())
   return {
-    say(write) {
+    send(write) {
       write(frames)
       stream.write(frames.take())
     },
-    heard,
+    received,
     stream,
     ended
   }
 }
 
-describe('a stranger that says hello as a node', () => {
-  test.each(['before anybody talked to the node', 'while the node has a link', 'after the node dialled'])(
-    'is answered as a stranger, and never asked in its place: %s',
+describe('an impostor that sends a hello as a node', () => {
+  test.each(['before any link to the node', 'while the node has a link', 'after the node dialled'])(
+    'is treated as unverified, and never called instead of the node: %s',
     async (when) => {
       const victim = await node(LOW)
       const target = await node(HIGH)
       if (when === 'while the node has a link') await ping(target, victim)
       if (when === 'after the node dialled') await ping(victim, target)
-      const { say, heard, stream } = stranger(target)
-      // Whatever it is asked it would answer: it is never asked.
+      const { send, received, stream } = rawClient(target)
+      // It would answer any request, but must never get one.
       stream.on('data', () =>
-        say((frames) =>
+        send((frames) =>
           frames.reply(1, METHODS.ping.response, { node: { id: LOW, address: '127.0.0.1:66' }, life: '' })
         )
       )
-      say((frames) => frames.hello(victim.ref, HIGH, { nonce: 'made up' }))
-      say((frames) => frames.request(1, METHODS.ping, 1000, {}))
-      await vi.waitFor(() => expect(heard).toEqual([KIND.hello, KIND.reply]))
+      send((frames) => frames.hello(victim.ref, HIGH, { nonce: 'made up' }))
+      send((frames) => frames.request(1, METHODS.ping, 1000, {}))
+      await vi.waitFor(() => expect(received).toEqual([KIND.hello, KIND.reply]))
       for (let i = 0; i < 3; i++) expect(await ping(target, victim)).toEqual({ node: victim.ref, life: 'a1' })
-      expect(heard).toEqual([KIND.hello, KIND.reply])
+      expect(received).toEqual([KIND.hello, KIND.reply])
       stream.cancel()
       expect(await ping(target, victim)).toEqual({ node: victim.ref, life: 'a1' })
     }
   )
 
-  test('is not believed when it speaks of views, nor is a call by itself; the node itself is', async () => {
+  test('may not call view methods, nor may a unary caller; the real node may', async () => {
     const victim = await node(LOW)
-    const asked: string[] = []
+    const pending: string[] = []
     const target: Awaited<ReturnType<typeof node>> = await node(
       HIGH,
       {},
       {
         handle: (method) => {
-          asked.push(method)
+          pending.push(method)
           return (method === 'install' ? { life: 'a1' } : { node: target.ref, life: 'a1' }) as never
         }
       }
     )
-    const { say, heard } = stranger(target)
-    say((frames) => frames.hello(victim.ref, HIGH, { nonce: 'made up' }))
-    say((frames) => frames.request(1, METHODS.install, 1000, { views: [] }))
-    await vi.waitFor(() => expect(heard).toEqual([KIND.hello, KIND.error]))
+    const { send, received } = rawClient(target)
+    send((frames) => frames.hello(victim.ref, HIGH, { nonce: 'made up' }))
+    send((frames) => frames.request(1, METHODS.install, 1000, { views: [] }))
+    await vi.waitFor(() => expect(received).toEqual([KIND.hello, KIND.error]))
     const client = new Client(target.ref.address, credentials.createInsecure())
     cleanups.push(() => client.close())
     const alone = new Promise((resolve) =>
       client.makeUnaryRequest(METHODS.install.path, asIs, asIs, Buffer.alloc(0), (error) => resolve(error?.details))
     )
-    expect(await alone).toContain('asked over links alone')
-    expect(asked).toEqual([])
+    expect(await alone).toContain('method is only available over links')
+    expect(pending).toEqual([])
     expect(await victim.links.call(target.ref, 'install', { views: [] }, LONG_MS)).toEqual({ life: 'a1' })
-    expect(asked).toEqual(['install'])
+    expect(pending).toEqual(['install'])
   })
 
-  test('is not asked either when it stands in for the node at an address of its own', async () => {
+  test('is not called either when it claims the node’s id with its own address', async () => {
     const victim = await node(LOW)
     const target = await node(HIGH)
     const impostor = await node(LOW)
@@ -350,45 +350,45 @@ describe('a stranger that says hello as a node', () => {
     expect(await ping(target, victim)).toEqual({ node: victim.ref, life: 'a1' })
   })
 
-  test('or not at all is let go of', async () => {
+  test('or sends no hello is disconnected', async () => {
     const target = await node(HIGH, { helloMs: 30 })
-    const { ended } = stranger(target)
+    const { ended } = rawClient(target)
     await ended
     expect(target.links.linkCount).toBe(0)
   })
 
-  test('twice is let go of', async () => {
+  test('twice is disconnected', async () => {
     const target = await node(HIGH)
-    const { say, ended } = stranger(target)
-    say((frames) => frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH))
-    say((frames) => frames.hello({ id: 'c'.repeat(40), address: '127.0.0.1:1' }, HIGH))
+    const { send, ended } = rawClient(target)
+    send((frames) => frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH))
+    send((frames) => frames.hello({ id: 'c'.repeat(40), address: '127.0.0.1:1' }, HIGH))
     await ended
     expect(target.links.isLinked('c'.repeat(40))).toBe(false)
   })
 
-  test('and asks for values without reading gets so many bytes and no more', async () => {
+  test('and requests values without reading gets a bounded number of bytes', async () => {
     const value = new Uint8Array(1024 * 1024)
     const reply = { found: true, value, expiresAtMs: 0, owner: { id: HIGH, address: '127.0.0.1:1' }, path: [] }
-    let asked = 0
+    let pending = 0
     const sent: number[] = []
     const target = await node(
       HIGH,
       { onBytes: (bytes) => sent.push(bytes) },
       {
         handle: () => {
-          asked++
+          pending++
           return reply as never
         }
       }
     )
-    const { say, stream } = stranger(target)
+    const { send, stream } = rawClient(target)
     stream.pause()
-    say((frames) => frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH))
+    send((frames) => frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH))
     for (let id = 1; id <= 300; id++)
-      say((frames) => frames.request(id, METHODS.get, 60_000, { key: 'k', consistency: 'quorum' }))
-    await vi.waitFor(() => expect(asked).toBe(300))
+      send((frames) => frames.request(id, METHODS.get, 60_000, { key: 'k', consistency: 'quorum' }))
+    await vi.waitFor(() => expect(pending).toBe(300))
     expect(sent.reduce((sum, bytes) => sum + bytes, 0)).toBeLessThan(2 * MAX_LINK_BUFFER_BYTES)
-    // What is kept back is dropped with the link.
+    // Buffered replies are dropped with the link.
     stream.cancel()
     await vi.waitFor(() => expect(target.links.linkCount).toBe(0))
   })

@@ -1,4 +1,4 @@
-/** Numbers of fields and enum values that a release has used mean the same for ever, or stay reserved (docs/releasing.md). */
+/** Released field numbers and enum values keep their meaning forever, or stay reserved (docs/releasing.md). */
 import { Enum, Root, Type } from 'protobufjs'
 import { expect, test } from 'vitest'
 import RELEASED from './released-numbers.json'

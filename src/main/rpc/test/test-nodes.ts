@@ -1,4 +1,4 @@
-/** Real servers with links, without a protocol behind them: what the tests of this room build on. */
+/** Real servers with links but no protocol behind them, for the tests of this module. */
 import { SPACE_160 } from '../../../shared/ids'
 import type { Id, IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -62,7 +62,7 @@ export function pingHandler(ref: () => NodeRef): Handler {
   }
 }
 
-/** A reference to a port on which nobody listens: it was just given back. */
+/** A reference to a port that was just released, so nothing listens on it. */
 export async function deadNode(id: Id): Promise<NodeRef> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   server.crash()

@@ -15,14 +15,14 @@ export interface PairEnd {
   crash(): void | Promise<void>
 }
 
-/** Two nodes that can reach each other, and the time that they live in. */
+/** Two nodes that can reach each other, and their clock. */
 export interface TransportPair {
   readonly a: PairEnd
   readonly b: PairEnd
   readonly clock: Clock
-  /** A reference to a third node that does not run: nobody listens at its address. */
+  /** A reference to a third node that is not running. */
   readonly dead: NodeRef
-  /** Lets the world go on until `work` has settled. Real time does so by itself; a simulation takes its steps. */
+  /** Runs until `work` has settled. Real time passes by itself; a simulation has to step. */
   run<T>(work: Promise<T>): Promise<T>
   close(): Promise<void>
 }
@@ -73,15 +73,15 @@ export function transportContract(name: string, makePair: MakePair): void {
     })
     afterEach(() => pair.close())
 
-    const ask = <M extends Method>(method: M, request: RequestOf<M>, timeoutMs = LONG_MS): Promise<ResponseOf<M>> =>
+    const send = <M extends Method>(method: M, request: RequestOf<M>, timeoutMs = LONG_MS): Promise<ResponseOf<M>> =>
       pair.run(pair.a.transport.call(pair.b.ref, method, request, timeoutMs))
 
     describe('a call', () => {
-      test('brings the request there and the answer back', async () => {
+      test('delivers the request and returns the reply', async () => {
         b.answer = () => ({ node: pair.b.ref, life: 'b1' })
-        expect(await ask('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
+        expect(await send('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
         b.answer = () => ({ kind: 'found', record: RECORD })
-        expect(await ask('read', { keyId: SOME_ID, key: 'k', consistency: 'quorum' })).toEqual({
+        expect(await send('read', { keyId: SOME_ID, key: 'k', consistency: 'quorum' })).toEqual({
           kind: 'found',
           record: RECORD
         })
@@ -93,12 +93,12 @@ export function transportContract(name: string, makePair: MakePair): void {
 
       test('may be answered at once or later', async () => {
         b.answer = () => Promise.resolve({ node: pair.b.ref, life: 'b1' })
-        expect(await ask('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
+        expect(await send('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
       })
 
-      test('brings the time that the caller has left', async () => {
-        await ask('nudge', {}, 5000)
-        await ask('nudge', {}, Infinity)
+      test('passes on the time that the caller has left', async () => {
+        await send('nudge', {}, 5000)
+        await send('nudge', {}, Infinity)
         expect(b.seen[0]!.timeoutMs).toBeGreaterThan(0)
         expect(b.seen[0]!.timeoutMs).toBeLessThanOrEqual(5000)
         expect(b.seen[1]!.timeoutMs).toBe(Infinity)
@@ -108,28 +108,28 @@ export function transportContract(name: string, makePair: MakePair): void {
         b.answer = () => {
           throw new ChordError(code, 'reason: 42')
         }
-        await expect(ask('nudge', {})).rejects.toMatchObject({ name: 'ChordError', code, message: 'reason: 42' })
+        await expect(send('nudge', {})).rejects.toMatchObject({ name: 'ChordError', code, message: 'reason: 42' })
         b.answer = () => Promise.reject(new ChordError(code, 'reason: 43'))
-        await expect(ask('nudge', {})).rejects.toMatchObject({ code, message: 'reason: 43' })
+        await expect(send('nudge', {})).rejects.toMatchObject({ code, message: 'reason: 43' })
       })
 
       test('fails with internal for any other error', async () => {
         b.answer = () => {
           throw new TypeError('oops')
         }
-        await expect(ask('nudge', {})).rejects.toMatchObject({ name: 'ChordError', code: 'internal', message: 'oops' })
+        await expect(send('nudge', {})).rejects.toMatchObject({ name: 'ChordError', code: 'internal', message: 'oops' })
       })
 
-      test('fails with timeout when there is no answer in time, and the late answer is nobody’s', async () => {
+      test('fails with timeout when there is no answer in time, and the late answer is dropped', async () => {
         let answer: (value: unknown) => void = () => undefined
         b.answer = () => new Promise((resolve) => (answer = resolve))
         const startedMs = pair.clock.now()
-        await expect(ask('nudge', {}, 30)).rejects.toMatchObject({ code: 'timeout' })
+        await expect(send('nudge', {}, 30)).rejects.toMatchObject({ code: 'timeout' })
         // Timers may fire a fraction of a millisecond early.
         expect(pair.clock.now() - startedMs).toBeGreaterThanOrEqual(29)
         answer({})
         b.answer = () => ({ node: pair.b.ref, life: 'b1' })
-        expect(await ask('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
+        expect(await send('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
       })
 
       test('may be overtaken by a later one', async () => {
@@ -137,7 +137,7 @@ export function transportContract(name: string, makePair: MakePair): void {
         b.answer = (method) =>
           method === 'nudge' ? new Promise((resolve) => (answerFirst = resolve)) : { node: pair.b.ref, life: 'b1' }
         const first = pair.a.transport.call(pair.b.ref, 'nudge', {}, LONG_MS)
-        expect(await ask('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
+        expect(await send('ping', {})).toEqual({ node: pair.b.ref, life: 'b1' })
         answerFirst({})
         expect(await pair.run(first)).toEqual({})
       })
@@ -158,7 +158,7 @@ export function transportContract(name: string, makePair: MakePair): void {
       test('goes both ways at once', async () => {
         a.answer = () => ({ node: pair.a.ref, life: 'a1' })
         b.answer = async () => pair.b.transport.call(pair.a.ref, 'ping', {}, LONG_MS)
-        expect(await ask('ping', {})).toEqual({ node: pair.a.ref, life: 'a1' })
+        expect(await send('ping', {})).toEqual({ node: pair.a.ref, life: 'a1' })
         const calls = [
           pair.a.transport.call(pair.b.ref, 'ping', {}, LONG_MS),
           pair.b.transport.call(pair.a.ref, 'ping', {}, LONG_MS)
@@ -166,11 +166,11 @@ export function transportContract(name: string, makePair: MakePair): void {
         expect(await pair.run(Promise.all(calls))).toEqual(Array(2).fill({ node: pair.a.ref, life: 'a1' }))
       })
 
-      test('fails with unavailable where nobody listens, and where there is no address', async () => {
+      test('fails with unavailable if nothing listens or there is no address', async () => {
         const { transport } = pair.a
-        const toNobody = pair.run(transport.call(pair.dead, 'ping', {}, LONG_MS))
-        // The request never left: whoever sent it knows that it was not done.
-        const failure = await toNobody.catch((cause: unknown) => cause)
+        const toDead = pair.run(transport.call(pair.dead, 'ping', {}, LONG_MS))
+        // The request was never sent, so the caller knows that it had no effect.
+        const failure = await toDead.catch((cause: unknown) => cause)
         expect(failure).toBeInstanceOf(Unsent)
         expect(failure).toMatchObject({ code: 'unavailable' })
         const padding = { id: pair.dead.id, address: '' }
@@ -182,16 +182,16 @@ export function transportContract(name: string, makePair: MakePair): void {
     })
 
     describe('a crash', () => {
-      test('fails the calls under way and tells that the link is lost', async () => {
-        let asked: () => void = () => undefined
-        const reached = new Promise<void>((resolve) => (asked = resolve))
+      test('fails the calls in flight and reports the lost link', async () => {
+        let pending: () => void = () => undefined
+        const reached = new Promise<void>((resolve) => (pending = resolve))
         b.answer = (method) => {
           if (method === 'notify') return {}
-          asked()
+          pending()
           return new Promise(() => undefined)
         }
         const lost = new Promise<NodeRef>((resolve) => pair.a.transport.onLinkLost(resolve))
-        await ask('notify', { node: pair.a.ref, life: 'a1', copies: 1 })
+        await send('notify', { node: pair.a.ref, life: 'a1', copies: 1 })
         const failure = pair.a.transport.call(pair.b.ref, 'nudge', {}, LONG_MS).catch((cause: unknown) => cause)
         await pair.run(reached)
         expect(pair.a.transport.isLinked(pair.b.ref.id)).toBe(true)
@@ -203,42 +203,42 @@ export function transportContract(name: string, makePair: MakePair): void {
 
       test('is seen by the end that was called, too', async () => {
         const lost = new Promise<NodeRef>((resolve) => pair.b.transport.onLinkLost(resolve))
-        await ask('nudge', {})
+        await send('nudge', {})
         await pair.a.crash()
         expect(await pair.run(lost)).toEqual(pair.a.ref)
       })
 
-      test('leaves nobody to call or to probe', async () => {
+      test('makes later calls and probes fail', async () => {
         expect(await pair.run(pair.a.transport.probe(pair.b.ref, LONG_MS))).toBe('alive')
-        await ask('nudge', {})
+        await send('nudge', {})
         await pair.b.crash()
-        await expect(ask('nudge', {})).rejects.toMatchObject({ code: 'unavailable' })
+        await expect(send('nudge', {})).rejects.toMatchObject({ code: 'unavailable' })
         expect(await pair.run(pair.a.transport.probe(pair.b.ref, LONG_MS))).toBe('refused')
         expect(await pair.run(pair.a.transport.probe(pair.dead, LONG_MS))).toBe('refused')
       })
     })
 
     describe('close', () => {
-      test('cancels the calls under way and all later ones', async () => {
-        let asked: () => void = () => undefined
-        const reached = new Promise<void>((resolve) => (asked = resolve))
+      test('cancels the calls in flight and all later ones', async () => {
+        let pending: () => void = () => undefined
+        const reached = new Promise<void>((resolve) => (pending = resolve))
         b.answer = () => {
-          asked()
+          pending()
           return new Promise(() => undefined)
         }
         const failure = pair.a.transport.call(pair.b.ref, 'nudge', {}, LONG_MS).catch((cause: unknown) => cause)
         await pair.run(reached)
         await pair.run(pair.a.transport.close())
         expect(await pair.run(failure)).toMatchObject({ name: 'ChordError', code: 'cancelled' })
-        await expect(ask('nudge', {})).rejects.toMatchObject({ code: 'cancelled' })
+        await expect(send('nudge', {})).rejects.toMatchObject({ code: 'cancelled' })
         expect(pair.a.transport.isLinked(pair.b.ref.id)).toBe(false)
       })
 
-      test('is no loss for the one who closes, but for the peer', async () => {
+      test('is reported as a lost link to the peer, but not to the end that closes', async () => {
         const mine: NodeRef[] = []
         pair.a.transport.onLinkLost((peer) => mine.push(peer))
         const theirs = new Promise<NodeRef>((resolve) => pair.b.transport.onLinkLost(resolve))
-        await ask('nudge', {})
+        await send('nudge', {})
         await pair.run(pair.a.transport.close())
         expect(await pair.run(theirs)).toEqual(pair.a.ref)
         expect(mine).toEqual([])

@@ -34,7 +34,7 @@ const trace: fc.Arbitrary<Incoming> = fc.record({
   hop: fc.integer({ min: 0, max: 300 }),
   lamportSent: number32
 })
-// In thousandths of a millisecond, as they travel.
+// In microseconds, as on the wire.
 const ms = fc.integer({ min: 0, max: 4_000_000 }).map((us) => us / 1000)
 const served: fc.Arbitrary<Served> = fc.record({ arrivedMs: ms, queueMs: ms, handlerMs: ms, lamport: number32 })
 const timeLeft = fc.oneof(fc.integer({ min: 1, max: 0xfffffffe }), fc.constant(Infinity))
@@ -87,9 +87,9 @@ function write(writer: FrameWriter, sent: Sent): void {
   else writer.goodbye()
 }
 
-/** What arrived, in the words of what was sent. A reply does not name its method: the caller remembers it. */
+/** A received frame in the form in which it was sent. A reply does not name its method: the caller remembers it. */
 function received(reader: FrameReader, head: FrameHead, expected: Sent): Sent {
-  const { id, message, code, timeLeftMs, trace: theirs, served: said } = head
+  const { id, message, code, timeLeftMs, trace: theirs, served: sent } = head
   if (head.kind === KIND.request) {
     const spec = METHOD_BY_NUMBER[head.method]!
     const value: unknown = reader.body(head, spec.request)
@@ -98,7 +98,7 @@ function received(reader: FrameReader, head: FrameHead, expected: Sent): Sent {
   if (head.kind === KIND.reply) {
     const method = (expected as { method: Method }).method
     const value = reader.body(head, (METHODS[method] as unknown as MethodSpec).response)
-    return { kind: 'reply', id, method, value, served: said }
+    return { kind: 'reply', id, method, value, served: sent }
   }
   if (head.kind === KIND.error) return { kind: 'error', id, code, message }
   if (head.kind === KIND.cancel) return { kind: 'cancel', id }
@@ -121,7 +121,7 @@ interface DecodedFrame {
 }
 
 describe('frames', () => {
-  test('come back as they went, in order, many to a message', () => {
+  test('round-trip in order, many to a message', () => {
     const writer = new FrameWriter(WIDTH)
     const reader = new FrameReader(WIDTH)
     fc.assert(
@@ -175,7 +175,7 @@ describe('frames', () => {
     )
   })
 
-  test('that cannot be written leave no trace', () => {
+  test('that cannot be encoded are rolled back', () => {
     const writer = new FrameWriter(WIDTH)
     writer.cancel(7)
     expect(() => writer.request(8, METHODS.route, 100, { id: 'short', avoid: [], near: false })).toThrow(
@@ -187,7 +187,7 @@ describe('frames', () => {
     expect(ids).toEqual([7, 9])
   })
 
-  test('carry an explanation cut to what a text may be', () => {
+  test('truncate an error message to the text limit', () => {
     const writer = new FrameWriter(WIDTH)
     writer.error(1, 13, '☃'.repeat(5000))
     let message = ''
@@ -195,7 +195,7 @@ describe('frames', () => {
     expect(message).toMatch(/^☃{340}…$/)
   })
 
-  test('of rubbish are refused as invalid', () => {
+  test('of garbage are refused as invalid', () => {
     const reader = new FrameReader(WIDTH)
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (rubbish) => {

@@ -5,7 +5,7 @@ import { textHash } from '../../../shared/util/text'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 
 /** The size of the hash cache: far more than the number of requests in flight. */
-const PLACES = 1024
+const CACHE_SLOTS = 1024
 
 /** The one-shot API, if this version of Node has it. It takes a third of the time. */
 const { hash } = crypto as { hash?: (algorithm: string, data: string | Uint8Array, encoding: 'hex') => string }
@@ -31,11 +31,11 @@ export function machineDigits(startedAt: number, machine: string | undefined): s
  * receives the request and again by its owner a moment later.
  */
 export function hasherOf(space: IdSpace): (text: string) => Id {
-  const known = Array.from({ length: PLACES }, () => ({ text: null as string | null, id: '' }))
+  const known = Array.from({ length: CACHE_SLOTS }, () => ({ text: null as string | null, id: '' }))
   return (text) => {
-    const place = known[textHash(text) % PLACES]!
-    if (place.text !== text) place.id = hashId(space, text)
-    place.text = text
-    return place.id
+    const slot = known[textHash(text) % CACHE_SLOTS]!
+    if (slot.text !== text) slot.id = hashId(space, text)
+    slot.text = text
+    return slot.id
   }
 }

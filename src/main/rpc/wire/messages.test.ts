@@ -146,7 +146,7 @@ describe('what does not fit is refused by name', () => {
     )
   })
 
-  test('messages cut short or filled with rubbish', () => {
+  test('truncated or garbage messages', () => {
     const whole = encode(SPACE_160, METHODS.resolve.response, { owner: { id: ID, address: '127.0.0.1:1' } })
     for (let length = 0; length < whole.length; length++)
       refusal(() => decode(SPACE_160, METHODS.resolve.response, whole.subarray(0, length)))
@@ -161,12 +161,12 @@ describe('what does not fit is refused by name', () => {
     )
   })
 
-  test('nothing at all where one of several is wanted', () => {
+  test('a oneof with no variant set', () => {
     expect(refusal(() => decode(SPACE_160, METHODS.route.response, Buffer.alloc(0)))).toBe('none is set: owner, closer')
   })
 })
 
-test('fields of a later version are stepped over', () => {
+test('fields of a later version are skipped', () => {
   const shape = METHODS.lookup.request
   const later = Buffer.concat([
     Buffer.from([0x78, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]),

@@ -71,11 +71,11 @@ export const record = message<StoredRecord>(recordFields)
 /** The result of a read is returned and never stored, so its value need not be copied. */
 const readRecord = message<StoredRecord>({ ...recordFields, value: valueInPlace(3, MAX_VALUE_BYTES) })
 
-const party = message<Incarnation>({ id: nodeId(1), life: text(2) })
+const incarnation = message<Incarnation>({ id: nodeId(1), life: text(2) })
 
 const givenRange = message<GivenRange>({ start: id(1), end: id(2), whole: bool(3) })
 
-const place = message<RecordPosition>({ keyId: id(1), key: key(2, MAX_KEY_BYTES) })
+const position = message<RecordPosition>({ keyId: id(1), key: key(2, MAX_KEY_BYTES) })
 
 const replacedWrite = message<ReplacedWrite>({
   operation: text(1),
@@ -134,7 +134,7 @@ export const helloMessage = message<Hello>({
 })
 
 const nothing = empty<Record<string, never>>()
-const nodeInLife = message<{ node: NodeRef; life: string }>({ node: one(1, nodeRef), life: text(2) })
+const nodeAndLife = message<{ node: NodeRef; life: string }>({ node: one(1, nodeRef), life: text(2) })
 const ownerAndPath = message<{ owner: NodeRef; path: NodeRef[] }>({
   owner: one(1, nodeRef),
   path: many(2, nodeRef)
@@ -154,7 +154,7 @@ const neighbours = message<Neighbours>({
 const ring: {
   [M in 'ping' | 'neighbours' | 'notify' | 'nudge' | 'route' | 'leaving' | 'changed' | 'fingers' | 'resolve']: Row<M>
 } = {
-  ping: [1, nothing, nodeInLife],
+  ping: [1, nothing, nodeAndLife],
   neighbours: [2, nothing, neighbours],
   notify: [3, message({ node: one(1, nodeRef), life: text(2), copies: uint(5) }), nothing],
   nudge: [4, nothing, nothing],
@@ -200,17 +200,17 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
     40,
     message({
       view: one(1, viewName),
-      from: one(2, party),
+      from: one(2, incarnation),
       ceilingMs: uint(3),
       records: many(4, record),
       replaced: many(5, replacedWrite, PAGE)
     }),
     viewAnswer
   ],
-  confirm: [41, message({ view: one(1, viewName), from: one(2, party), ceilingMs: uint(3) }), viewAnswer],
+  confirm: [41, message({ view: one(1, viewName), from: one(2, incarnation), ceilingMs: uint(3) }), viewAnswer],
   prepare: [
     42,
-    message({ view: one(1, view), from: one(2, party), ballot: one(3, ballot) }),
+    message({ view: one(1, view), from: one(2, incarnation), ballot: one(3, ballot) }),
     message({
       answer: one(1, viewAnswer),
       accepted: oneOrNull(2, accepted),
@@ -219,14 +219,14 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
   ],
   accept: [
     43,
-    message({ view: one(1, viewName), from: one(2, party), ballot: one(3, ballot), next: many(4, view) }),
+    message({ view: one(1, viewName), from: one(2, incarnation), ballot: one(3, ballot), next: many(4, view) }),
     viewAnswer
   ],
   install: [44, message({ views: many(1, view) }), lifeOnly],
   push: [
     45,
     message<PushRequest>({
-      from: one(1, party),
+      from: one(1, incarnation),
       start: id(2),
       end: id(3),
       records: many(4, record),
@@ -241,7 +241,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
   ],
   fetch: [
     47,
-    message({ ids: ids(1), after: oneOrNull(2, place) }),
+    message({ ids: ids(1), after: oneOrNull(2, position) }),
     message({ records: many(1, record), more: bool(2) })
   ],
   replacedWrites: [
@@ -254,7 +254,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
     message({ start: id(1), end: id(2) }),
     message({ views: many(1, view), hasSilent: bool(2), ceilingMs: uint(3) })
   ],
-  retire: [49, message({ from: one(1, party) }), nothing]
+  retire: [49, message({ from: one(1, incarnation) }), nothing]
 }
 
 const storage: { [M in Exclude<Method, keyof typeof ring | ReplicaMethod | ServiceMethod>]: Row<M> } = {
@@ -275,7 +275,7 @@ const storage: { [M in Exclude<Method, keyof typeof ring | ReplicaMethod | Servi
   read: [17, message({ keyId: id(1), key: key(2, MAX_KEY_BYTES), consistency: consistency(3) }), dataReply],
   bringHome: [
     27,
-    message({ from: one(1, party), records: many(2, record), range: oneOrNull(3, givenRange) }),
+    message({ from: one(1, incarnation), records: many(2, record), range: oneOrNull(3, givenRange) }),
     message({ refused: sints(1) })
   ],
   put: [

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Id, idSpace } from '../../../shared/ids'
 import { idWidth, WireReader, WireWriter } from './protobuf'
 
-/** Writes an id on one circle, and reads it on another one, without its last `cut` bytes. */
+/** Writes an id in one id space and reads it in another, without its last `cut` bytes. */
 function readAsNode(id: Id, bits: number, readBits = bits, cut = 0): Id {
   const writer = new WireWriter(idWidth(idSpace(bits)))
   writer.id(id)
@@ -18,7 +18,7 @@ test('ids of nodes that end alike are told apart', () => {
   expect(readAsNode('0012ab', 24)).toBe('0012ab')
 })
 
-test('an id that was read before is checked all the same', () => {
+test('a cached id is still validated', () => {
   expect(readAsNode('f2ab', 16)).toBe('f2ab')
   expect(() => readAsNode('f2ab', 16, 15)).toThrow('id does not fit: f2ab')
   expect(() => readAsNode('f2ab', 16, 16, 1)).toThrow('it ends too early')

@@ -252,9 +252,9 @@ export class WireReader {
    * Like `id`, but interns the string: the same few node ids occur in every message and are stored with every record.
    */
   nodeId(): Id {
-    const place = this.#buffer[this.position + this.#width.bytes] ?? 0
-    const known = NODE_IDS[place]!
-    if (!this.#isNext(known)) return (NODE_IDS[place] = this.id())
+    const slot = this.#buffer[this.position + this.#width.bytes] ?? 0
+    const known = NODE_IDS[slot]!
+    if (!this.#isNext(known)) return (NODE_IDS[slot] = this.id())
     this.position += 1 + this.#width.bytes
     return known
   }

@@ -25,7 +25,7 @@ const base = message<Base>({
 })
 
 const nodes = many(1, message<NodeRef>({ id: id(1), address: address(2) }))
-const wish = oneOf<ClientRequest>({
+const clientRequest = oneOf<ClientRequest>({
   get: [1, message({ name: text(1) }, 'get')],
   set: [2, message({ name: text(1), value: text(2), ttlMs: uint(3) }, 'set')],
   delete: [3, message({ name: text(1) }, 'delete')],
@@ -58,7 +58,7 @@ export const raft: { [M in keyof RaftMethods]: Row<M> } = {
   raftInvite: [64, message({ group: text(1), isTrial: bool(2) }), message({ cell: text(1) })],
   raftAsk: [
     65,
-    message({ group: text(1), wish: one(2, wish), operation: text(3), since: uint(4) }),
+    message({ group: text(1), wish: one(2, clientRequest), operation: text(3), since: uint(4) }),
     message({ index: uint(1), found: many(2, item) })
   ]
 }

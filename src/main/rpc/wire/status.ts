@@ -49,7 +49,7 @@ const UNTIMELY = /(?:Error: )?certificate (has expired|is not yet valid)/
 export function readableDetails(details: string): string {
   return details
     .replace(UNCONNECTED, 'no connection: $1')
-    .replace(FOREIGN_AUTHORITY, 'certificate is of another ring')
+    .replace(FOREIGN_AUTHORITY, 'certificate is for another ring')
     .replace(UNTIMELY, 'certificate of the node $1 by the clock of this machine')
     .replace(LATE, 'no answer in $1 s')
 }

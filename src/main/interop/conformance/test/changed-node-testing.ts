@@ -58,7 +58,7 @@ export async function startChanged(changes: readonly Change[], contact = ''): Pr
   const texts = [...SOURCES]
   for (const [find, put] of [...GUEST, ['process.argv.slice(2)', args] as const, ...changes]) {
     const count = texts.reduce((sum, text) => sum + text.split(find).length - 1, 0)
-    if (count !== 1) throw new Error(`text to change is there ${count} times: ${find}`)
+    if (count !== 1) throw new Error(`text to change occurs ${count} times: ${find}`)
     for (const [i, text] of texts.entries()) texts[i] = text.split(find).join(put)
   }
   try {

@@ -4,32 +4,32 @@ import { type Change, startChanged } from './changed-node-testing'
 import { MUTANTS, RIGHT } from './mutants'
 import { runChecks } from '../run-checks'
 
-/** How long a wrong node may take for what it never does, ms. For all else it has the time that a busy machine needs. */
+/** How long to wait for the action that a mutant never takes. All other waits allow for a busy machine. */
 const NEVER_MS = 500
 const PATIENT = { answerMs: 60_000, doesWithinMs: 60_000 }
 
-/** Ends with the first flaw, which is the one that the author of a node reads first. */
+/** Stops at the first violation, which is the one that a node's author reads first. */
 class Until extends ConformanceSession {
-  readonly #says: string
+  readonly #message: string
 
-  constructor(address: string, says: string) {
+  constructor(address: string, message: string) {
     super(address, PATIENT)
-    this.#says = says
+    this.#message = message
   }
 
-  override within<T>(look: () => Promise<T> | T, isRight: (got: T) => boolean, told: Awaited, ms?: number) {
-    return super.within(look, isRight, told, told.message === this.#says ? NEVER_MS : ms)
+  override within<T>(poll: () => Promise<T> | T, isRight: (got: T) => boolean, awaited: Awaited, ms?: number) {
+    return super.within(poll, isRight, awaited, awaited.message === this.#message ? NEVER_MS : ms)
   }
 
   override report(...args: Parameters<ConformanceSession['report']>): void {
     super.report(...args)
-    throw new Error('a flaw')
+    throw new Error('a violation')
   }
 }
 
-async function firstFlaw(changes: readonly Change[], check: string, says: string) {
+async function firstViolation(changes: readonly Change[], check: string, message: string) {
   const node = await startChanged(changes)
-  const session = new Until(node.address, says)
+  const session = new Until(node.address, message)
   try {
     await runChecks(session, undefined, check)
   } catch (error) {
@@ -53,7 +53,7 @@ it.concurrent.each(RIGHT)('finds nothing wrong with a node that $name', async ({
   }
 })
 
-it.concurrent.each(MUTANTS)('names it when a node $name', async ({ changes, check, field, message: says }) => {
+it.concurrent.each(MUTANTS)('reports the violation when a node $name', async ({ changes, check, field, message }) => {
   const [method, ...rest] = field.split(' ')
-  expect(await firstFlaw(changes, check, says)).toMatchObject({ method, field: rest.join(' '), says })
+  expect(await firstViolation(changes, check, message)).toMatchObject({ method, field: rest.join(' '), says: message })
 })

@@ -11,10 +11,15 @@ interface Mutant {
 }
 
 /** Mutants that cause the same violation. */
-const told = (check: string, field: string, says: string, rows: Record<string, Change | readonly Change[]>): Mutant[] =>
+const reporting = (
+  check: string,
+  field: string,
+  message: string,
+  rows: Record<string, Change | readonly Change[]>
+): Mutant[] =>
   Object.entries(rows).map(([name, change]) => {
     const changes = (typeof change[0] === 'string' ? [change] : change) as readonly Change[]
-    return { name, changes, check, field, message: says }
+    return { name, changes, check, field, message }
   })
 
 const PUT = "'write', key, { value,"
@@ -32,7 +37,7 @@ const given = (change: string): Change => [GIVE, GIVE.replace('[record]', `[{ ..
 export const RIGHT: readonly { name: string; changes: readonly Change[] }[] = [
   { name: 'is the example', changes: [] },
   {
-    name: 'does otherwise all that may be done otherwise',
+    name: 'differs wherever it may',
     changes: [
       ["operation: randomBytes(12).toString('hex'), ", ''],
       [
@@ -54,41 +59,41 @@ export const RIGHT: readonly { name: string; changes: readonly Change[] }[] = [
   }
 ]
 
-const PLACE: readonly Mutant[] = [
-  ...told('routes', 'Ping node.id', 'has an id that is not the hash of its address', {
-    'has an id of its own making': ['id: idOf(address), address }', "id: idOf('me'), address }"]
+const POSITION: readonly Mutant[] = [
+  ...reporting('routes', 'Ping node.id', 'has an id that is not the hash of its address', {
+    'makes up its id': ['id: idOf(address), address }', "id: idOf('me'), address }"]
   }),
-  ...told('routes', 'Ping life', 'says another life with each answer', {
-    'says another life each time': [
+  ...reporting('routes', 'Ping life', 'reports a different incarnation id in each reply', {
+    'reports a new incarnation each time': [
       'ping: () => ({ node: self, life })',
       "ping: () => ({ node: self, life: randomBytes(16).toString('hex') })"
     ]
   }),
-  ...told('routes', 'Ping life', 'has a life that others may have too', {
-    'has a short life': ['const life = randomBytes(16)', 'const life = randomBytes(4)']
+  ...reporting('routes', 'Ping life', 'has an incarnation id that is too short to be unique', {
+    'has a short incarnation id': ['const life = randomBytes(16)', 'const life = randomBytes(4)']
   }),
-  ...told('routes', 'Neighbours life', 'says another life than in Ping', {
-    'has another life for its neighbours': ['servedFrom: start, life })', "servedFrom: start, life: 'other' })"]
+  ...reporting('routes', 'Neighbours life', 'reports a different incarnation id than in Ping', {
+    'reports another incarnation in Neighbours': ['servedFrom: start, life })', "servedFrom: start, life: 'other' })"]
   }),
-  ...told('routes', 'Neighbours successors', 'has no successor', {
+  ...reporting('routes', 'Neighbours successors', 'has no successor', {
     'has no successors': ['successors: succ, servedFrom', 'successors: [], servedFrom']
   }),
-  ...told('routes', 'Neighbours served_from', 'never serves a range', {
+  ...reporting('routes', 'Neighbours served_from', 'never serves a range', {
     'never serves': ['successors: succ, servedFrom: start', 'successors: succ, servedFrom: null']
   }),
-  ...told('routes', 'Neighbours served_from', 'is alone and does not serve all ids', {
+  ...reporting('routes', 'Neighbours served_from', 'is alone and does not serve all ids', {
     'serves a part of the circle': ['start = pred.id\n', "start = idOf('half')\n"]
   }),
-  ...told('routes', 'Route owner.predecessor', 'names another predecessor in Route than in Neighbours', {
+  ...reporting('routes', 'Route owner.predecessor', 'names a different predecessor in Route than in Neighbours', {
     'forgets who is before the owner': ['owner: self, predecessor: pred.id', 'owner: self, predecessor: idOf(life)']
   }),
-  ...told('routes', 'Route owner', 'does not own its own id', {
+  ...reporting('routes', 'Route owner', 'does not own its own id', {
     'leaves the end out of an arc': ['between(a, x, b) || x.equals(b)', 'between(a, x, b)']
   })
 ]
 
 const KEYS: readonly Mutant[] = [
-  ...told('keys', 'Get value', 'does not give back what was put', {
+  ...reporting('keys', 'Get value', 'does not return what was put', {
     'cuts values at 64 bytes': [PUT, PUT.replace('value,', 'value: value.subarray(0, 64),')],
     'takes values for text': [PUT, PUT.replace('value,', 'value: Buffer.from(value.toString()),')],
     'gives values without their last zeros': [
@@ -97,101 +102,106 @@ const KEYS: readonly Mutant[] = [
     ],
     'loses all values': [GOT, GOT.replace('found:', 'value: null, found:')]
   }),
-  ...told('keys', 'Get found', 'does not give back what was put', {
+  ...reporting('keys', 'Get found', 'does not return what was put', {
     'does not find empty values': [GOT, GOT.replace('found.record !== null', '!!found.record?.value.length')]
   }),
-  ...told('keys', 'Get key', 'takes two keys for one', {
+  ...reporting('keys', 'Get key', 'treats two different keys as one', {
     'writes keys in lower case': [KEY, `key = key.toLowerCase(); ${KEY}`],
     'trims keys': [KEY, `key = key.trim(); ${KEY}`],
     'normalises keys': [KEY, `key = key.normalize('NFC'); ${KEY}`],
     'cuts keys': [KEY, `key = key.length > 1024 ? key : key.slice(0, 1000); ${KEY}`]
   }),
-  ...told('keys', 'Put status', 'does not put a value of 1048576 bytes under a key of 27', {
+  ...reporting('keys', 'Put status', 'fails to put a value of 1048576 bytes under a key of 27', {
     'refuses 1 MiB': ['value.length <= 1 << 20', 'value.length < 1 << 20']
   }),
-  ...told('keys', 'Delete existed', 'says that a key was there that never was', {
+  ...reporting('keys', 'Delete existed', 'says that a key existed that was never put', {
     'says of every key that it existed': [
       'return { existed: written.existed, owner }',
       'return { existed: true, owner }'
     ]
   }),
-  ...told('keys', 'Delete existed', 'does not say that the deleted key was there', {
+  ...reporting('keys', 'Delete existed', 'does not say that the deleted key existed', {
     'says of no key that it existed': ['return { existed: written.existed, owner }', 'return { existed: false, owner }']
   }),
-  ...told('keys', 'Get found', 'gives back a deleted key', { 'gives deleted keys back': ['!one.deleted &&', ''] }),
-  ...told('keys', 'Lookup response', 'gives an answer that cannot be read', {
+  ...reporting('keys', 'Get found', 'returns a deleted key', { 'gives deleted keys back': ['!one.deleted &&', ''] }),
+  ...reporting('keys', 'Lookup response', 'sends a reply that cannot be decoded', {
     'answers Lookup with nothing': ['({ owner: await lookup(id, self.address) })', '({})']
   }),
-  ...told('keys', 'Get response', 'gives an answer that cannot be read', {
+  ...reporting('keys', 'Get response', 'sends a reply that cannot be decoded', {
     'does not say who owns what it gets': [GOT, GOT.replace(', owner }', ' }')]
   }),
-  ...told('keys', 'Put owner', 'names another owner than Lookup', {
-    'names another owner to who puts': [`${ENDS} })`, `${ENDS} }).then(() => ({ owner: { id: idOf(key), address } }))`]
+  ...reporting('keys', 'Put owner', 'names a different owner than Lookup', {
+    'names another owner in Put': [`${ENDS} })`, `${ENDS} }).then(() => ({ owner: { id: idOf(key), address } }))`]
   }),
-  ...told('keys', 'Get expires_at_ms', 'does not say when a key ends, in milliseconds since 1970 as uint64', {
-    'ignores the time to live': [ENDS, 'expiresAtMs: 0'],
-    'takes the time to live for a moment': [ENDS, 'expiresAtMs: ttlMs'],
-    'says expires_at_ms of Get as a double': ['uint64 expires_at_ms = 3', 'double expires_at_ms = 3']
-  }),
-  ...told('keys', 'Get found', 'ignores the time to live', {
+  ...reporting(
+    'keys',
+    'Get expires_at_ms',
+    'does not report when a key expires, in milliseconds since 1970 as uint64',
+    {
+      'ignores the time to live': [ENDS, 'expiresAtMs: 0'],
+      'takes the time to live for a moment': [ENDS, 'expiresAtMs: ttlMs'],
+      'says expires_at_ms of Get as a double': ['uint64 expires_at_ms = 3', 'double expires_at_ms = 3']
+    }
+  ),
+  ...reporting('keys', 'Get found', 'ignores the time to live', {
     'keeps keys for ever': [' && (one.expiresAtMs === 0 || one.expiresAtMs > Date.now())', '']
   })
 ]
 
 const INPUT: readonly Mutant[] = [
-  ...told('bad input', 'Put status', 'takes a value of 1 MiB and a byte', {
+  ...reporting('bad input', 'Put status', 'accepts a value of 1 MiB and a byte', {
     'takes more than 1 MiB': ['value.length <= 1 << 20', 'value.length <= 1 << 21']
   }),
-  ...told('bad input', 'Put status', 'takes a key of 513 characters and 1,026 bytes', {
+  ...reporting('bad input', 'Put status', 'accepts a key of 513 characters and 1,026 bytes', {
     'counts characters of keys': ['Buffer.byteLength(key)', 'key.length']
   }),
-  ...told('bad input', 'Put status', 'takes an empty key', {
+  ...reporting('bad input', 'Put status', 'accepts an empty key', {
     'takes empty keys': ['length > 0 && length <= 1024', 'length <= 1024']
   }),
-  ...told('bad input', 'Write status', 'takes an id that is not the hash of its key', {
+  ...reporting('bad input', 'Write status', 'accepts an id that is not the hash of its key', {
     'takes any id for a key': ['demand(idOf(key).equals(keyId),', 'demand(true,']
   }),
-  ...told('bad input', 'Route status', 'takes an id of 19 bytes', {
+  ...reporting('bad input', 'Route status', 'accepts an id of 19 bytes', {
     'takes ids of any width': ['demand(id.length === 20,', 'demand(id.length > 0,']
   }),
-  ...told('bad input', 'Put status', 'refuses an empty key with another status', {
+  ...reporting('bad input', 'Put status', 'refuses an empty key with the wrong status', {
     'calls a wrong request a fault of its own': ['code = INVALID_ARGUMENT)', 'code = INTERNAL)']
   })
 ]
 
 const OWNER: readonly Mutant[] = [
-  ...told('owner', 'Read record.expires_at_ms', 'does not give back the record that was written', {
+  ...reporting('owner', 'Read record.expires_at_ms', 'does not return the record that was written', {
     'forgets when a key ends': stored('expiresAtMs: 0'),
     'says expires_at_ms of records as a double': ['uint64 expires_at_ms = 5', 'double expires_at_ms = 5']
   }),
-  ...told('owner', 'Read record.operation', 'does not give back the record that was written', {
+  ...reporting('owner', 'Read record.operation', 'does not return the record that was written', {
     'forgets the operation': stored("operation: ''")
   }),
-  ...told('owner', 'Read record.version', 'does not give back the record that was written', {
+  ...reporting('owner', 'Read record.version', 'does not return the record that was written', {
     'says another version than it keeps': stored('version: { ...version, counter: 77 }')
   }),
-  ...told('owner', 'Write written.version', 'applies a retry of the same operation twice', {
+  ...reporting('owner', 'Write written.version', 'applies a retry of the same operation twice', {
     'applies retries': ['held?.operation === operation', 'false']
   }),
-  ...told('owner', 'Write written.version', 'gives a later write no newer version', {
+  ...reporting('owner', 'Write written.version', 'does not give a later write a newer version', {
     'gives versions by its clock alone': ['Math.max(Date.now(), held?.version.wallMs ?? 0)', 'Date.now()']
   }),
-  ...told('owner', 'Write written.existed', 'does not say whether there was a key that another node has it delete', {
+  ...reporting('owner', 'Write written.existed', 'does not report whether a key existed when another node deletes it', {
     'says of every write that the key existed': ['const existed = isVisible(held)', 'const existed = true']
   }),
-  ...told('owner', 'BringHome record.value', 'does not keep a record that is brought', {
+  ...reporting('owner', 'BringHome record.value', 'does not store a record that it is sent', {
     'loses the values that it is given': brought('value: Buffer.alloc(0)')
   }),
-  ...told('owner', 'BringHome record.version', 'lets an older record replace a newer one', {
+  ...reporting('owner', 'BringHome record.version', 'lets an older record replace a newer one', {
     'keeps what comes last': [BROUGHT, 'records.set(record.key, record)']
   }),
-  ...told('owner', 'BringHome record.version', 'does not let a newer record replace an older one', {
+  ...reporting('owner', 'BringHome record.version', 'does not let a newer record replace an older one', {
     'keeps what comes first': [BROUGHT, 'if (!records.has(record.key)) records.set(record.key, record)']
   }),
-  ...told('owner', 'BringHome record.version', 'does not order versions by their writer', {
+  ...reporting('owner', 'BringHome record.version', 'does not order versions by their writer', {
     'orders versions without the writer': [' || a.writer.compare(b.writer)', '']
   }),
-  ...told('owner', 'BringHome records', 'lets an older copy bring a deleted key back', {
+  ...reporting('owner', 'BringHome records', 'lets an older copy restore a deleted key', {
     'forgets deleted keys': [STORED, `if (request.deleted) records.delete(request.key); else ${STORED}`]
   })
 ]
@@ -199,94 +209,99 @@ const OWNER: readonly Mutant[] = [
 const HAND_OFF = 'neighbours and hand-off'
 
 const GIVING: readonly Mutant[] = [
-  ...told(HAND_OFF, 'Notify predecessor', 'answers notify but never takes a predecessor', {
+  ...reporting(HAND_OFF, 'Notify predecessor', 'answers notify but never takes a predecessor', {
     'never takes a predecessor': ['pred = node\n', 'pred = before\n']
   }),
-  ...told(HAND_OFF, 'Notify caller', 'never notifies its successor', {
+  ...reporting(HAND_OFF, 'Notify caller', 'never notifies its successor', {
     'never notifies': ["await call(place.node, 'notify', { node: self, life })", 'await null']
   }),
-  ...told(HAND_OFF, 'BringHome caller', 'never gives its predecessor the range that is its own', {
+  ...reporting(HAND_OFF, 'BringHome caller', 'never hands off its predecessor’s range', {
     'keeps the range of its predecessor': ['start && between(start, pred.id, self.id)', 'false']
   }),
-  ...told(HAND_OFF, 'BringHome records', 'leaves records out of a range that it gives away', {
+  ...reporting(HAND_OFF, 'BringHome records', 'omits records from a range that it hands off', {
     'gives a range without its records': [GIVE, ''],
     'gives one record of all': [GIVE, GIVE.replace('of arc', 'of arc.slice(-1)')]
   }),
-  ...told(HAND_OFF, 'BringHome record.value', 'changes records of a range that it gives away', {
+  ...reporting(HAND_OFF, 'BringHome record.value', 'changes records of a range that it hands off', {
     'gives records without values': given('value: Buffer.alloc(0)'),
     'gives values of 7 bits a byte': given('value: record.value.map((byte: number) => byte & 127)'),
     'gives the first 64 bytes of values': given('value: record.value.subarray(0, 64)')
   }),
-  ...told(HAND_OFF, 'BringHome request', 'asks its neighbour for what no node can take', {
+  ...reporting(HAND_OFF, 'BringHome request', 'sends its neighbour an invalid request', {
     // This makes values grow, some beyond 1 MiB.
     'gives values as text': given('value: Buffer.from(record.value.toString())')
   }),
-  ...told(HAND_OFF, 'BringHome record.expires_at_ms', 'changes records of a range that it gives away', {
+  ...reporting(HAND_OFF, 'BringHome record.expires_at_ms', 'changes records of a range that it hands off', {
     'gives records without their end': given('expiresAtMs: 0')
   }),
-  ...told(HAND_OFF, 'BringHome record.version', 'changes records of a range that it gives away', {
+  ...reporting(HAND_OFF, 'BringHome record.version', 'changes records of a range that it hands off', {
     'gives records new versions': given('version: { ...record.version, wallMs: Date.now() + 5 }')
   }),
-  ...told(HAND_OFF, 'BringHome record.deleted', 'changes records of a range that it gives away', {
+  ...reporting(HAND_OFF, 'BringHome record.deleted', 'changes records of a range that it hands off', {
     'gives records as deleted': given('deleted: true')
   }),
-  ...told(HAND_OFF, 'BringHome records', 'brings more than 2 MiB of records in one call', {
+  ...reporting(HAND_OFF, 'BringHome records', 'sends more than 2 MiB of records in one call', {
     'gives all records in one call': [GIVE, "await call(range.to, 'bringHome', { from, records: arc, range })"]
   }),
-  ...told(HAND_OFF, 'BringHome from.id', 'does not say who brings records', {
+  ...reporting(HAND_OFF, 'BringHome from.id', 'does not identify itself as the sender of records', {
     'does not say who gives': ['const from = { id: self.id, life }', 'const from = { id: idOf(life), life }']
   }),
-  ...told(HAND_OFF, 'Write outcome', 'acknowledges a write of a range on its way that the other node does not get', {
-    'writes to a range on its way': [' && !(gift && inArc(gift.start, id, gift.end))', '']
+  ...reporting(HAND_OFF, 'Write outcome', 'acknowledges a write during a hand-off that the new owner does not get', {
+    'writes to a range during its hand-off': [' && !(gift && inArc(gift.start, id, gift.end))', '']
   }),
-  ...told(HAND_OFF, 'Read outcome', 'reads from a range on its way that the other node may serve already', {
-    'reads from a range on its way': [
-      'return serves(request.keyId) ?',
-      'return serves(request.keyId) || (gift && inArc(gift.start, request.keyId, gift.end)) ?'
-    ]
-  }),
-  ...told(HAND_OFF, 'Neighbours served_from', 'goes on serving a range that it gave away', {
+  ...reporting(
+    HAND_OFF,
+    'Read outcome',
+    'answers a read during a hand-off, when the new owner may already serve the key',
+    {
+      'reads from a range during its hand-off': [
+        'return serves(request.keyId) ?',
+        'return serves(request.keyId) || (gift && inArc(gift.start, request.keyId, gift.end)) ?'
+      ]
+    }
+  ),
+  ...reporting(HAND_OFF, 'Neighbours served_from', 'keeps serving a range that it handed off', {
     'goes on serving what it gave': ['= [null, range.end, ', '= [null, range.start, ']
   })
 ]
 
 const TAKING: readonly Mutant[] = [
-  ...told(HAND_OFF, 'Put status', 'does not bring a value to the owner of its key', {
+  ...reporting(HAND_OFF, 'Put status', 'does not forward a value to the owner of its key', {
     'takes itself for the owner of all keys': [
       'const owner = await lookup(request.keyId, self.address)',
       'const owner = self'
     ]
   }),
-  ...told(HAND_OFF, 'Notify predecessor', 'takes a predecessor that is farther away than the one that it has', {
-    'takes whoever notifies': [
+  ...reporting(HAND_OFF, 'Notify predecessor', 'replaces its predecessor with one that is farther away', {
+    'adopts any node that notifies': [
       'if (!isNearer && (before.id.equals(node.id) || !(await isGone(before)) || pred !== before)) return {}',
       ''
     ]
   }),
-  ...told(HAND_OFF, 'BringHome served_from', 'serves from a range on that does not lie beside its own', {
+  ...reporting(HAND_OFF, 'BringHome served_from', 'serves a range that is not adjacent to its own', {
     'takes any range': ['if ((start ?? self.id).equals(range.end)) start', 'start']
   }),
-  ...told(HAND_OFF, 'BringHome status', 'never takes the range of a predecessor that leaves', {
+  ...reporting(HAND_OFF, 'BringHome status', 'never accepts the range of a leaving predecessor', {
     'takes a range and does not serve it': ['start = range.start', 'start = range.end']
   }),
-  ...told(HAND_OFF, 'Read record', 'loses or changes records of a range that it was given', {
+  ...reporting(HAND_OFF, 'Read record', 'loses or changes records of a range that it was given', {
     'loses the records of a range that it is given': [
       'for (const record of brought) {',
       'for (const record of range ? [] : brought) {'
     ]
   }),
-  ...told(HAND_OFF, 'Read record.value', 'loses or changes records of a range that it was given', {
+  ...reporting(HAND_OFF, 'Read record.value', 'loses or changes records of a range that it was given', {
     'garbles the values of a range that it is given': brought(
       'value: range ? Buffer.from(record.value.toString()) : record.value'
     ),
     'cuts the values of a range that it is given': brought('value: range ? record.value.subarray(0, 64) : record.value')
   }),
-  ...told(HAND_OFF, 'Read record.expires_at_ms', 'loses or changes records of a range that it was given', {
+  ...reporting(HAND_OFF, 'Read record.expires_at_ms', 'loses or changes records of a range that it was given', {
     'loses the end of records that it is given': brought('expiresAtMs: 0')
   }),
-  ...told(HAND_OFF, 'Neighbours successors', 'keeps a node in its list that is gone', {
+  ...reporting(HAND_OFF, 'Neighbours successors', 'keeps a dead node in its successor list', {
     'keeps the dead in its list': ['for (const head of [...succ, self])', 'for (const head of [...succ])']
   })
 ]
 
-export const MUTANTS: readonly Mutant[] = [...PLACE, ...KEYS, ...INPUT, ...OWNER, ...GIVING, ...TAKING]
+export const MUTANTS: readonly Mutant[] = [...POSITION, ...KEYS, ...INPUT, ...OWNER, ...GIVING, ...TAKING]

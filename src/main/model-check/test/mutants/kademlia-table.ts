@@ -27,14 +27,14 @@ export const KADEMLIA_MUTANTS: ReadonlyMap<string, KademliaMutant> = new Map([
   mutant('difference', 'B3', 'the distance of two ids is their difference', {
     nearestTo: (target) => (a, b) => (difference(a, target) < difference(b, target) ? -1 : 1)
   }),
-  mutant('early-end', 'B3', 'a search ends when a round brings nobody nearer', {
+  mutant('early-end', 'B3', 'a search ends when a round finds no closer node', {
     isOver: (query) => {
       const nearest = query.seen[0]?.node.id
       const hasAnswered = query.questions.some(({ node, answer }) => node.id === nearest && answer === 'answered')
       return hasAnswered || isOver(query)
     }
   }),
-  mutant('nearer-only', 'B3', 'whoever is no nearer than who named it is not asked', {
+  mutant('nearer-only', 'B3', 'a contact that is no closer than its source is not queried', {
     begin: (self, contacts, size, order) => {
       return begin(
         self,
@@ -52,7 +52,7 @@ export const KADEMLIA_MUTANTS: ReadonlyMap<string, KademliaMutant> = new Map([
       )
     }
   }),
-  mutant('old-dropped', 'B2', 'an old contact makes room unasked', {
+  mutant('old-dropped', 'B2', 'an old contact is evicted without a ping', {
     withContact: (bucket, node, size) => {
       const [, ...others] = bucket.contacts
       const isNew = bucket.contacts.length === size && !bucket.contacts.some(({ id }) => id === node.id)

@@ -1,6 +1,6 @@
 /**
- * Deliberate faults of how copies are spread over machines. In each run machines with three places crash and leave, and the
- * simulator has to notice.
+ * Mutants of replica placement across machines. In each run, machines with three virtual nodes crash and leave, and the
+ * simulator must detect the bug.
  */
 import { afterEach, expect, test, vi } from 'vitest'
 import type * as PlanSteps from '../../../chord/replication/plan-steps'
@@ -57,7 +57,7 @@ const faults = [0.1, 0.6].flatMap((a, i): PlannedFault[] => [
   { atEvent: 700 + 600 * i, kind: 'machine-crash', a, b: 0.5, c: 0.5, ms: 1 }
 ])
 
-/** What the simulator finds first in some seeds; null when all end well. */
+/** The first violation that the simulator finds in some seeds; null if all pass. */
 async function found(mutant: Mutant | null): Promise<string | null> {
   vi.resetModules()
   const path = `../../../chord/${mutant?.file}`

@@ -50,7 +50,7 @@ const cut = (log: Log, index: number): Log => ({ ...log, entries: log.entries.sl
 const VOTES = [
   mutant(
     'vote-unkept',
-    'a member answers before its vote is kept',
+    'a member answers before its vote is saved',
     'R1',
     { keep: (before, raft) => ({ ...RULES.keep(before, raft), vote: '' }) },
     { terms: 2, crashes: 1 }
@@ -72,7 +72,7 @@ const VOTES = [
   ),
   mutant(
     'logs-not-compared',
-    'a member votes for a candidate that has less than it has itself',
+    'a member votes for a candidate whose log is behind its own',
     'R4',
     { answerVote: (raft, request) => answerVote(raft, { ...request, lastTerm: Infinity }) },
     { terms: 3 }

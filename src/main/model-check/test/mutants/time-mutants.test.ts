@@ -5,7 +5,7 @@ import { TIME_MUTANTS } from './time-mutants'
 
 const RUNS = 1000
 
-test('no clock is off by more than it says, and those that agree are as near as promised', () => {
+test('no clock exceeds its error bound, and synchronized clocks are as close as promised', () => {
   const wrong = clockChecks(clockResults('test', RUNS)).filter((check) => !check.ok)
   expect(wrong).toEqual([])
 })

@@ -11,7 +11,7 @@ const { sampleOf, quickest } = TIME_STEPS
 
 export const TIME_MUTANTS: Readonly<Record<string, TimeMutant>> = {
   'inside-forgotten': {
-    fault: 'the time that the other node took to answer counts as way back',
+    fault: 'the time that the other node took to answer counts as return latency',
     steps: {
       ...TIME_STEPS,
       sampleOf: (question, reading, isShown) => {
@@ -21,7 +21,7 @@ export const TIME_MUTANTS: Readonly<Record<string, TimeMutant>> = {
     }
   },
   'mean-as-quickest': {
-    fault: 'the mean of all answers is told with the error of the quickest',
+    fault: 'the mean of all answers is reported with the error of the quickest',
     steps: {
       ...TIME_STEPS,
       quickest: (samples, nowMs) => {
@@ -32,7 +32,7 @@ export const TIME_MUTANTS: Readonly<Record<string, TimeMutant>> = {
     }
   },
   'never-older': {
-    fault: 'what an answer says is believed for ever as on the first day',
+    fault: 'the error bound of a sample does not grow with its age',
     steps: { ...TIME_STEPS, withinAt: ({ withinMs }) => withinMs }
   }
 }

@@ -19,6 +19,6 @@ test.each([
     UNHEARD_PROPOSAL
   ],
   ['a change, a write and a crash', { changes: 1, writes: 1, crashes: 1, restarts: 0, losses: 0 }, WRITE_IN_FLIGHT]
-])('%s leave nothing behind that was acknowledged or read', (_name, budget, after) => {
+])('%s lose nothing that was acknowledged or read', (_name, budget, after) => {
   expect(checkViews({ budget, after })).toMatchObject({ outcome: 'clean', broken: '' })
 })

@@ -72,10 +72,10 @@ const MEMBER = [
     }
   }),
   mutant('accepted-forgotten', 'a member does not remember what it accepted', TWO_CHANGES, {
-    accept: (...asked) => withGroups(accept(...asked), (acceptor) => ({ ...acceptor, accepted: null }))
+    accept: (...args) => withGroups(accept(...args), (acceptor) => ({ ...acceptor, accepted: null }))
   }),
   mutant('promise-forgotten', 'a member does not remember what it promised', AND_WRITE, {
-    prepare: (...asked) => withGroups(prepare(...asked), (acceptor) => ({ ...acceptor, promised: null }))
+    prepare: (...args) => withGroups(prepare(...args), (acceptor) => ({ ...acceptor, promised: null }))
   }),
   mutant('ceiling-untold', 'a member does not say up to which version it supported writes', AND_WRITES, {
     prepare: (state, view, ballot) => {
@@ -84,11 +84,11 @@ const MEMBER = [
     }
   }),
   mutant('ceiling-forgotten', 'a member does not remember up to which version it supported writes', AND_WRITES, {
-    support: (state, ...asked) => ({ state, answer: support(state, ...asked).answer })
+    support: (state, ...args) => ({ state, answer: support(state, ...args).answer })
   }),
   mutant('old-view-supported', 'a member supports the coordinator of a view that it has left', AND_WRITE, {
-    support: (state, ...asked) => {
-      const { state: after, answer } = support(state, ...asked)
+    support: (state, ...args) => {
+      const { state: after, answer } = support(state, ...args)
       return {
         state: after,
         answer: { ...answer, verdict: answer.verdict === 'superseded' ? 'granted' : answer.verdict }
@@ -107,7 +107,7 @@ const PROPOSER = [
       return step(after, { type: 'collected', from: input.from })
     })
   }),
-  mutant('nothing-pushed', 'a proposer lets accept before the members to come hold everything', AND_CRASH, {
+  mutant('nothing-pushed', 'a proposer sends accept before the new members have all data', AND_CRASH, {
     step: (state, input) => {
       const after = step(state, input)
       if (state.phase !== 'preparing' || after.state.phase !== 'pushing') return after
@@ -123,7 +123,7 @@ const PROPOSER = [
   }),
   mutant(
     'missed-is-pushed',
-    'a member to come that cannot be reached counts as one that holds everything',
+    'an unreachable new member counts as having all data',
     { ...ONE_CHANGE, crashes: 1, losses: 2 },
     {
       step: on('unreached', (state, { to }) => step(state, { type: 'pushed', to }))
@@ -133,7 +133,7 @@ const PROPOSER = [
     step: (state, input) =>
       step({ ...state, ceilingMs: 0 }, input.type === 'promised' ? { ...input, ceilingMs: 0 } : input)
   }),
-  mutant('silent-is-dead', 'a proposer takes whoever does not answer for dead', TWO_CHANGES, {
+  mutant('silent-is-dead', 'a proposer treats silent members as dead', TWO_CHANGES, {
     step: on('promised', (state, input) => {
       const silent = state.view.members.filter((one) => one.life !== state.self.life)
       return step({ ...state, dead: silent }, input)
