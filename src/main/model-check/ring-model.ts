@@ -17,9 +17,7 @@ import type { Moves } from './moves'
 export type Guard =
   /** Zave's precondition: all others keep a live successor, and a principal fails only if there are more than r + 1. */
   | 'principals'
-  /**
-   * At most r − 1 failures between Ideal states. r + 1 principals must remain, but live successors are not required.
-   */
+  /** At most r − 1 failures between Ideal states. r + 1 principals must remain; live successors need not. */
   | 'window'
   /** I1 and I2 hold afterwards. Weaker than `principals`: a failing node may make another one principal. */
   | 'invariant'

@@ -1,7 +1,6 @@
 /**
- * Saves a recording to a folder and reads it back. Finished blocks are appended to files, the oldest of which are
- * deleted when space runs out. The current block's batches are logged as they come, so a crash loses only the last
- * moment.
+ * Saves a recording to a folder and reads it back. Finished blocks are appended to files, and the oldest files go when
+ * space runs out. The current block's batches are logged as they come, so a crash loses only the last moment.
  */
 import { createHash } from 'node:crypto'
 import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'

@@ -1,6 +1,4 @@
-/**
- * Per-second statistics of a run, stored beside its blocks so that charts can show the whole run without opening any.
- */
+/** Per-second statistics of a run, so that charts can show all of it without opening any block. */
 import { TRAFFIC_TYPES } from '../../shared/events'
 import type { LoadView } from '../../shared/model'
 import type { SecondSample, Tape } from '../../shared/recording/types'

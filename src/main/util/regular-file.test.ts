@@ -32,16 +32,13 @@ describe.each([
     expect(await read(write(little.swap16()), 100)).toBe(text)
   })
 
-  test.runIf(process.platform !== 'win32')(
-    'a pipe, a device and a folder are refused without blocking',
-    async () => {
-      const pipe = join(folder, 'pipe')
-      rmSync(pipe, { force: true })
-      execFileSync('mkfifo', [pipe])
-      for (const path of [pipe, '/dev/zero', folder])
-        await expect(read(path, 100)).rejects.toThrow(`not a regular file: ${path}`)
-    }
-  )
+  test.runIf(process.platform !== 'win32')('a pipe, a device and a folder are refused without blocking', async () => {
+    const pipe = join(folder, 'pipe')
+    rmSync(pipe, { force: true })
+    execFileSync('mkfifo', [pipe])
+    for (const path of [pipe, '/dev/zero', folder])
+      await expect(read(path, 100)).rejects.toThrow(`not a regular file: ${path}`)
+  })
 
   test.runIf(process.platform === 'linux')('a file that says it is empty is read up to its bound', async () => {
     await expect(read('/proc/self/maps', 10)).rejects.toThrow(/^file is too large: \d+ bytes \(limit 10\)$/)

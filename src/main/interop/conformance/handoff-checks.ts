@@ -152,14 +152,7 @@ function holdGiven(session: ConformanceSession, partner: Partner, stored: readon
   const bytes = partner.mostBytes
   session.hold(bytes <= MOST_BYTES, 'bringHome', 'records', `at most ${MOST_BYTES} bytes`, `${bytes} bytes`, most)
   const givers = [...partner.givers].join()
-  session.hold(
-    givers === session.id,
-    'bringHome',
-    'from.id',
-    session.id,
-    givers,
-    'does not identify itself as the sender of records'
-  )
+  session.hold(givers === session.id, 'bringHome', 'from.id', session.id, givers, 'sends records under the wrong id')
 }
 
 /** Accesses a key while the last part of its range is unacknowledged, when the receiver may already serve it. */

@@ -59,14 +59,8 @@ export async function checkPosition(session: ConformanceSession): Promise<Neighb
   })
   const position = (await poll()) ?? first
   const { id } = session
-  session.hold(
-    position.node.id === id,
-    'neighbours',
-    'node.id',
-    id,
-    position.node.id,
-    'reports a different id than in Ping'
-  )
+  const { node } = position
+  session.hold(node.id === id, 'neighbours', 'node.id', id, node.id, 'reports a different id than in Ping')
   session.hold(
     position.life === session.life,
     'neighbours',

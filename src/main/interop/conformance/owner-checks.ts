@@ -84,14 +84,8 @@ async function checkVersions(session: ConformanceSession, key: string): Promise<
 function holdNewer(session: ConformanceSession, before: Version, after: Version): void {
   const message = 'does not give a later write a newer version'
   const isNewer = compareVersions(after, before) > 0
-  session.hold(
-    isNewer,
-    'write',
-    'written.version',
-    `newer than ${formatVersion(before)}`,
-    formatVersion(after),
-    message
-  )
+  const expected = `newer than ${formatVersion(before)}`
+  session.hold(isNewer, 'write', 'written.version', expected, formatVersion(after), message)
 }
 
 /** Sends records without a range. The newer one must win, in either order of arrival. */

@@ -120,14 +120,9 @@ export class ConformanceSession {
     }
   }
 
-  report(method: Method, field: string, expected: unknown, got: unknown, violation: string): void {
-    this.violations.push({
-      method: wireName(method),
-      field,
-      expected: shown(expected),
-      got: shown(got),
-      says: violation
-    })
+  report(method: Method, field: string, expected: unknown, got: unknown, message: string): void {
+    const values = { expected: shown(expected), got: shown(got) }
+    this.violations.push({ method: wireName(method), field, ...values, says: message })
   }
 
   close(): void {

@@ -9,7 +9,7 @@ import { idFromBytes } from './ids'
 /** The timeout of the calls that identify a node. */
 const IDENTIFY_MS = 2000
 /** The maximum number of Torus nodes to remember. A ring with more is hardly a lab's ring. */
-const MAX_TORUS_NODES = 256
+const MAX_KNOWN = 256
 
 type Kind = 'own' | 'torus'
 
@@ -33,7 +33,6 @@ export class TorusDetection {
     return this.#known.has(address)
   }
 
-  /** The Torus nodes detected so far. */
   all(): NodeRef[] {
     return [...this.#known].map(([address, id]) => ({ id, address }))
   }
@@ -71,8 +70,7 @@ export class TorusDetection {
       throw new ChordError('refused', `node does not know its own address: ${address}`)
     }
     const id = idFromBytes(node.id)
-    if (this.#known.size >= MAX_TORUS_NODES)
-      throw new ChordError('refused', `too many foreign nodes: ${MAX_TORUS_NODES}`)
+    if (this.#known.size >= MAX_KNOWN) throw new ChordError('refused', `too many foreign nodes: ${MAX_KNOWN}`)
     this.#known.set(address, id)
     this.#onChange()
     return { kind: 'torus', id }

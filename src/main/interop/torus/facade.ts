@@ -1,6 +1,4 @@
-/**
- * One node's interoperation with Torus: the service that it offers, the adapter for its calls, and their shared state.
- */
+/** One node's interoperation with Torus: its Torus service, the adapter for its calls, and their shared state. */
 import { clockwiseFrom, type Id, inArc } from '../../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../../shared/model'
 import { type Arc, idBefore } from '../../chord/arcs'
@@ -156,9 +154,7 @@ export class TorusFacade {
     return { ...ringMethods(deps), ...keyMethods(deps) }
   }
 
-  /**
-   * Called when the served range changes or unnamed values arrive. Forwards those outside the range to their owners.
-   */
+  /** Forwards unnamed values outside the served range to their owners. Call it when either changes. */
   servedChanged(): void {
     if (this.#closed || this.#again !== null || this.#unnamedValues.size === 0) return
     const send = async (): Promise<void> => {

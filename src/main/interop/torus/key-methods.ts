@@ -63,13 +63,8 @@ function replicas(deps: FacadeDeps): Pick<TorusMethods, 'SetReplica' | 'GetRepli
     SetReplica({ key, value, ttlSeconds }) {
       if (ttlSeconds < 0) throw new ChordError('invalid', `time to live is negative: ${ttlSeconds}`)
       const expiresAtMs = ttlSeconds === 0 ? 0 : wall() + ttlSeconds * 1000
-      unnamedValues.put({
-        keyId: storedKey(key),
-        value: new Uint8Array(value),
-        expiresAtMs,
-        owned: false,
-        atMs: wall()
-      })
+      const keyId = storedKey(key)
+      unnamedValues.put({ keyId, value: new Uint8Array(value), expiresAtMs, owned: false, atMs: wall() })
       return { success: true }
     },
     GetReplica({ key }) {

@@ -129,9 +129,7 @@ export class TorusPeer {
     else await this.#client.call(address, 'Delete', { key }, timeoutMs)
   }
 
-  /**
-   * Deletes (start, end] unless that would crash Torus. Keys left behind are harmless: they are never requested there.
-   */
+  /** Deletes (start, end] unless that would crash Torus. Leftover keys are never requested there. */
   async deleteRange(address: string, start: Id, end: Id, timeoutMs: number): Promise<boolean> {
     if (!isSafe(start) || !isSafe(end)) return false
     const request = { startId: idToRequest(start), endId: idToRequest(end) }

@@ -60,9 +60,7 @@ function following(next: (state: RingState, answer: Alive, head: Id) => Stepped[
 }
 
 /** Mutates the pointers after step 2. */
-function querying(
-  change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState
-): Partial<Rules> {
+function step2(change: (state: RingState, peer: Id, answer: NeighboursReply, r: number) => RingState): Partial<Rules> {
   return {
     stabilizeFromPredecessor: (state, peer, answer, r) => {
       const stepped = stabilizeFromPredecessor(state, peer, answer, r)
@@ -242,15 +240,11 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
           : { state: { ...state, succ: [peer, ...answer.succ].slice(0, r) }, next: { do: 'notify', peer } }
     }
   ],
-  'ask-in-vain': [
-    'the node that was asked is never adopted',
-    'protocol.md §2 step 2: alive',
-    querying((state) => state)
-  ],
+  'ask-in-vain': ['the node that was asked is never adopted', 'protocol.md §2 step 2: alive', step2((state) => state)],
   'adopt-dead': [
     'the node that was asked is adopted though it did not answer',
     'protocol.md §2 step 2: dead: keep',
-    querying((state, peer, answer, r) =>
+    step2((state, peer, answer, r) =>
       answer === 'down'
         ? { ...state, succ: [peer, ...state.succ].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
@@ -259,7 +253,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'dead-costs-head': [
     'when the node that was asked is dead, the live head is dropped',
     'protocol.md §2 step 2: dead: keep',
-    querying((state, peer, answer, r) =>
+    step2((state, peer, answer, r) =>
       answer === 'down'
         ? { ...state, succ: [...state.succ.slice(1), peer].slice(0, r) }
         : stabilizeFromPredecessor(state, peer, answer, r).state
@@ -268,7 +262,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'adopt-list-only': [
     "the asked node's list is adopted without the node",
     'protocol.md §2 step 2: [p, ...succ(p)]',
-    querying((state, peer, answer, r) =>
+    step2((state, peer, answer, r) =>
       answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: answer.succ.slice(0, r) }
@@ -277,7 +271,7 @@ const FAULTS: Record<string, [fault: string, reference: string, change: Partial<
   'adopt-head-only': [
     'the asked node is put before the old list, and its own list is ignored',
     'protocol.md §2 step 2: [p, ...succ(p)]',
-    querying((state, peer, answer, r) =>
+    step2((state, peer, answer, r) =>
       answer === 'down' || !between(state.self, peer, state.succ[0]!)
         ? state
         : { ...state, succ: [peer, ...state.succ].slice(0, r) }

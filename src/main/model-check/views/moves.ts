@@ -1,7 +1,6 @@
 /**
- * The transitions of the view model: the pure steps of `src/main/chord/replication` in the order that their drivers
- * call them, one request and reply at a time. A reply may be lost, and a node may learn of a decision at any time or
- * never.
+ * The transitions of the view model: the pure steps of `chord/replication` in their drivers' order, one request and
+ * reply at a time. A reply may be lost, and a node may learn of a decision at any time or never.
  */
 import { majorityOf } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
@@ -367,13 +366,9 @@ export class Moves {
   #crashes(world: World): Move[] {
     return AT.flatMap((at) => {
       const { isUp, replica } = this.#node(world, at)
-      const incarnations = Number(replica.self.life.slice(1))
+      const run = Number(replica.self.life.slice(1))
       if (isUp && world.left.crashes > 0) {
-        const after = put(
-          { ...spend(world, 'crashes'), crashed: world.crashed + 1 },
-          at,
-          fresh(at, incarnations + 1, false)
-        )
+        const after = put({ ...spend(world, 'crashes'), crashed: world.crashed + 1 }, at, fresh(at, run + 1, false))
         return [{ name: `${IDS[at]} crashes`, world: after }]
       }
       if (isUp || world.left.restarts === 0) return []

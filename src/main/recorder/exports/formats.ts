@@ -56,9 +56,7 @@ export function writeSpan(request: SpanRequest, onPart: (part: WrittenPart) => v
   const hand = (done: number): void => {
     chars += part.length
     if (chars > MAX_SNAPSHOT_CHARS)
-      throw new TextError(
-        `span is too long to export: more than ${MAX_SNAPSHOT_CHARS} characters; choose a shorter one`
-      )
+      throw new TextError(`export is too long: more than ${MAX_SNAPSHOT_CHARS} characters; choose a shorter span`)
     onPart({ text: part, done, total })
     part = ''
   }

@@ -23,9 +23,7 @@ export class RingClient {
   readonly #space: IdSpace
   readonly #timeoutMs: number
 
-  /**
-   * `address` is `host:port`. `timeoutMs` is the default timeout of a call; `credentials` are presented to the node.
-   */
+  /** `address` is `host:port`. `timeoutMs` is the default for calls; `credentials` are presented to the node. */
   constructor(
     address: string,
     options: { space?: IdSpace; timeoutMs?: number; credentials?: Credentials | undefined } = {}

@@ -20,7 +20,7 @@ import { traceMetadata } from '../wire/trace-metadata'
 /** The timeout of the ping that identifies a node. */
 const MEET_MS = 2000
 /** The maximum number of custom peers of one node. */
-const MAX_CUSTOM_PEERS = 256
+const MAX_PEERS = 256
 /** How long a custom node may take to accept one part of a range. */
 const BRING_MS = 5000
 /** How often to check whether a node that handed off a range has received the reply to its last call. */
@@ -86,9 +86,7 @@ export class CustomPeers {
     }
   }
 
-  /**
-   * Waits for a hand-off to finish: the sender drops the range on the last reply, including records sent back earlier.
-   */
+  /** Waits until a hand-off ends: the sender then drops the range, including any records sent back earlier. */
   async #awaitDrop(to: NodeRef): Promise<void> {
     const peer = this.#known.get(to.address)
     while (peer?.given && performance.now() < peer.given.untilMs) {
@@ -166,8 +164,7 @@ export class CustomPeers {
 
   async #meet(to: NodeRef): Promise<void> {
     if (this.#known.has(to.address)) return
-    if (this.#known.size >= MAX_CUSTOM_PEERS)
-      throw new ChordError('refused', `too many nodes without links: ${MAX_CUSTOM_PEERS}`)
+    if (this.#known.size >= MAX_PEERS) throw new ChordError('refused', `too many nodes without links: ${MAX_PEERS}`)
     const client = sharedClientTo(to.address, this.#credentials)
     // View methods are never sent to it.
     const peer: Known = {

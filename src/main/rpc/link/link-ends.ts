@@ -37,8 +37,7 @@ export function lost(link: Link): ChordError {
  */
 export function errorOfEnd(link: Link, end: StatusObject): ChordError {
   if (end.code === status.OK || end.code === status.CANCELLED) return lost(link)
-  if (end.code === status.UNIMPLEMENTED && !link.open)
-    return new NoLinks(`peer does not support links: ${link.peer?.address}`)
+  if (end.code === status.UNIMPLEMENTED && !link.open) return new NoLinks(`peer has no links: ${link.peer?.address}`)
   const { message } = errorOf(end.code, end.details)
   if (!link.open && end.details.startsWith(NO_CONNECTION))
     return new Unsent(`link to ${link.peer?.address}: ${message}`)

@@ -88,11 +88,7 @@ function greet(
     stream.on('error', ({ code, details }: ServiceError) => {
       // A foreign node, which accepts only unary calls.
       const isForeign = code === status.UNIMPLEMENTED
-      fail(
-        isForeign
-          ? new ChordError('unavailable', `peer does not support links: ${peer.address}`)
-          : errorOf(code, details)
-      )
+      fail(isForeign ? new ChordError('unavailable', `peer has no links: ${peer.address}`) : errorOf(code, details))
     })
     stream.on('end', () => fail(new ChordError('unavailable', 'link ended without a hello')))
     stream.on('data', (message: Buffer) => {

@@ -1,7 +1,4 @@
-/**
- * The interceptor in front of every handler. It refuses unauthorized callers, ends calls whose request is never
- * completed or whose reply is never read, and keeps a hung server silent.
- */
+/** Intercepts every call: refuses unauthorized callers, ends stalled calls, and keeps a hung server silent. */
 import { type Metadata, ServerInterceptingCall } from '@grpc/grpc-js'
 import type { ServerInterceptor } from '@grpc/grpc-js'
 import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../../shared/limits'

@@ -1,6 +1,4 @@
-/**
- * The sockets of a node's server: limits on their number, on half-open time, and on replies that peers leave unread.
- */
+/** The sockets of a node's server: limits on their number, on half-open time, and on unread replies. */
 import { type Server, type Socket, createServer } from 'node:net'
 import { createServer as createTlsServer, type PeerCertificate, type TLSSocket } from 'node:tls'
 import {

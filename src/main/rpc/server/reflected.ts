@@ -11,14 +11,14 @@ type Added = Parameters<Server['addService']>
 type Method = MethodDefinition<object, object>
 
 /** The part of a call that the package uses. */
-interface ReflectionCall {
+interface Call {
   on(event: string, listener: (message?: object) => void): void
   write(answer: object): void
   end(): void
 }
 
 /** The package's handlers, by method path. */
-const answers = new Map<string, { method: Method; answer: (call: ReflectionCall) => void }>()
+const answers = new Map<string, { method: Method; answer: (call: Call) => void }>()
 
 /** The package rereads its .proto files for each server that it is added to, so a stub collects its handlers once. */
 function load(): void {
@@ -26,7 +26,7 @@ function load(): void {
     for (const [name, method] of Object.entries(service))
       answers.set(method.path, {
         method: method as Method,
-        answer: implementation[name] as (call: ReflectionCall) => void
+        answer: implementation[name] as (call: Call) => void
       })
   }
   new ReflectionService(repaired(protos())).addToServer({ addService } as unknown as Server)

@@ -200,9 +200,7 @@ export function text(number: number): Field<string> {
   }
 }
 
-/**
- * A node's address, possibly empty. It is checked on decoding, so no message can make a node dial an arbitrary host.
- */
+/** A node's address, possibly empty. Checked on decoding, so no message makes a node dial an arbitrary host. */
 export function address(number: number): Field<string> {
   return { ...text(number), take: (reader) => (reader.checksAddresses ? checkAddress(reader.text()) : reader.text()) }
 }

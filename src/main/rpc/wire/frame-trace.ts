@@ -1,6 +1,4 @@
-/**
- * Codecs for a call's trace context (`Trace` and `Served` in proto/ring.proto), unrolled because every frame has one.
- */
+/** Codecs for trace context (`Trace` and `Served` in proto/ring.proto), unrolled because every frame has it. */
 import type { Incoming, Served } from '../../chord/tracing'
 import { VARINT } from './protobuf'
 import type { WireReader, WireWriter } from './protobuf'

@@ -248,9 +248,7 @@ export class WireReader {
     return hex.length === digits ? hex : hex.slice(1)
   }
 
-  /**
-   * Like `id`, but interns the string: the same few node ids occur in every message and are stored with every record.
-   */
+  /** Like `id`, but interns the string: the same few node ids occur in every message and stored record. */
   nodeId(): Id {
     const slot = this.#buffer[this.position + this.#width.bytes] ?? 0
     const known = NODE_IDS[slot]!

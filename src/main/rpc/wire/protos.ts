@@ -1,6 +1,4 @@
-/**
- * Loads the .proto files once, for the service definitions of servers and clients and the descriptors of reflection.
- */
+/** Loads the .proto files once, for the services of servers and clients and the descriptors of reflection. */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

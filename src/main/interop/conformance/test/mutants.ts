@@ -243,7 +243,7 @@ const GIVING: readonly Mutant[] = [
   ...reporting(HAND_OFF, 'BringHome records', 'sends more than 2 MiB of records in one call', {
     'gives all records in one call': [GIVE, "await call(range.to, 'bringHome', { from, records: arc, range })"]
   }),
-  ...reporting(HAND_OFF, 'BringHome from.id', 'does not identify itself as the sender of records', {
+  ...reporting(HAND_OFF, 'BringHome from.id', 'sends records under the wrong id', {
     'does not say who gives': ['const from = { id: self.id, life }', 'const from = { id: idOf(life), life }']
   }),
   ...reporting(HAND_OFF, 'Write outcome', 'acknowledges a write during a hand-off that the new owner does not get', {
