@@ -15,7 +15,8 @@ import {
   type WatchHit,
   type WatchRequest
 } from '../host/protocol'
-import type { LabContext } from './lab-context'
+import type { HostClient } from './host-client'
+import type { LabModel } from './state/model'
 
 /** Seed of the chance in faults, until somebody names another one. */
 const FIRST_SEED = 1
@@ -23,7 +24,8 @@ const FIRST_SEED = 1
 const TELL_EVERY_MS = 500
 
 export class FaultController {
-  readonly #lab: LabContext
+  readonly #model: LabModel
+  readonly #host: HostClient
   readonly #schedule: FaultSchedule
   #breaks = new Map<string, BreakView>()
   #breakCount = 0
@@ -35,9 +37,10 @@ export class FaultController {
   /** What the host was told last, and that it is being told. */
   #sending: Promise<void> = Promise.resolve()
 
-  constructor(lab: LabContext) {
-    this.#lab = lab
-    const { model } = lab
+  /** `onDelayedStart` is called when a fault starts after waiting for a time or a condition. */
+  constructor(model: LabModel, host: HostClient, onDelayedStart: (fault: FaultView) => void) {
+    this.#model = model
+    this.#host = host
     this.#schedule = new FaultSchedule({
       clock: { deadline: timer },
       atMs: model.atMs,
@@ -50,11 +53,10 @@ export class FaultController {
       onPhase: (phase, fault) => {
         model.emit(eventOf(phase, fault))
         const hasWaited = fault.when !== null || fault.startsAtMs !== null
-        if (phase === 'began' && hasWaited) lab.recorder?.began(fault, model.atMs())
+        if (phase === 'began' && hasWaited) onDelayedStart(fault)
       }
     })
-    model.onAbsorbed = (batch) => this.#absorbed(batch)
-    model.onCheck = (facts) => this.#look(facts)
+    model.observe({ onHostBatch: (batch) => this.#absorbed(batch), onHealthCheck: (facts) => this.#look(facts) })
   }
 
   get seed(): number {
@@ -100,17 +102,16 @@ export class FaultController {
   async clearBreaks(name: string | undefined): Promise<number> {
     const names = name === undefined ? [...this.#breaks.keys()] : this.#breaks.has(name) ? [name] : []
     for (const one of names) this.#breaks.delete(one)
-    if (names.length > 0) this.#lab.model.setBreaks(this.breakViews)
+    if (names.length > 0) this.#model.setBreaks(this.breakViews)
     await this.send()
     return names.length
   }
 
   /** Tells a host that has just been started, or all of them. */
   send(): Promise<void> {
-    this.#sending = this.#lab.callHostIfUp('faults', this.request()).then(
+    this.#sending = this.#host.callIfUp('faults', this.request()).then(
       () => undefined,
-      (cause: unknown) =>
-        this.#lab.model.emit({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
+      (cause: unknown) => this.#model.emit({ type: 'error', text: `faults: ${failureOf(cause).message}`, nodes: [] })
     )
     return this.#sending
   }
@@ -135,7 +136,7 @@ export class FaultController {
   reset(): void {
     this.#breaks.clear()
     this.#schedule.reset()
-    this.#lab.model.setBreaks([])
+    this.#model.setBreaks([])
   }
 
   /** No timer is left behind. */
@@ -145,7 +146,7 @@ export class FaultController {
 
   /** Requests whose messages are in hand with their deadlines standing still: nodes in other threads wait for them as well. */
   #still(): number[] {
-    const { held } = this.#lab.model
+    const { held } = this.#model
     return [...new Set(held.flatMap(({ frozen, trace }) => (frozen && trace?.kind === 'request' ? [trace.trace] : [])))]
   }
 
@@ -162,7 +163,7 @@ export class FaultController {
 
   /** Drops the nodes that do not suffer their faults, or not any more. */
   #prune(): void {
-    const { nodes } = this.#lab.model
+    const { nodes } = this.#model
     this.#schedule.forget((id, fault) => isOver(fault, nodes.get(id)?.state))
   }
 
@@ -170,8 +171,8 @@ export class FaultController {
   #tell(): void {
     const { views } = this.#schedule
     for (const fault of this.#touched.keys()) if (!views.some((one) => one.fault === fault)) this.#touched.delete(fault)
-    this.#toldAtMs = this.#lab.model.atMs()
-    this.#lab.model.setFaults(
+    this.#toldAtMs = this.#model.atMs()
+    this.#model.setFaults(
       views.map((view) => {
         const touched = this.#touched.get(view.fault)
         return touched === undefined ? view : { ...view, touched }
@@ -184,7 +185,7 @@ export class FaultController {
       const before = this.#touched.get(fault) ?? { messages: 0, of: 0 }
       this.#touched.set(fault, { messages: before.messages + messages, of: before.of + of })
     }
-    if (touched.length > 0 && this.#lab.model.atMs() - this.#toldAtMs >= TELL_EVERY_MS) this.#tell()
+    if (touched.length > 0 && this.#model.atMs() - this.#toldAtMs >= TELL_EVERY_MS) this.#tell()
   }
 
   #absorbed({ nodes, removed, hits = [], touched = [], held }: HostBatch): void {
@@ -210,20 +211,20 @@ export class FaultController {
     await this.#schedule.comeTrue(name)
     await this.#sending
     // It goes on its way, and meets what it set off.
-    const mine = this.#lab.model.held.filter(({ caughtBy }) => caughtBy === name)
+    const mine = this.#model.held.filter(({ caughtBy }) => caughtBy === name)
     if (mine.length > 0)
-      await this.#lab.callHostIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
+      await this.#host.callIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
   }
 
   #hitBreak(view: BreakView, atMs: number, text: string): void {
-    const { model } = this.#lab
+    const model = this.#model
     this.#putBreak({ ...view, state: 'hit', hitAtMs: atMs, text })
     model.emit({ type: 'break', name: view.name, text, nodes: [] })
     // The host stopped its clock at that moment, or is told now.
     if (!model.clock.paused) {
       const clock = { ...model.clock, paused: true }
       model.setClock(clock)
-      void this.#lab.callHostIfUp('clock', clock).catch(() => undefined)
+      void this.#host.callIfUp('clock', clock).catch(() => undefined)
     }
   }
 
@@ -231,17 +232,17 @@ export class FaultController {
     this.#schedule.check(facts)
     for (const view of this.#breaks.values())
       if (view.state === 'armed' && holds(view.when, facts))
-        this.#hitBreak(view, this.#lab.model.atMs(), wordsOf(view.when, shortId))
+        this.#hitBreak(view, this.#model.atMs(), wordsOf(view.when, shortId))
   }
 
   #lookNow(): void {
     if (this.#schedule.views.some(({ state }) => state === 'waiting') || this.#breaks.size > 0)
-      this.#look(this.#lab.model.facts())
+      this.#look(this.#model.facts())
   }
 
   #putBreak(view: BreakView): void {
     this.#breaks.set(view.name, view)
-    this.#lab.model.setBreaks(this.breakViews)
+    this.#model.setBreaks(this.breakViews)
   }
 
   /** Crashes and hangs nodes, or takes that back; of nodes that it does not suit, nothing is done. */
@@ -249,7 +250,7 @@ export class FaultController {
     if (!isAct(fault)) return
     // The others must not hear how its connections end.
     if (isSilent(fault)) await this.send()
-    const { model } = this.#lab
+    const model = this.#model
     const act = ACTS[fault.kind][phase]
     const suits = (id: string): boolean => {
       const state = model.nodes.get(id)?.state
@@ -258,7 +259,7 @@ export class FaultController {
     const nodes = namesOf(fault.nodes).filter(suits)
     await Promise.all(
       nodes.map((node) =>
-        this.#lab.callHost(act.op, { node }).catch((cause: unknown) => {
+        this.#host.call(act.op, { node }).catch((cause: unknown) => {
           const text = `${act.op} ${shortId(node)}: ${failureOf(cause).message}`
           model.emit({ type: 'error', text, nodes: [node] })
         })

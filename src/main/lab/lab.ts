@@ -1,46 +1,53 @@
-/**
- * The lab behind the contract: every command of the table, and the stream of what changes. It runs on plain Node; doors
- * and windows come on top.
- */
+/** The lab's public face: runs the contract's commands and streams state changes. Needs only Node, no Electron. */
 import type { Accepted, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Update } from '../../shared/api/stream'
 import { turn } from '../util/pace'
 import { failureOf, LabFailure } from '../host/failure'
+import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol'
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
+import { ForeignNodeMonitor } from './health/foreign-nodes'
+import { PartitionKeys } from './health/partition-keys'
 import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
+import type { LabModel } from './state/model'
 
-export class Lab extends LabContext {
+export class Lab {
+  readonly model: LabModel
+  readonly #context: LabContext
+  readonly #monitors: readonly { close(): void }[]
   readonly #commands: CommandTable
   #closing: Promise<void> | null = null
   #flushing: Promise<void> | null = null
 
   constructor(options: LabOptions) {
-    super(options)
-    this.#commands = commandTable(this, labClient(this))
+    this.#context = new LabContext(options)
+    const { model, host } = this.#context
+    this.model = model
+    this.#monitors = [new ForeignNodeMonitor(model, options.torusToken), new PartitionKeys(model, host)]
+    this.#commands = commandTable(this.#context, labClient(this))
   }
 
-  /** Answers one command, which a door has validated; never rejects. A refused command has changed nothing. */
+  /** Runs one command that the API has validated. Never rejects. A refused command changes nothing. */
   async handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>> {
     try {
       if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
-      const steps = this.recorder?.stepsOf(command, request, this.model) ?? []
+      const steps = this.#context.scenarioRecorder?.stepsOf(command, request, this.model) ?? []
       const value = await this.#commands[command](request)
-      // What a command did is told before it is answered; requests for keys come too often for a look at the whole ring.
-      if (command.startsWith('key.')) await this.#flushAfterTurn()
+      // Publish a command's effects before replying. Key requests are too frequent to force a health check each time.
+      if (command.startsWith('key.')) await this.#flushAfterTick()
       else this.model.flush(true)
-      this.recorder?.add(steps, this.model.atMs())
-      // Out of a door what comes in parts is one.
+      this.#context.scenarioRecorder?.add(steps, this.model.atMs())
+      // `LongText` and `WrittenJson` serialise to plain values, so the cast holds for API clients.
       return { ok: true, value } as unknown as Reply<C>
     } catch (cause) {
       return { ok: false, error: failureOf(cause) }
     }
   }
 
-  /** Requests that end in one turn of the event loop share a batch: the record and every window work through each one. */
-  #flushAfterTurn(): Promise<void> {
+  /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */
+  #flushAfterTick(): Promise<void> {
     return (this.#flushing ??= turn().then(() => {
       this.#flushing = null
       this.model.flush()
@@ -52,14 +59,24 @@ export class Lab extends LabContext {
     return this.model.subscribe(listener)
   }
 
-  /** Calls `listener` with every call between nodes that ended, until the returned function is called. */
+  /** Calls `listener` with every completed RPC between nodes, until the returned function is called. */
   listenCalls(listener: (calls: RpcColumns) => void): () => void {
     return this.model.listenCalls(listener)
   }
 
+  /** Calls the host directly, bypassing the commands. For benchmarks and tests. */
+  callHost<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
+    return this.#context.host.call(op, request)
+  }
+
+  /** Sets the ports at which HTTP clients reach the nodes. */
+  setHttpPorts(ports: HttpPorts): Promise<void> {
+    return this.#context.host.setHttpPorts(ports)
+  }
+
   /** Stops every node and the host, within about two seconds. */
   close(): Promise<void> {
-    this.#closing ??= this.end()
-    return this.#closing
+    if (this.#closing === null) for (const monitor of this.#monitors) monitor.close()
+    return (this.#closing ??= this.#context.close())
   }
 }

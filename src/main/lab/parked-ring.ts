@@ -21,7 +21,7 @@ const ownRing = async (lab: LabContext): Promise<StoppedRing> => lab.model.parke
 /** Stops the living ring; one's own comes back with `unparkRing`. The next one is kept in memory alone. */
 export async function parkRing(lab: LabContext, settings: LabSettings): Promise<void> {
   const own = await ownRing(lab)
-  await lab.callHost('reset', { settings, inMemory: true })
+  await lab.host.call('reset', { settings, inMemory: true })
   lab.restart(settings, own)
 }
 
@@ -29,15 +29,15 @@ export async function parkRing(lab: LabContext, settings: LabSettings): Promise<
 export async function unparkRing(lab: LabContext, own: StoppedRing): Promise<Reopened> {
   const { settings } = own.state
   try {
-    await lab.callHost('reset', { settings })
-    await lab.callHost('replace', { step: 'undo' })
+    await lab.host.call('reset', { settings })
+    await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
     const kept = await reopen(lab)
     const filled = await fillRing(lab, 'put back', planOfLiving(own.state, own.records, Date.now()))
     return { ...kept, nodes: [...kept.nodes, ...filled.nodes] }
   } catch (cause) {
     // It waits on, whatever became of the host, and can be asked for again.
-    await lab.callHost('reset', { settings, inMemory: true }).catch(() => undefined)
+    await lab.host.call('reset', { settings, inMemory: true }).catch(() => undefined)
     lab.restart(settings, own)
     throw cause
   }
@@ -45,11 +45,11 @@ export async function unparkRing(lab: LabContext, own: StoppedRing): Promise<Reo
 
 /** The ring of the run before: same ids, and the same ports where they are free. */
 export async function reopen(lab: LabContext): Promise<Reopened> {
-  const { session, problem = null } = await lab.callHost('session', {})
+  const { session, problem = null } = await lab.host.call('session', {})
   if (session === null || session.nodes.length === 0) return { nodes: [], down: 0 }
   const { nodes } = session
   const settings = { ...lab.model.settings, ...session.settings }
-  await lab.callHost('reset', { settings })
+  await lab.host.call('reset', { settings })
   lab.restart(settings)
   const down = nodes.flatMap(({ state, ...node }) =>
     state === 'crashed' || state === 'left' ? [{ ...node, state }] : []
@@ -84,19 +84,19 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, aside = false
   try {
     if (aside) await parkRing(lab, settings)
     else {
-      await lab.callHost('reset', { settings })
+      await lab.host.call('reset', { settings })
       // A ring on disk that did not start was not shown, so nobody has agreed to lose its keys.
-      const listed = (await lab.callHost('session', {})).session?.nodes.map(({ id }) => id) ?? []
+      const listed = (await lab.host.call('session', {})).session?.nodes.map(({ id }) => id) ?? []
       await unlist(
         lab,
         listed.filter((id) => !own.state.nodes.some((node) => node.id === id)),
         false
       )
-      await lab.callHost('replace', { step: 'begin' })
+      await lab.host.call('replace', { step: 'begin' })
       lab.restart(settings)
     }
     const { nodes } = await fillRing(lab, 'restore', plan)
-    if (!aside) await lab.callHost('replace', { step: 'end' })
+    if (!aside) await lab.host.call('replace', { step: 'end' })
     return { nodes }
   } catch (cause) {
     const { code, message } = failureOf(cause)
@@ -114,6 +114,6 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, aside = false
 /** Nodes are off the list for good; with `erase` what they keep on disk goes with them. What stays there is told. */
 export async function unlist(lab: LabContext, nodes: Id[], erase: boolean): Promise<void> {
   if (nodes.length === 0) return
-  const { left } = await lab.callHost('unlist', { nodes, erase })
+  const { left } = await lab.host.call('unlist', { nodes, erase })
   for (const text of left) lab.model.emit({ type: 'error', text, nodes: [] })
 }

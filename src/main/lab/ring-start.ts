@@ -23,7 +23,7 @@ export async function startNodes(
   request: HostRequest<'start'>,
   kept: readonly ManifestNode[] = []
 ): Promise<Started> {
-  const { nodes, troubles = [] } = await lab.callHost('start', request)
+  const { nodes, troubles = [] } = await lab.host.call('start', request)
   const first = troubles.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
   if (troubles.length === 0) return { nodes }
@@ -36,7 +36,7 @@ export async function startNodes(
     return known === undefined ? [] : [{ ...known, state: 'failed' as const, reason, kept: keysIn.get(node)?.length }]
   })
   await recallSaved(lab, dead)
-  const held = new Set((await lab.callHost('records', {})).records.map(({ key }) => key))
+  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
   const sentences = troubles.map(({ node, text, code, folder }) => {
     const what = `node ${shortId(node)}${code === undefined ? '' : ' is left out'}: ${text}`
     const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
@@ -57,7 +57,7 @@ function missing(keys: number | undefined): string {
 /** The live keys in folders of nodes that are not up; none is named where nobody can say. */
 export async function savedKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
   if (folders.length === 0) return new Map()
-  const { keys } = await lab.callHost('kept', { folders: [...folders] })
+  const { keys } = await lab.host.call('kept', { folders: [...folders] })
   return new Map(folders.flatMap((folder, i) => (keys[i] == null ? [] : [[folder, keys[i]]])))
 }
 
@@ -73,7 +73,7 @@ export async function recallSaved(
     const pointers = { predecessor: node.id, successors: [], fingers: [] }
     return { ...node, ...times, ...pointers, ...(kept === undefined ? {} : { kept }) }
   })
-  if (dead.length > 0) await lab.callHost('recall', { nodes: dead })
+  if (dead.length > 0) await lab.host.call('recall', { nodes: dead })
 }
 
 /**
@@ -84,7 +84,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
   const { model } = lab
   const { latency, clock } = plan
   const nodes = plan.nodes.filter(({ id }) => !model.nodes.has(id))
-  const held = new Set((await lab.callHost('records', {})).records.map(({ key }) => key))
+  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
   const entries = plan.entries.filter(({ key }) => !held.has(key))
   const ids = nodes.filter(isUp).map(({ id }) => id)
   const hung = plan.nodes.filter(({ state }) => state === 'hung').map(({ id }) => id)
@@ -92,7 +92,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
   if (isThere && clock.rate === 1 && !clock.paused) return { nodes: [] }
   return lab.act('snapshot.restore', `${verb} ${sizeOf(plan)}`, ids, async () => {
     const dead = nodes.filter((node) => !isUp(node)).map((node) => deadNode(node, model.atMs()))
-    if (dead.length > 0) await lab.callHost('recall', { nodes: dead })
+    if (dead.length > 0) await lab.host.call('recall', { nodes: dead })
     const started =
       ids.length === 0 ? { nodes: [] } : await startNodes(lab, { count: ids.length, ids, machines: machinesOf(nodes) })
     if (entries.length > 0) {

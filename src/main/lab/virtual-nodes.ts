@@ -4,7 +4,7 @@ import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/ma
 import { plural } from '../../shared/util/words'
 import type { HostRequest } from '../host/protocol'
 import { SecureRandom } from '../host/secure-random'
-import type { LabContext } from './lab-context'
+import type { LabModel } from './state/model'
 
 /** So many machines, each with so many places for each unit of weight. */
 export interface NewMachines {
@@ -31,8 +31,8 @@ export function machineWords(machines: NewMachines): string {
  * What the host is asked for. Nodes of machines with one place are like any others, and stand where their hash puts them. `ids`
  * are for the first places, one of each machine after the other.
  */
-export function startOf(lab: LabContext, machines: NewMachines, ids: readonly Id[] = []): HostRequest<'start'> {
-  const { settings, nodes } = lab.model
+export function startOf(model: LabModel, machines: NewMachines, ids: readonly Id[] = []): HostRequest<'start'> {
+  const { settings, nodes } = model
   const places = virtualNodeCount(machines)
   if (places === 1) return { count: machines.count, ids: [...ids] }
   const there = [...nodes.values()]

@@ -36,13 +36,13 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         )
       const tls = folder.trim() === '' ? undefined : certificateIn(folder.trim())
       const work = async () => {
-        const { nodes, settings } = await lab.callHost('attach', { address, token, tls })
+        const { nodes, settings } = await lab.host.call('attach', { address, token, tls })
         model.setSettings(settings)
         const outside = nodes.filter((node) => node.outside === true)
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
       }
       const act = () => lab.act('ring.attach', `attach to the ring of ${address}`, [], work)
-      return lab.alone(`attaching to ${address}`, act, 'yields')
+      return lab.exclusive.run(`attaching to ${address}`, act, 'yields')
     }
   }
 }

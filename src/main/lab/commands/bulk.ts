@@ -44,7 +44,7 @@ export function bulkCommandsOf(lab: LabContext): Pick<CommandTable, 'node.bulk' 
     const last = takes && model.live().length > 0 && model.live().every(({ id }) => gone.has(id))
     // Whoever leaves in order hands its keys to those that stay.
     const asks = act === 'crash' || act === 'hang' || act === 'cut' || last
-    const { keys } = asks ? await lab.callHost('stake', { nodes: [...gone] }) : { keys: 0 }
+    const { keys } = asks ? await lab.host.call('stake', { nodes: [...gone] }) : { keys: 0 }
     return { keys, last, sentence: sentenceOf(act, nodes.length, keys, last) }
   }
 
@@ -68,7 +68,7 @@ async function run(lab: LabContext, act: BulkAct, ids: string[]): Promise<Outcom
   const title = `${act} ${plural(ids.length, 'node')}`
   switch (act) {
     case 'crash':
-      return { ...allDone(ids), ...(await lab.callHost('crashMany', { nodes: ids })) }
+      return { ...allDone(ids), ...(await lab.host.call('crashMany', { nodes: ids })) }
     case 'hang':
       return allDone(ids, await lab.faults.set({ faults: [{ kind: 'hang', nodes: ids }], title }))
     case 'cut':
@@ -82,7 +82,7 @@ async function run(lab: LabContext, act: BulkAct, ids: string[]): Promise<Outcom
     }
     default: {
       const outcome = allDone([])
-      await Promise.all(ids.map((node) => note(outcome, node, () => lab.callHost(act, { node }))))
+      await Promise.all(ids.map((node) => note(outcome, node, () => lab.host.call(act, { node }))))
       return outcome
     }
   }
@@ -127,7 +127,7 @@ function leavers(lab: LabContext, ids: readonly string[]): string[][] {
 /** Resolves to the number of keys that others took over. */
 async function leave(lab: LabContext, node: string, together: string[]): Promise<number> {
   const abandonKeys = lab.model.live().every(({ id }) => id === node)
-  const { unfinished, keysHandedOver } = await lab.callHost('leave', { node, abandonKeys, together })
+  const { unfinished, keysHandedOver } = await lab.host.call('leave', { node, abandonKeys, together })
   if (unfinished !== undefined) throw new LabFailure('conflict', unfinished.reason)
   return keysHandedOver
 }

@@ -71,11 +71,11 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
         await lab.faults.setSeed(seed)
         return { seed }
       }),
-    'fault.measured': (request) => lab.callHost('measured', request),
+    'fault.measured': (request) => lab.host.call('measured', request),
     'fault.ping': ({ from, to, timeoutMs }) => {
       const [node, { id, address }] = [idOf(from), findNode(model.nodes, to)]
       if (node === id) throw new LabFailure('invalid', `ping from a node to itself: ${from}`)
-      return lab.callHost('ping', { node, to: { id, address }, timeoutMs })
+      return lab.host.call('ping', { node, to: { id, address }, timeoutMs })
     },
     'held.list': () => ({ held: model.held, breaks: lab.faults.breakViews }),
     'held.decide': (request) => decide(lab, request),
@@ -101,7 +101,7 @@ function decide(lab: LabContext, { held, decision, ms }: Accepted<'held.decide'>
   if ((decision === 'delay') !== (ms !== undefined))
     throw new LabFailure('invalid', decision === 'delay' ? 'delay without ms: delay' : `ms without a delay: ${ms}`)
   const text = `${decision} ${plural(held?.length ?? known.length, 'held message')}`
-  return lab.act('held.decide', text, [], () => lab.callHost('decide', { held: held ?? null, decision, ms: ms ?? 0 }))
+  return lab.act('held.decide', text, [], () => lab.host.call('decide', { held: held ?? null, decision, ms: ms ?? 0 }))
 }
 
 function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {

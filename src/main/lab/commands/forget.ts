@@ -10,7 +10,7 @@ import { findNode, notIn } from '../node-lookup'
 export function forgetCommands(lab: LabContext): Pick<Commands<'node'>, 'node.forget' | 'node.forgetAll'> {
   const { nodes } = lab.model
   const forget = async (down: Id[], erase: boolean): Promise<void> => {
-    for (const node of down) await lab.callHost('forget', { node })
+    for (const node of down) await lab.host.call('forget', { node })
     await unlist(lab, down, erase)
   }
   return {

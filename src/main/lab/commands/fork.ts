@@ -25,7 +25,7 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
       // Lives go on from then: what had ten seconds left at the moment has ten seconds left now.
       const plan = planOfLiving(state, records, state.startedAt + atMs)
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.alone('starting from a moment', () => replaceRing(lab, { ...plan, settings }))
+      return lab.exclusive.run('starting from a moment', () => replaceRing(lab, { ...plan, settings }))
     }
   }
 }

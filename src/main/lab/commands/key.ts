@@ -72,7 +72,7 @@ export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
       const view = model.tasks.find((one) => one.task === task)
       if (view === undefined) throw new LabFailure('not-found', `unknown task: ${task}`)
       if (view.state !== 'running') throw new LabFailure('conflict', `task is ${view.state}: ${task}`)
-      return cancelLabTask(lab, task) ? {} : lab.callHost('cancel', { task })
+      return cancelLabTask(lab, task) ? {} : lab.host.call('cancel', { task })
     }
   }
 }
@@ -95,11 +95,10 @@ function ask(lab: LabContext, command: CommandName, origin: string | undefined, 
   return lab.act(command, text, from === null ? [] : [from], async () => {
     const target = key === null ? (id ?? '') : hashId(idSpace(model.settings.bits), key)
     const asked = await requests.during({ op, key, target, origin: from }, (trace) =>
-      lab.callHost('request', { ...request, from, trace })
+      lab.host.call('request', { ...request, from, trace })
     )
     const { value, failure } = asked
-    // Each host counts its own, and another one that follows it begins anew.
-    const lookup = requests.whole({ ...asked.lookup, lookup: String(++lab.lookups) })
+    const lookup = requests.whole({ ...asked.lookup, lookup: requests.nextName() })
     model.emit({ type: 'lookup', lookup })
     if (failure !== null) throw new LabFailure(failure.code, failure.message)
     return { lookup, value }
@@ -119,7 +118,7 @@ async function countHeld(lab: LabContext, keys: ReadonlySet<string>): Promise<nu
   let held = 0
   for (let offset = 0; ; offset += HELD_PAGE) {
     const page = { search: '', node: null, offset, limit: HELD_PAGE, sort: 'key', descending: false } as const
-    const { total, rows } = await lab.callHost('keys', page)
+    const { total, rows } = await lab.host.call('keys', page)
     held += rows.filter(({ key }) => keys.has(key)).length
     if (rows.length === 0 || offset + rows.length >= total) return held
   }
@@ -140,7 +139,7 @@ async function listKeys(
     within: arc,
     node: node === undefined ? null : findNode(nodes, node).id
   })
-  if (atMs === undefined && of === undefined) return lab.callHost('keys', queryOf(lab.model.nodes))
+  if (atMs === undefined && of === undefined) return lab.host.call('keys', queryOf(lab.model.nodes))
   const source = sourceOf(lab, of)
   const { past, nodes } = pastOf(source, atMs ?? source.nowMs)
   // There may have been no host to know of keys.
@@ -171,7 +170,7 @@ export function startBulk(
   const action = source.kind === 'generate' ? 'key.generate' : 'key.import'
   const nodes = from === null ? [] : [from]
   const ended = lab
-    .act(action, title.toLowerCase(), nodes, () => lab.callHost('bulk', { task, title, from, source }))
+    .act(action, title.toLowerCase(), nodes, () => lab.host.call('bulk', { task, title, from, source }))
     .then(
       (answer) => answer.task,
       (cause: unknown) => ({ ...view, state: 'failed' as const, reason: failureOf(cause).message })

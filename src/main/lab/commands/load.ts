@@ -58,7 +58,7 @@ function groupOf(lab: LabContext): RaftLoad {
   return new RaftLoad(
     () => lab.model.live(),
     async (node, order) => {
-      const { answer } = await lab.callHost('order', { node, order: { service: 'raft', order } })
+      const { answer } = await lab.host.call('order', { node, order: { service: 'raft', order } })
       return answer as RaftAnswer
     }
   )
@@ -75,7 +75,7 @@ function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency):
       const consistency = wanted ?? (op === 'get' ? reads : writes)
       try {
         if (group !== null) return { code: null, value: await group.request(from, op, key, data) }
-        const asked = await lab.callHost('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
+        const asked = await lab.host.call('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
         return { code: asked.failure?.code ?? null, value: asked.value?.data ?? null }
       } catch (cause) {
         return { code: failureOf(cause).code, value: null }

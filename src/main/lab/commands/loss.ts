@@ -6,7 +6,7 @@ import type { LabContext } from '../lab-context'
 export function lossCommands(lab: LabContext): Commands<'losses'> {
   const { model } = lab
   return {
-    'losses.list': (page) => lab.callHost('losses', page),
+    'losses.list': (page) => lab.host.call('losses', page),
     'losses.acknowledge': () => {
       const lostKeys = model.losses.keys
       const text = `acknowledge ${plural(lostKeys, 'lost key')}`

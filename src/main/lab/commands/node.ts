@@ -37,19 +37,19 @@ export function nodeCommands(
       checkPort(lab, port)
       const nodes = id === null ? [] : [id]
       const what = process ? 'add 1 in a process of its own' : 'add 1'
-      return lab.act('node.add', what, nodes, () => lab.callHost('add', { id, port, process }))
+      return lab.act('node.add', what, nodes, () => lab.host.call('add', { id, port, process }))
     },
     'node.addMany': (machines) => {
       checkCapacity(lab, nodesOf(machines))
-      const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
+      const start = async () => ({ nodes: (await startNodes(lab, startOf(model, machines))).nodes })
       const work = () => lab.act('node.addMany', `add ${machineWords(machines)}`, [], start)
-      return lab.alone(`adding ${machineWords(machines)}`, work, 'yields')
+      return lab.exclusive.run(`adding ${machineWords(machines)}`, work, 'yields')
     },
     'node.crash': ({ node: text, confirm }) => {
       const node = find(text)
       if (DEAD_STATES.includes(node.state)) throw notIn(node, text)
       askFirst(lab, node, text, confirm)
-      return act('crash', node, () => lab.callHost('crash', { node: node.id }))
+      return act('crash', node, () => lab.host.call('crash', { node: node.id }))
     },
     'node.leave': ({ node: text, confirm, abandonKeys }) => {
       const node = find(text)
@@ -64,7 +64,7 @@ export function nodeCommands(
       // It has no place on the ring before maintenance gives it one.
       const waits = model.clock.paused ? ': it joins when the clock runs again' : ''
       const text = `restart ${shortId(node.id)}${waits}`
-      return lab.act('node.restart', text, [node.id], () => lab.callHost('restart', { node: node.id }))
+      return lab.act('node.restart', text, [node.id], () => lab.host.call('restart', { node: node.id }))
     },
     'node.hang': ({ node: text }) => {
       const node = find(text)
@@ -79,17 +79,17 @@ export function nodeCommands(
     'node.resume': ({ node: text }) => {
       const node = find(text)
       if (node.state !== 'hung') throw notIn(node, text)
-      return act('resume', node, () => lab.callHost('resume', { node: node.id }))
+      return act('resume', node, () => lab.host.call('resume', { node: node.id }))
     },
     'node.declareGone': ({ node: text, confirm }) => {
       const node = find(text)
       checkSilent([...model.nodes.values()], node, text, confirm)
       return act('declareGone', node, () =>
-        lab.callHost('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
+        lab.host.call('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
       )
     },
     'node.detail': async ({ node: text }) => {
-      const { rows, use } = await lab.callHost('rpcs', { node: find(text).id })
+      const { rows, use } = await lab.host.call('rpcs', { node: find(text).id })
       return { ...beside(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
     }
   }
@@ -107,7 +107,7 @@ function checkSilent(all: readonly NodeView[], node: NodeView, text: string, con
 
 /** Lets a node leave; that it stays, and why, is told to everyone. */
 async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<HostResponse<'leave'>> {
-  const answer = await lab.callHost('leave', { node, abandonKeys })
+  const answer = await lab.host.call('leave', { node, abandonKeys })
   const { unfinished } = answer
   if (unfinished !== undefined) {
     const held = plural(unfinished.keys, 'key')

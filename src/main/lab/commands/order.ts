@@ -32,7 +32,7 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
       const findNamed = order.do === 'remove' ? (name: string) => findMember(name, id) : find
       const request = { node: id, order: { service, order: placed(order, findNamed) } as ServiceOrder }
       const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${shortId(id)}`
-      const { answer } = await lab.act('node.order', title, [id], () => lab.callHost('order', request))
+      const { answer } = await lab.act('node.order', title, [id], () => lab.host.call('order', request))
       return { node: findNode(nodes, id), answer }
     }
   }

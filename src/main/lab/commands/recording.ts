@@ -25,10 +25,10 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
   return {
     'record.info': ({ of }) => recordOf(of).info,
     'record.tape': ({ of, events }) => recordOf(of).tape(events),
-    'record.kept': () => lab.savedRecordings.view(),
+    'record.kept': () => lab.recordings.saved.view(),
     'record.open': async ({ run }) => {
-      const read = await lab.savedRecordings.read(run, lab.reader)
-      const record = lab.opened.add(read)
+      const read = await lab.recordings.saved.read(run, lab.reader)
+      const record = lab.recordings.open(read)
       if (record === null) throw new LabFailure('invalid', `record cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
       await turn()
       const { snapshot, state } = await documentAt(source(record.of), record.toMs)

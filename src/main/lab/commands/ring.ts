@@ -26,22 +26,26 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       const ids = readIds(lab, texts, nodesOf(machines))
       const keys = sampleKeys === 0 ? '' : ` with ${plural(sampleKeys, 'sample key')}`
       const work = async () => {
-        const { nodes } = await startNodes(lab, startOf(lab, machines, ids))
+        const { nodes } = await startNodes(lab, startOf(model, machines, ids))
         if (sampleKeys > 0) await sample(lab, sampleKeys)
         return { nodes }
       }
       const text = `start ${machineWords(machines)}${keys}`
-      return lab.alone(`starting ${machineWords(machines)}`, () => lab.act('lab.start', text, [], work), 'yields')
+      return lab.exclusive.run(
+        `starting ${machineWords(machines)}`,
+        () => lab.act('lab.start', text, [], work),
+        'yields'
+      )
     },
     'lab.reopen': async () => {
       const { parked: aside, scenario } = model
       if (aside === null) {
         if (model.nodes.size > 0) throw new LabFailure('conflict', `lab has nodes already: ${model.nodes.size}`)
-        return lab.alone('opening what was kept', () => reopen(lab), 'yields')
+        return lab.exclusive.run('opening what was kept', () => reopen(lab), 'yields')
       }
       // Its steps are meant for the ring that it has now.
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
-      return lab.alone('bringing the ring back', () => unparkRing(lab, aside), 'reset')
+      return lab.exclusive.run('bringing the ring back', () => unparkRing(lab, aside), 'reset')
     },
     'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, aside }) => {
       const work = async () => {
@@ -50,14 +54,14 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
         if (aside) await parkRing(lab, settings)
         else {
           const ids = own.nodes.map(({ id }) => id)
-          await lab.callHost('reset', { settings })
+          await lab.host.call('reset', { settings })
           lab.restart(settings)
           await unlist(lab, ids, true)
         }
         model.emit({ type: 'user', action: 'lab.reset', text: aside ? 'set the ring aside' : 'reset', nodes: [] })
         return {}
       }
-      return lab.alone('resetting', work, 'reset')
+      return lab.exclusive.run('resetting', work, 'reset')
     },
     'clock.set': async (request) => {
       const clock: ClockView = { ...model.clock, ...defined(request) }
@@ -67,7 +71,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
     'clock.step': () =>
       lab.act('clock.step', 'step one round', [], async () => {
         if (!model.clock.paused) await lab.setClock({ ...model.clock, paused: true })
-        return lab.callHost('step', {})
+        return lab.host.call('step', {})
       }),
     'events.page': ({ beforeSeq = Infinity, limit, of }) => {
       if (of === undefined) model.flush()

@@ -60,16 +60,16 @@ export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'s
       })
     },
     'scenario.record': ({ on }) => {
-      const { recorder } = lab
+      const recorder = lab.scenarioRecorder
       if (on) {
         if (recorder !== null) throw new LabFailure('conflict', 'scenario is being recorded already')
         const live = model.live().map(({ id }) => id)
         if (live.length === 0) throw new LabFailure('conflict', 'no ring to begin with: 0 live nodes')
-        lab.recorder = new ScenarioRecorder(model.atMs(), model.settings, live.sort())
+        lab.scenarioRecorder = new ScenarioRecorder(model.atMs(), model.settings, live.sort())
         return { recording: true, text: null }
       }
       if (recorder === null) throw new LabFailure('not-found', 'no scenario is being recorded')
-      lab.recorder = null
+      lab.scenarioRecorder = null
       return { recording: false, text: recorder.text() }
     }
   }

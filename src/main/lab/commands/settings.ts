@@ -11,7 +11,7 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     lab.settingsFile.keep(next)
     // Some rings have a number of their own, which no other setting changes.
     if (next.replicas !== before) pace.copies = next.replicas
-    await Promise.all([pace.follow(), lab.savedRecordings.keep(next.keepRecord)])
+    await Promise.all([pace.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
   return {
@@ -67,10 +67,10 @@ class Pace {
   async #tell(settings: LabSettings, againMs = AGAIN_MS): Promise<void> {
     const lab = this.#lab
     const before = lab.model.settings
-    const answer = await lab.callHostIfUp('settings', { settings })
+    const answer = await lab.host.callIfUp('settings', { settings })
     if (answer?.isKept !== false) return lab.model.setSettings(settings)
     const meanwhile = { ...settings, replicas: before.replicas ?? 1 }
-    await lab.callHostIfUp('settings', { settings: meanwhile })
+    await lab.host.callIfUp('settings', { settings: meanwhile })
     lab.model.setSettings(meanwhile)
     lab.later(againMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(againMs * AGAIN_FACTOR, AGAIN_MOST_MS)))
   }

@@ -19,7 +19,7 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
     'snapshot.read': async ({ text }) => {
       const { record, snapshot, state, ...rest } = await lab.reader.read('written', { text })
       const read = { ...rest, snapshot: new WrittenJson(snapshot), state: new WrittenJson(state) }
-      const opened = record === null ? null : lab.opened.add(record)
+      const opened = record === null ? null : lab.recordings.open(record)
       if (opened !== null) return { ...read, record: opened }
       return { ...read, ...(record === null ? {} : { flaws: record.flaws }) }
     },
@@ -27,7 +27,7 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
       const plan = await lab.reader.read('plan', { text, nowMs: Date.now() })
       // How long to wait for an answer is a matter of this machine, not of the ring.
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.alone('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
+      return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
     }
   }
 }

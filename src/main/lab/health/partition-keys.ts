@@ -1,6 +1,7 @@
 /** Counts the keys that each side of a split can write, for as long as there is one. */
 import type { HealthView } from '../../../shared/model'
-import type { LabContext } from '../lab-context'
+import type { HostClient } from '../host-client'
+import type { LabModel } from '../state/model'
 import { nameOfSide } from './monitor'
 import { writableArcs } from './partitions'
 
@@ -8,15 +9,17 @@ import { writableArcs } from './partitions'
 const ROUND_MS = 500
 
 export class PartitionKeys {
-  readonly #lab: Pick<LabContext, 'model' | 'callHostIfUp'>
+  readonly #model: LabModel
+  readonly #host: HostClient
   readonly #stop: () => void
   #sides: NonNullable<HealthView['sides']> = []
   #timer: NodeJS.Timeout | null = null
   #told = ''
 
-  constructor(lab: Pick<LabContext, 'model' | 'callHostIfUp'>) {
-    this.#lab = lab
-    this.#stop = lab.model.subscribe((update) => {
+  constructor(model: LabModel, host: HostClient) {
+    this.#model = model
+    this.#host = host
+    this.#stop = model.subscribe((update) => {
       const health = update.kind === 'state' ? update.state.health : update.health
       if (health === undefined) return
       this.#sides = health.sides ?? []
@@ -38,13 +41,14 @@ export class PartitionKeys {
     const told = String(counts)
     if (counts === null || told === this.#told || this.#sides.length === 0) return
     this.#told = told
-    this.#lab.model.setWrites(new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])))
+    this.#model.setWrites(new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])))
   }
 
   async #count(side: readonly string[]): Promise<number> {
-    const { model } = this.#lab
     const whole = { search: '', node: null, offset: 0, limit: 0, sort: 'id', descending: false } as const
-    const pages = writableArcs(side, model.nodes).map((within) => this.#lab.callHostIfUp('keys', { ...whole, within }))
+    const pages = writableArcs(side, this.#model.nodes).map((within) =>
+      this.#host.callIfUp('keys', { ...whole, within })
+    )
     return (await Promise.all(pages)).reduce((sum, page) => sum + (page?.total ?? 0), 0)
   }
 }

@@ -46,7 +46,7 @@ export async function exportSpan(
   }
   if (format === 'snapshot') {
     const isNow = of === undefined && toMs >= info.toMs
-    const hasKeys = of === undefined || (await lab.opened.get(of)?.keys()) != null
+    const hasKeys = of === undefined || (await lab.recordings.opened(of)?.keys()) != null
     const snapshot = isNow ? await snapshotNow(lab) : (await documentAt(source, toMs)).snapshot
     const document: Snapshot = { ...snapshot, version: SNAPSHOT_VERSION }
     // Before the task begins: it is none of the record's.

@@ -35,16 +35,16 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordSource 
       record: model.record,
       nowMs: model.atMs(),
       keys: {
-        page: (query, past) => lab.callHost('keys', { ...query, past }),
-        lifeOf: (key, past, limit) => lab.callHost('keyHistory', { key, past, limit }),
-        records: async (past) => (await lab.callHost('records', { past })).records,
+        page: (query, past) => lab.host.call('keys', { ...query, past }),
+        lifeOf: (key, past, limit) => lab.host.call('keyHistory', { key, past, limit }),
+        records: async (past) => (await lab.host.call('records', { past })).records,
         stretches: async (fromMs, toMs) => [
-          await lab.callHost('keyStretch', { fromMs, toMs: finite(toMs), held: true })
+          await lab.host.call('keyStretch', { fromMs, toMs: finite(toMs), held: true })
         ]
       }
     }
   }
-  const opened = lab.opened.get(of)
+  const opened = lab.recordings.opened(of)
   if (opened === undefined) throw new LabFailure('not-found', `record is not open: ${of}`)
   const { record, keys } = opened
   const known = async (): Promise<RecordedKeys> => {
@@ -88,9 +88,9 @@ export function pastOf(source: RecordSource, atMs: number): { past: PastTime; no
 /** The living ring: its state, and every record of that moment, which may take a while to come. */
 export async function ringNow(lab: LabContext): Promise<StoppedRing> {
   // When it answers, all that happened until then has been told.
-  const { atMs } = await lab.callHost('sync', {})
+  const { atMs } = await lab.host.call('sync', {})
   const state = lab.model.state()
-  const { records } = await lab.callHost('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
+  const { records } = await lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
   return { state, records }
 }
 

@@ -144,7 +144,7 @@ test('keys are asked for once those asked for before are written', async () => {
     const answers: ((stretch: undefined) => void)[] = []
     const ask = (): Promise<undefined> => new Promise((resolve) => answers.push(resolve))
     const shelf = new SavedRecordings(folder, model as unknown as LabModel, 0, ask)
-    await shelf.keep(true)
+    await shelf.setSaving(true)
     const later = async (): Promise<void> => {
       for (const listener of listeners) listener()
       await vi.advanceTimersByTimeAsync(5000)

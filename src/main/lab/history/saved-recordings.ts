@@ -45,19 +45,19 @@ export class SavedRecordings {
   }
 
   /** Begins or ends keeping this run. Resolves when that holds. */
-  keep(keeps: boolean): Promise<void> {
+  setSaving(keeps: boolean): Promise<void> {
     const folder = this.#folder
     const model = this.#model
     if (folder !== null && keeps !== (this.#keeper !== null)) {
       const bounds = { mostBytes: MAX_SAVED_RECORDING_BYTES, fileBytes: FILE_BYTES }
       const told = (reason: string): void =>
         model.emit({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
-      const keysWritten = this.keepKeys()
+      const keysWritten = this.saveKeys()
       this.#deafen()
       this.#keeper = keeps ? new RunWriter(folder, this.#run, bounds, told) : null
       // What the record had before is kept too, and so are its keys.
       this.#keysToMs = model.record.info.fromMs
-      if (keeps) this.#deafen = model.subscribe(() => this.#keepKeysSoon())
+      if (keeps) this.#deafen = model.subscribe(() => this.#saveKeysSoon())
       this.#changing = Promise.all([this.#changing, keysWritten, model.record.keepIn(this.#keeper)]).then(
         () => undefined
       )
@@ -65,14 +65,14 @@ export class SavedRecordings {
     return this.#changing
   }
 
-  #keepKeysSoon(): void {
+  #saveKeysSoon(): void {
     // One after the other: a busy host would be asked for the same changes again and again.
-    const keep = (): void => void this.#keysWritten.then(() => this.keepKeys())
+    const keep = (): void => void this.#keysWritten.then(() => this.saveKeys())
     this.#keysTimer ??= setTimeout(keep, KEYS_EVERY_MS).unref()
   }
 
   /** Writes what became of the keys since the last time. */
-  keepKeys(): Promise<void> {
+  saveKeys(): Promise<void> {
     clearTimeout(this.#keysTimer)
     this.#keysTimer = undefined
     const keeper = this.#keeper

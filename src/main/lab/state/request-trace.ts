@@ -21,6 +21,7 @@ type Known = Pick<LabModel, 'nodes' | 'truth' | 'health' | 'requests'>
 export class RequestTraces {
   readonly #model: Known
   #recent: RpcColumns[] = []
+  #answered = 0
   readonly #nextTrace = processNumbers({ next: Math.random })
 
   constructor(model: Known & Pick<LabModel, 'listenCalls' | 'atMs'>) {
@@ -28,6 +29,11 @@ export class RequestTraces {
     model.listenCalls((calls) => {
       this.#recent = [...this.#endedAfter(model.atMs() - REMEMBERED_MS), calls]
     })
+  }
+
+  /** Names the next answered request. The lab does the numbering, because each host counts from the start. */
+  nextName(): string {
+    return String(++this.#answered)
   }
 
   #endedAfter(sinceMs: number): RpcColumns[] {

@@ -6,6 +6,7 @@ import { type RecordedKeys, keysOfSpans } from '../../host/keys/recorded-keys'
 import { spanIn } from '../../recorder/key-lines'
 import { Recording } from '../../recorder/recording'
 import type { ReadRecording } from '../../recorder/recording-lines'
+import type { SavedRecordings } from './saved-recordings'
 
 interface Opened {
   record: Recording
@@ -13,26 +14,31 @@ interface Opened {
   keys: () => Promise<RecordedKeys | null>
 }
 
-export class OpenedRecordings {
-  readonly #records = new Map<string, Opened>()
+export class Recordings {
+  readonly saved: SavedRecordings
+  readonly #opened = new Map<string, Opened>()
   #count = 0
 
+  constructor(saved: SavedRecordings) {
+    this.saved = saved
+  }
+
   /** Takes a record in; null when not one of its blocks is whole. */
-  add({ blocks, keys, flaws }: ReadRecording): OpenedRecording | null {
+  open({ blocks, keys, flaws }: ReadRecording): OpenedRecording | null {
     if (blocks.length === 0) return null
     const record = Recording.ofBlocks(blocks)
     const of = `opened-${++this.#count}`
     let made: Promise<RecordedKeys | null> | undefined
-    this.#records.set(of, {
+    this.#opened.set(of, {
       record,
       keys: () => (made ??= readKeys(keys))
     })
-    for (const [oldest] of this.#records) if (this.#records.size > OPENED_RECORDS) this.#records.delete(oldest)
+    for (const [oldest] of this.#opened) if (this.#opened.size > OPENED_RECORDS) this.#opened.delete(oldest)
     return { ...record.info, of, flaws, hasKeys: keys.length > 0 }
   }
 
-  get(of: string): Opened | undefined {
-    return this.#records.get(of)
+  opened(of: string): Opened | undefined {
+    return this.#opened.get(of)
   }
 }
 

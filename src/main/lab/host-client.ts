@@ -1,0 +1,73 @@
+/** The lab's connection to the host that runs its nodes. Starts a host on demand, and a new one after it exits. */
+import { HOST_ENDED } from '../../shared/model'
+import {
+  DEAD_STATES,
+  type FaultsRequest,
+  type HostConnection,
+  type HostOp,
+  type HostRequest,
+  type HostResponse,
+  type HttpPorts
+} from '../host/protocol'
+import type { LabModel } from './state/model'
+
+interface HostClientDeps {
+  model: Pick<LabModel, 'nodes' | 'absorb' | 'hostEnded'>
+  connect(): HostConnection
+  /** The faults and breakpoints that a new host must apply, or null if there are none. */
+  faults(): FaultsRequest | null
+  onExit(): void
+}
+
+export class HostClient {
+  readonly #deps: HostClientDeps
+  #host: HostConnection | null = null
+  #httpPorts: HttpPorts | null = null
+  /** Why the previous host exited. */
+  #ended: string | undefined
+
+  constructor(deps: HostClientDeps) {
+    this.#deps = deps
+  }
+
+  /** Calls the host, starting one if none is running. */
+  async call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
+    return (this.#host ?? (await this.#connect())).call(op, request)
+  }
+
+  /** Calls the host if one is running. */
+  async callIfUp<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O> | undefined> {
+    return this.#host?.call(op, request)
+  }
+
+  async setHttpPorts(ports: HttpPorts): Promise<void> {
+    this.#httpPorts = ports
+    await this.callIfUp('httpPorts', ports)
+  }
+
+  close(): Promise<void> | undefined {
+    return this.#host?.close()
+  }
+
+  async #connect(): Promise<HostConnection> {
+    const { model } = this.#deps
+    const host = this.#deps.connect()
+    this.#host = host
+    host.onBatch((batch) => {
+      if (this.#host === host) model.absorb(batch)
+    })
+    host.onExit((reason) => {
+      if (this.#host !== host) return
+      this.#host = null
+      this.#ended = `${HOST_ENDED}${reason}`
+      model.hostEnded(reason)
+      this.#deps.onExit()
+    })
+    const dead = [...model.nodes.values()].filter((node) => DEAD_STATES.includes(node.state))
+    if (dead.length > 0 || this.#ended !== undefined) await host.call('recall', { nodes: dead, ended: this.#ended })
+    if (this.#httpPorts !== null) await host.call('httpPorts', this.#httpPorts)
+    const faults = this.#deps.faults()
+    if (faults !== null) await host.call('faults', faults)
+    return host
+  }
+}

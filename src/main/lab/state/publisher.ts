@@ -1,0 +1,103 @@
+/** Collects events and state changes, numbers the events, and sends both to the recording and subscribers in batches. */
+import type { Batch, Update } from '../../../shared/api/stream'
+import type { Recorded } from '../../../shared/events'
+import { BATCH_INTERVAL_MS } from '../../../shared/limits'
+import type { RpcColumns } from '../../../shared/recording/rpc-columns'
+import type { Timed } from '../../host/protocol'
+import type { Recording } from '../../recorder/recording'
+import { type Changes, isEmpty, noChanges } from './changes'
+
+/** A batch that is not published yet. The model may still add to it. */
+export interface Draft {
+  firstSeq: number
+  changes: Changes
+  events: Recorded[]
+}
+
+export class Publisher {
+  /** State changes since the last batch. */
+  changes = noChanges()
+  #seq = 0
+  #events: Timed[] = []
+  #calls: RpcColumns[] = []
+  #timer: NodeJS.Timeout | null = null
+  readonly #listeners = new Set<(update: Update) => void>()
+  readonly #callListeners = new Set<(calls: RpcColumns) => void>()
+  readonly #flush: () => void
+
+  /** `flush` runs when the timer of `flushSoon` fires. */
+  constructor(flush: () => void) {
+    this.#flush = flush
+  }
+
+  /** Sequence number of the latest event. */
+  get seq(): number {
+    return this.#seq
+  }
+
+  get hasPending(): boolean {
+    return this.#events.length > 0 || this.#calls.length > 0 || !isEmpty(this.changes)
+  }
+
+  subscribe(listener: (update: Update) => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  listenCalls(listener: (calls: RpcColumns) => void): () => void {
+    this.#callListeners.add(listener)
+    return () => void this.#callListeners.delete(listener)
+  }
+
+  addEvents(events: readonly Timed[]): void {
+    this.#events.push(...events)
+  }
+
+  /** Call listeners get the RPCs at once; the recording gets them with the next batch. */
+  addCalls(calls: RpcColumns): void {
+    this.#calls.push(calls)
+    for (const listener of this.#callListeners) listener(calls)
+  }
+
+  /** Takes the pending changes and events, and numbers the events in time order. */
+  draft(): Draft {
+    const { changes } = this
+    const events = this.#events.sort((a, b) => a.atMs - b.atMs)
+    this.changes = noChanges()
+    this.#events = []
+    const firstSeq = this.#seq + 1
+    return { firstSeq, changes, events: events.map((event) => this.#number(event)) }
+  }
+
+  /** Adds an event to a draft and returns its sequence number. */
+  append(draft: Draft, event: Timed): number {
+    draft.events.push(this.#number(event))
+    return this.#seq
+  }
+
+  publish({ firstSeq, changes, events }: Draft, atMs: number, recording: Recording): void {
+    const batch: Batch = { kind: 'batch', firstSeq, lastSeq: this.#seq, atMs, ...changes, events }
+    const calls = this.#calls
+    this.#calls = []
+    recording.append(batch, calls)
+    this.broadcast(batch)
+  }
+
+  broadcast(update: Update): void {
+    for (const listener of this.#listeners) listener(update)
+  }
+
+  /** Schedules a flush, unless one is already scheduled. */
+  flushSoon(delayMs = BATCH_INTERVAL_MS): void {
+    this.#timer ??= setTimeout(this.#flush, delayMs)
+  }
+
+  clearTimer(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#timer = null
+  }
+
+  #number(event: Timed): Recorded {
+    return Object.assign(event, { seq: ++this.#seq })
+  }
+}
