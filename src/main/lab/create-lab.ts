@@ -1,4 +1,4 @@
-/** Puts a lab together: the composition that the desktop app, the command line and the tests share. */
+/** Builds a lab. The desktop app, the command line and the tests all use this. */
 import { join } from 'node:path'
 import { version } from '../../../package.json'
 import type { LabSettings } from '../../shared/model'
@@ -9,37 +9,37 @@ import type { NodeProgram } from '../host/remote/child-process'
 import { threadsFor } from '../host/pool/thread-count'
 import { Lab } from './lab'
 import type { TextReader } from './import/reader'
-import { forgetfulSettings, openSettings, withCopies } from './settings-file'
+import { inMemorySettings, openSettings, withCopies } from './settings-file'
 
 export const DEFAULT_SETTINGS: LabSettings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }
 
 export interface CreateLabOptions {
-  /** Makes the host of the nodes: in a thread of its own (`WorkerHost`), or in this one (`InlineHost`). */
+  /** Creates the nodes' host: in a worker thread (`WorkerHost`) or in this thread (`InlineHost`). */
   connect: (options: HostOptions) => HostConnection
-  /** Starts `torus-lab` for nodes that get a process of their own; without it the lab has none of them. */
+  /** Starts `torus-lab` for nodes that run as separate processes. Without it, the lab has no such nodes. */
   program?: NodeProgram
   /** Folder of the .proto files. */
   protoDir: string
-  /** Reads texts in a thread of its own (`threadedReader`); without it they are read in this one. */
+  /** Parses text in a worker thread (`threadedReader`). Default: in this thread. */
   reader?: TextReader
-  /** Runs forks in a thread of its own; without it they are run in this one. */
+  /** Runs forks in a worker thread. Default: in this thread. */
   forker?: TextReader
   settings?: Partial<LabSettings>
-  /** Folder of the file that keeps the settings between runs; without one they end with the lab. */
+  /** Folder of the settings file. Without it, settings are not saved between runs. */
   settingsFolder?: string
-  /** Folder in which nodes and keys are kept, whatever the settings say. */
+  /** Folder in which nodes and keys are saved, regardless of the settings. */
   dataDir?: string | undefined
-  /** What the records in that folder are encrypted with; nothing when it is left out. */
+  /** Encrypts the records in that folder. Default: no encryption. */
   passphrase?: string | undefined
-  /** Copies of each record in the rings of this run, whatever the settings say, until somebody changes them. */
+  /** Replication factor for this run. Overrides the saved setting until the user changes it. */
   replicas?: number | undefined
-  /** What nodes of Torus show each other; nothing when it is left out. */
+  /** The token that Torus nodes present to each other, if any. */
   torusToken?: string | undefined
-  /** Threads that the lab's own nodes are spread over; as many as the settings say when it is 'auto', one when it is left out. */
+  /** Number of threads for the lab's nodes. 'auto' follows the settings. Default: one. */
   threads?: number | 'auto' | undefined
 }
 
-/** An empty lab. Its host starts with the first command that needs one. */
+/** Creates an empty lab. Its host starts with the first command that needs one. */
 export function createLab(options: CreateLabOptions): Lab {
   const {
     connect,
@@ -54,16 +54,17 @@ export function createLab(options: CreateLabOptions): Lab {
     torusToken,
     threads
   } = options
-  const opened = settingsFolder === undefined ? forgetfulSettings() : openSettings(settingsFolder)
-  const kept = options.replicas === undefined ? opened : withCopies(opened, options.replicas)
-  const { stabilizeIntervalMs, rpcTimeoutMs, replicas } = kept.view().kept
+  const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder)
+  const settingsFile = options.replicas === undefined ? opened : withCopies(opened, options.replicas)
+  const { stabilizeIntervalMs, rpcTimeoutMs, replicas } = settingsFile.view().kept
   const start = labStart()
   const { startedAt } = start
   const atMs = labTime(start)
-  const wanted = (): number | 'auto' | undefined => (threads === 'auto' ? kept.view().kept.threads || 'auto' : threads)
+  const wanted = (): number | 'auto' | undefined =>
+    threads === 'auto' ? settingsFile.view().kept.threads || 'auto' : threads
   return new Lab({
     settings: { ...DEFAULT_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas, ...settings },
-    settingsFile: kept,
+    settingsFile,
     reader,
     forker,
     recordDir: settingsFolder === undefined ? undefined : join(settingsFolder, 'record'),
@@ -73,12 +74,13 @@ export function createLab(options: CreateLabOptions): Lab {
     version,
     atMs,
     connect: (current, inMemory) => {
-      const keeps = kept.view().kept.keepData && settingsFolder !== undefined
+      const keeps = settingsFile.view().kept.keepData && settingsFolder !== undefined
       const folder = dataDir ?? (keeps ? join(settingsFolder, 'data') : null)
       return new HostPool({
         settings: current,
         startedAt,
-        connect: (own) => connect({ ...start, ...own, protoDir, dataDir: folder, passphrase, torusToken }),
+        connect: (hostOptions) =>
+          connect({ ...start, ...hostOptions, protoDir, dataDir: folder, passphrase, torusToken }),
         threadsFor: (nodes, { bits }) => threadsFor(wanted(), nodes, bits),
         program,
         keeps: folder !== null,

@@ -1,4 +1,4 @@
-/** The lab's faults and breaks: when they begin and end, and what the host of the nodes has to know of them. */
+/** Manages the lab's faults and breakpoints: starts and ends them, and keeps the host up to date. */
 import { type Condition, isMessage, wordsOf } from '../../shared/formats/condition'
 import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf } from '../../shared/api/fault'
 import type { BreakView } from '../../shared/api/held-messages'
@@ -18,23 +18,23 @@ import {
 import type { HostClient } from './host-client'
 import type { LabModel } from './state/model'
 
-/** Seed of the chance in faults, until somebody names another one. */
+/** Seed for random faults, until the user sets another. */
 const FIRST_SEED = 1
-/** What faults do to messages is told this often at most, ms. */
-const TELL_EVERY_MS = 500
+/** Minimum interval between updates of the faults' message counts. */
+const PUBLISH_EVERY_MS = 500
 
 export class FaultController {
   readonly #model: LabModel
   readonly #host: HostClient
   readonly #schedule: FaultSchedule
-  #breaks = new Map<string, BreakView>()
-  #breakCount = 0
+  #breakpoints = new Map<string, BreakView>()
+  #breakpointCount = 0
   #seedNow = FIRST_SEED
-  /** What each fault did since it was set. */
+  /** How many messages each fault has affected since it was set. */
   readonly #touched = new Map<string, { messages: number; of: number }>()
-  #toldAtMs = 0
-  #toldStill = ''
-  /** What the host was told last, and that it is being told. */
+  #publishedAtMs = 0
+  #sentSuspended = ''
+  /** Resolves when the host has the latest update. */
   #sending: Promise<void> = Promise.resolve()
 
   /** `onDelayedStart` is called when a fault starts after waiting for a time or a condition. */
@@ -45,7 +45,7 @@ export class FaultController {
       clock: { deadline: timer },
       atMs: model.atMs,
       changed: () => {
-        this.#tell()
+        this.#publish()
         void this.send()
       },
       begin: (fault) => this.#act(fault, 'begin'),
@@ -56,7 +56,7 @@ export class FaultController {
         if (phase === 'began' && hasWaited) onDelayedStart(fault)
       }
     })
-    model.observe({ onHostBatch: (batch) => this.#absorbed(batch), onHealthCheck: (facts) => this.#look(facts) })
+    model.observe({ onHostBatch: (batch) => this.#onHostBatch(batch), onHealthCheck: (facts) => this.#check(facts) })
   }
 
   get seed(): number {
@@ -64,50 +64,50 @@ export class FaultController {
   }
 
   get breakViews(): BreakView[] {
-    return [...this.#breaks.values()]
+    return [...this.#breakpoints.values()]
   }
 
-  /** Sets faults off; resolves when the nodes suffer those that begin now. */
+  /** Schedules faults. Resolves once those that start now are in effect. */
   async set(order: FaultOrder): Promise<FaultView[]> {
     const views = await this.#schedule.set(order)
     await this.#sending
     this.#prune()
-    this.#lookNow()
+    this.#checkNow()
     return views
   }
 
-  /** Takes back what `which` accepts; resolves to how many when the nodes suffer them no more. */
+  /** Clears the faults that match `which`. Resolves to their number once they are no longer in effect. */
   async clear(which: (fault: FaultView) => boolean): Promise<number> {
     const count = await this.#schedule.clear(which)
     await this.#sending
     return count
   }
 
-  /** Starts all chance anew. */
+  /** Restarts all random choices from `seed`. */
   async setSeed(seed: number): Promise<void> {
     this.#seedNow = seed
     await this.send()
   }
 
   async setBreak(when: Condition, hold: boolean): Promise<BreakView> {
-    const name = `b${++this.#breakCount}`
+    const name = `b${++this.#breakpointCount}`
     const view: BreakView = { name, when, hold, state: 'armed', hitAtMs: null, text: null }
-    this.#putBreak(view)
+    this.#putBreakpoint(view)
     await this.send()
-    this.#lookNow()
-    return this.#breaks.get(name) ?? view
+    this.#checkNow()
+    return this.#breakpoints.get(name) ?? view
   }
 
-  /** Takes back a break, or all; resolves to how many there were. */
+  /** Clears one breakpoint, or all. Resolves to the number cleared. */
   async clearBreaks(name: string | undefined): Promise<number> {
-    const names = name === undefined ? [...this.#breaks.keys()] : this.#breaks.has(name) ? [name] : []
-    for (const one of names) this.#breaks.delete(one)
+    const names = name === undefined ? [...this.#breakpoints.keys()] : this.#breakpoints.has(name) ? [name] : []
+    for (const one of names) this.#breakpoints.delete(one)
     if (names.length > 0) this.#model.setBreaks(this.breakViews)
     await this.send()
     return names.length
   }
 
-  /** Tells a host that has just been started, or all of them. */
+  /** Sends the current faults and breakpoints to the host, if one is running. */
   send(): Promise<void> {
     this.#sending = this.#host.callIfUp('faults', this.request()).then(
       () => undefined,
@@ -116,36 +116,34 @@ export class FaultController {
     return this.#sending
   }
 
-  /** What a host has to know. */
+  /** The faults and breakpoints in the form that a host takes. */
   request(): FaultsRequest {
     const on = this.#schedule.views.filter(({ state, what }) => state === 'on' && (!isAct(what) || isSilent(what)))
     const faults = on.map(({ fault, what, flap }) => ({ fault, what, flap }))
-    return { faults, seed: this.#seedNow, watches: this.#watches(), still: this.#still() }
+    return { faults, seed: this.#seedNow, watches: this.#watches(), still: this.#suspendedTraces() }
   }
 
   get isEmpty(): boolean {
-    return this.#schedule.views.length === 0 && this.#breaks.size === 0 && this.#seedNow === FIRST_SEED
+    return this.#schedule.views.length === 0 && this.#breakpoints.size === 0 && this.#seedNow === FIRST_SEED
   }
 
-  /** Every node went down with its host. */
   hostEnded(): void {
     this.#prune()
   }
 
-  /** The ring that it was about is gone. */
+  /** Drops all faults and breakpoints, because their ring is gone. */
   reset(): void {
-    this.#breaks.clear()
+    this.#breakpoints.clear()
     this.#schedule.reset()
     this.#model.setBreaks([])
   }
 
-  /** No timer is left behind. */
   close(): void {
     this.#schedule.close()
   }
 
-  /** Requests whose messages are in hand with their deadlines standing still: nodes in other threads wait for them as well. */
-  #still(): number[] {
+  /** Requests whose messages are held with their deadlines suspended. Nodes in other threads must wait for them too. */
+  #suspendedTraces(): number[] {
     const { held } = this.#model
     return [...new Set(held.flatMap(({ frozen, trace }) => (frozen && trace?.kind === 'request' ? [trace.trace] : [])))]
   }
@@ -156,22 +154,22 @@ export class FaultController {
       if (when !== null && isMessage(when) && state === 'waiting' && startsAtMs === null)
         if (!found.some(({ name }) => name === group))
           found.push({ name: group, message: when, pauses: false, holds: true })
-    for (const { name, when, hold, state } of this.#breaks.values())
+    for (const { name, when, hold, state } of this.#breakpoints.values())
       if (isMessage(when) && state === 'armed') found.push({ name, message: when, pauses: true, holds: hold })
     return found
   }
 
-  /** Drops the nodes that do not suffer their faults, or not any more. */
+  /** Removes nodes from the faults that do not affect them, or no longer do. */
   #prune(): void {
     const { nodes } = this.#model
     this.#schedule.forget((id, fault) => isOver(fault, nodes.get(id)?.state))
   }
 
-  /** The list as everybody sees it, with what each fault did so far. */
-  #tell(): void {
+  /** Publishes the fault list, with each fault's message counts. */
+  #publish(): void {
     const { views } = this.#schedule
     for (const fault of this.#touched.keys()) if (!views.some((one) => one.fault === fault)) this.#touched.delete(fault)
-    this.#toldAtMs = this.#model.atMs()
+    this.#publishedAtMs = this.#model.atMs()
     this.#model.setFaults(
       views.map((view) => {
         const touched = this.#touched.get(view.fault)
@@ -185,13 +183,13 @@ export class FaultController {
       const before = this.#touched.get(fault) ?? { messages: 0, of: 0 }
       this.#touched.set(fault, { messages: before.messages + messages, of: before.of + of })
     }
-    if (touched.length > 0 && this.#model.atMs() - this.#toldAtMs >= TELL_EVERY_MS) this.#tell()
+    if (touched.length > 0 && this.#model.atMs() - this.#publishedAtMs >= PUBLISH_EVERY_MS) this.#publish()
   }
 
-  #absorbed({ nodes, removed, hits = [], touched = [], held }: HostBatch): void {
+  #onHostBatch({ nodes, removed, hits = [], touched = [], held }: HostBatch): void {
     this.#count(touched)
-    if (held !== undefined && String(this.#still()) !== this.#toldStill) {
-      this.#toldStill = String(this.#still())
+    if (held !== undefined && String(this.#suspendedTraces()) !== this.#sentSuspended) {
+      this.#sentSuspended = String(this.#suspendedTraces())
       void this.send()
     }
     if (nodes.length + removed.length > 0 && this.#schedule.views.length > 0) {
@@ -202,25 +200,25 @@ export class FaultController {
     for (const hit of hits) void this.#hit(hit)
   }
 
-  /** A message that somebody waited for is about to be sent, and waits in the tray if it is wanted there. */
+  /** Handles a watched message that is about to be sent. The host holds it if the watch says so. */
   async #hit({ name, from, to, method, atMs }: WatchHit): Promise<void> {
     if (this.#schedule.end(name)) return
     const text = `${shortId(from)} is about to send ${method} to ${shortId(to)}`
-    const found = this.#breaks.get(name)
-    if (found !== undefined) return this.#hitBreak(found, atMs, text)
+    const found = this.#breakpoints.get(name)
+    if (found !== undefined) return this.#hitBreakpoint(found, atMs, text)
     await this.#schedule.comeTrue(name)
     await this.#sending
-    // It goes on its way, and meets what it set off.
-    const mine = this.#model.held.filter(({ caughtBy }) => caughtBy === name)
-    if (mine.length > 0)
-      await this.#host.callIfUp('decide', { held: mine.map(({ held }) => held), decision: 'deliver', ms: 0 })
+    // Release the message, so that it meets the fault that it triggered.
+    const caught = this.#model.held.filter(({ caughtBy }) => caughtBy === name)
+    if (caught.length > 0)
+      await this.#host.callIfUp('decide', { held: caught.map(({ held }) => held), decision: 'deliver', ms: 0 })
   }
 
-  #hitBreak(view: BreakView, atMs: number, text: string): void {
+  #hitBreakpoint(view: BreakView, atMs: number, text: string): void {
     const model = this.#model
-    this.#putBreak({ ...view, state: 'hit', hitAtMs: atMs, text })
+    this.#putBreakpoint({ ...view, state: 'hit', hitAtMs: atMs, text })
     model.emit({ type: 'break', name: view.name, text, nodes: [] })
-    // The host stopped its clock at that moment, or is told now.
+    // For a message breakpoint the host has already paused its clock; otherwise this pauses it.
     if (!model.clock.paused) {
       const clock = { ...model.clock, paused: true }
       model.setClock(clock)
@@ -228,27 +226,27 @@ export class FaultController {
     }
   }
 
-  #look(facts: RingFacts): void {
+  #check(facts: RingFacts): void {
     this.#schedule.check(facts)
-    for (const view of this.#breaks.values())
+    for (const view of this.#breakpoints.values())
       if (view.state === 'armed' && holds(view.when, facts))
-        this.#hitBreak(view, this.#model.atMs(), wordsOf(view.when, shortId))
+        this.#hitBreakpoint(view, this.#model.atMs(), wordsOf(view.when, shortId))
   }
 
-  #lookNow(): void {
-    if (this.#schedule.views.some(({ state }) => state === 'waiting') || this.#breaks.size > 0)
-      this.#look(this.#model.facts())
+  #checkNow(): void {
+    if (this.#schedule.views.some(({ state }) => state === 'waiting') || this.#breakpoints.size > 0)
+      this.#check(this.#model.facts())
   }
 
-  #putBreak(view: BreakView): void {
-    this.#breaks.set(view.name, view)
+  #putBreakpoint(view: BreakView): void {
+    this.#breakpoints.set(view.name, view)
     this.#model.setBreaks(this.breakViews)
   }
 
-  /** Crashes and hangs nodes, or takes that back; of nodes that it does not suit, nothing is done. */
+  /** Crashes or hangs nodes, or undoes that. Skips nodes whose state does not allow it. */
   async #act(fault: Fault, phase: 'begin' | 'end'): Promise<void> {
     if (!isAct(fault)) return
-    // The others must not hear how its connections end.
+    // Update the fault table first, so that peers do not see the node's connections close.
     if (isSilent(fault)) await this.send()
     const model = this.#model
     const act = ACTS[fault.kind][phase]
@@ -274,7 +272,7 @@ function isAct(fault: Fault): fault is ActFault {
   return fault.kind === 'crash' || fault.kind === 'hang'
 }
 
-/** A crash of which only the table can keep the news from the others. */
+/** A crash that the fault table must hide from the other nodes. */
 const isSilent = (fault: ActFault): boolean => fault.kind === 'crash' && fault.silent === true
 
 const isDead = (state: NodeView['state']): boolean => DEAD_STATES.includes(state)
@@ -290,7 +288,7 @@ const ACTS = {
   Record<'begin' | 'end', { op: 'crash' | 'restart' | 'hang' | 'resume'; from: (state: NodeView['state']) => boolean }>
 >
 
-/** Whether a node is out of its fault by some other way: somebody restarted or resumed it. */
+/** Whether the node's fault has ended by other means: it was restarted or resumed. */
 function isOver(fault: FaultView, state: NodeView['state'] | undefined): boolean {
   if (state === undefined || fault.state !== 'on') return false
   if (fault.what.kind === 'hang') return state !== 'hung'

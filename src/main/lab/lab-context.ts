@@ -10,7 +10,7 @@ import { HostClient } from './host-client'
 import { inlineReader, type TextReader } from './import/reader'
 import type { StoppedRing } from './ring-plan'
 import type { ScenarioRecorder } from './scenario-recorder'
-import { forgetfulSettings, type SettingsFile } from './settings-file'
+import { inMemorySettings, type SettingsFile } from './settings-file'
 import { LabModel, type LabModelOptions } from './state/model'
 import { RequestTraces } from './state/request-trace'
 
@@ -47,7 +47,7 @@ export class LabContext {
   readonly #timers = new Set<NodeJS.Timeout>()
 
   constructor(options: LabOptions) {
-    this.settingsFile = options.settingsFile ?? forgetfulSettings()
+    this.settingsFile = options.settingsFile ?? inMemorySettings()
     this.reader = options.reader ?? inlineReader
     this.forker = options.forker ?? inlineReader
     this.scenarioDir = options.scenarioDir

@@ -6,7 +6,7 @@ import type { Lab } from './lab'
 import type { NodeView } from '../../shared/model'
 import { inlineLab, keysSettled, Listener, nodeOf, ok, send, settled } from './test/testing'
 
-// A machine that does other things beside may be slow; nothing here depends on how long it takes.
+// A busy computer may be slow; nothing here depends on timing.
 let lab: Lab
 afterEach(() => lab.close())
 
@@ -29,10 +29,10 @@ async function expectAllFound(from: string): Promise<void> {
   }
 }
 
-test('a lab is what a door needs', () => {
+test('a lab implements LabApi', () => {
   lab = inlineLab()
-  const door: LabApi = lab
-  expect(door).toBe(lab)
+  const api: LabApi = lab
+  expect(api).toBe(lab)
   const call: LabConnection['call'] = (command, request) => send(lab, command, request)
   expect(call).toBeTypeOf('function')
 })
@@ -58,7 +58,7 @@ test('a join moves exactly the keys of its range, and the ledger counts them', a
   await keysSettled(lab, 80)
   expect(state.nodes).toHaveLength(9)
 
-  // The giver drops its copies when the joiner has confirmed.
+  // The sender drops its copies once the joining node has confirmed.
   const { rows } = await vi.waitFor(async () => {
     const page = await ok(lab, 'key.list', { limit: 1000 })
     for (const row of page.rows) expect(row.holders).toEqual([row.owner])
@@ -117,13 +117,13 @@ test('a crash loses what only that node held, counted exactly; a restart comes b
   await settled(lab, 8)
   await expectAllFound(victim.id)
 
-  // A lost key that is written again is lost no more.
+  // A lost key that is written again no longer counts as lost.
   await ok(lab, 'key.put', { key: doomed[0]!, value: { encoding: 'utf8', data: 'again' } })
   await keysSettled(lab, 81 - keysLost)
   expect(lab.model.health.lostKeys).toBe(keysLost - 1)
 })
 
-test('a leave that reaches nobody to take the keys says so and stays, unless the keys may go as well', async () => {
+test('a leave that finds no node to take the keys says so and stays, unless the keys may be abandoned', async () => {
   await ringOf(2, 40)
   const [{ id: first }, { id: second }] = lab.model.live().sort((a, b) => b.keys - a.keys) as [NodeView, NodeView]
   const held = nodeOf(lab, first).keys
@@ -138,20 +138,20 @@ test('a leave that reaches nobody to take the keys says so and stays, unless the
   expect(gone).toMatchObject({ node: { state: 'left' }, keysHandedOver: nodeOf(lab, second).keys - (40 - held) })
   expect(gone.unfinished).toBeUndefined()
   await keysSettled(lab, 40)
-  // The last one has nobody to hand over to; whoever confirms that agrees to the loss.
+  // The last node has no peer to hand off to, so confirming accepts the loss.
   expect(await ok(lab, 'node.leave', { node: second, confirm: true })).toMatchObject({ node: { state: 'left' } })
   expect(lab.model.health).toMatchObject({ lostKeys: 40, lostBy: { left: 40 } })
 })
 
-test('a loss that somebody has acknowledged is said behind the present state of the ring, and a new one is news again', async () => {
+test("an acknowledged loss is listed after the ring's current state, and a new loss leads again", async () => {
   await ringOf(5, 60)
   const victims = [...lab.model.nodes.values()].sort((a, b) => b.keys - a.keys)
   const first = await ok(lab, 'node.crash', { node: victims[0]!.id })
   await settled(lab, 4)
   const { events } = lab.model.record.page(Infinity, 2000)
-  const told = events.filter((event) => event.type === 'health-changed').pop()
+  const reported = events.filter((event) => event.type === 'health-changed').pop()
   const cause = events.find((event) => event.type === 'keys-lost')!
-  expect(told).toMatchObject({ level: 'lost', nodes: [victims[0]!.id], cause: cause.seq })
+  expect(reported).toMatchObject({ level: 'lost', nodes: [victims[0]!.id], cause: cause.seq })
   expect(await ok(lab, 'losses.acknowledge', {})).toEqual({ lostKeys: first.keysLost })
   const left = 60 - first.keysLost
   expect(lab.model.health).toMatchObject({
@@ -174,7 +174,7 @@ test('a hung node is found by its silence, and comes back when it is resumed', a
   await expectAllFound(nodes[2]!)
 })
 
-test('put, get, delete and lookup tell the path that they took', async () => {
+test('put, get, delete and lookup report their path', async () => {
   const nodes = await ringOf(8, 0)
   const put = await ok(lab, 'key.put', { from: nodes[1]!, key: 'naïve', value: { encoding: 'base64', data: '/wA=' } })
   expect(put).toMatchObject({
@@ -186,8 +186,8 @@ test('put, get, delete and lookup tell the path that they took', async () => {
   })
   const got = await ok(lab, 'key.get', { from: nodes[2]!, key: 'naïve' })
   expect(got.value).toEqual({ encoding: 'base64', data: '/wA=', size: 2, expiresAt: null })
-  const looked = await ok(lab, 'key.lookup', { from: nodes[3]!, key: 'naïve' })
-  expect(looked).toMatchObject({
+  const lookup = await ok(lab, 'key.lookup', { from: nodes[3]!, key: 'naïve' })
+  expect(lookup).toMatchObject({
     owner: put.owner,
     target: put.target,
     predecessor: lab.model.truth.predecessorOf(put.owner!)
@@ -241,7 +241,7 @@ test('bulk keys are a task with progress, numbered on from what is there, and ca
   expect(ended.done).toBeLessThan(100_000)
 })
 
-test('reset forgets everything and tells the state anew', async () => {
+test('reset clears everything and sends a new state', async () => {
   await ringOf(5, 10)
   const listener = new Listener(lab)
   await ok(lab, 'lab.reset', { confirm: true })

@@ -1,4 +1,4 @@
-/** Nodes of the lab as people name them. */
+/** Resolves the node names and ids that users type. */
 import { type Id, idSpace, parseId } from '../../shared/ids'
 import type { LabSettings, NodeView } from '../../shared/model'
 import { machineNumber } from '../../shared/machines'
@@ -7,7 +7,7 @@ import { messageOf } from '../../shared/util/errors'
 import { DEAD_STATES } from '../host/protocol'
 import { LabFailure } from '../host/failure'
 
-/** The node that `text` names. Throws LabFailure when none or several match. */
+/** The node that `text` names. Throws LabFailure if none or several match. */
 export function findNode(nodes: ReadonlyMap<string, NodeView>, text: string): NodeView {
   const named = nodes.get(text)
   if (named !== undefined) return named
@@ -16,27 +16,27 @@ export function findNode(nodes: ReadonlyMap<string, NodeView>, text: string): No
   return found.node
 }
 
-/** The nodes that `text` names: all places of a machine (`m1`), or one node. Throws LabFailure when there are none. */
+/** The nodes that `text` names: one node, or all virtual nodes of a machine (`m1`). Throws LabFailure if none match. */
 export function findNodes(nodes: ReadonlyMap<string, NodeView>, text: string): NodeView[] {
   if (machineNumber(text) === null) return [findNode(nodes, text)]
-  const places = [...nodes.values()].filter(({ machine }) => machine === text)
-  if (places.length === 0) throw new LabFailure('not-found', `unknown machine: ${text}`)
-  return places
+  const virtualNodes = [...nodes.values()].filter(({ machine }) => machine === text)
+  if (virtualNodes.length === 0) throw new LabFailure('not-found', `unknown machine: ${text}`)
+  return virtualNodes
 }
 
-/** The node that `text` names, which must answer: not dead, not hung, not still starting. */
+/** The node that `text` names, which must be able to answer: not dead, hung or still starting. */
 export function findServingNode(nodes: ReadonlyMap<string, NodeView>, text: string): NodeView {
   const node = findNode(nodes, text)
   if (DEAD_STATES.includes(node.state) || node.state === 'hung' || node.state === 'starting') throw notIn(node, text)
   return node
 }
 
-/** `node is crashed: 4f2a`, for a command that does not fit the node's state. */
+/** `node is crashed: 4f2a`, for a command that the node's state does not allow. */
 export function notIn(node: NodeView, text: string): LabFailure {
   return new LabFailure('conflict', `node is ${node.state}: ${text}`)
 }
 
-/** An id as a person writes it, on the lab's circle. Throws LabFailure. */
+/** Parses an id that the user typed, in the lab's id space. Throws LabFailure. */
 export function readId({ bits }: Pick<LabSettings, 'bits'>, text: string): Id {
   try {
     return parseId(idSpace(bits), text)

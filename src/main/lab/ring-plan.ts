@@ -1,4 +1,4 @@
-/** A ring to be started: what restoring a snapshot takes over, and what it takes to put the ring before it back. */
+/** The plan of a ring to start, made from a snapshot to restore or from a stopped ring to bring back. */
 import { MAX_TTL_MS } from '../../shared/limits'
 import type { LatencyRule } from '../../shared/api/fault'
 import type { ClockView, LabSettings, LabState } from '../../shared/model'
@@ -13,7 +13,7 @@ export interface StoppedRing {
   records: SnapshotRecord[]
 }
 
-/** How large a ring is that waits, for all to see. */
+/** The size of a parked ring, as windows show it. */
 export function parkedSizeOf({ state: { health, keys, nodes } }: StoppedRing): LabState['aside'] {
   const down = nodes.reduce((sum, { state, kept = 0 }) => (DEAD_STATES.includes(state) ? sum + kept : sum), 0)
   return { nodes: health.live, keys, ...(down === 0 ? {} : { down }) }
@@ -24,14 +24,14 @@ export interface RingPlan {
   clock: ClockView
   latency: LatencyRule[]
   nodes: SnapshotNode[]
-  /** The keys to put, with the time that they have left. */
+  /** The keys to put, with their remaining TTLs. */
   entries: BulkEntry[]
 }
 
-/** Whether a node was up, and is to be started. */
+/** Whether a node was up, and so must be started. */
 export const isUp = (node: SnapshotNode): boolean => !DEAD_STATES.includes(node.state)
 
-/** The ring of a snapshot. Throws LabFailure for one that cannot be started. */
+/** Plans a snapshot's ring. Throws LabFailure if it cannot be started. */
 export function planOf(snapshot: Snapshot, nowMs: number): RingPlan {
   const { settings, clock, latency, nodes, keys } = snapshot
   if (keys.length > 0 && !nodes.some(isUp))
@@ -45,13 +45,13 @@ export function planOf(snapshot: Snapshot, nowMs: number): RingPlan {
   return { settings, clock: { rate: clock.rate, paused: false }, latency, nodes, entries: entriesOf(keys, nowMs) }
 }
 
-/** The living ring as it is. */
+/** Plans a copy of the live ring. */
 export function planOfLiving(state: LabState, records: SnapshotRecord[], nowMs: number): RingPlan {
   const { settings, clock, faults, nodes } = state
   return { settings, clock, latency: latencyOf(faults), nodes, entries: entriesOf(records, nowMs) }
 }
 
-/** Live keys with the time that they have left now. */
+/** The live keys, with their remaining TTLs at `nowMs`. */
 function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] {
   const alive = keys.filter((record) => !record.deleted && (record.expiresAt === null || record.expiresAt > nowMs))
   return alive.map(({ key, encoding, value, expiresAt }) => ({

@@ -1,4 +1,4 @@
-/** Starts rings: nodes, with what was wrong in their folders, and all of a ring that ran before. */
+/** Starts nodes, reports errors in their data folders, and rebuilds a ring from a plan. */
 import { type Id, shortId } from '../../shared/ids'
 import { delaysOf } from '../../shared/formats/snapshot'
 import { plural } from '../../shared/util/words'
@@ -11,17 +11,17 @@ import { machinesOf } from './virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
 import { portOf } from './state/snapshot-state'
 
-/** `troubles`: a sentence for each folder that could not be read. */
+/** `troubles` has one message for each folder that could not be read. */
 export interface Started {
   nodes: Id[]
   troubles?: string[]
 }
 
-/** Starts nodes. Those of `kept` whose folder cannot be used stay on the list, to be restarted when it can. */
+/** Starts nodes. A node of `saved` whose folder is unusable stays listed, so that it can be restarted later. */
 export async function startNodes(
   lab: LabContext,
   request: HostRequest<'start'>,
-  kept: readonly ManifestNode[] = []
+  saved: readonly ManifestNode[] = []
 ): Promise<Started> {
   const { nodes, troubles = [] } = await lab.host.call('start', request)
   const first = troubles.find(({ code }) => code !== undefined)
@@ -32,36 +32,36 @@ export async function startNodes(
     troubles.flatMap(({ folder }) => folder ?? [])
   )
   const dead = troubles.flatMap(({ node, code, text: reason }) => {
-    const known = code === undefined ? undefined : kept.find(({ id }) => id === node)
+    const known = code === undefined ? undefined : saved.find(({ id }) => id === node)
     return known === undefined ? [] : [{ ...known, state: 'failed' as const, reason, kept: keysIn.get(node)?.length }]
   })
   await recallSaved(lab, dead)
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
-  const sentences = troubles.map(({ node, text, code, folder }) => {
+  const messages = troubles.map(({ node, text, code, folder }) => {
     const what = `node ${shortId(node)}${code === undefined ? '' : ' is left out'}: ${text}`
     const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
-    const sentence = folder === undefined ? what : `${what}; ${missing(alone)}`
-    lab.model.emit({ type: 'error', text: sentence, nodes: [node] })
-    return sentence
+    const message = folder === undefined ? what : `${what}; ${missing(alone)}`
+    lab.model.emit({ type: 'error', text: message, nodes: [node] })
+    return message
   })
-  return { nodes, troubles: sentences }
+  return { nodes, troubles: messages }
 }
 
-/** How many keys are in a folder that is not used, and nowhere else; undefined where nobody can say. */
+/** Describes how many keys exist only in an unused folder. `keys` is undefined if that is unknown. */
 function missing(keys: number | undefined): string {
   if (keys === undefined) return 'how many keys are there alone cannot be said'
   if (keys === 0) return 'the other nodes have all its keys'
   return `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} there alone, and out of reach`
 }
 
-/** The live keys in folders of nodes that are not up; none is named where nobody can say. */
+/** The live keys in the folders of nodes that are down. Omits a folder whose keys are unknown. */
 export async function savedKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
   if (folders.length === 0) return new Map()
   const { keys } = await lab.host.call('kept', { folders: [...folders] })
   return new Map(folders.flatMap((folder, i) => (keys[i] == null ? [] : [[folder, keys[i]]])))
 }
 
-/** Puts nodes of an earlier run on the list that are not up. */
+/** Adds an earlier run's dead nodes to the node list. */
 export async function recallSaved(
   lab: LabContext,
   nodes: readonly (Pick<ManifestNode, 'id' | 'address' | 'port' | 'machine'> &
@@ -69,16 +69,16 @@ export async function recallSaved(
 ): Promise<void> {
   const atMs = lab.model.atMs()
   const times = { sinceMs: atMs, startedAtMs: atMs }
-  const dead = nodes.map(({ kept, ...node }): DeadNode => {
+  const dead = nodes.map(({ kept: saved, ...node }): DeadNode => {
     const pointers = { predecessor: node.id, successors: [], fingers: [] }
-    return { ...node, ...times, ...pointers, ...(kept === undefined ? {} : { kept }) }
+    return { ...node, ...times, ...pointers, ...(saved === undefined ? {} : { kept: saved }) }
   })
   if (dead.length > 0) await lab.host.call('recall', { nodes: dead })
 }
 
 /**
- * Brings a ring to where a plan has it: same ids, settings, latency and keys. Nodes and keys that are there already stay as they
- * are; the others get new servers, and new versions of their records.
+ * Makes the ring match a plan: same ids, settings, latency and keys. Existing nodes and keys stay as they are. Missing
+ * nodes get new servers, and missing records get new versions.
  */
 export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): Promise<Started> {
   const { model } = lab
@@ -109,7 +109,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
 export const sizeOf = ({ nodes, entries }: RingPlan): string =>
   `${plural(nodes.filter(isUp).length, 'node')}, ${plural(entries.length, 'key')}`
 
-/** Its times are those of this lab: it has been down since the ring started. */
+/** Uses this lab's time: the node counts as down since the ring started. */
 function deadNode(node: RingPlan['nodes'][number], atMs: number): DeadNode {
   const { id, address, state, predecessor, successors, fingers, machine } = node
   const pointers = { predecessor, successors, fingers }

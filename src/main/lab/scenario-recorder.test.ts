@@ -17,7 +17,7 @@ const held: HeldView = {
   ...{ frozen: true, caughtBy: null, deliverAtMs: null }
 }
 
-test('what is done to some faults and messages is written down as that, and reads back as a scenario', () => {
+test('commands on selected faults and messages are recorded as such, and read back as a scenario', () => {
   const recorder = new ScenarioRecorder(0, SETTINGS, [A, B])
   const seen = { faults: [view, { ...view, fault: 'f2', what: { ...cut, from: B, to: A } }], held: [held] }
   const waits = { faults: [cut], when: { ring: 'ideal' as const } }

@@ -1,4 +1,4 @@
-/** Writes down what somebody does by hand, as the steps of a scenario. */
+/** Records the user's commands as the steps of a scenario. */
 import type { Accepted, CommandName } from '../../shared/api/contract'
 import type { Id } from '../../shared/ids'
 import type { FaultView } from '../../shared/api/fault'
@@ -7,11 +7,11 @@ import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { virtualNodeCount } from './virtual-nodes'
 
 type Step = Partial<ScenarioStep>
-/** What commands name that is gone when they are done. */
+/** State that a command refers to and that is gone once it has run. */
 type Seen = Pick<LabState, 'faults' | 'held'>
 type Writers = { [C in CommandName]?: (request: Accepted<C>, seen: Seen) => Step | Step[] | null }
 
-/** Steps of one recording, at most. */
+/** Maximum number of steps in a recorded scenario. */
 const MAX_STEPS = 500
 
 export class ScenarioRecorder {
@@ -26,26 +26,26 @@ export class ScenarioRecorder {
     this.#nodes = nodes
   }
 
-  /** The steps that a command stands for, which is about to be done. */
+  /** The steps for a command. Call it before the command runs. */
   stepsOf<C extends CommandName>(command: C, request: Accepted<C>, seen: Seen): readonly Step[] {
     const write = WRITERS[command] as ((request: Accepted<C>, seen: Seen) => Step | Step[] | null) | undefined
     const steps = write?.(request, seen) ?? []
     return Array.isArray(steps) ? steps : [steps]
   }
 
-  /** Takes in what was done. */
+  /** Appends the steps of a command that succeeded. */
   add(steps: readonly Step[], nowMs: number): void {
     const at = Math.round(nowMs - this.#startMs)
     for (const step of steps) if (this.#steps.length < MAX_STEPS) this.#steps.push({ at, ...step })
   }
 
-  /** A fault began that had waited for its moment: in the file it comes when it came. */
+  /** Records a delayed or conditional fault at the time when it actually started. */
   began({ what, flap, sinceMs, endsAtMs }: FaultView, nowMs: number): void {
     const forMs = endsAtMs === null ? {} : { forMs: endsAtMs - (sinceMs ?? nowMs) }
     this.add([{ faults: [what], ...forMs, ...(flap === null ? {} : { flap }) }], nowMs)
   }
 
-  /** The file, which expects in the end that the ring is as it should be. */
+  /** The scenario file. Its last step expects an ideal ring. */
   text(): string {
     const { bits, successors, stabilizeIntervalMs, replicas = 1 } = this.#settings
     const scenario: Partial<Scenario> = {
@@ -61,8 +61,8 @@ export class ScenarioRecorder {
 const WRITERS: Writers = {
   'node.add': ({ id }) => ({ add: id === undefined ? 1 : [id] }),
   'node.addMany': (machines) => {
-    const places = virtualNodeCount(machines)
-    return { add: machines.count, ...(places === 1 ? {} : { places }) }
+    const virtualNodes = virtualNodeCount(machines)
+    return { add: machines.count, ...(virtualNodes === 1 ? {} : { places: virtualNodes }) }
   },
   'node.crash': ({ node }) => ({ crash: node }),
   'node.leave': ({ node }) => ({ leave: node }),
@@ -71,14 +71,14 @@ const WRITERS: Writers = {
   'node.resume': ({ node }) => ({ resume: node }),
   'node.order': ({ node, order }) => ({ order: { nodes: node, order } }),
   'node.bulk': ({ act, nodes }) => (act === 'cut' ? { preset: { preset: 'split-brain', nodes } } : { [act]: nodes }),
-  // A scenario writes texts.
+  // Scenarios can only write text values.
   'key.put': ({ key, value, ttlSeconds }) =>
     value.encoding !== 'utf8'
       ? null
       : { put: { [key]: value.data }, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) },
   'key.delete': ({ key }) => ({ delete: [key] }),
   'key.generate': ({ count }) => ({ generate: count }),
-  // Those that wait for their moment are written down when it has come.
+  // Delayed and conditional faults are recorded when they start (`began`).
   'fault.set': ({ faults, forMs, flap, when, afterMs }) =>
     when !== undefined || afterMs !== undefined ? null : { faults, ...timingOf(forMs, flap) },
   'fault.preset': ({ preset, nodes, others, forMs, flap, when, afterMs }) =>
@@ -98,7 +98,7 @@ const WRITERS: Writers = {
   'held.decide': ({ decision, held, ms }, seen) => {
     const order = { decision, ...(ms === undefined ? {} : { ms }) }
     if (held === undefined) return { held: order }
-    // One after the other: that is their order.
+    // One step per message preserves their order.
     return held.flatMap((name) => {
       const { method, from, to, isAnswer } = seen.held.find((one) => one.held === name) ?? {}
       if (method === undefined) return []

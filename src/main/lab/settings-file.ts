@@ -1,4 +1,7 @@
-/** Keeps the settings between runs: one JSON file, replaced as a whole, validated when it is read. People edit it: comments and a last comma are taken. */
+/**
+ * Saves the settings between runs in one JSON file, which is replaced whole and validated on reading. Users edit it, so
+ * comments and trailing commas are accepted.
+ */
 import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -19,89 +22,89 @@ const FILE = 'settings.json'
 const FORMAT = 'torus-lab-settings'
 const VERSION = 1
 
-/** What is missing in the file is as in a new lab, so that a later version may add to it. */
+/** Missing fields take their defaults, so that a later version can add fields. */
 const fileSchema = z.object({
   format: z.literal(FORMAT),
   version: z.literal(VERSION),
   ...z.object(settingsFields).partial().shape
 })
 
-/** Where the lab keeps its settings. */
+/** The lab's settings store. */
 export interface SettingsFile {
   view(): SettingsView
-  /** Keeps them first, and only then holds them to be true. Throws LabFailure. */
+  /** Writes the settings first, and applies them only if that succeeds. Throws LabFailure. */
   keep(settings: SavedSettings): void
 }
 
-/** Settings that end with the lab. */
-export function forgetfulSettings(): SettingsFile {
+/** Settings that are not saved between runs. */
+export function inMemorySettings(): SettingsFile {
   return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, null, null)
 }
 
-/** The settings of a folder. What cannot be understood in their place is set aside, and the view says so. */
+/** Opens a folder's settings. An unreadable file is quarantined, and the view reports that. */
 export function openSettings(folder: string): SettingsFile {
   const file = join(folder, FILE)
   try {
     return new JsonSettingsFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : parkRing(file, messageOf(cause)))
+    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : quarantine(file, messageOf(cause)))
   }
 }
 
-/** The same settings with another number of copies, until somebody chooses one: the file goes on saying what it said. */
+/** Overrides the replication factor, without changing it in the file, until the user chooses another. */
 export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
-  let isSaid = true
+  let isOverridden = true
   return {
     view: () => {
       const view = inner.view()
-      return isSaid ? { ...view, kept: { ...view.kept, replicas: copies } } : view
+      return isOverridden ? { ...view, kept: { ...view.kept, replicas: copies } } : view
     },
     keep: (settings) => {
-      isSaid &&= settings.replicas === copies
-      inner.keep(isSaid ? { ...settings, replicas: inner.view().kept.replicas } : settings)
+      isOverridden &&= settings.replicas === copies
+      inner.keep(isOverridden ? { ...settings, replicas: inner.view().kept.replicas } : settings)
     }
   }
 }
 
 class JsonSettingsFile implements SettingsFile {
-  #kept: SavedSettings
+  #saved: SavedSettings
   readonly #file: string | null
   #problem: string | null
 
-  constructor(kept: SavedSettings, file: string | null, problem: string | null) {
-    this.#kept = kept
+  constructor(saved: SavedSettings, file: string | null, problem: string | null) {
+    this.#saved = saved
     this.#file = file
     this.#problem = problem
   }
 
   view(): SettingsView {
-    const kept = this.#kept
+    const saved = this.#saved
     const file = this.#file
     const problem = this.#problem
-    return { kept, defaults: DEFAULT_SAVED_SETTINGS, file, problem }
+    return { kept: saved, defaults: DEFAULT_SAVED_SETTINGS, file, problem }
   }
 
   keep(settings: SavedSettings): void {
     if (this.#file !== null) write(this.#file, { format: FORMAT, version: VERSION, ...settings })
-    this.#kept = settings
+    this.#saved = settings
     this.#problem = null
   }
 }
 
 function parse(text: string): SavedSettings {
   const { format: _format, version: _version, ...found } = readBySchema(fileSchema, text)
-  const said = Object.entries(found).filter(([, value]) => value !== undefined)
-  return { ...DEFAULT_SAVED_SETTINGS, ...Object.fromEntries(said) }
+  const present = Object.entries(found).filter(([, value]) => value !== undefined)
+  return { ...DEFAULT_SAVED_SETTINGS, ...Object.fromEntries(present) }
 }
 
-/** Moves a bad file out of the way without losing it; says where it is now. */
-function parkRing(file: string, reason: string): string {
-  let place = file.replace(/\.json$/, '.bad.json')
-  for (let i = 2; existsSync(place); i++) place = file.replace(/\.json$/, `.bad-${i}.json`)
+/** Renames a bad file instead of deleting it. Returns a message with its new path. */
+function quarantine(file: string, reason: string): string {
+  let target = file.replace(/\.json$/, '.bad.json')
+  for (let i = 2; existsSync(target); i++) target = file.replace(/\.json$/, `.bad-${i}.json`)
   try {
-    renameSync(file, place)
-    return `settings file set aside as ${place}: ${reason}`
+    renameSync(file, target)
+    return `settings file set aside as ${target}: ${reason}`
   } catch (cause) {
     return `settings file not understood: ${reason}; and not set aside: ${messageOf(cause)}`
   }

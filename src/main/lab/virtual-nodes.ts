@@ -1,4 +1,4 @@
-/** Machines that are about to come: how many places each has, and where these go. */
+/** Plans new machines: how many virtual nodes each gets, and their positions on the ring. */
 import { type Id, idSpace } from '../../shared/ids'
 import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
@@ -6,37 +6,38 @@ import type { HostRequest } from '../host/protocol'
 import { SecureRandom } from '../host/secure-random'
 import type { LabModel } from './state/model'
 
-/** So many machines, each with so many places for each unit of weight. */
+/** `count` machines, each with `places` virtual nodes per unit of `weight`. */
 export interface NewMachines {
   count: number
   places: number
   weight: number
 }
 
-/** Places of one machine; a small one has one all the same. */
-export const virtualNodeCount = ({ places, weight }: NewMachines): number => Math.max(1, Math.round(places * weight))
+/** Virtual nodes per machine, at least one. */
+export const virtualNodeCount = ({ places: virtualNodes, weight }: NewMachines): number =>
+  Math.max(1, Math.round(virtualNodes * weight))
 
-/** How many nodes that makes. */
+/** The total number of nodes. */
 export const nodesOf = (machines: NewMachines): number => machines.count * virtualNodeCount(machines)
 
-/** `3 nodes`, or `3 machines with 4 places each`. */
+/** `3 nodes`, or `3 machines with 4 virtual nodes each`. */
 export function machineWords(machines: NewMachines): string {
-  const places = virtualNodeCount(machines)
-  return places === 1
+  const virtualNodes = virtualNodeCount(machines)
+  return virtualNodes === 1
     ? plural(machines.count, 'node')
-    : `${plural(machines.count, 'machine')} with ${places} places${machines.count === 1 ? '' : ' each'}`
+    : `${plural(machines.count, 'machine')} with ${virtualNodes} places${machines.count === 1 ? '' : ' each'}`
 }
 
 /**
- * What the host is asked for. Nodes of machines with one place are like any others, and stand where their hash puts them. `ids`
- * are for the first places, one of each machine after the other.
+ * Builds the host's start request. A machine with one virtual node is an ordinary node, positioned by its hash. `ids`
+ * are assigned to the first virtual nodes, round-robin across the machines.
  */
 export function startOf(model: LabModel, machines: NewMachines, ids: readonly Id[] = []): HostRequest<'start'> {
   const { settings, nodes } = model
-  const places = virtualNodeCount(machines)
-  if (places === 1) return { count: machines.count, ids: [...ids] }
+  const virtualNodes = virtualNodeCount(machines)
+  if (virtualNodes === 1) return { count: machines.count, ids: [...ids] }
   const there = [...nodes.values()]
-  const names = newMachines(Object.values(machinesOf(there)), machines.count, places)
+  const names = newMachines(Object.values(machinesOf(there)), machines.count, virtualNodes)
   const chosen = ids.map((id, i): VirtualNode => ({ id, machine: names[i] }))
   const random = new SecureRandom()
   const drawn = drawVirtualNodes(names.slice(ids.length), [...there, ...chosen], {
@@ -48,7 +49,7 @@ export function startOf(model: LabModel, machines: NewMachines, ids: readonly Id
   return { count: all.length, ids: all.map(({ id }) => id), machines: machinesOf(all) }
 }
 
-/** Which machine each node is a place of, by its id. */
+/** Maps each virtual node's id to its machine. */
 export function machinesOf(nodes: readonly VirtualNode[]): Record<Id, string> {
   return Object.fromEntries(nodes.flatMap(({ id, machine }) => (machine === undefined ? [] : [[id, machine]])))
 }

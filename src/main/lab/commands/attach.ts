@@ -1,4 +1,4 @@
-/** The command that shows the ring of other processes. */
+/** The command that attaches the lab to a ring of other processes. */
 import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
 import { readCertificate } from '../../rpc/security/certificate-folder'
@@ -7,10 +7,10 @@ import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 
-/** One name for this machine: nodes compare addresses as text. */
+/** Matches host:port. `localhost` is rewritten to 127.0.0.1 first, because nodes compare addresses as strings. */
 const ADDRESS = /^(?:\[[0-9a-f:.]+\]|[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?):\d{1,5}$/
 
-/** Throws LabFailure that names the folder. */
+/** Throws a LabFailure that names the folder. */
 function certificateIn(folder: string): TlsMaterial {
   try {
     return readCertificate(folder)

@@ -1,4 +1,4 @@
-/** Commands on several nodes at once: all of them, or none. */
+/** Commands on several nodes at once. If one node is in the wrong state, the whole command is refused. */
 import type { BulkAct, BulkResponses } from '../../../shared/api/bulk'
 import { type FaultView, presetFaults } from '../../../shared/api/fault'
 import type { NodeState, NodeView } from '../../../shared/model'
@@ -9,9 +9,9 @@ import type { CommandTable } from './types'
 import type { LabContext } from '../lab-context'
 import { findNodes, notIn } from '../node-lookup'
 
-/** States in which a node suits an act. */
+/** The node states in which each action is allowed. */
 const UP: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung']
-const SUITS: Record<BulkAct, readonly NodeState[]> = {
+const ALLOWED_STATES: Record<BulkAct, readonly NodeState[]> = {
   crash: UP,
   hang: ['joining', 'running'],
   leave: ['running'],
@@ -25,35 +25,35 @@ type Outcome = BulkResponses['node.bulk']
 export function bulkCommandsOf(lab: LabContext): Pick<CommandTable, 'node.bulk' | 'node.stake'> {
   const { model } = lab
 
-  /** Every node that is meant, once. Throws LabFailure that names one that does not suit. */
-  const meant = (act: BulkAct, names: readonly string[]): NodeView[] => {
+  /** Resolves names to distinct nodes. Throws a LabFailure that names a node in the wrong state. */
+  const resolve = (act: BulkAct, names: readonly string[]): NodeView[] => {
     const nodes = new Map<string, NodeView>()
     for (const text of names) {
       const named = findNodes(model.nodes, text)
-      // Of a machine some places may be down already.
-      const suit = named.filter(({ state }) => SUITS[act].includes(state))
-      if (suit.length === 0) throw notIn(named[0] as NodeView, text)
-      for (const node of suit) nodes.set(node.id, node)
+      // Some of a machine's virtual nodes may already be down.
+      const eligible = named.filter(({ state }) => ALLOWED_STATES[act].includes(state))
+      if (eligible.length === 0) throw notIn(named[0] as NodeView, text)
+      for (const node of eligible) nodes.set(node.id, node)
     }
     return [...nodes.values()]
   }
 
-  const stake = async (act: BulkAct, nodes: readonly NodeView[]) => {
+  const atRisk = async (act: BulkAct, nodes: readonly NodeView[]) => {
     const gone = new Set(nodes.map(({ id }) => id))
     const takes = act === 'crash' || act === 'hang' || act === 'leave'
     const last = takes && model.live().length > 0 && model.live().every(({ id }) => gone.has(id))
-    // Whoever leaves in order hands its keys to those that stay.
-    const asks = act === 'crash' || act === 'hang' || act === 'cut' || last
-    const { keys } = asks ? await lab.host.call('stake', { nodes: [...gone] }) : { keys: 0 }
-    return { keys, last, sentence: sentenceOf(act, nodes.length, keys, last) }
+    // A node that leaves gracefully hands its keys to the remaining nodes.
+    const risksKeys = act === 'crash' || act === 'hang' || act === 'cut' || last
+    const { keys } = risksKeys ? await lab.host.call('stake', { nodes: [...gone] }) : { keys: 0 }
+    return { keys, last, sentence: summaryOf(act, nodes.length, keys, last) }
   }
 
   return {
-    'node.stake': ({ act, nodes }) => stake(act, meant(act, nodes)),
+    'node.stake': ({ act, nodes }) => atRisk(act, resolve(act, nodes)),
     'node.bulk': async ({ act, nodes: names, confirm }) => {
-      const nodes = meant(act, names)
+      const nodes = resolve(act, names)
       if (!confirm) {
-        const { keys, last, sentence } = await stake(act, nodes)
+        const { keys, last, sentence } = await atRisk(act, nodes)
         if (keys > 0 || last) throw new LabFailure('confirm', sentence)
       }
       const ids = nodes.map(({ id }) => id)
@@ -72,7 +72,7 @@ async function run(lab: LabContext, act: BulkAct, ids: string[]): Promise<Outcom
     case 'hang':
       return allDone(ids, await lab.faults.set({ faults: [{ kind: 'hang', nodes: ids }], title }))
     case 'cut':
-      // Among themselves they talk as before.
+      // The selected nodes can still reach each other.
       return allDone(ids, await lab.faults.set({ faults: presetFaults('split-brain', ids, othersOf(lab, ids)), title }))
     case 'leave': {
       const outcome = allDone([])
@@ -99,7 +99,7 @@ const allDone = (done: string[], faults: readonly FaultView[] = []): Outcome => 
 const othersOf = (lab: LabContext, ids: readonly string[]): string[] =>
   [...lab.model.nodes.keys()].filter((id) => !ids.includes(id))
 
-/** Does something to one node and writes down how that went. */
+/** Runs an action on one node and adds the result to `outcome`. */
 async function note(outcome: Outcome, node: string, act: () => Promise<unknown>): Promise<void> {
   try {
     const keys = await act()
@@ -111,8 +111,8 @@ async function note(outcome: Outcome, node: string, act: () => Promise<unknown>)
 }
 
 /**
- * Who leaves with whom, one after the other against the ring: so each hands over to a node that stays. The places of a machine
- * go at the same time, unless nobody would be left to take over.
+ * Groups the leaving nodes and orders the groups counterclockwise, so that each hands off to a node that stays. A
+ * machine's virtual nodes leave together, unless no node would remain to take over.
  */
 function leavers(lab: LabContext, ids: readonly string[]): string[][] {
   const isEnd = lab.model.live().every(({ id }) => ids.includes(id))
@@ -124,7 +124,7 @@ function leavers(lab: LabContext, ids: readonly string[]): string[][] {
   return [...groups.values()]
 }
 
-/** Resolves to the number of keys that others took over. */
+/** Resolves to the number of keys handed off. */
 async function leave(lab: LabContext, node: string, together: string[]): Promise<number> {
   const abandonKeys = lab.model.live().every(({ id }) => id === node)
   const { unfinished, keysHandedOver } = await lab.host.call('leave', { node, abandonKeys, together })
@@ -132,7 +132,7 @@ async function leave(lab: LabContext, node: string, together: string[]): Promise
   return keysHandedOver
 }
 
-function sentenceOf(act: BulkAct, count: number, keys: number, last: boolean): string {
+function summaryOf(act: BulkAct, count: number, keys: number, last: boolean): string {
   const what = `${act} ${plural(count, 'node')}`
   const all = last ? `${what}, the last live ones` : what
   const fate = act === 'hang' || act === 'cut' ? 'out of reach' : 'lost'

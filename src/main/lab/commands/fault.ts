@@ -1,4 +1,4 @@
-/** Commands on faults, on messages in hand, and on breaks. */
+/** Commands on faults, held messages and breakpoints. */
 import type { Accepted } from '../../../shared/api/contract'
 import { conditionError, renamed, wordsOf } from '../../../shared/formats/condition'
 import {
@@ -25,7 +25,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
   const { model } = lab
   const idOf = (text: string): string => findNode(model.nodes, text).id
 
-  /** Sets faults off that name nodes as people do; nothing has changed when it throws. */
+  /** Sets faults whose nodes are named as the user typed them. Changes nothing if it throws. */
   const set = (action: string, faults: readonly Fault[], order: Omit<FaultOrder, 'faults'>) => {
     const { when } = order
     const ready: FaultOrder = {
@@ -43,7 +43,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     'fault.preset': ({ preset, nodes, others, flap, ...order }) => {
       const here = [...new Set(nodes.map(idOf))]
       const named = others?.map(idOf)
-      // Two sides are lists of nodes: who joins later belongs to neither.
+      // Both sides are fixed lists, so a node that joins later belongs to neither.
       const rest = [...model.nodes.keys()].filter((id) => !here.includes(id))
       const there = named ?? (preset === 'split-brain' ? rest : null)
       if (there !== null && there.length === 0) throw new LabFailure('conflict', `no node on the other side: ${preset}`)
@@ -81,8 +81,8 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     'held.decide': (request) => decide(lab, request),
     'break.set': ({ when, hold }) => {
       const condition = renamed(when, idOf)
-      const flaw = conditionError(condition)
-      if (flaw !== null) throw new LabFailure('invalid', flaw)
+      const error = conditionError(condition)
+      if (error !== null) throw new LabFailure('invalid', error)
       const text = `break when ${wordsOf(condition, shortId)}`
       return lab.act('break.set', text, [], async () => ({ break: await lab.faults.setBreak(condition, hold) }))
     },
@@ -105,15 +105,15 @@ function decide(lab: LabContext, { held, decision, ms }: Accepted<'held.decide'>
 }
 
 function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {
-  const flaw = faultsError(faults, when)
-  if (flaw !== null) throw new LabFailure('invalid', flaw)
+  const error = faultsError(faults, when)
+  if (error !== null) throw new LabFailure('invalid', error)
   const steady = flap === undefined || flap === null ? undefined : faults.find(({ kind }) => STEADY.has(kind))
   if (steady !== undefined) throw new LabFailure('invalid', `fault cannot flap: ${steady.kind}`)
   const total = lab.model.faults.length + faults.length
   if (total > MAX_FAULTS) throw new LabFailure('conflict', `too many faults: ${total} (limit ${MAX_FAULTS})`)
 }
 
-/** What cannot go on and off by itself. */
+/** Faults that cannot flap. */
 const STEADY: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'hang', 'hold', 'clock'])
 
 function startWords({ when, afterMs, forMs }: FaultOrder): string {
@@ -122,7 +122,7 @@ function startWords({ when, afterMs, forMs }: FaultOrder): string {
   return `${start}${after}${forMs === undefined ? '' : ` for ${forMs} ms`}`
 }
 
-/** Short for a steady delay; 0 takes it back. */
+/** Shorthand for a constant delay fault; 0 clears it. */
 async function setLatency(
   lab: LabContext,
   { from, to, ms }: Accepted<'latency.set'>,

@@ -1,4 +1,4 @@
-/** Takes nodes that are down off the list, one or all. */
+/** Commands that remove one dead node, or all of them, from the node list. */
 import { type Id, shortId } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import { DEAD_STATES } from '../../host/protocol'

@@ -1,4 +1,4 @@
-/** Commands on forks: a moment run on in the simulator, or as the living ring. */
+/** Commands that continue from a recorded moment: in the simulator (a fork), or as the live ring. */
 import type { Accepted } from '../../../shared/api/contract'
 import { renamedFault } from '../../../shared/api/fault'
 import { type ForkResult, isForkable } from '../../../shared/api/fork'
@@ -22,7 +22,7 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
       const source = sourceOf(lab, of)
       const { state } = momentAt(source, atMs)
       const records = await recordsAt(source, atMs)
-      // Lives go on from then: what had ten seconds left at the moment has ten seconds left now.
+      // TTLs resume from that moment: a key that had ten seconds left then has ten seconds left now.
       const plan = planOfLiving(state, records, state.startedAt + atMs)
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
       return lab.exclusive.run('starting from a moment', () => replaceRing(lab, { ...plan, settings }))
@@ -38,15 +38,15 @@ async function runFork(
   const source = sourceOf(lab, of)
   const { state } = momentAt(source, atMs)
   const known = new Map(state.nodes.map((node) => [node.id, node]))
-  const stranger = acts.find((act) => act.do !== 'join' && !known.has(act.node))
-  if (stranger !== undefined) throw new LabFailure('not-found', `unknown node: ${stranger.node}`)
+  const unknown = acts.find((act) => act.do !== 'join' && !known.has(act.node))
+  if (unknown !== undefined) throw new LabFailure('not-found', `unknown node: ${unknown.node}`)
   const wrong = acts.find(({ node }) => node.length * 4 < state.settings.bits)
   if (wrong !== undefined) throw new LabFailure('invalid', `not an id of ${state.settings.bits} bits: ${wrong.node}`)
   const unfit = faults.find((fault) => !isForkable(fault))
   if (unfit !== undefined) throw new LabFailure('invalid', `fault is none of a fork: ${unfit.kind}`)
   const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
   const happened = again
-    ? actsIn(source.record.batches(state.atMs, atMs + forMs, MAX_RECORD_BATCHES), state.seq, atMs).slice(
+    ? actsIn(source.recording.batches(state.atMs, atMs + forMs, MAX_RECORD_BATCHES), state.seq, atMs).slice(
         0,
         MAX_FORK_ACTS * 8
       )

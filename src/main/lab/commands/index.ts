@@ -1,4 +1,4 @@
-/** The commands of the contract, one function each. */
+/** The command table: one function for each command of the contract. */
 import { attachCommandsOf } from './attach'
 import { bulkCommandsOf } from './bulk'
 import type { CommandTable } from './types'
@@ -13,21 +13,21 @@ import { lessonCommands } from './lesson'
 import { lossCommands } from './loss'
 import { nodeCommands } from './node'
 import { orderCommands } from './order'
-import { recordCommands } from './recording'
+import { recordingCommands } from './recording'
 import { ringCommands } from './ring'
 import { scenarioCommandsOf } from './scenario'
 import { settingsCommands } from './settings'
 import { snapshotCommands } from './snapshot'
 
-/** Every command, over one lab. */
-export function commandTable(lab: LabContext, own: LabClient): CommandTable {
+/** Binds every command to one lab. */
+export function commandTable(lab: LabContext, client: LabClient): CommandTable {
   return {
     ...ringCommands(lab),
     ...faultCommandsOf(lab),
     ...bulkCommandsOf(lab),
     ...attachCommandsOf(lab),
     ...loadCommandsOf(lab),
-    ...scenarioCommandsOf(lab, own),
+    ...scenarioCommandsOf(lab, client),
     ...nodeCommands(lab),
     ...orderCommands(lab),
     ...forgetCommands(lab),
@@ -35,7 +35,7 @@ export function commandTable(lab: LabContext, own: LabClient): CommandTable {
     ...lossCommands(lab),
     ...snapshotCommands(lab),
     ...settingsCommands(lab),
-    ...recordCommands(lab),
+    ...recordingCommands(lab),
     ...forkCommands(lab),
     ...lessonCommands()
   }

@@ -1,4 +1,4 @@
-/** Commands on keys, and the tasks that put many of them. */
+/** Commands on keys, and the tasks that write keys in bulk. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import { idSpace } from '../../../shared/ids'
 import { MAX_BULK_KEYS, MAX_KEY_BYTES } from '../../../shared/limits'
@@ -16,7 +16,7 @@ import { pastOf, sourceOf } from '../history/moments'
 import { findNode, findServingNode, readId } from '../node-lookup'
 import { cancelLabTask, newTask } from '../tasks'
 
-/** Longest number behind the prefix of a generated key. */
+/** Maximum number of digits after the prefix of a generated key. */
 const NUMBER_DIGITS = 12
 
 type UserRequest = Omit<HostRequest<'request'>, 'from' | 'trace'>
@@ -29,21 +29,21 @@ export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
     'key.put': async ({ from, key, value, ttlSeconds, consistency = usual().writes }) => {
       bytesOf(value)
       const ttlMs = ttlSeconds === undefined ? 0 : Math.max(1, Math.round(ttlSeconds * 1000))
-      return (await ask(lab, 'key.put', from, { op: 'put', key, id: null, value, ttlMs, consistency })).lookup
+      return (await runRequest(lab, 'key.put', from, { op: 'put', key, id: null, value, ttlMs, consistency })).lookup
     },
     'key.get': async ({ from, key, consistency = usual().reads }) => {
-      const { lookup, value } = await ask(lab, 'key.get', from, { op: 'get', key, ...NOTHING, consistency })
+      const { lookup, value } = await runRequest(lab, 'key.get', from, { op: 'get', key, ...NOTHING, consistency })
       return { ...lookup, value }
     },
     'key.delete': async ({ from, key, consistency = usual().writes }) => {
-      return (await ask(lab, 'key.delete', from, { op: 'delete', key, ...NOTHING, consistency })).lookup
+      return (await runRequest(lab, 'key.delete', from, { op: 'delete', key, ...NOTHING, consistency })).lookup
     },
     'key.lookup': async ({ from, key, id }) => {
       if ((key === undefined) === (id === undefined))
         throw new LabFailure('invalid', `lookup needs a key or an id${key === undefined ? '' : ', not both'}`)
       const target = id === undefined ? null : readId(lab.model.settings, id)
       const request = { op: 'lookup', key: key ?? null, ...NOTHING, id: target } as const
-      return (await ask(lab, 'key.lookup', from, request)).lookup
+      return (await runRequest(lab, 'key.lookup', from, request)).lookup
     },
     'key.list': (request) => listKeys(lab, request),
     'key.history': ({ key, atMs, limit, of }) => {
@@ -62,12 +62,12 @@ export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
     'key.import': async ({ format, text, from }) => {
       originOf(lab, from)
       const { entries, notes } = await lab.reader.read('entries', { format, text })
-      // The node may have gone meanwhile.
+      // The node may have gone down while the text was parsed.
       const start = originOf(lab, from)
       const title = `Import ${plural(entries.length, 'key')}`
       return { task: startBulk(lab, title, start, { kind: 'entries', entries }, entries.length).task, notes }
     },
-    'key.stake': (request) => stakeOf(lab, request),
+    'key.stake': (request) => keysAtRisk(lab, request),
     'task.cancel': async ({ task }) => {
       const view = model.tasks.find((one) => one.task === task)
       if (view === undefined) throw new LabFailure('not-found', `unknown task: ${task}`)
@@ -77,7 +77,7 @@ export function keyCommands(lab: LabContext): Commands<'key' | 'task'> {
   }
 }
 
-/** The node that a request starts from; null for any. */
+/** The node at which a request starts; null for any. */
 function originOf({ model }: LabContext, text: string | undefined): string | null {
   if (text !== undefined) return findServingNode(model.nodes, text).id
   if (![...model.nodes.values()].some((node) => node.state === 'running'))
@@ -85,8 +85,8 @@ function originOf({ model }: LabContext, text: string | undefined): string | nul
   return null
 }
 
-/** Has a request done, and tells everybody how it went. Throws LabFailure where the ring gave no answer. */
-function ask(lab: LabContext, command: CommandName, origin: string | undefined, request: UserRequest) {
+/** Runs a request and emits its result. Throws LabFailure if the ring did not answer it. */
+function runRequest(lab: LabContext, command: CommandName, origin: string | undefined, request: UserRequest) {
   const { op, key, id } = request
   const { model, requests } = lab
   if (key !== null) checkKey(key)
@@ -94,25 +94,25 @@ function ask(lab: LabContext, command: CommandName, origin: string | undefined, 
   const text = `${op} ${key === null ? id : keyText(key)}`
   return lab.act(command, text, from === null ? [] : [from], async () => {
     const target = key === null ? (id ?? '') : hashId(idSpace(model.settings.bits), key)
-    const asked = await requests.during({ op, key, target, origin: from }, (trace) =>
+    const reply = await requests.during({ op, key, target, origin: from }, (trace) =>
       lab.host.call('request', { ...request, from, trace })
     )
-    const { value, failure } = asked
-    const lookup = requests.whole({ ...asked.lookup, lookup: requests.nextName() })
+    const { value, failure } = reply
+    const lookup = requests.whole({ ...reply.lookup, lookup: requests.nextName() })
     model.emit({ type: 'lookup', lookup })
     if (failure !== null) throw new LabFailure(failure.code, failure.message)
     return { lookup, value }
   })
 }
 
-async function stakeOf(lab: LabContext, text: Accepted<'key.stake'>): Promise<Responses['key.stake']> {
+async function keysAtRisk(lab: LabContext, text: Accepted<'key.stake'>): Promise<Responses['key.stake']> {
   const { entries, notes } = await lab.reader.read('entries', text)
   return { keys: entries.length, replaced: await countHeld(lab, new Set(entries.map(({ key }) => key))), notes }
 }
 
 const HELD_PAGE = 20_000
 
-/** How many of these keys the ring has. */
+/** Counts how many of these keys the ring already has. */
 async function countHeld(lab: LabContext, keys: ReadonlySet<string>): Promise<number> {
   if (lab.model.live().length === 0) return 0
   let held = 0
@@ -124,12 +124,12 @@ async function countHeld(lab: LabContext, keys: ReadonlySet<string>): Promise<nu
   }
 }
 
-/** One page of the keys, of now or of a moment. */
+/** One page of keys, now or at a recorded moment. */
 async function listKeys(
   lab: LabContext,
   { node, within, atMs, of, ...query }: Accepted<'key.list'>
 ): Promise<Responses['key.list']> {
-  // An opened record may have another circle than the living ring.
+  // An opened recording may have a different id space than the live ring.
   const arc =
     of === undefined && within !== undefined
       ? { after: readId(lab.model.settings, within.after), upTo: readId(lab.model.settings, within.upTo) }
@@ -142,7 +142,7 @@ async function listKeys(
   if (atMs === undefined && of === undefined) return lab.host.call('keys', queryOf(lab.model.nodes))
   const source = sourceOf(lab, of)
   const { past, nodes } = pastOf(source, atMs ?? source.nowMs)
-  // There may have been no host to know of keys.
+  // Without live nodes, there may have been no host to track keys.
   return past.live.length === 0 ? { total: 0, rows: [] } : source.keys.page(queryOf(nodes), past)
 }
 
@@ -155,7 +155,7 @@ function checkPrefix({ count, prefix }: Accepted<'key.generate'>): void {
   if (count > MAX_BULK_KEYS) throw new LabFailure('invalid', `too many keys: ${count} (limit ${MAX_BULK_KEYS})`)
 }
 
-/** Begins a task; `ended` resolves with its last view. */
+/** Starts a bulk write as a task. `ended` resolves to its final view. */
 export function startBulk(
   lab: LabContext,
   title: string,
@@ -183,7 +183,7 @@ export function startBulk(
   return { task: view, ended }
 }
 
-/** Fails with the task's reason. */
+/** Throws with the task's reason unless it succeeded. */
 export function checkDone(task: TaskView): void {
   if (task.state !== 'done')
     throw new LabFailure('unavailable', `${task.title.toLowerCase()}: ${task.reason ?? task.state} (${task.done} done)`)

@@ -1,4 +1,4 @@
-/** Lessons: those that the lab brings, and those that a teacher wrote. */
+/** Commands that list the bundled lessons and parse those that a teacher wrote. */
 import { lessonSchema } from '../../../shared/formats/lesson'
 import { TextError } from '../../../shared/util/text'
 import { readBySchema } from '../../util/commented-json'

@@ -1,4 +1,4 @@
-/** Commands that load the ring. */
+/** Commands that start and stop a workload. */
 import type { Consistency } from '../../../shared/consistency'
 import type { RaftAnswer } from '../../../shared/services/raft'
 import { plural } from '../../../shared/util/words'
@@ -22,20 +22,20 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       if (get + put + remove === 0) throw new LabFailure('invalid', 'mix of nothing: 0')
       const from = (request.from ?? []).map((text) => findServingNode(model.nodes, text).id)
       if (!model.live().some(({ state }) => state === 'running')) throw new LabFailure('conflict', 'no node is running')
-      const asksGroup = request.asks === 'group'
-      const refusal = asksGroup ? groupRefusal(model.live(), request) : null
+      const targetsGroup = request.asks === 'group'
+      const refusal = targetsGroup ? groupRefusal(model.live(), request) : null
       if (refusal !== null) throw new LabFailure('conflict', refusal)
-      const text = `load on ${plural(request.keys, asksGroup ? 'setting' : 'key')}, ${request.inFlight} in flight`
+      const text = `load on ${plural(request.keys, targetsGroup ? 'setting' : 'key')}, ${request.inFlight} in flight`
       return lab.act('load.start', text, from, () => {
-        const place = { number: ++count, startedAtMs: model.atMs() }
-        const group = asksGroup ? groupOf(lab) : null
-        const run = new LoadRun(worldOf(lab, group, request.consistency), { ...request, from }, place, (view) =>
+        const identity = { number: ++count, startedAtMs: model.atMs() }
+        const group = targetsGroup ? groupOf(lab) : null
+        const run = new LoadRun(worldOf(lab, group, request.consistency), { ...request, from }, identity, (view) =>
           model.setWorkload(view)
         )
         running = run
         void run.ended.finally(() => {
           running = null
-          // Whoever cannot forget them now has none to lose.
+          // Best effort: delete the settings that the load wrote.
           group?.clear().catch(() => undefined)
         })
         model.setWorkload(run.view())
@@ -64,7 +64,9 @@ function groupOf(lab: LabContext): RaftLoad {
   )
 }
 
-/** Real nodes and real time; with `group` its settings are asked for in place of keys. */
+/**
+ * Runs the workload on real nodes in real time. With `group`, requests go to that Raft group's settings, not to keys.
+ */
 function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency): LoadWorld {
   const { writes, reads } = lab.settingsFile.view().kept
   return {
@@ -75,8 +77,8 @@ function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency):
       const consistency = wanted ?? (op === 'get' ? reads : writes)
       try {
         if (group !== null) return { code: null, value: await group.request(from, op, key, data) }
-        const asked = await lab.host.call('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
-        return { code: asked.failure?.code ?? null, value: asked.value?.data ?? null }
+        const reply = await lab.host.call('request', { from, op, key, id: null, value, ttlMs: 0, consistency })
+        return { code: reply.failure?.code ?? null, value: reply.value?.data ?? null }
       } catch (cause) {
         return { code: failureOf(cause).code, value: null }
       }

@@ -13,12 +13,12 @@ import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { findNode, notIn, readId } from '../node-lookup'
 import { startNodes } from '../ring-start'
 
-/** Throws LabFailure when `count` more nodes would be too many. */
+/** Throws LabFailure if `count` more nodes would exceed a limit. */
 export function checkCapacity(lab: LabContext, count: number): void {
   const total = lab.model.nodes.size + count
   if (total > MAX_NODES) throw new LabFailure('conflict', `too many nodes: ${total} (limit ${MAX_NODES})`)
-  const flaw = capacityError(lab.model.settings.bits, lab.model.nodes.size, count)
-  if (flaw !== null) throw new LabFailure('conflict', flaw)
+  const error = capacityError(lab.model.settings.bits, lab.model.nodes.size, count)
+  if (error !== null) throw new LabFailure('conflict', error)
 }
 
 export function nodeCommands(
@@ -48,20 +48,20 @@ export function nodeCommands(
     'node.crash': ({ node: text, confirm }) => {
       const node = find(text)
       if (DEAD_STATES.includes(node.state)) throw notIn(node, text)
-      askFirst(lab, node, text, confirm)
+      requireConfirmation(lab, node, text, confirm)
       return act('crash', node, () => lab.host.call('crash', { node: node.id }))
     },
     'node.leave': ({ node: text, confirm, abandonKeys }) => {
       const node = find(text)
       if (node.state !== 'running') throw notIn(node, text)
-      askFirst(lab, node, text, confirm)
-      // Whoever confirms that the last node goes has agreed to what goes with it.
+      requireConfirmation(lab, node, text, confirm)
+      // Confirming that the last node leaves also confirms the loss of its keys.
       return act('leave', node, () => leave(lab, node.id, abandonKeys || !hasOthers(lab, node)))
     },
     'node.restart': ({ node: name }) => {
       const node = find(name)
       if (!DEAD_STATES.includes(node.state)) throw notIn(node, name)
-      // It has no place on the ring before maintenance gives it one.
+      // The node rejoins the ring only through maintenance.
       const waits = model.clock.paused ? ': it joins when the clock runs again' : ''
       const text = `restart ${shortId(node.id)}${waits}`
       return lab.act('node.restart', text, [node.id], () => lab.host.call('restart', { node: node.id }))
@@ -83,20 +83,20 @@ export function nodeCommands(
     },
     'node.declareGone': ({ node: text, confirm }) => {
       const node = find(text)
-      checkSilent([...model.nodes.values()], node, text, confirm)
+      checkHung([...model.nodes.values()], node, text, confirm)
       return act('declareGone', node, () =>
         lab.host.call('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
       )
     },
     'node.detail': async ({ node: text }) => {
       const { rows, use } = await lab.host.call('rpcs', { node: find(text).id })
-      return { ...beside(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
+      return { ...withIdeal(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
     }
   }
 }
 
-/** Only who does not answer can be declared gone, and what it alone holds is lost by that: so that is asked first. */
-function checkSilent(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
+/** Only a hung node can be declared gone. That loses the keys that only it holds, so the user must confirm. */
+function checkHung(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
   if (!all.some(({ state, outside }) => state === 'running' && outside !== true))
     throw new LabFailure('conflict', `no running node takes commands, so none can be told: ${text}`)
   if (node.state !== 'hung') throw notIn(node, text)
@@ -105,7 +105,7 @@ function checkSilent(all: readonly NodeView[], node: NodeView, text: string, con
     throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost but for copies elsewhere`)
 }
 
-/** Lets a node leave; that it stays, and why, is told to everyone. */
+/** Makes a node leave. If it has to stay, emits an error with the reason. */
 async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<HostResponse<'leave'>> {
   const answer = await lab.host.call('leave', { node, abandonKeys })
   const { unfinished } = answer
@@ -117,12 +117,12 @@ async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promi
   return answer
 }
 
-/** A node's view beside what is true. */
-function beside(lab: LabContext, view: NodeView): Omit<NodeDetail, 'recentRpcs' | 'process'> {
+/** A node's view, together with its pointers in the ideal ring. */
+function withIdeal(lab: LabContext, view: NodeView): Omit<NodeDetail, 'recentRpcs' | 'process'> {
   const { truth, settings } = lab.model
   const predecessor = truth.predecessorOf(view.id)
   const live = truth.isLive(view.id)
-  // A hung node still has beliefs, which are held against what it would see if it looked.
+  // A hung node still has pointers. Compare them with those it would have if it ran maintenance.
   const fingers = live || view.state === 'hung' ? truth.fingersOf(view.id) : []
   return {
     view,
@@ -136,8 +136,8 @@ function checkPort(lab: LabContext, port: number): void {
   if (other !== undefined) throw new LabFailure('conflict', `port in use by ${shortId(other.id)}: ${port}`)
 }
 
-/** The last node takes every key with it, so that is asked first. */
-function askFirst(lab: LabContext, node: NodeView, text: string, confirm: boolean): void {
+/** Stopping the last node loses every key, so the user must confirm. */
+function requireConfirmation(lab: LabContext, node: NodeView, text: string, confirm: boolean): void {
   if (confirm || hasOthers(lab, node)) return
   throw new LabFailure('confirm', `last live node: ${text}; ${plural(lab.model.keys, 'key')} would be lost`)
 }

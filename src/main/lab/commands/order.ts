@@ -1,4 +1,4 @@
-/** What nodes are asked for that a protocol beside the ring does. */
+/** Sends a command to one of a node's services (Raft, Kademlia, time). */
 import { type Id, shortId } from '../../../shared/ids'
 import { LIVE_STATES, type NodeRef, type NodeView } from '../../../shared/model'
 import { partsOf, placed, SERVICE_WORDS, type ServiceOrder } from '../../../shared/services'
@@ -9,7 +9,7 @@ import { findNode, notIn } from '../node-lookup'
 
 export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.order'> {
   const { nodes } = lab.model
-  /** One that can answer. */
+  /** Finds a live lab node. */
   const find = (text: string): NodeRef => {
     const isForeign = lab.model.state().health.strangers?.some(({ id }) => id.startsWith(text)) === true
     if (isForeign)
@@ -18,7 +18,7 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
     if (!LIVE_STATES.includes(node.state)) throw notIn(node, text)
     return { id: node.id, address: node.address }
   }
-  /** One that leaves a group need not answer: the dead are who people remove first, and some are off the list by then. */
+  /** A member being removed need not be live: users mostly remove dead members, and some are no longer listed. */
   const findMember = (text: string, at: Id): NodeRef => {
     const members = nodes.get(at)?.services?.raft?.members ?? []
     const unlisted = members.filter(({ id }) => !nodes.has(id)).map(({ id }) => ({ id, address: '' }) as NodeView)
@@ -26,9 +26,9 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
     return { id, address }
   }
   return {
-    'node.order': async ({ node: text, order: asked }) => {
+    'node.order': async ({ node: text, order: command }) => {
       const { id } = find(text)
-      const { service, order } = partsOf(asked)
+      const { service, order } = partsOf(command)
       const findNamed = order.do === 'remove' ? (name: string) => findMember(name, id) : find
       const request = { node: id, order: { service, order: placed(order, findNamed) } as ServiceOrder }
       const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${shortId(id)}`

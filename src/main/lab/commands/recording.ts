@@ -1,4 +1,4 @@
-/** Commands on the record: how far it reaches, moments of it, why things happened, and what can be made of it. */
+/** Commands on recordings: their extent, past moments, causal traces, exports and comparisons. */
 import type { Accepted } from '../../../shared/api/contract'
 import { compareRecords } from '../../../shared/recording/compare'
 import type { Moment } from '../../../shared/recording/types'
@@ -10,21 +10,21 @@ import { lookupIn } from '../../recorder/find-lookup'
 import { historyIn, traceIn } from '../../recorder/traces'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
-import { momentAt, type RecordSource, sourceOf } from '../history/moments'
+import { momentAt, type RecordingSource, sourceOf } from '../history/moments'
 import { documentAt, exportSpan } from '../history/export'
 
-export function recordCommands(lab: LabContext): Commands<'record'> {
+export function recordingCommands(lab: LabContext): Commands<'record'> {
   const { model } = lab
-  /** As `sourceOf`, and the living record is whole up to now. */
-  const source = (of: string | undefined): RecordSource => {
+  /** Like `sourceOf`, but first brings the live recording up to date. */
+  const source = (of: string | undefined): RecordingSource => {
     if (of === undefined) model.flush()
     return sourceOf(lab, of)
   }
-  const recordOf = (of: string | undefined): Recording => source(of).record
+  const recordingOf = (of: string | undefined): Recording => source(of).recording
 
   return {
-    'record.info': ({ of }) => recordOf(of).info,
-    'record.tape': ({ of, events }) => recordOf(of).tape(events),
+    'record.info': ({ of }) => recordingOf(of).info,
+    'record.tape': ({ of, events }) => recordingOf(of).tape(events),
     'record.kept': () => lab.recordings.saved.view(),
     'record.open': async ({ run }) => {
       const read = await lab.recordings.saved.read(run, lab.reader)
@@ -37,7 +37,7 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
     'record.moment': (request) => {
       const from = source(request.of)
       const moment = momentOf(from, request)
-      const events = request.events === 0 ? [] : from.record.page(moment.state.seq + 1, request.events).events
+      const events = request.events === 0 ? [] : from.recording.page(moment.state.seq + 1, request.events).events
       return { ...moment, events }
     },
     'record.trace': async (request) => {
@@ -45,41 +45,41 @@ export function recordCommands(lab: LabContext): Commands<'record'> {
       const [named, ...others] = [trace, rpc, seq].filter((one) => one !== undefined)
       if (named === undefined || others.length > 0)
         throw new LabFailure('invalid', 'record.trace needs trace, rpc or seq, and only one of them')
-      const found = await traceIn(recordOf(of).searched, request)
+      const found = await traceIn(recordingOf(of).searched, request)
       if (found !== null) return found
       const what = trace !== undefined ? 'trace' : rpc !== undefined ? 'call' : 'event'
       throw new LabFailure('not-found', `${what} not in the record: ${named}`)
     },
     'record.lookup': async ({ lookup, of }) => {
-      const found = await lookupIn(recordOf(of).searched, lookup)
+      const found = await lookupIn(recordingOf(of).searched, lookup)
       if (found !== null) return of === undefined ? { ...found, asked: lab.requests.contacted(found) } : found
       throw new LabFailure('not-found', `lookup not in the record: ${lookup}`)
     },
     'record.history': ({ node, rpc, fromMs, toMs, limit, of }) => {
       if ((node === undefined) === (rpc === undefined))
         throw new LabFailure('invalid', 'record.history needs node or rpc, and not both')
-      return historyIn(recordOf(of).searched, { node, rpc, fromMs, toMs: toMs ?? Infinity, limit })
+      return historyIn(recordingOf(of).searched, { node, rpc, fromMs, toMs: toMs ?? Infinity, limit })
     },
     'record.export': (request) => exportSpan(lab, source(request.of), request),
-    'record.compare': ({ a, b }) => compareRecords(recordOf(a).compared, recordOf(b).compared),
+    'record.compare': ({ a, b }) => compareRecords(recordingOf(a).compared, recordingOf(b).compared),
     'record.batches': ({ afterMs, toMs, limit, of }) => {
       if (toMs < afterMs) throw new LabFailure('invalid', `record ends before it begins: ${toMs} (after ${afterMs})`)
-      const batches = recordOf(of).batches(afterMs, toMs, limit + 1)
+      const batches = recordingOf(of).batches(afterMs, toMs, limit + 1)
       return { batches: batches.slice(0, limit), more: batches.length > limit }
     }
   }
 }
 
-/** Refuses a moment that the record does not reach, and says what there is. */
-function momentOf(source: RecordSource, { atMs, seq }: Accepted<'record.moment'>): Moment {
-  const { record } = source
-  const { fromSeq, toSeq } = record.info
+/** Refuses a moment outside the recording, and names the available range. */
+function momentOf(source: RecordingSource, { atMs, seq }: Accepted<'record.moment'>): Moment {
+  const { recording } = source
+  const { fromSeq, toSeq } = recording.info
   if ((atMs === undefined) === (seq === undefined))
     throw new LabFailure('invalid', 'record.moment needs atMs or seq, and not both')
   if (seq !== undefined) {
     if (seq < fromSeq || seq > toSeq)
       throw new LabFailure('not-found', `event not in the record: ${seq} (it has ${fromSeq} to ${toSeq})`)
-    return record.atSeq(seq)
+    return recording.atSeq(seq)
   }
   return momentAt(source, atMs as number)
 }

@@ -38,22 +38,22 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       )
     },
     'lab.reopen': async () => {
-      const { parked: aside, scenario } = model
-      if (aside === null) {
+      const { parked, scenario } = model
+      if (parked === null) {
         if (model.nodes.size > 0) throw new LabFailure('conflict', `lab has nodes already: ${model.nodes.size}`)
         return lab.exclusive.run('opening what was kept', () => reopen(lab), 'yields')
       }
-      // Its steps are meant for the ring that it has now.
+      // The scenario's steps are meant for the current ring.
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
-      return lab.exclusive.run('bringing the ring back', () => unparkRing(lab, aside), 'reset')
+      return lab.exclusive.run('bringing the ring back', () => unparkRing(lab, parked), 'reset')
     },
     'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, aside }) => {
       const work = async () => {
-        const own = model.parked?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
-        const settings = { ...own.settings, replicas }
+        const userRing = model.parked?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
+        const settings = { ...userRing.settings, replicas }
         if (aside) await parkRing(lab, settings)
         else {
-          const ids = own.nodes.map(({ id }) => id)
+          const ids = userRing.nodes.map(({ id }) => id)
           await lab.host.call('reset', { settings })
           lab.restart(settings)
           await unlist(lab, ids, true)
@@ -75,7 +75,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       }),
     'events.page': ({ beforeSeq = Infinity, limit, of }) => {
       if (of === undefined) model.flush()
-      return sourceOf(lab, of).record.page(beforeSeq, limit)
+      return sourceOf(lab, of).recording.page(beforeSeq, limit)
     }
   }
 }
@@ -94,7 +94,7 @@ function words({ rate, paused }: ClockView): string {
   return rate === 1 ? 'run' : `run at ${rate} of real time`
 }
 
-/** The ids of nodes that are to start. Throws LabFailure that names one that is none, is there, or comes twice. */
+/** Parses the ids of new nodes. Throws a LabFailure that names an invalid, existing or repeated id. */
 function readIds(lab: LabContext, texts: readonly string[], count: number): Id[] {
   if (texts.length > count) throw new LabFailure('invalid', `more ids than nodes: ${texts.length} for ${count}`)
   const ids = texts.map((text) => readId(lab.model.settings, text))

@@ -1,4 +1,4 @@
-/** Commands on scenarios: which there are, whether a text can be played, playing it, and writing one down. */
+/** Commands that list, validate, run and record scenarios. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
@@ -14,8 +14,8 @@ import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { ScenarioRecorder } from '../scenario-recorder'
 
-/** `own` is the same lab as a window sees it: a scenario can do no more than that. */
-export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'scenario'> {
+/** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
+export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands<'scenario'> {
   const { model } = lab
   let running: { engine: Engine; ended: Promise<void> } | null = null
 
@@ -26,12 +26,12 @@ export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'s
         return { name: readScenario(text).name, flaws: [] }
       } catch (cause) {
         if (!(cause instanceof TextError)) throw cause
-        const flaws =
+        const issues =
           cause instanceof ValidationError ? cause.issues : [{ line: 1, column: 1, path: '', message: cause.message }]
         const words = (path: string, message: string): string => (path === '' ? message : `${path}: ${message}`)
         return {
           name: null,
-          flaws: flaws.map(({ line, column, path, message }) => ({ line, column, message: words(path, message) }))
+          flaws: issues.map(({ line, column, path, message }) => ({ line, column, message: words(path, message) }))
         }
       }
     },
@@ -41,9 +41,11 @@ export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'s
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
         const view = viewOf(scenario, model.atMs())
         model.setScenario(view)
-        const stage = new LabDriver(own)
-        const engine = new Engine(scenario, stage, (progress) => model.setScenario({ ...model.scenario!, ...progress }))
-        const ended = play(lab, engine, stage).finally(() => {
+        const driver = new LabDriver(client)
+        const engine = new Engine(scenario, driver, (progress) =>
+          model.setScenario({ ...model.scenario!, ...progress })
+        )
+        const ended = play(lab, engine, driver).finally(() => {
           running = null
         })
         running = { engine, ended }
@@ -75,7 +77,7 @@ export function scenarioCommandsOf(lab: LabContext, own: LabClient): Commands<'s
   }
 }
 
-async function play(lab: LabContext, engine: Engine, stage: LabDriver): Promise<void> {
+async function play(lab: LabContext, engine: Engine, driver: LabDriver): Promise<void> {
   const { model } = lab
   const startedMs = model.atMs()
   const end = (outcome: Exclude<ScenarioView['state'], 'running'>, failures: readonly string[]): void => {
@@ -85,7 +87,7 @@ async function play(lab: LabContext, engine: Engine, stage: LabDriver): Promise<
     model.emit({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })
   }
   try {
-    const { outcome, failures } = await engine.run().finally(() => stage.close())
+    const { outcome, failures } = await engine.run().finally(() => driver.close())
     end(outcome, failures)
   } catch (cause) {
     end('failed', [failureOf(cause).message])

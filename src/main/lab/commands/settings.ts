@@ -1,40 +1,40 @@
-/** Commands on what the lab keeps between runs. */
+/** Commands on the settings that are saved between runs. */
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../../shared/api/settings'
 import type { LabSettings } from '../../../shared/model'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
-  const pace = new Pace(lab)
+  const applier = new SettingsApplier(lab)
   const follow = async (next: SavedSettings): Promise<SettingsView> => {
     const before = lab.settingsFile.view().kept.replicas
     lab.settingsFile.keep(next)
-    // Some rings have a number of their own, which no other setting changes.
-    if (next.replicas !== before) pace.copies = next.replicas
-    await Promise.all([pace.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
+    // Some rings have their own replication factor, which a change to another setting must not reset.
+    if (next.replicas !== before) applier.copies = next.replicas
+    await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
   return {
     'settings.get': () => lab.settingsFile.view(),
     'settings.set': (change) => {
-      const said = Object.entries(change).filter(([, value]) => value !== undefined)
-      return follow({ ...lab.settingsFile.view().kept, ...Object.fromEntries(said) })
+      const present = Object.entries(change).filter(([, value]) => value !== undefined)
+      return follow({ ...lab.settingsFile.view().kept, ...Object.fromEntries(present) })
     },
     'settings.reset': () => follow(DEFAULT_SAVED_SETTINGS)
   }
 }
 
-/** A number of copies that the ring cannot have yet is tried again after this, ms. */
-const AGAIN_MS = 300
-/** Each time it waits so many times longer, and never longer than this: nodes in several processes cannot have it at all. */
-const AGAIN_FACTOR = 1.5
-const AGAIN_MOST_MS = 30_000
+/** Delay before retrying a replication factor that the ring cannot apply yet. */
+const RETRY_MS = 300
+/** Exponential backoff with a cap, because a ring that spans several processes can never apply it. */
+const RETRY_FACTOR = 1.5
+const MAX_RETRY_MS = 30_000
 
-/** Lets the living ring follow what is kept, one change after the other: the last one kept is the one that holds. */
-class Pace {
+/** Applies saved settings to the live ring, one change at a time, so that the last one saved wins. */
+class SettingsApplier {
   readonly #lab: LabContext
-  #turn: Promise<void> = Promise.resolve()
-  /** The copies of each record that somebody chose, until the ring has heard of it. */
+  #queue: Promise<void> = Promise.resolve()
+  /** The replication factor that the user chose, until it is sent to the ring. */
   copies: number | null = null
 
   constructor(lab: LabContext) {
@@ -42,14 +42,14 @@ class Pace {
   }
 
   follow(): Promise<void> {
-    const mine = this.#turn.then(() => this.#apply())
-    this.#turn = mine.catch(() => undefined)
-    return mine
+    const applied = this.#queue.then(() => this.#apply())
+    this.#queue = applied.catch(() => undefined)
+    return applied
   }
 
   async #apply(): Promise<void> {
-    const { model, settingsFile: kept } = this.#lab
-    const { stabilizeIntervalMs, rpcTimeoutMs } = kept.view().kept
+    const { model, settingsFile } = this.#lab
+    const { stabilizeIntervalMs, rpcTimeoutMs } = settingsFile.view().kept
     const before = model.settings.replicas ?? 1
     const replicas = this.copies ?? before
     this.copies = null
@@ -60,11 +60,11 @@ class Pace {
     if (replicas !== before) changes.push(`${replicas === 1 ? 'one copy' : `${replicas} copies`} of each record`)
     if (changes.length === 0) return
     const settings = { ...model.settings, stabilizeIntervalMs, rpcTimeoutMs, replicas }
-    await this.#lab.act('settings.set', changes.join(', '), [], () => this.#tell(settings))
+    await this.#lab.act('settings.set', changes.join(', '), [], () => this.#send(settings))
   }
 
-  /** While a plain node is on the ring it keeps as many copies as before. */
-  async #tell(settings: LabSettings, againMs = AGAIN_MS): Promise<void> {
+  /** The ring keeps its previous replication factor while it contains a foreign node. */
+  async #send(settings: LabSettings, retryMs = RETRY_MS): Promise<void> {
     const lab = this.#lab
     const before = lab.model.settings
     const answer = await lab.host.callIfUp('settings', { settings })
@@ -72,16 +72,16 @@ class Pace {
     const meanwhile = { ...settings, replicas: before.replicas ?? 1 }
     await lab.host.callIfUp('settings', { settings: meanwhile })
     lab.model.setSettings(meanwhile)
-    lab.later(againMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(againMs * AGAIN_FACTOR, AGAIN_MOST_MS)))
+    lab.later(retryMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(retryMs * RETRY_FACTOR, MAX_RETRY_MS)))
   }
 
-  /** Unless something else was chosen meanwhile. */
-  #tryAgain(replicas: number, againMs: number): void {
+  /** Retries unless the user has chosen another value since. */
+  #tryAgain(replicas: number, retryMs: number): void {
     const lab = this.#lab
-    this.#turn = this.#turn
+    this.#queue = this.#queue
       .then(() =>
         lab.settingsFile.view().kept.replicas === replicas
-          ? this.#tell({ ...lab.model.settings, replicas }, againMs)
+          ? this.#send({ ...lab.model.settings, replicas }, retryMs)
           : undefined
       )
       .catch(() => undefined)

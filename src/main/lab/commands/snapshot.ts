@@ -10,7 +10,7 @@ import type { LabContext } from '../lab-context'
 import { ringNow } from '../history/moments'
 import { replaceRing } from '../parked-ring'
 
-/** The last events that a snapshot carries. */
+/** How many of the latest events a snapshot includes. */
 export const SNAPSHOT_EVENTS = 5000
 
 export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
@@ -25,17 +25,17 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
     },
     'snapshot.restore': async ({ text, aside }) => {
       const plan = await lab.reader.read('plan', { text, nowMs: Date.now() })
-      // How long to wait for an answer is a matter of this machine, not of the ring.
+      // The RPC timeout is a setting of this computer, not of the ring.
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
       return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
     }
   }
 }
 
-/** The document of the living ring. */
+/** Takes a snapshot of the live ring. */
 export async function snapshotNow(lab: LabContext): Promise<Snapshot> {
   const { state, records } = await ringNow(lab)
-  // What could not be read again is no snapshot.
+  // Refuse to write a snapshot that could not be read back.
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
   const { events } = lab.model.record.page(state.seq + 1, SNAPSHOT_EVENTS)

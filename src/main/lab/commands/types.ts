@@ -1,8 +1,8 @@
-/** The shape of the commands: what each accepts and answers, by the contract. */
+/** The request and response type of each command, derived from the contract. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import type { LongText, WrittenJson } from '../../../shared/formats/json-parts'
 
-/** What commands answer to doors, which make one of what comes in parts. */
+/** Responses as the commands return them. The API serialises the chunked values as plain ones. */
 interface Answers extends Omit<Responses, 'record.export' | 'snapshot.read'> {
   'record.export': { name: string; mime: string; text: LongText }
   'snapshot.read': Omit<Responses['snapshot.read'], 'snapshot' | 'state'> & {
@@ -15,5 +15,5 @@ export type CommandTable = {
   [C in CommandName]: (request: Accepted<C>) => Promise<Answers[C]> | Answers[C]
 }
 
-/** Some of the table. */
+/** The commands whose names start with `Prefix`. */
 export type Commands<Prefix extends string> = Pick<CommandTable, Extract<CommandName, `${Prefix}.${string}`>>

@@ -1,4 +1,4 @@
-/** What happened to nodes in a recorded run, as acts of a fork. Pure. */
+/** Converts the node state changes of a recorded run into the actions of a fork. Pure. */
 import type { ForkAct } from '../../../shared/api/fork'
 import type { NodeState } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
@@ -6,8 +6,8 @@ import type { Batch } from '../../../shared/api/stream'
 const GONE: ReadonlySet<NodeState> = new Set(['crashed', 'left', 'failed'])
 
 /**
- * The acts after the event numbered `afterSeq`, in their order; times are from `fromMs` on. A batch comes a moment after what
- * it tells of: the state of a moment is that of the last batch before it, and what is not in it is yet to happen.
+ * The actions after event `afterSeq`, in order, with times relative to `fromMs`. A batch arrives shortly after its
+ * events. The state at a moment is that of the last batch before it, so anything not in that state is still to happen.
  */
 export function actsIn(batches: readonly Batch[], afterSeq: number, fromMs: number): ForkAct[] {
   const acts: ForkAct[] = []

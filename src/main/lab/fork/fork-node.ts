@@ -1,4 +1,4 @@
-/** One node of a fork: its view as a lab shows it, and the life behind it while it is up. */
+/** One node of a fork: its view as a lab shows it and, while it is up, its running incarnation. */
 import type { Id } from '../../../shared/ids'
 import type { NodeState, NodeView } from '../../../shared/model'
 import type { ChordNode } from '../../chord/node'
@@ -6,7 +6,7 @@ import type { KeyIndex } from '../../host/keys/key-index'
 import type { StoreListener } from '../../host/keys/store-listener'
 import type { Endpoint } from '../../sim/network'
 
-/** What a node is while it is up. */
+/** A node's running incarnation. */
 export interface Life {
   node: ChordNode
   endpoint: Endpoint
@@ -32,7 +32,7 @@ export class ForkNode {
     return this.#view.state
   }
 
-  /** Enters a state; a hung node stays hung whatever goes on in its head. Returns the state before. */
+  /** Enters a state and returns the previous one. The caller keeps a hung node hung, whatever it does internally. */
   enter(state: NodeState, atMs: number, reason?: string): NodeState {
     const { state: before, reason: _, ...rest } = this.#view
     const startedAtMs = state === 'starting' ? atMs : rest.startedAtMs
@@ -40,7 +40,7 @@ export class ForkNode {
     return before
   }
 
-  /** The view with what the node believes now; what it believed last stays visible when it is gone. */
+  /** The view with the node's current pointers. A dead node keeps its last ones. */
   snapshot(index: KeyIndex): NodeView {
     const beliefs = this.life?.node.beliefs() ?? { servedFrom: null }
     const node = this.life?.node

@@ -1,6 +1,6 @@
 /**
- * The ring of a moment in the simulator: real nodes with the beliefs and the keys that they had then, over simulated time
- * and a network whose delays a seed decides. What it tells is what a lab tells, so that windows show it like one.
+ * Runs a recorded moment in the simulator: real nodes with the pointers and keys that they had then, on simulated time
+ * and a network with seeded delays. It emits the same batches as a lab, so windows can show it like one.
  */
 import type { LabEvent, NodeEvent } from '../../../shared/events'
 import type { ForkAct, ForkRun } from '../../../shared/api/fork'
@@ -28,9 +28,9 @@ import { SimTransport } from '../../sim/transport'
 import { TraceHash } from '../../sim/trace-hash'
 import { MemoryStore } from '../../store/memory-store'
 import { ForkNode } from './fork-node'
-import { ForkReporter } from './fork-teller'
+import { ForkReporter } from './fork-reporter'
 
-/** A record with those that held it; values are as long as they were, and empty of meaning. */
+/** A record and its holders. The value has its original length but no content. */
 export interface ForkRecord {
   record: StoredRecord
   holders: Id[]
@@ -46,17 +46,22 @@ export interface ForkSetup {
   forMs: number
 }
 
-/** One way of a message, ms, between these: links of one machine. */
+/** Bounds of a message's one-way delay, as between processes on one computer. */
 const LEAST_MS = 0.05
 const MOST_MS = 0.3
-/** The ring is looked at so often, ms of simulated time. */
-const LOOK_EVERY_MS = 50
+/** Interval between batches, in simulated time. */
+const POLL_EVERY_MS = 50
 const LEAVE_MS = 5000
-/** How many nodes a joining one is told of. */
+/** How many contacts a joining node gets. */
 const CONTACTS = 3
 
-/** What the nodes tell of single messages and records is left out: nobody draws it. */
-const UNTOLD: ReadonlySet<LabEvent['type']> = new Set(['rpc', 'rpc-started', 'record-written', 'record-dropped'])
+/** Events about single messages and records are dropped, because no window draws them. */
+const DROPPED_EVENTS: ReadonlySet<LabEvent['type']> = new Set([
+  'rpc',
+  'rpc-started',
+  'record-written',
+  'record-dropped'
+])
 
 export class ForkWorld {
   readonly #setup: ForkSetup
@@ -66,9 +71,9 @@ export class ForkWorld {
   readonly #network: SimNetwork
   readonly #index: KeyIndex
   readonly #nodes = new Map<Id, ForkNode>()
-  readonly #teller: ForkReporter
+  readonly #reporter: ForkReporter
   readonly #dirty = new Set<ForkNode>()
-  /** Of its own: what is simulated takes no room from real nodes. */
+  /** A separate budget, so that simulated nodes take no capacity from real ones. */
   readonly #budget = new StoreBudget(Infinity)
   #rpcs = 0
 
@@ -79,20 +84,20 @@ export class ForkWorld {
     this.#network = new SimNetwork(this.#clock, this.#random('network'), new TraceHash(), this.#faults, conditions)
     this.#index = new KeyIndex({ space: this.#space, wall: () => this.#wallMs(), atMs: () => this.#atMs() })
     for (const view of setup.state.nodes) this.#nodes.set(view.id, new ForkNode(view))
-    this.#teller = new ForkReporter(setup.settings, setup.state)
+    this.#reporter = new ForkReporter(setup.settings, setup.state)
   }
 
-  /** Runs to the end of its time. The same setup gives the same run. */
+  /** Runs for the whole duration. The same setup gives the same run. */
   async run(): Promise<ForkRun> {
     const { forMs, acts } = this.#setup
     this.#begin()
-    this.#teller.forget()
+    this.#reporter.forget()
     const state = this.#stateAtStart()
     const batches: Batch[] = []
     for (const act of acts) this.#clock.deadline(act.afterMs, () => this.#act(act))
-    for (let at = LOOK_EVERY_MS; at <= forMs; at += LOOK_EVERY_MS) {
+    for (let at = POLL_EVERY_MS; at <= forMs; at += POLL_EVERY_MS) {
       await this.#clock.run(at - this.#clock.now())
-      const batch = this.#look()
+      const batch = this.#poll()
       if (batch !== null) batches.push(batch)
     }
     for (const { life } of this.#nodes.values()) life?.node.halt()
@@ -111,7 +116,7 @@ export class ForkWorld {
     return this.#setup.state.startedAt + this.#atMs()
   }
 
-  /** Every node that was up starts in the middle of its life; then the keys, and those that hung. */
+  /** Starts every node that was up in its recorded state, then loads the keys and resumes any leave in progress. */
   #begin(): void {
     const { state, records } = this.#setup
     const up = state.nodes.filter(({ state: one }) => UP.has(one))
@@ -125,7 +130,7 @@ export class ForkWorld {
     for (const view of up) if (view.state === 'leaving') this.#leave(this.#nodes.get(view.id) as ForkNode)
   }
 
-  /** Where each key has one copy in the fork, the spare ones of then would hide what a crash loses: its owner has it alone. */
+  /** If the fork turns replication off, only the owner gets the key: the old replicas would hide what a crash loses. */
   #holdersNow(keyId: Id, holders: readonly Id[], ring: readonly Id[]): readonly Id[] {
     const { settings, state } = this.#setup
     const keepsOne = (settings.replicas ?? 1) === 1 && (state.settings.replicas ?? 1) > 1
@@ -133,7 +138,7 @@ export class ForkWorld {
     return keepsOne && owner !== undefined && holders.some((one) => ring.includes(one)) ? [owner] : holders
   }
 
-  /** The faults of the fork; and nodes that are shown as hung stand still. */
+  /** Applies the fork's faults, and pauses the process of each hung node. */
   #setFaults(): void {
     const { faults, seed } = this.#setup
     const hung = [...this.#nodes.values()].filter(({ state }) => state === 'hung')
@@ -159,7 +164,7 @@ export class ForkWorld {
     })
   }
 
-  /** The views of which the node is a member: with the members of then, in the lives that they have here. */
+  /** The views that the node belongs to, with their recorded members in the incarnations that they have in the fork. */
   #viewsOf(id: Id): View[] {
     const all = this.#setup.state.nodes.flatMap(({ views = [] }) => views)
     return all
@@ -199,7 +204,7 @@ export class ForkWorld {
         store: records.store,
         hash: (text) => hashId(this.#space, text),
         emit: (event) => {
-          if (process.alive) this.#heard(node, event)
+          if (process.alive) this.#onEvent(node, event)
         },
         onCall: () => this.#rpcs++
       }
@@ -256,7 +261,7 @@ export class ForkWorld {
     )
   }
 
-  /** A node goes, and its memory with it. */
+  /** Stops a node and discards its memory. */
   #end(node: ForkNode, state: 'crashed' | 'left' | 'failed', reason?: string): void {
     const { life } = node
     if (life === null) return
@@ -272,13 +277,13 @@ export class ForkWorld {
     if (before === 'hung' || state === 'hung') this.#setFaults()
     this.#dirty.add(node)
     const { id, address } = node
-    this.#teller.emit(
+    this.#reporter.emit(
       { type: 'node-state', node: id, address, before, after: state, ...(reason === undefined ? {} : { reason }) },
       this.#atMs()
     )
   }
 
-  #heard(node: ForkNode, event: NodeEvent): void {
+  #onEvent(node: ForkNode, event: NodeEvent): void {
     this.#dirty.add(node)
     if (event.type === 'view-changed' || event.type === 'view-ended' || event.type === 'served-changed')
       node.life?.records.countOwned(node.life.node.views())
@@ -286,7 +291,7 @@ export class ForkWorld {
       if (node.state === 'hung' || node.state === event.after) return
       node.enter(event.after, this.#atMs(), event.reason)
     }
-    if (!UNTOLD.has(event.type)) this.#teller.emit(event, this.#atMs())
+    if (!DROPPED_EVENTS.has(event.type)) this.#reporter.emit(event, this.#atMs())
   }
 
   #views(): NodeView[] {
@@ -297,13 +302,13 @@ export class ForkWorld {
     const nodes = this.#views()
     this.#dirty.clear()
     this.#index.takeChanges()
-    return this.#teller.begin(nodes, { keys: this.#index.keys, density: [...this.#index.density] })
+    return this.#reporter.begin(nodes, { keys: this.#index.keys, density: [...this.#index.density] })
   }
 
-  /** What changed since the last look, as a batch; null when nothing did. */
-  #look(): Batch | null {
+  /** The changes since the last poll as a batch, or null if there are none. */
+  #poll(): Batch | null {
     this.#index.sweep()
-    for (const news of this.#index.losses.takeChanges()) this.#teller.emit(news, this.#atMs())
+    for (const event of this.#index.losses.takeChanges()) this.#reporter.emit(event, this.#atMs())
     const changes = this.#index.takeChanges()
     for (const id of changes.nodes) {
       const node = this.#nodes.get(id)
@@ -313,7 +318,7 @@ export class ForkWorld {
     this.#dirty.clear()
     const rpcs = this.#rpcs
     this.#rpcs = 0
-    return this.#teller.batch(this.#atMs(), {
+    return this.#reporter.batch(this.#atMs(), {
       changed,
       nodes: [...this.#nodes.values()].map((node) => node.snapshot(this.#index)),
       rpcs,
@@ -326,7 +331,7 @@ export class ForkWorld {
 
 const UP: ReadonlySet<NodeView['state']> = new Set(['starting', 'joining', 'running', 'leaving', 'hung'])
 
-/** A node that has never been. */
+/** The view of a node that did not exist before. */
 const unborn = (id: Id, index: number): NodeView => ({
   id,
   address: `fork-${index}`,

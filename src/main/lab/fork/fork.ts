@@ -1,4 +1,4 @@
-/** Runs a fork: the same ring twice from the same seed, once as it was and once changed. */
+/** Runs a fork: the same ring twice from the same seed, once unchanged and once with the user's changes. */
 import type { ForkAct, ForkResult } from '../../../shared/api/fork'
 import type { Id } from '../../../shared/ids'
 import { isForkable } from '../../../shared/api/fork'
@@ -7,14 +7,14 @@ import type { LabSettings, LabState } from '../../../shared/model'
 import type { ActiveFault } from '../../faults/rules'
 import { type ForkRecord, ForkWorld } from './fork-world'
 
-/** A key as the thread of a fork gets it: without its value. */
+/** A key as the fork's thread receives it, without its value. */
 export interface ForkKey {
   key: string
   id: Id
   size: number
   /** `wallMs.counter.writer`. */
   version: string
-  /** Milliseconds since 1970, 0 for never. */
+  /** Milliseconds since the epoch; 0 for never. */
   expiresAtMs: number
   deleted: boolean
   holders: Id[]
@@ -26,7 +26,7 @@ export interface ForkPlan {
   again: ForkAct[]
   settings: Partial<LabSettings>
   acts: ForkAct[]
-  /** With nodes by their whole ids. */
+  /** These name nodes by their full ids. */
   faults: Fault[]
   seed: number
   forMs: number
@@ -52,7 +52,7 @@ export async function runFork(plan: ForkPlan): Promise<ForkResult> {
 const faultsOf = ({ faults }: LabState): ActiveFault[] =>
   faults.filter(({ state, what }) => state === 'on' && isForkable(what))
 
-/** Values of one length are one array: nobody looks into them. */
+/** The value is zeros of the original length, because nothing reads its content. */
 function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: ForkKey): ForkRecord {
   const [wallMs = '0', counter = '0', writer = ''] = version.split('.')
   const stamp = { wallMs: Number(wallMs), counter: Number(counter), writer }

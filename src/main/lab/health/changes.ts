@@ -1,24 +1,26 @@
-/** Which changes of the ring's condition are worth an event. */
+/** Decides which changes in the ring's health produce an event. */
 import type { Id } from '../../../shared/ids'
 import { type HealthView, isRingBehind } from '../../../shared/model'
 import type { Timed } from '../../host/protocol'
 
-/** Nodes that a change of the condition names, at most. */
+/** Maximum number of nodes that a health event names. */
 const NAMED_NODES = 32
 
 export class HealthChanges {
-  #told: string
+  #lastSignature: string
 
-  /** `health` is known to everybody already. */
+  /** `health` is the initial health, which subscribers already have. */
   constructor(health: HealthView) {
-    this.#told = signature(health)
+    this.#lastSignature = signature(health)
   }
 
-  /** The event that tells of `health`; null when it says what was told last. `loss`: the newest loss that is still news. */
+  /**
+   * The event for `health`, or null if nothing significant changed. `loss` is the latest loss with an active notice.
+   */
   of(health: HealthView, loss: { seq: number; node: Id } | null, atMs: number): Timed | null {
     const now = signature(health)
-    if (now === this.#told) return null
-    this.#told = now
+    if (now === this.#lastSignature) return null
+    this.#lastSignature = now
     const { level, sentence, broken, behind } = health
     const cause = level === 'lost' ? loss : null
     const about = cause === null ? behind.filter(isRingBehind).map((one) => one.node) : [cause.node]

@@ -1,6 +1,6 @@
 /**
- * Asks the strangers on the ring about themselves, now and then and only what harms nobody, for as long as there are any:
- * the window shows them by their own word, with what they do wrong.
+ * Polls the ring's foreign nodes with harmless queries, for as long as there are any. The window shows the pointers
+ * that they report and the protocol rules that they violate.
  */
 import type { Id } from '../../../shared/ids'
 import type { ForeignNodeView } from '../../../shared/model'
@@ -12,26 +12,26 @@ import { Repeated } from '../../interop/conformance/persistent-violations'
 import { checkAmongOthers, checkIdentity, checkPosition, checkRoute } from '../../interop/conformance/identity-checks'
 import { ConformanceSession } from '../../interop/conformance/session'
 
-/** Time between two rounds, and how long a node of Torus may take to answer, ms. */
+/** Time between rounds, and the timeout for a Torus node. */
 const ROUND_MS = 1000
-const ANSWER_MS = 3000
-/** Strangers asked in one round; of more, others have their turn in the next. */
+const TIMEOUT_MS = 3000
+/** Foreign nodes polled per round. The rest wait for the next round. */
 const AT_ONCE = 16
 
-type Told = Pick<ForeignNodeView, 'id' | 'address' | 'kind'>
+type Peer = Pick<ForeignNodeView, 'id' | 'address' | 'kind'>
 
 export class ForeignNodeMonitor {
   readonly #model: LabModel
   readonly #stop: () => void
   readonly #torus: TorusClient
-  readonly #own = new Map<Id, { session: ConformanceSession; repeated: Repeated }>()
+  readonly #custom = new Map<Id, { session: ConformanceSession; repeated: Repeated }>()
   #reports = new Map<Id, ForeignNodeReport>()
-  #known: readonly Told[] = []
+  #known: readonly Peer[] = []
   #timer: NodeJS.Timeout | null = null
-  #isAsking = false
+  #isPolling = false
   #isClosed = false
 
-  /** `torusToken` is what nodes of Torus want to see. */
+  /** `torusToken` is the token that Torus nodes require. */
   constructor(model: LabModel, torusToken = '') {
     this.#model = model
     this.#torus = new TorusClient(torusToken)
@@ -48,66 +48,66 @@ export class ForeignNodeMonitor {
     for (const one of this.#known) this.#forget(one)
   }
 
-  #meet(strangers: readonly Told[]): void {
-    const ids = new Set(strangers.map(({ id }) => id))
+  #meet(foreignNodes: readonly Peer[]): void {
+    const ids = new Set(foreignNodes.map(({ id }) => id))
     for (const one of this.#known) if (!ids.has(one.id)) this.#forget(one)
-    this.#known = strangers
-    if (strangers.length > 0 && this.#timer === null && !this.#isAsking) void this.#round()
+    this.#known = foreignNodes
+    if (foreignNodes.length > 0 && this.#timer === null && !this.#isPolling) void this.#round()
   }
 
   async #round(): Promise<void> {
     this.#timer = null
-    this.#isAsking = true
-    const turn = this.#known.slice(0, AT_ONCE)
+    this.#isPolling = true
+    const polled = this.#known.slice(0, AT_ONCE)
     const before = JSON.stringify([...this.#reports])
-    const answers = await Promise.all(turn.map((one) => this.#ask(one)))
-    this.#isAsking = false
+    const answers = await Promise.all(polled.map((one) => this.#poll(one)))
+    this.#isPolling = false
     if (this.#isClosed) return
     const isKnown = new Set(this.#known.map(({ id }) => id))
-    for (const [i, { id }] of turn.entries())
+    for (const [i, { id }] of polled.entries())
       if (isKnown.has(id)) this.#reports.set(id, answers[i] as ForeignNodeReport)
-    if (this.#known.length > AT_ONCE) this.#known = [...this.#known.slice(AT_ONCE), ...turn]
-    // Before telling: whoever hears it may find that there is nobody left to ask.
+    if (this.#known.length > AT_ONCE) this.#known = [...this.#known.slice(AT_ONCE), ...polled]
+    // Set the timer before publishing: a subscriber may find that no foreign node is left.
     if (this.#known.length > 0) this.#timer = setTimeout(() => void this.#round(), ROUND_MS)
     if (JSON.stringify([...this.#reports]) !== before) this.#model.setReports(new Map(this.#reports))
   }
 
-  async #ask({ id, address, kind }: Told): Promise<ForeignNodeReport> {
+  async #poll({ id, address, kind }: Peer): Promise<ForeignNodeReport> {
     const before = this.#reports.get(id) ?? { predecessor: null, successors: [], flaws: [] }
     try {
-      if (kind === 'own') return await this.#askOwn(id, address, before)
-      const { predecessor, successors } = await new TorusPeer(this.#torus, Date.now).position(address, ANSWER_MS)
+      if (kind === 'own') return await this.#pollCustom(id, address, before)
+      const { predecessor, successors } = await new TorusPeer(this.#torus, Date.now).position(address, TIMEOUT_MS)
       return { predecessor: predecessor?.id ?? null, successors: successors.map((one) => one.id), flaws: [] }
     } catch {
-      // A node of Torus that does not answer, or one that was forgotten meanwhile.
+      // A Torus node did not answer, or the node was forgotten in the meantime.
       return before
     }
   }
 
-  async #askOwn(id: Id, address: string, before: ForeignNodeReport): Promise<ForeignNodeReport> {
-    const own = this.#own.get(id) ?? { session: new ConformanceSession(address), repeated: new Repeated() }
-    this.#own.set(id, own)
-    const { session } = own
+  async #pollCustom(id: Id, address: string, before: ForeignNodeReport): Promise<ForeignNodeReport> {
+    const custom = this.#custom.get(id) ?? { session: new ConformanceSession(address), repeated: new Repeated() }
+    this.#custom.set(id, custom)
+    const { session } = custom
     const { truth, clock } = this.#model
     const around = { predecessor: truth.predecessorOf(id), next: truth.successorsOf(id)[0] }
     await checkIdentity(session)
-    const place = session.id === id ? await checkPosition(session) : null
-    if (place !== null) {
-      await checkRoute(session, place)
-      // Nobody tells it of its neighbours while the clock stands.
-      if (!clock.paused) checkAmongOthers(session, place, around)
+    const position = session.id === id ? await checkPosition(session) : null
+    if (position !== null) {
+      await checkRoute(session, position)
+      // While the clock is paused, no node informs it of its neighbours.
+      if (!clock.paused) checkAmongOthers(session, position, around)
     }
     return {
-      predecessor: place === null ? before.predecessor : place.predecessor.id,
-      successors: place === null ? before.successors : place.successors.map((one) => one.id),
-      flaws: own.repeated.take(session.violations.splice(0), `${around.predecessor} ${around.next}`)
+      predecessor: position === null ? before.predecessor : position.predecessor.id,
+      successors: position === null ? before.successors : position.successors.map((one) => one.id),
+      flaws: custom.repeated.take(session.violations.splice(0), `${around.predecessor} ${around.next}`)
     }
   }
 
-  #forget({ id, address }: Told): void {
+  #forget({ id, address }: Peer): void {
     this.#torus.forget(address)
-    this.#own.get(id)?.session.close()
-    this.#own.delete(id)
+    this.#custom.get(id)?.session.close()
+    this.#custom.delete(id)
     this.#reports.delete(id)
   }
 }

@@ -12,7 +12,7 @@ const NO_LOSSES = { keys: 0, by: {}, areRecent: false }
 /** Without its last node. */
 const SMALLER = RING.slice(0, -1)
 
-/** Nodes that believe what is true of the ring of `believed`. */
+/** Nodes whose pointers match the ideal ring of `believed`. */
 function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = {}): NodeView[] {
   const truth = new IdealRing(idSpace(settings.bits), settings.successors, believed)
   return ids.map((id) => ({
@@ -31,15 +31,15 @@ function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = 
   }))
 }
 
-/** An observer over a ring that is put before it, with a stream of its own. */
+/** An observer with its own event stream, for rings that the test supplies. */
 class ReadListener {
-  readonly said: (InvariantEvent & { seq: number })[] = []
+  readonly events: (InvariantEvent & { seq: number })[] = []
   health!: HealthView
   readonly #monitor = new HealthMonitor()
   #atMs = 0
   #seq = 0
 
-  look(views: NodeView[], atMs: number, changes: Partial<HealthInput> = {}): HealthView {
+  check(views: NodeView[], atMs: number, changes: Partial<HealthInput> = {}): HealthView {
     this.#atMs = atMs
     const input = {
       nodes: views,
@@ -49,14 +49,14 @@ class ReadListener {
       keys: 0,
       losses: NO_LOSSES
     }
-    const record = (event: InvariantEvent) => this.said.push({ ...event, seq: ++this.#seq }) && this.#seq
+    const record = (event: InvariantEvent) => this.events.push({ ...event, seq: ++this.#seq }) && this.#seq
     this.health = this.#monitor.check({ ...input, starting: null, atMs, ...changes }, { record })
     return this.health
   }
 
-  /** Looks every half second until `untilMs`. */
-  lookOn(views: NodeView[], untilMs: number, changes: Partial<HealthInput> = {}): void {
-    while (this.#atMs < untilMs) this.look(views, Math.min(untilMs, this.#atMs + 500), changes)
+  /** Checks every half second until `untilMs`. */
+  checkUntil(views: NodeView[], untilMs: number, changes: Partial<HealthInput> = {}): void {
+    while (this.#atMs < untilMs) this.check(views, Math.min(untilMs, this.#atMs + 500), changes)
   }
 
   note(event: Partial<Recorded>, atMs: number): number {
@@ -74,23 +74,23 @@ class ReadListener {
   }
 }
 
-test('an Ideal ring: all ten hold, in their order, and nothing is said', () => {
+test('an Ideal ring: all ten hold, in order, and no event is emitted', () => {
   const watch = new ReadListener()
-  const { predicates, regime } = watch.look(nodes(RING), 100)
+  const { predicates, regime } = watch.check(nodes(RING), 100)
   expect(predicates.map((one) => one.name)).toEqual(['I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7', 'L0'])
   expect(predicates[0]).toEqual({
     ...{ name: 'I1', title: 'OneLiveSuccessor', level: 'holds', sinceMs: 100, seq: null, nodes: [] }
   })
   expect(new Set(predicates.map((one) => one.level))).toEqual(new Set(['holds']))
   expect(regime).toBe('full')
-  expect(watch.said).toEqual([])
+  expect(watch.events).toEqual([])
 })
 
 test('a crash: L0 heals, names the nodes and the event, and holds again by the event that made the ring Ideal', () => {
   const watch = new ReadListener()
-  watch.look(nodes(RING), 100)
+  watch.check(nodes(RING), 100)
   const crash = watch.note({ type: 'node-state', node: 'b000', before: 'running', after: 'crashed' }, 180)
-  watch.look(nodes(RING, RING, { b000: 'crashed' }), 200)
+  watch.check(nodes(RING, RING, { b000: 'crashed' }), 200)
   expect(watch.levels).toEqual({ L0: 'healing' })
   const astray = ['1000', '7000', '9000']
   expect(watch.of('L0')).toMatchObject({ sinceMs: 180, seq: crash, nodes: astray })
@@ -98,10 +98,10 @@ test('a crash: L0 heals, names the nodes and the event, and holds again by the e
   watch.note({ type: 'successors-changed', node: '7000' }, 400)
   const last = watch.note({ type: 'predecessor-changed', node: '1000' }, 500)
   watch.note({ type: 'fingers-changed', node: '1000' }, 600)
-  watch.look(nodes(SMALLER), 700)
+  watch.check(nodes(SMALLER), 700)
   expect(watch.levels).toEqual({})
   expect(watch.of('L0')).toMatchObject({ level: 'holds', sinceMs: 500, seq: last, nodes: [] })
-  expect(watch.said).toEqual([
+  expect(watch.events).toEqual([
     { type: 'invariant-broken', name: 'L0', level: 'healing', nodes: astray, since: 180, cause: crash, seq: crash + 1 },
     { type: 'invariant-restored', name: 'L0', nodes: astray, since: 180, cause: last, seq: last + 2 }
   ])
@@ -109,90 +109,90 @@ test('a crash: L0 heals, names the nodes and the event, and holds again by the e
 
 test('what does not heal is broken after 2 (r + log2 n) slow periods, and stays so until it holds', () => {
   const watch = new ReadListener()
-  watch.look(nodes(RING), 0)
+  watch.check(nodes(RING), 0)
   const stuck = nodes(RING, RING, { b000: 'crashed' })
   const boundMs = stuckAfterPeriods(2, 5) * 1000
   expect(boundMs).toBeCloseTo(8643.9, 1)
-  watch.look(stuck, 1000)
-  watch.lookOn(stuck, 1000 + boundMs - 1)
+  watch.check(stuck, 1000)
+  watch.checkUntil(stuck, 1000 + boundMs - 1)
   expect(watch.levels).toEqual({ L0: 'healing' })
-  watch.look(stuck, 1000 + boundMs + 1)
+  watch.check(stuck, 1000 + boundMs + 1)
   expect(watch.levels).toEqual({ L0: 'broken' })
   const { sinceMs, seq } = watch.of('L0')
-  expect({ sinceMs, seq }).toEqual({ sinceMs: 1000 + boundMs + 1, seq: watch.said.at(-1)!.seq })
-  expect(watch.said.map((one) => [one.type, 'level' in one && one.level])).toEqual([
+  expect({ sinceMs, seq }).toEqual({ sinceMs: 1000 + boundMs + 1, seq: watch.events.at(-1)!.seq })
+  expect(watch.events.map((one) => [one.type, 'level' in one && one.level])).toEqual([
     ['invariant-broken', 'healing'],
     ['invariant-broken', 'broken']
   ])
-  // Another crash gives no new grace to what was stuck before.
-  watch.look(nodes(RING, RING, { b000: 'crashed', '3000': 'crashed' }), 11_000)
+  // Another crash does not restart the grace period of a predicate that is already stuck.
+  watch.check(nodes(RING, RING, { b000: 'crashed', '3000': 'crashed' }), 11_000)
   expect(watch.of('L0').level).toBe('broken')
-  watch.look(nodes(SMALLER), 12_000)
-  expect(watch.said.at(-1)).toMatchObject({ type: 'invariant-restored', name: 'L0', since: 1000 })
+  watch.check(nodes(SMALLER), 12_000)
+  expect(watch.events.at(-1)).toMatchObject({ type: 'invariant-restored', name: 'L0', since: 1000 })
 })
 
-test('the bound counts maintenance: a paused clock stops it, a slow one stretches it, another change begins it anew', () => {
+test('the bound counts protocol time: a paused clock stops it, a slow one extends it, another change restarts it', () => {
   const stuck = nodes(RING, RING, { b000: 'crashed' })
   const paused = new ReadListener()
-  paused.look(nodes(RING), 0)
-  paused.lookOn(stuck, 60_000, { clock: { rate: 1, paused: true } })
+  paused.check(nodes(RING), 0)
+  paused.checkUntil(stuck, 60_000, { clock: { rate: 1, paused: true } })
   expect(paused.levels).toEqual({ L0: 'healing' })
   const slow = new ReadListener()
-  slow.look(nodes(RING), 0)
-  slow.lookOn(stuck, 16_000, { clock: { rate: 0.5, paused: false } })
+  slow.check(nodes(RING), 0)
+  slow.checkUntil(stuck, 16_000, { clock: { rate: 0.5, paused: false } })
   expect(slow.levels).toEqual({ L0: 'healing' })
-  slow.lookOn(stuck, 19_000, { clock: { rate: 0.5, paused: false } })
+  slow.checkUntil(stuck, 19_000, { clock: { rate: 0.5, paused: false } })
   expect(slow.levels).toEqual({ L0: 'broken' })
   const again = new ReadListener()
-  again.look(nodes(RING), 0)
-  again.lookOn(stuck, 6000)
+  again.check(nodes(RING), 0)
+  again.checkUntil(stuck, 6000)
   const more = nodes(RING, RING, { b000: 'crashed', '5000': 'crashed' })
-  again.lookOn(more, 14_000)
+  again.checkUntil(more, 14_000)
   expect(again.of('L0').level).toBe('healing')
-  again.lookOn(more, 15_500)
+  again.checkUntil(more, 15_500)
   expect(again.of('L0').level).toBe('broken')
 })
 
 test('a safety predicate: broken at once in a full ring at rest, healing while nodes come and go', () => {
   const doubled = nodes(RING).map((node) => (node.id === '3000' ? { ...node, successors: ['5000', '5000'] } : node))
   const rest = new ReadListener()
-  rest.look(nodes(RING), 0)
-  rest.lookOn(nodes(RING), 2000)
-  rest.look(doubled, 2100)
+  rest.check(nodes(RING), 0)
+  rest.checkUntil(nodes(RING), 2000)
+  rest.check(doubled, 2100)
   expect(rest.levels).toMatchObject({ D1: 'broken', L0: 'healing' })
   expect(rest.of('D1').nodes).toEqual(['3000'])
 
   const churn = new ReadListener()
-  churn.look(nodes(RING), 0)
-  churn.lookOn(nodes(RING), 2000)
+  churn.check(nodes(RING), 0)
+  churn.checkUntil(nodes(RING), 2000)
   const joining = [...doubled, ...nodes(['d000'], [...RING, 'd000'], { d000: 'joining' })]
-  churn.look(joining, 2100)
+  churn.check(joining, 2100)
   expect(churn.levels).toMatchObject({ D1: 'healing', L0: 'healing' })
-  // A full slow period after the last change there is no excuse left.
-  churn.look(doubled, 2500)
-  churn.lookOn(doubled, 3400)
+  // The grace period ends one full slow period after the last change.
+  churn.check(doubled, 2500)
+  churn.checkUntil(doubled, 3400)
   expect(churn.of('D1').level).toBe('healing')
-  churn.look(doubled, 3600)
+  churn.check(doubled, 3600)
   expect(churn.of('D1').level).toBe('broken')
 })
 
 test('a ring stays in bootstrap until it has been Ideal with r + 1 nodes, though all lists are full', () => {
   const watch = new ReadListener()
-  watch.look(nodes(['1000', '3000']), 0)
+  watch.check(nodes(['1000', '3000']), 0)
   expect(watch.health.regime).toBe('bootstrap')
   // Three nodes with lists of two, one of them out of order.
   const growing = nodes(RING.slice(0, 3)).map((node) => ({ ...node, successors: [...node.successors].reverse() }))
-  watch.look(growing, 100)
-  watch.lookOn(growing, 3000)
+  watch.check(growing, 100)
+  watch.checkUntil(growing, 3000)
   expect(watch.health.regime).toBe('bootstrap')
   expect(watch.levels).toMatchObject({ D2: 'healing', L0: 'healing' })
-  watch.look(nodes(RING.slice(0, 3)), 3100)
+  watch.check(nodes(RING.slice(0, 3)), 3100)
   expect(watch.health.regime).toBe('full')
-  watch.lookOn(growing, 5000)
+  watch.checkUntil(growing, 5000)
   expect(watch.levels).toMatchObject({ D2: 'broken' })
-  watch.look(nodes(['1000', '3000']), 5100)
+  watch.check(nodes(['1000', '3000']), 5100)
   expect(watch.health.regime).toBe('bootstrap')
-  watch.look([], 5200)
+  watch.check([], 5200)
   expect(watch.health.regime).toBe('empty')
   expect(watch.levels).toEqual({})
 })

@@ -1,11 +1,12 @@
 /**
- * The verdict on each predicate over time: it holds, it may still heal, or it is broken. The observer's own; it sees
- * all nodes at once, and no node ever sees it.
+ * Tracks each ring predicate over time as `holds`, `healing` or `broken`. This is the observer's verdict: it sees all
+ * nodes at once, and no node sees the result.
  *
- * A predicate that stops holding is `healing` while repair may still mend it: always for L0 and M1 (repair is what restores
- * them), in the bootstrap regime (the theorem does not reach there), and while nodes come or go or did so within the last
- * slow period. Otherwise a safety predicate is `broken` at once. Whatever is not mended within `stuckAfterPeriods` of
- * maintenance after the last node came or went is stuck, and so `broken`; that lasts until it holds again.
+ * A violated predicate is `healing` while repair may still restore it: always for L0 and M1 (the goals of repair), in
+ * the bootstrap regime (which the theorem does not cover), and during churn or within one slow period after it.
+ * Otherwise a violated safety predicate is `broken` at once. A predicate that is not restored within
+ * `stuckAfterPeriods` of maintenance after the last membership change is stuck, and stays `broken` until it holds
+ * again.
  */
 import type { LabEvent, Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
@@ -21,13 +22,13 @@ import {
 } from '../../../shared/model'
 import { type Broken, PREDICATE_NAMES } from '../../invariants/predicates'
 
-/** What the observer has to say of one predicate. */
+/** The observer's events about one predicate. */
 export type InvariantEvent = Extract<LabEvent, { type: 'invariant-broken' | 'invariant-restored' }>
 
-/** Puts an event of the observer into the stream and returns its number, or null where nothing is recorded. */
+/** Adds an observer's event to the stream. Returns its sequence number, or null if nothing is being recorded. */
 export type RecordEvent = (event: InvariantEvent) => number | null
 
-/** What the regime and the levels depend on, beside the predicates themselves. */
+/** What the regime and the levels depend on, besides the predicates themselves. */
 export interface Surroundings {
   nodes: readonly NodeView[]
   settings: LabSettings
@@ -38,37 +39,37 @@ export interface Surroundings {
 
 type Change = Pick<Recorded, 'seq' | 'atMs'>
 
-const COMING_OR_GOING: readonly NodeState[] = ['starting', 'joining', 'leaving']
+const IN_TRANSITION: readonly NodeState[] = ['starting', 'joining', 'leaving']
 const TITLES: Readonly<Record<PredicateName, string>> = { ...PREDICATE_NAMES, M1: 'CopiesOnMachines' }
 const NAMES = Object.keys(PREDICATE_NAMES) as PredicateName[]
 
-/** A predicate that does not hold, and the nodes that break it. */
+/** A violated predicate and the nodes that violate it. */
 export type Unheld = Omit<Broken, 'predicate'> & { readonly predicate: PredicateName }
 
-/** After how many slow periods without a node coming or going a ring of n nodes counts as stuck: 2 (r + log2 n). */
+/** After this many slow periods without a membership change, a ring of n nodes counts as stuck: 2 (r + log2 n). */
 export function stuckAfterPeriods(successors: number, live: number): number {
   return 2 * (successors + Math.log2(Math.max(2, live)))
 }
 
-/** Follows the predicates from one look to the next. */
+/** Tracks the predicates from one health check to the next. */
 export class InvariantMonitor {
   regime: HealthView['regime'] = 'empty'
   #views: PredicateView[] | null = null
   /** Whether the ring has been Ideal with r + 1 nodes since it last had fewer. */
   #grown = false
-  /** Time as maintenance counts it: it stands still while the clock is paused, ms. */
+  /** Protocol time, which stops while the clock is paused. */
   #protocolMs = 0
   #lastAtMs: number | null = null
   #members = ''
   #membersSinceMs = 0
   #changing = false
   #live = 0
-  /** When each predicate stopped holding: by lab time, and by protocol time. */
+  /** When each predicate stopped holding, in lab time and in protocol time. */
   readonly #left = new Map<PredicateName, { atMs: number; protocolMs: number }>()
   #firstChange: Change | null = null
   #lastChange: Change | null = null
 
-  /** Keeps in mind which events changed the ring: the first is what broke an Ideal one, the last what made it Ideal. */
+  /** Remembers the events that changed the ring: the first broke an Ideal ring, and the last made it Ideal again. */
   note(events: readonly Recorded[]): void {
     for (const event of events) {
       if (!changesRing(event)) continue
@@ -77,28 +78,28 @@ export class InvariantMonitor {
     }
   }
 
-  /** Begins a look: what time it is for the nodes, who came or went, and in which regime the ring is. */
+  /** Begins a check: updates protocol time, the membership and the regime. */
   begin({ nodes, settings, clock, ideal, atMs }: Surroundings): void {
-    // A look that comes late, as after a stall of this process, says little about how much time the nodes had.
+    // A late check, as after a stall of this process, says little about how much time the nodes had.
     const passedMs = Math.min(atMs - (this.#lastAtMs ?? atMs), settings.stabilizeIntervalMs)
     this.#protocolMs += clock.paused ? 0 : passedMs * clock.rate
     this.#lastAtMs = atMs
-    const present = nodes.filter(({ state }) => LIVE_STATES.includes(state) || COMING_OR_GOING.includes(state))
-    const members = present.map((node) => node.id + (COMING_OR_GOING.includes(node.state) ? node.state : '')).join()
+    const present = nodes.filter(({ state }) => LIVE_STATES.includes(state) || IN_TRANSITION.includes(state))
+    const members = present.map((node) => node.id + (IN_TRANSITION.includes(node.state) ? node.state : '')).join()
     if (members !== this.#members) this.#membersSinceMs = this.#protocolMs
     this.#members = members
     const quietMs = this.#protocolMs - this.#membersSinceMs
-    const moving = present.some(({ state }) => COMING_OR_GOING.includes(state))
+    const moving = present.some(({ state }) => IN_TRANSITION.includes(state))
     this.#changing = moving || quietMs < settings.stabilizeIntervalMs
     this.#live = present.filter(({ state }) => LIVE_STATES.includes(state)).length
-    // Full lists alone prove nothing about a ring that is still growing together; having been Ideal does.
+    // Full successor lists prove nothing while the ring is still forming; having been Ideal does.
     this.#grown = this.#live > settings.successors && (this.#grown || ideal)
     this.regime = this.#live === 0 ? 'empty' : this.#grown ? 'full' : 'bootstrap'
   }
 
   /**
-   * Ends a look with what does not hold. `judged`: every predicate was looked at now, so that what changed the ring
-   * before is accounted for.
+   * Ends a check with the violated predicates. `judged` means that every predicate was evaluated in this check, so all
+   * earlier changes to the ring are accounted for.
    */
   end(
     broken: readonly Unheld[],
@@ -151,7 +152,7 @@ export class InvariantMonitor {
   }
 }
 
-/** Whether an event changed who lives, or what somebody believes of the ring. */
+/** Whether an event changed the set of live nodes or a node's ring pointers. */
 function changesRing(event: LabEvent): boolean {
   if (event.type === 'predecessor-changed' || event.type === 'successors-changed') return true
   if (event.type !== 'node-state') return false

@@ -8,7 +8,7 @@ const space = idSpace(16)
 const settings = { successors: 3, stabilizeIntervalMs: 2000, bits: 16 }
 const RING = ['0dd7', '3237', '5457', '6682', '81e1', 'b07c', 'e7aa']
 
-/** Nodes that believe what is true of the ring of `believed`. */
+/** Nodes whose pointers match the ideal ring of `believed`. */
 function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = {}): NodeView[] {
   const truth = new IdealRing(space, settings.successors, believed)
   return ids.map((id, i) => ({
@@ -71,7 +71,7 @@ test('no nodes, starting, ideal', () => {
   expect(one).toMatchObject({ level: 'ideal', regime: 'bootstrap', sentence: '1 node · ring ideal · 1 key' })
 })
 
-test('fingers that are still wrong are told, though the ring is ideal', () => {
+test('wrong fingers are reported, though the ring is ideal', () => {
   const [first, ...others] = nodes(RING)
   if (first === undefined) throw new Error('no node')
   const fingers = first.fingers.map((span, at) => (at === 0 ? { ...span, node: first.id } : span))
@@ -103,7 +103,7 @@ test('a crash heals: who is still named, since when, and how many are behind', (
   expect(broken.sentence).toBe('Healing 0.0 s: 3 successor lists still name b07c · 1 fault on')
 })
 
-test('keys that a frozen node alone holds are named at once, while the ring still heals', () => {
+test('keys that only a hung node holds are reported at once, while the ring is still healing', () => {
   const losses = { keys: 36, by: { hung: 34, crashed: 2 }, areRecent: true }
   expect(new HealthMonitor().check(input({ nodes: nodes(RING, RING, { b07c: 'hung' }), losses }))).toMatchObject({
     level: 'healing',
@@ -112,7 +112,7 @@ test('keys that a frozen node alone holds are named at once, while the ring stil
   })
 })
 
-test('a ring that cuts keep apart is split, whatever its pointers say', () => {
+test('a ring separated by cuts is partitioned, whatever its pointers say', () => {
   const what = (from: string[], to: string[]) => ({ kind: 'cut', from, to }) as const
   const few = ['0dd7', '5457']
   const many = RING.filter((id) => !few.includes(id))
@@ -133,7 +133,7 @@ test('a hung node is not live; what names it is behind', () => {
   })
 })
 
-test('a list that misses somebody, and a predecessor out of date', () => {
+test('a list that lacks a node, and an outdated predecessor', () => {
   const others = RING.filter((id) => id !== 'e7aa')
   const views = [...nodes(others), ...nodes(['e7aa'], RING)]
   const health = new HealthMonitor().check(input({ nodes: views }))
@@ -150,7 +150,7 @@ test('a list that misses somebody, and a predecessor out of date', () => {
   )
 })
 
-test('a join tells how far its keys have come', () => {
+test('a join reports how many keys have moved', () => {
   const transfer: TransferView = {
     transfer: 't',
     from: '0dd7',
@@ -182,7 +182,7 @@ test('a join tells how far its keys have come', () => {
   )
 })
 
-test('lost keys are said once the ring is whole again; wrong fingers alone are no illness', () => {
+test('lost keys are reported once the ring is ideal again; wrong fingers alone are not unhealthy', () => {
   const lost = (by: LossCounts, areRecent = true) => {
     const keys = Object.values(by).reduce((sum, count) => sum + count, 0)
     return new HealthMonitor().check(input({ losses: { keys, by, areRecent } }))
@@ -203,7 +203,7 @@ test('lost keys are said once the ring is whole again; wrong fingers alone are n
   )
   expect(lost({ left: 3 }).sentence).toBe('3 keys lost: their node left without handing them over')
   expect(lost({ host: 3 }).sentence).toBe('3 keys lost: their host ended')
-  // What is no news any more is said behind the ring's present state.
+  // Once its notice has expired, a loss is listed after the ring's current state.
   expect(lost({ crashed: 1814 }, false)).toMatchObject({
     level: 'ideal',
     sentence: '7 nodes · ring ideal · 200 keys · 1,814 lost',

@@ -1,4 +1,6 @@
-/** The ring's condition: every belief beside the truth, the invariants, and the sentence for the top of the window. */
+/**
+ * Computes the ring's health: each node's pointers against the ideal ring, the invariants, and the top bar's summary.
+ */
 import type { FaultView } from '../../../shared/api/fault'
 import type { Recorded } from '../../../shared/events'
 import { type Id, idSpace } from '../../../shared/ids'
@@ -36,51 +38,51 @@ import {
 import { sidesOf } from './partitions'
 import { IdealRing } from '../../invariants/ideal-ring'
 
-/** Lost keys: how many, by what happened, and whether that is news. */
+/** Lost keys: how many, by cause, and whether their notice is still active. */
 export interface LossInput {
   keys: number
   by: LossCounts
   areRecent: boolean
 }
 
-/** What a stranger says of itself, and what it was seen to do wrong. */
+/** The pointers that a foreign node reports, and the violations observed in it. */
 export type ForeignNodeReport = Pick<ForeignNodeView, 'predecessor' | 'successors' | 'flaws'>
 export type ForeignNodeReports = ReadonlyMap<Id, ForeignNodeReport>
 
-/** All that the condition depends on. */
+/** Everything that the health depends on. */
 export interface HealthInput {
   nodes: Iterable<NodeView>
   settings: LabSettings
   clock: ClockView
   transfers: Iterable<TransferView>
   keys: number
-  /** Left out where nobody counts them. */
+  /** Omitted if replicas are not counted. */
   copies?: CopiesView | undefined
   losses: LossInput
   starting: { total: number; up: number } | null
-  /** Those that are on are counted, but for the cuts of a split, of which the sentence tells. */
+  /** The summary counts the active faults, except the cuts of a partition, which it describes separately. */
   faults?: readonly Pick<FaultView, 'state' | 'what' | 'flap'>[]
-  /** Keys that each side of a split can write, by `nameOfSide`. */
+  /** How many keys each side of a partition can write, by `nameOfSide`. */
   writes?: ReadonlyMap<string, number>
   atMs: number
-  /** What strangers said of themselves when they were asked last. */
+  /** What the foreign nodes reported when they were last polled. */
   reports?: ForeignNodeReports
 }
 
-/** What a look may use of its surroundings. */
+/** Optional dependencies of a check. */
 export interface CheckTools {
-  /** Times the look, ms. */
+  /** Measures the check's duration, in ms. */
   costClock?: () => number
-  /** Puts what the observer says into the stream. */
+  /** Adds the observer's events to the stream. */
   record?: RecordEvent
 }
 
-/** Judging the invariants may take at most this share of the observer's time while a ring heals. */
+/** Evaluating the invariants may take at most this share of the observer's time while a ring heals. */
 const JUDGING_SHARE = 0.1
 
 const NO_RING: RingView = new Map()
 
-/** Keeps the condition from one look to the next: since when it heals, and what needs no second look. */
+/** Keeps state between checks: when healing began, and cached results. */
 export class HealthMonitor {
   #truthNow: IdealRing | null = null
   #sinceMs: number | null = null
@@ -88,37 +90,39 @@ export class HealthMonitor {
   readonly #machines = new ReplicaPlacement()
   #safety: Broken[] = []
   #judgeAgainAtMs = 0
-  readonly #looked = new WeakMap<NodeView, { truth: IdealRing; behind: BehindView | null }>()
+  readonly #cache = new WeakMap<NodeView, { truth: IdealRing; behind: BehindView | null }>()
 
-  /** What the nodes of the last look should believe. */
+  /** The ideal ring for the nodes of the last check. */
   truth(settings: LabSettings): IdealRing {
     return this.#truthNow ?? new IdealRing(idSpace(settings.bits), settings.successors, [])
   }
 
-  /** Keeps in mind what has happened since the last look. */
+  /** Notes the events since the last check. */
   note(events: readonly Recorded[]): void {
     this.#invariants.note(events)
   }
 
-  /** Looks at the whole ring. */
+  /** Checks the whole ring. */
   check(input: HealthInput, { costClock = () => 0, record = () => null }: CheckTools = {}): HealthView {
     const { settings, clock, atMs } = input
     const live = [...input.nodes].filter((node) => LIVE_STATES.includes(node.state))
     const ours = new Set(live.map((node) => node.id))
-    const strangers = strangersOf(live, ours, input.reports)
-    const truth = this.#truthFor([...ours, ...strangers.map(({ id }) => id)], input.settings)
+    const foreignNodes = foreignNodesOf(live, ours, input.reports)
+    const truth = this.#truthFor([...ours, ...foreignNodes.map(({ id }) => id)], input.settings)
     const behind = live.map((node) => this.#behind(node, truth)).filter((one) => one !== null)
     const ring: RingView = new Map(live.map((node) => [node.id, { succ: node.successors, pred: node.predecessor }]))
-    // Zave's predicates speak of a whole ring; of one with strangers we see our part, and look at our own lists.
-    const isMixed = strangers.length > 0
-    const astray = isMixed ? behind.filter(isRingBehind).map((one) => one.node) : notIdeal(ring, settings.successors)
-    const ideal = astray.length === 0
+    // Zave's predicates apply to a whole ring. With foreign nodes we see only part, so check only our own lists.
+    const isMixed = foreignNodes.length > 0
+    const notIdealNodes = isMixed
+      ? behind.filter(isRingBehind).map((one) => one.node)
+      : notIdeal(ring, settings.successors)
+    const ideal = notIdealNodes.length === 0
     if (ideal || live.length === 0) this.#sinceMs = null
     else this.#sinceMs ??= input.atMs
     const nodes = [...input.nodes]
     this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
     const judged = this.#judge(isMixed ? NO_RING : ring, ideal, input, costClock)
-    const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: astray }]
+    const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: notIdealNodes }]
     const crowded = this.#machines.check(nodes, live)
     const unheld = crowded.length === 0 ? broken : [...broken, { predicate: 'M1' as const, nodes: crowded }]
     const view = {
@@ -132,18 +136,18 @@ export class HealthMonitor {
       lostKeys: input.losses.keys,
       lostBy: input.losses.by
     }
-    const said = { ...condition(view, input, live, truth) }
+    const summary = { ...condition(view, input, live, truth) }
     const { faults = [], writes } = input
-    const parted = sidesOf([...ours], faults)
-    if (parted !== null) Object.assign(said, partitionSummary(parted))
-    const others = faults.filter(({ state, what }) => state === 'on' && (parted === null || what.kind !== 'cut'))
-    Object.assign(said, withFaults(said, others.length))
-    const sides = parted === null ? {} : { sides: parted.map((nodes) => sideOf(nodes, writes)) }
-    if (!isMixed) return { ...view, ...said, ...sides }
-    return { ...view, ...said, ...withForeignNodes(said, strangers.length), ...sides, strangers }
+    const partition = sidesOf([...ours], faults)
+    if (partition !== null) Object.assign(summary, partitionSummary(partition))
+    const others = faults.filter(({ state, what }) => state === 'on' && (partition === null || what.kind !== 'cut'))
+    Object.assign(summary, withFaults(summary, others.length))
+    const sides = partition === null ? {} : { sides: partition.map((nodes) => sideOf(nodes, writes)) }
+    if (!isMixed) return { ...view, ...summary, ...sides }
+    return { ...view, ...summary, ...withForeignNodes(summary, foreignNodes.length), ...sides, strangers: foreignNodes }
   }
 
-  /** Judges the safety predicates, unless that was done a moment ago; an Ideal ring keeps all of them. */
+  /** Evaluates the safety predicates, unless it did so very recently. An Ideal ring satisfies all of them. */
   #judge(ring: RingView, ideal: boolean, input: HealthInput, costClock: () => number): boolean {
     if (!ideal && input.atMs < this.#judgeAgainAtMs) return false
     this.#safety = []
@@ -163,17 +167,17 @@ export class HealthMonitor {
     return this.#truthNow
   }
 
-  /** A node is looked at again only when its view or the truth is another one. */
+  /** Cached until the node's view or the ideal ring changes. */
   #behind(node: NodeView, truth: IdealRing): BehindView | null {
-    const last = this.#looked.get(node)
+    const last = this.#cache.get(node)
     if (last !== undefined && last.truth === truth) return last.behind
     const behind = behindOf(node, truth)
-    this.#looked.set(node, { truth, behind })
+    this.#cache.set(node, { truth, behind })
     return behind
   }
 }
 
-/** What a side is called while its keys are counted. */
+/** The map key for one side of a partition. */
 export const nameOfSide = (nodes: readonly Id[]): string => nodes.join()
 
 function sideOf(nodes: Id[], writes?: ReadonlyMap<string, number>): SideView {
@@ -181,8 +185,8 @@ function sideOf(nodes: Id[], writes?: ReadonlyMap<string, number>): SideView {
   return keys === undefined ? { nodes } : { nodes, writes: keys }
 }
 
-/** Whom live nodes met beside themselves, in ring order. */
-function strangersOf(
+/** The foreign nodes that live nodes have met, in ring order. */
+function foreignNodesOf(
   live: readonly NodeView[],
   ours: ReadonlySet<Id>,
   reports?: ForeignNodeReports
@@ -191,10 +195,10 @@ function strangersOf(
   return [...met.values()]
     .filter(({ id }) => !ours.has(id))
     .sort((a, b) => (a.id < b.id ? -1 : 1))
-    .map((one) => ({ ...one, ...(reports?.get(one.id) ?? UNASKED) }))
+    .map((one) => ({ ...one, ...(reports?.get(one.id) ?? NO_REPORT) }))
 }
 
-const UNASKED: ForeignNodeReport = { predecessor: null, successors: [], flaws: [] }
+const NO_REPORT: ForeignNodeReport = { predecessor: null, successors: [], flaws: [] }
 
 type Judged = Pick<HealthView, 'live' | 'behind' | 'sinceMs' | 'broken' | 'lostKeys'>
 

@@ -1,11 +1,11 @@
-/** Counts the keys that each side of a split can write, for as long as there is one. */
+/** While the network is partitioned, counts the keys that each side can write. */
 import type { HealthView } from '../../../shared/model'
 import type { HostClient } from '../host-client'
 import type { LabModel } from '../state/model'
 import { nameOfSide } from './monitor'
 import { writableArcs } from './partitions'
 
-/** Time between two counts, ms: what nodes serve changes all the while as each side becomes a ring. */
+/** Time between counts. The ranges that nodes serve keep changing while each side forms its own ring. */
 const ROUND_MS = 500
 
 export class PartitionKeys {
@@ -14,7 +14,7 @@ export class PartitionKeys {
   readonly #stop: () => void
   #sides: NonNullable<HealthView['sides']> = []
   #timer: NodeJS.Timeout | null = null
-  #told = ''
+  #lastSignature = ''
 
   constructor(model: LabModel, host: HostClient) {
     this.#model = model
@@ -23,8 +23,9 @@ export class PartitionKeys {
       const health = update.kind === 'state' ? update.state.health : update.health
       if (health === undefined) return
       this.#sides = health.sides ?? []
-      if (this.#sides.length > 0) this.#timer ??= setTimeout(() => void this.#round(), this.#told === '' ? 0 : ROUND_MS)
-      else this.#told = ''
+      if (this.#sides.length > 0)
+        this.#timer ??= setTimeout(() => void this.#round(), this.#lastSignature === '' ? 0 : ROUND_MS)
+      else this.#lastSignature = ''
     })
   }
 
@@ -35,12 +36,12 @@ export class PartitionKeys {
 
   async #round(): Promise<void> {
     const sides = this.#sides.map(({ nodes }) => nodes)
-    // The host may end in the middle of it: then there is nothing to count.
+    // The host may exit during the count, which leaves nothing to count.
     const counts = await Promise.all(sides.map((side) => this.#count(side))).catch(() => null)
     this.#timer = null
-    const told = String(counts)
-    if (counts === null || told === this.#told || this.#sides.length === 0) return
-    this.#told = told
+    const signature = String(counts)
+    if (counts === null || signature === this.#lastSignature || this.#sides.length === 0) return
+    this.#lastSignature = signature
     this.#model.setWrites(new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])))
   }
 

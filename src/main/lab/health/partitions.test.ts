@@ -7,7 +7,7 @@ const RING = ['1', '3', '5', '7', '9', 'b', 'd']
 const on = (whats: Fault[], flap: { onMs: number; offMs: number } | null = null) =>
   whats.map((what) => ({ state: 'on' as const, what, flap }))
 
-test('cuts in both directions part the ring into sides, the largest first', () => {
+test('two-way cuts partition the ring into sides, largest first', () => {
   const halves = presetFaults('split-brain', ['1', '5', '9'], ['3', '7', 'b', 'd'])
   expect(sidesOf(RING, on(halves))).toEqual([
     ['3', '7', 'b', 'd'],
@@ -18,7 +18,7 @@ test('cuts in both directions part the ring into sides, the largest first', () =
   expect(sidesOf(RING, on([{ kind: 'cut', from: null, to: null }]))).toHaveLength(7)
 })
 
-test('who is reached through others is on the same side, and one way, a flapping cut or one of the dead parts nobody', () => {
+test('a node reachable indirectly is on the same side; one-way cuts, flapping cuts and cuts of dead nodes do not partition', () => {
   expect(sidesOf(RING, on(presetFaults('split-brain', ['1'], ['3', '5'])))).toBeNull()
   expect(sidesOf(RING, on([{ kind: 'cut', from: ['1', '3'], to: null }]))).toBeNull()
   expect(sidesOf(RING, on(presetFaults('flapping', ['1'], null), { onMs: 1, offMs: 1 }))).toBeNull()
@@ -41,7 +41,7 @@ test('with one copy a side writes what its nodes serve', () => {
   expect(writableArcs(['5'], ring)).toEqual([{ after: '3', upTo: '5' }])
 })
 
-test('with copies a side writes where it has the majority of a view, and counts no place twice', () => {
+test('with copies a side writes where it has the majority of a view, and its arcs do not overlap', () => {
   const view = (start: string, end: string, ...ids: string[]) =>
     ({ start, end, epoch: 1, members: ids.map((id) => ({ id, life: '' })), state: 'serving' }) as const
   const ring = nodes(

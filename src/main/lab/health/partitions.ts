@@ -1,4 +1,4 @@
-/** Into which sides cuts part the live nodes, and where on the ring a request from each side can write. */
+/** Derives the sides of a partition from the cut links, and the arcs of the ring that each side can write. */
 import { type FaultView, type LinkFault, namesOf } from '../../../shared/api/fault'
 import { majorityOf } from '../../../shared/consistency'
 import type { Id } from '../../../shared/ids'
@@ -7,8 +7,8 @@ import type { NodeView } from '../../../shared/model'
 type Cut = Extract<LinkFault, { kind: 'cut' }>
 
 /**
- * The sides of a split, the largest first; null while every live node may reach every other, perhaps through others. A cut that
- * comes and goes by turns, or lets one direction through, parts nobody.
+ * The sides of a partition, largest first. Null if every live node can reach every other, possibly indirectly. A
+ * flapping or one-way cut does not partition the ring.
  */
 export function sidesOf(
   live: readonly Id[],
@@ -18,7 +18,7 @@ export function sidesOf(
     state === 'on' && flap === null && what.kind === 'cut' ? [endsOf(what)] : []
   )
   if (cuts.length === 0) return null
-  // Nodes that the same cuts name at the same ends are cut off from the same others: they are looked at together.
+  // Nodes that appear at the same ends of the same cuts are cut off from the same peers, so group them.
   const alike = new Map<string, Id[]>()
   for (const id of live) {
     const name = cuts.map(({ from, to }) => `${from(id) ? 'f' : ''}${to(id) ? 't' : ''}`).join()
@@ -26,7 +26,7 @@ export function sidesOf(
   }
   const isCut = (a: Id, b: Id): boolean => cuts.some(({ from, to }) => from(a) && to(b))
   const sides: Id[][] = []
-  // A cut within a group parts each of its nodes from the others.
+  // A cut within a group separates each of its nodes from the others.
   const groups = [...alike.values()].flatMap((ids) =>
     isCut(ids[0] as Id, ids[0] as Id) ? ids.map((id) => [id]) : [ids]
   )
@@ -47,15 +47,15 @@ function endsOf({ from, to }: Cut): { from: (id: Id) => boolean; to: (id: Id) =>
   return { from: has(from), to: has(to) }
 }
 
-/** An arc (after, upTo] as lists of keys are asked for. */
+/** An arc (after, upTo], in the form that key queries take. */
 export interface KeyArc {
   after: Id
   upTo: Id
 }
 
 /**
- * The arcs in which nodes of this side take writes: those of their views with a majority here; where each key has one copy, those
- * that they serve.
+ * The arcs in which this side accepts writes: those whose views have a majority on this side or, without replication,
+ * those that its nodes serve.
  */
 export function writableArcs(side: readonly Id[], nodes: ReadonlyMap<Id, NodeView>): KeyArc[] {
   const isHere = new Set(side)
@@ -71,10 +71,10 @@ export function writableArcs(side: readonly Id[], nodes: ReadonlyMap<Id, NodeVie
   return joined(arcs)
 }
 
-/** The same places in fewer arcs: no key is in two of them. */
+/** Merges overlapping arcs, so that no key is in two of them. */
 function joined(arcs: readonly KeyArc[]): KeyArc[] {
-  // Cut open before id 0, so that the arcs are stretches of a line.
-  const stretches = arcs
+  // Cut the circle just before id 0, so that the arcs become intervals on a line.
+  const intervals = arcs
     .flatMap((arc): KeyArc[] =>
       arc.after < arc.upTo
         ? [{ ...arc }]
@@ -85,18 +85,18 @@ function joined(arcs: readonly KeyArc[]): KeyArc[] {
     )
     .sort((a, b) => (a.after < b.after ? -1 : 1))
   const lines: KeyArc[] = []
-  for (const stretch of stretches) {
+  for (const interval of intervals) {
     const last = lines.at(-1)
-    if (last === undefined || stretch.after > last.upTo) lines.push(stretch)
-    else if (stretch.upTo > last.upTo) last.upTo = stretch.upTo
+    if (last === undefined || interval.after > last.upTo) lines.push(interval)
+    else if (interval.upTo > last.upTo) last.upTo = interval.upTo
   }
-  // What was cut open is whole again: one arc that runs over id 0, or the circle.
+  // Rejoin at the cut: this gives one arc that wraps past id 0, or the whole circle.
   const [first, last] = [lines[0], lines.at(-1)]
   if (first === undefined || last === undefined || first.after !== FIRST || last.upTo !== LAST) return lines
   if (first === last) return [{ after: '0', upTo: '0' }]
   return [...lines.slice(1, -1), { after: last.after, upTo: first.upTo }]
 }
 
-/** Before and behind all ids. */
+/** Sentinels that sort before and after all ids. */
 const FIRST = ''
 const LAST = 'g'

@@ -1,13 +1,13 @@
-/** Looks whether copies of a key lie on different machines (M1), in a lab whose machines have several places. */
+/** Checks that a key's replicas are on different machines (M1), in a lab whose machines have several virtual nodes. */
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { sharesMachine } from '../../invariants/machine-predicate'
 
 export class ReplicaPlacement {
-  /** A node is looked at again only when its view is another one: nobody changes machines. */
-  readonly #looked = new WeakMap<NodeView, boolean>()
+  /** Cached until the node's view changes, since a node never moves to another machine. */
+  readonly #cache = new WeakMap<NodeView, boolean>()
 
-  /** Live nodes with a range whose copies share a machine without need. */
+  /** Live nodes with a range whose replicas needlessly share a machine. */
   check(nodes: readonly NodeView[], live: readonly NodeView[]): Id[] {
     const machines = new Map<Id, string>()
     for (const { id, machine } of nodes) if (machine !== undefined) machines.set(id, machine)
@@ -16,7 +16,7 @@ export class ReplicaPlacement {
   }
 
   #isCrowded(node: NodeView, machineOf: (id: Id) => string | undefined): boolean {
-    const known = this.#looked.get(node)
+    const known = this.#cache.get(node)
     if (known !== undefined) return known
     const { views = [], successors } = node
     const isCrowded = views.some(({ members }) =>
@@ -26,7 +26,7 @@ export class ReplicaPlacement {
         machineOf
       )
     )
-    this.#looked.set(node, isCrowded)
+    this.#cache.set(node, isCrowded)
     return isCrowded
   }
 }

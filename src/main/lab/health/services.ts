@@ -1,4 +1,4 @@
-/** What the services of the ring promise and do not keep, as an observer of all nodes sees it. */
+/** Checks the invariants of the services (Raft, Kademlia, time), as an observer that sees all nodes. */
 import { faultyMs } from '../../../shared/services/time'
 import type { LabEvent } from '../../../shared/events'
 import type { FaultView } from '../../../shared/api/fault'
@@ -9,10 +9,10 @@ import type { ServicesView, ServiceViolation } from '../../../shared/services/vi
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../../chord/services/service'
 import { WATCHES } from '../../chord/services/registry'
 
-/** What may heal has so long for it, ms. */
+/** How long a violation that can heal may last before it counts as broken. */
 const HEAL_MS = 4000
 
-/** A node as far as it matters here. */
+/** The parts of a node's view that matter here. */
 interface Seen {
   readonly id: Id
   readonly state: NodeState
@@ -20,22 +20,22 @@ interface Seen {
 }
 
 export class ServiceHealth {
-  readonly #watches = new Map<ServiceName, InvariantChecker<object>>()
-  #flaws: readonly ServiceViolation[] = []
-  /** What nodes told that no look would find again: it stays broken. */
-  readonly #told: ServiceViolation[] = []
+  readonly #checkers = new Map<ServiceName, InvariantChecker<object>>()
+  #violations: readonly ServiceViolation[] = []
+  /** Violations found in events. No later check could find them again, so they stay broken. */
+  readonly #fromEvents: ServiceViolation[] = []
 
   note(events: readonly (LabEvent & { atMs: number })[]): void {
     for (const event of events) {
       if (event.type !== 'service') continue
       const { service, node, what, facts, atMs } = event
-      for (const { predicate, nodes } of this.#watch(service).onEvent(node, what, facts))
-        this.#told.push({ service, predicate, level: 'broken', nodes: [...nodes], sinceMs: atMs })
+      for (const { predicate, nodes } of this.#checker(service).onEvent(node, what, facts))
+        this.#fromEvents.push({ service, predicate, level: 'broken', nodes: [...nodes], sinceMs: atMs })
     }
   }
 
   check(all: readonly Seen[], faults: readonly FaultView[], atMs: number): readonly ServiceViolation[] {
-    if (!all.some(({ services }) => services !== undefined)) return this.#told
+    if (!all.some(({ services }) => services !== undefined)) return this.#fromEvents
     const live = all.filter(({ state }) => LIVE_STATES.includes(state))
     const truth: GroundTruth = {
       live: () => live.map(({ id }) => id),
@@ -48,26 +48,30 @@ export class ServiceHealth {
         if (view !== undefined) views.set(id, view)
       }
       if (views.size === 0) return []
-      return this.#watch(service)
+      return this.#checker(service)
         .check(views, truth)
-        .map((broken) => this.#flawOf(service, broken, atMs))
+        .map((broken) => this.#violationOf(service, broken, atMs))
     })
-    this.#flaws = found
-    return [...this.#told, ...found]
+    this.#violations = found
+    return [...this.#fromEvents, ...found]
   }
 
-  #flawOf(service: ServiceName, { predicate, nodes, heals = false }: BrokenPredicate, atMs: number): ServiceViolation {
-    const sinceMs = this.#flaws.find((one) => one.predicate === predicate)?.sinceMs ?? atMs
+  #violationOf(
+    service: ServiceName,
+    { predicate, nodes, heals = false }: BrokenPredicate,
+    atMs: number
+  ): ServiceViolation {
+    const sinceMs = this.#violations.find((one) => one.predicate === predicate)?.sinceMs ?? atMs
     const level = heals && atMs - sinceMs < HEAL_MS ? 'healing' : 'broken'
     return { service, predicate, level, nodes: [...nodes], sinceMs }
   }
 
-  #watch(service: ServiceName): InvariantChecker<object> {
-    let watch = this.#watches.get(service)
-    if (watch === undefined) {
-      watch = WATCHES[service]() as unknown as InvariantChecker<object>
-      this.#watches.set(service, watch)
+  #checker(service: ServiceName): InvariantChecker<object> {
+    let checker = this.#checkers.get(service)
+    if (checker === undefined) {
+      checker = WATCHES[service]() as unknown as InvariantChecker<object>
+      this.#checkers.set(service, checker)
     }
-    return watch
+    return checker
   }
 }

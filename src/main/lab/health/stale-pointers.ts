@@ -1,20 +1,20 @@
-/** How far one node's beliefs are from the truth. */
+/** Compares one node's pointers with the ideal ring. */
 import type { Id } from '../../../shared/ids'
 import type { BehindView, FingerSpan, NodeView } from '../../../shared/model'
 import type { IdealRing } from '../../invariants/ideal-ring'
 
-/** What is wrong with a live node's beliefs, or null when all of them are right. */
+/** A live node's wrong pointers, or null if all are right. */
 export function behindOf(view: NodeView, truth: IdealRing): BehindView | null {
   const wanted = truth.successorsOf(view.id)
   const { stale, missing } = compareLists(view.successors, wanted)
   const predecessorWrong = view.predecessor !== truth.predecessorOf(view.id)
-  // Of a node that is seen from outside nobody knows them.
+  // The fingers of a node that is only seen from outside are unknown.
   const fingersWrong = view.outside === true ? 0 : countWrongFingers(view.fingers, truth.fingersOf(view.id))
   if (stale.length === 0 && missing.length === 0 && !predecessorWrong && fingersWrong === 0) return null
   return { node: view.id, stale, missing, predecessorWrong, fingersWrong }
 }
 
-/** Lists are compared by id, not by place; of two lists with the same ids, those out of place are stale. */
+/** Compares lists by id, not by position. If both have the same ids, those in the wrong position are stale. */
 function compareLists(held: readonly Id[], wanted: readonly Id[]): { stale: Id[]; missing: Id[] } {
   const stale = held.filter((id) => !wanted.includes(id))
   const missing = wanted.filter((id) => !held.includes(id))
@@ -22,7 +22,7 @@ function compareLists(held: readonly Id[], wanted: readonly Id[]): { stale: Id[]
   return { stale: held.filter((id, i) => id !== wanted[i]), missing }
 }
 
-/** Exponents whose finger is not the true one; both tables are folded and in order. */
+/** Counts the exponents whose finger is wrong. Both tables must be folded and sorted. */
 export function countWrongFingers(held: readonly FingerSpan[], wanted: readonly FingerSpan[]): number {
   let wrong = 0
   let at = 0

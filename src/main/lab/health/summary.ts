@@ -1,4 +1,4 @@
-/** The ring's condition in words, exactly as the window says it. */
+/** The health summaries, exactly as the window shows them. */
 import { splitWords } from '../../../shared/caption'
 import { type Id, shortId } from '../../../shared/ids'
 import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../../shared/model'
@@ -9,7 +9,7 @@ export interface Summary {
   short: string
 }
 
-/** Nodes on their way in or out. */
+/** Nodes that are joining or leaving. */
 export interface Moving {
   ids: Id[]
   verb: 'joining' | 'leaving'
@@ -22,9 +22,9 @@ export interface Moving {
 export interface Healing {
   forMs: number
   behind: BehindView[]
-  /** Nodes on the list that are not live. */
+  /** Listed nodes that are not live. */
   dead: ReadonlySet<Id>
-  /** Keys that frozen nodes alone hold: no healing brings them within reach. */
+  /** Keys that only hung nodes hold. Healing cannot make them reachable. */
   outOfReach: number
 }
 
@@ -34,15 +34,15 @@ export function startingSummary(total: number, up: number): Summary {
   return { sentence: `Starting ${plural(total, 'node')}, ${up} up`, short: `Starting · ${up} of ${total} up` }
 }
 
-/** A ring as it should be. */
+/** An ideal ring. */
 export interface Ideal {
   live: number
   keys: number
-  /** Of each key; not told where there is one. */
+  /** Replicas per key. Not mentioned if there is only one. */
   copies?: Pick<CopiesView, 'wanted' | 'short'> | undefined
-  /** Fingers only make lookups short; some may still be on their way to what is true. */
+  /** Fingers only speed up lookups, so some may still be converging. */
   fingersWrong: number
-  /** Keys that are lost and no news any more. */
+  /** Lost keys whose notice is no longer active. */
   lost: number
 }
 
@@ -65,7 +65,7 @@ function copiesOf(keys: number, copies: Ideal['copies']): string {
   return short === 0 ? `, ${wanted} copies each` : `, ${short.toLocaleString('en-US')} with fewer than ${wanted} copies`
 }
 
-/** A ring with nodes of Torus, or with somebody's own nodes: nothing that our nodes promise holds for what those own. */
+/** A ring with Torus nodes or custom nodes. The lab nodes' guarantees do not cover the keys that those own. */
 export function withForeignNodes({ sentence, short }: Summary, count: number): Summary {
   const nodes = `${plural(count, 'node')} of another kind`
   return {
@@ -74,19 +74,19 @@ export function withForeignNodes({ sentence, short }: Summary, count: number): S
   }
 }
 
-/** Nodes that cuts keep apart, whatever else is wrong: nothing heals before the cuts do. */
+/** A partition overrides any other summary, because nothing heals until the cuts do. */
 export function partitionSummary(sides: readonly (readonly Id[])[]): Summary {
   const sizes = sides.map((side) => side.length).sort((a, b) => a - b)
   return { sentence: `Split: ${splitWords(sides)}`, short: `Split: ${sizes.join(' | ')}` }
 }
 
-/** A ring in which something is wrong on purpose. */
+/** Appends the number of active faults. */
 export function withFaults({ sentence, short }: Summary, count: number): Summary {
   const end = count === 0 ? '' : ` · ${plural(count, 'fault')} on`
   return { sentence: `${sentence}${end}`, short: `${short}${end}` }
 }
 
-/** What became of the nodes that held the lost keys last: alone, and among others. */
+/** What happened to the last holders of the lost keys, worded as the only cause and as one of several. */
 const FATES: Record<LossCause, [alone: string, among: string]> = {
   crashed: ['all copies crashed', 'crashed'],
   hung: ['held by hung nodes alone', 'held by hung nodes'],
@@ -117,14 +117,14 @@ export function healingSummary({ forMs, behind, dead, outOfReach }: Healing): Su
   const lead = `Healing ${seconds(forMs)}`
   const nodes = `${plural(behind.filter(isRingBehind).length, 'node')} behind`
   if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead)}`, short: `${lead} · ${nodes}` }
-  // The keys come first: the top bar cuts off the end of a long sentence.
+  // The keys come first, because the top bar truncates a long summary.
   const keys = `${plural(outOfReach, 'key')} out of reach`
   return { sentence: `${lead}: ${keys} · ${cause(behind, dead)}`, short: `${lead} · ${keys}` }
 }
 
 /**
- * The most telling of what is wrong: which dead node is still named, who is missing, what else is out of place (a live
- * node too far away, or padding), or how many predecessors are wrong.
+ * The most informative symptom: a dead node that is still listed, a missing node, another misplaced entry (a live node
+ * too far away, or padding), or the number of wrong predecessors.
  */
 function cause(behind: readonly BehindView[], dead: ReadonlySet<Id>): string {
   const stale = behind.map((one) => one.stale)

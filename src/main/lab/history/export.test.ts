@@ -6,16 +6,16 @@ import { inlineLab, ok, refusal, settled } from '../test/testing'
 let lab: Lab
 afterEach(() => lab.close())
 
-const frozen = (state: LabState): unknown => JSON.parse(JSON.stringify({ ...state, atMs: 0 }))
-/** Nodes without what is counted anew each second. */
+const comparable = (state: LabState): unknown => JSON.parse(JSON.stringify({ ...state, atMs: 0 }))
+/** Nodes without the figures that are recomputed every second. */
 const rowsOf = ({ nodes }: LabState): object[] => nodes.map((node) => ({ ...node, rpcPerSecond: 0 }))
 
-/** A lab with something to tell, and its snapshot with the whole record. */
+/** A lab with some history, and its snapshot with the whole recording. */
 async function exported(): Promise<{ text: string; before: LabState; after: LabState }> {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
-  // Nodes tell of their keys a moment after they have them.
+  // Nodes report their keys shortly after they get them.
   const before = await vi.waitFor(() => {
     const state = lab.model.state()
     expect(state.nodes.reduce((sum, { keys }) => sum + keys, 0)).toBe(20)
@@ -37,7 +37,7 @@ async function exported(): Promise<{ text: string; before: LabState; after: LabS
 
 const recordOf = async (text: string) => (await ok(lab, 'snapshot.read', { text })).record
 
-test('a snapshot with its record opens elsewhere, with every moment, trace and history in it', async () => {
+test('a snapshot with its recording opens elsewhere, with every moment, trace and history in it', async () => {
   const { text, before, after } = await exported()
   const { trace } = await ok(lab, 'key.put', { key: 'later', value: { encoding: 'utf8', data: 'x' } })
   await lab.close()
@@ -47,7 +47,7 @@ test('a snapshot with its record opens elsewhere, with every moment, trace and h
   expect(record?.flaws).toEqual([])
   const of = record?.of as string
   const then = await ok(lab, 'record.moment', { atMs: before.atMs, events: 0, of })
-  expect(frozen(then.state)).toEqual(frozen(before))
+  expect(comparable(then.state)).toEqual(comparable(before))
   const end = await ok(lab, 'record.moment', { atMs: record?.toMs as number, of })
   expect(rowsOf(end.state)).toEqual(rowsOf(after))
   expect(end.events.length).toBeGreaterThan(0)
@@ -59,46 +59,46 @@ test('a snapshot with its record opens elsewhere, with every moment, trace and h
   expect(traced.rpcs.length).toBeGreaterThan(0)
   expect((await refusal(lab, 'record.trace', { trace, of })).code).toBe('not-found')
   expect((await ok(lab, 'record.export', { format: 'csv', of })).text.split('\r\n').length).toBeGreaterThan(10)
-  // The living lab knows nothing of it.
+  // The live lab is unaffected.
   expect(lab.model.state().nodes).toEqual([])
 })
 
-test('an opened record has the keys of every moment, and a span of it is a file again', async () => {
+test('an opened recording has the keys of every moment, and a span of it can be exported again', async () => {
   const { text, before } = await exported()
   const { atMs } = before
-  // Ids fall at random: some node may have no key.
+  // Ids are random, so a node may have no key.
   const node = before.nodes.reduce((most, one) => (one.keys > most.keys ? one : most)).id
-  const asked = async (of?: string) => {
+  const request = async (of?: string) => {
     const query = { atMs, ...(of === undefined ? {} : { of }) }
     const { rows, total } = await ok(lab, 'key.list', { ...query, limit: 5, node })
     const { value, changes, copies } = await ok(lab, 'key.history', { key: 'user:0001', ...query })
     return { rows, total, value, changes, copies }
   }
-  const living = await asked()
+  const living = await request()
   expect(living.total).toBeGreaterThan(0)
   expect(living.value?.data).not.toBe('changed')
   await lab.close()
   lab = inlineLab()
   const of = (await recordOf(text))?.of as string
-  expect(await asked(of)).toEqual(living)
-  // A span that ends earlier has the ring of then for its document.
+  expect(await request(of)).toEqual(living)
+  // A span that ends earlier has the ring at that time as its snapshot.
   const span = await ok(lab, 'record.export', { format: 'snapshot', fromMs: Math.max(0, atMs - 100), toMs: atMs, of })
   const again = await ok(lab, 'snapshot.read', { text: span.text })
   expect(again.snapshot.nodes.map(({ state }) => state)).toEqual(before.nodes.map(({ state }) => state))
   expect(again.snapshot.keys).toHaveLength(20)
   expect(again.snapshot.keys.find(({ key }) => key === 'user:0001')?.value).toBe(living.value?.data)
   const { rows, value, copies } = living
-  expect(await asked(again.record?.of)).toMatchObject({ rows, value, copies })
+  expect(await request(again.record?.of)).toMatchObject({ rows, value, copies })
 })
 
-test('a moment of an opened record is forked, and becomes the living ring', async () => {
+test('a moment of an opened recording can be forked, and can become the live ring', async () => {
   const { text, before } = await exported()
   await lab.close()
   lab = inlineLab()
   const of = (await recordOf(text))?.of as string
   const { atMs } = before
   const fork = await ok(lab, 'fork.run', { atMs, forMs: 5000, seed: 1, of })
-  // What happened to nodes in the record happens again.
+  // The recorded node events are replayed.
   expect(fork.again).toEqual([expect.objectContaining({ do: 'crash', node: before.nodes[1]?.id })])
   expect(fork.same.state.nodes).toHaveLength(4)
   await ok(lab, 'fork.restore', { atMs, confirm: true, of })
@@ -108,7 +108,7 @@ test('a moment of an opened record is forked, and becomes the living ring', asyn
   expect((await ok(lab, 'key.get', { key: 'user:0001' })).value?.data).not.toBe('changed')
 })
 
-test('a record that was cut off, or with a flipped bit, is opened as far as it is whole', async () => {
+test('a recording that is truncated or has a flipped bit opens as far as it is intact', async () => {
   const { text } = await exported()
   const lines = text.trimEnd().split('\n')
   expect(lines.length).toBeGreaterThanOrEqual(4)
@@ -127,14 +127,14 @@ test('a record that was cut off, or with a flipped bit, is opened as far as it i
   expect(rest?.stretches.length).toBe(1)
   const newer = lines.map((line, i) => (i === 2 ? line.replace('"version":1', '"version":9') : line)).join('\n')
   expect((await recordOf(newer))?.flaws).toEqual(['line 3: block version not supported: 9 (this lab reads up to 1)'])
-  // A newer line may look otherwise, and a bit may flip where the first line begins.
+  // A newer line may have another format, and a bit may flip at the start of the first line.
   const other = await recordOf([lines[0], '{"block":{"version":9}}', ...lines.slice(2)].join('\n'))
   expect(other?.flaws).toEqual(['line 2: block version not supported: 9 (this lab reads up to 1)'])
   const begun = await recordOf([lines[0], lines[1]?.replace('{"keys"', '{"kexs"'), ...lines.slice(2)].join('\n'))
   expect(begun).toMatchObject({ hasKeys: false, flaws: [expect.stringMatching(/^line 2: not a block: /)] })
 })
 
-test('a record of which nothing is whole leaves the snapshot, and one that was cut off between two lines is told', async () => {
+test('a recording with no intact block leaves the snapshot usable, and truncation between two lines is reported', async () => {
   const { text } = await exported()
   const lines = text.trimEnd().split('\n')
   const none = await ok(lab, 'snapshot.read', { text: `${lines[0]}\n${'{"block":5}\n'.repeat(8)}` })
@@ -144,13 +144,13 @@ test('a record of which nothing is whole leaves the snapshot, and one that was c
   expect(none.flaws?.at(-1)).toBe('and 3 more')
   const { snapshot } = none
   const { atMs, seq } = snapshot.lab
-  // The record may have more events than the document, which is written first.
+  // The recording may have more events than the snapshot, which is written first.
   const later = { ...snapshot, lab: { ...snapshot.lab, atMs: atMs + 60_000, seq: seq + 10_000 } }
   const cut = await recordOf([JSON.stringify(later), ...lines.slice(1)].join('\n'))
   expect(cut?.flaws).toEqual([expect.stringMatching(/^record is cut off: it ends at \d+ of \d+ ms$/)])
 })
 
-test('a snapshot without a record is of version 1, as before, and one with a record can be restored', async () => {
+test('a snapshot without a recording is still version 1, and one with a recording can be restored', async () => {
   const { text } = await exported()
   const alone = await ok(lab, 'snapshot.export', {})
   expect(alone.version).toBe(1)
@@ -158,7 +158,7 @@ test('a snapshot without a record is of version 1, as before, and one with a rec
   expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(3)
 })
 
-test('a record compared with itself differs from when on the other one stopped', async () => {
+test('a recording differs from an earlier copy of itself from where the copy ends', async () => {
   const { text, before } = await exported()
   const of = (await recordOf(text))?.of as string
   const same = await ok(lab, 'record.compare', { b: of })
@@ -167,7 +167,7 @@ test('a record compared with itself differs from when on the other one stopped',
   expect((await refusal(lab, 'record.compare', { b: 'x' })).message).toBe('record is not open: x')
 })
 
-test('spans that the record does not have are refused with what there is', async () => {
+test('spans outside the recording are refused with the available range', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   const early = await refusal(lab, 'record.export', { format: 'html', fromMs: 1e9 })

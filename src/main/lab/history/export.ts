@@ -1,4 +1,4 @@
-/** A span of the record as a text to keep: evidence for others, or a ring to open elsewhere. */
+/** Exports a span of a recording as text: a report or trace to share, or a snapshot to open elsewhere. */
 import type { Accepted } from '../../../shared/api/contract'
 import { jsonParts, LongText } from '../../../shared/formats/json-parts'
 import type { LabState } from '../../../shared/model'
@@ -11,70 +11,73 @@ import { keysLineOf } from '../../recorder/key-lines'
 import { lineOf, packedParts } from '../../recorder/recording-lines'
 import { buildSnapshot } from '../../recorder/snapshot'
 import type { LabContext } from '../lab-context'
-import { type RecordSource, recordsAt } from './moments'
+import { type RecordingSource, recordsAt } from './moments'
 import { SNAPSHOT_EVENTS, snapshotNow } from '../commands/snapshot'
 import { asTask } from '../tasks'
 
-/** The ring of a moment as a document, and as the state that windows show. */
-export async function documentAt(source: RecordSource, atMs: number): Promise<{ snapshot: Snapshot; state: LabState }> {
-  const { record } = source
-  // Each of these opens blocks, which takes a while.
+/** The ring at a moment, both as a snapshot and as the state that windows show. */
+export async function documentAt(
+  source: RecordingSource,
+  atMs: number
+): Promise<{ snapshot: Snapshot; state: LabState }> {
+  const { recording } = source
+  // Each step unpacks blocks, which is slow.
   const pace = new Pacer()
-  const { state } = record.at(atMs)
+  const { state } = recording.at(atMs)
   await pace.rest()
-  // The ring can be shown where its keys are not known any more, or are too many for a document.
+  // The ring can still be shown if its keys are no longer known, or are too many for a snapshot.
   const keys = await recordsAt(source, state.atMs).catch((): SnapshotRecord[] => [])
   await pace.rest()
-  const { events } = record.page(state.seq + 1, SNAPSHOT_EVENTS)
+  const { events } = recording.page(state.seq + 1, SNAPSHOT_EVENTS)
   const thenAt = new Date(state.startedAt + state.atMs).toISOString()
   return { snapshot: buildSnapshot(state, keys, events, thenAt, `torus-lab ${state.version}`), state }
 }
 
-/** Writes a span of a record. */
+/** Exports a span of a recording. */
 export async function exportSpan(
   lab: LabContext,
-  source: RecordSource,
+  source: RecordingSource,
   { format, fromMs, toMs = Infinity, of }: Accepted<'record.export'>
 ): Promise<{ name: string; mime: string; text: LongText }> {
-  const { record } = source
+  const { recording } = source
   if (toMs < fromMs) throw new LabFailure('invalid', `span ends before it begins: ${toMs} (from ${fromMs})`)
-  const { info } = record
+  const { info } = recording
   if (fromMs > info.toMs || toMs < info.fromMs) {
     const reach = `${Math.floor(info.fromMs)} to ${Math.ceil(info.toMs)} ms`
-    const asked = toMs === Infinity ? `${fromMs} ms and later` : `${fromMs} to ${toMs} ms`
-    throw new LabFailure('not-found', `span not in the record: ${asked} (it has ${reach})`)
+    const requested = toMs === Infinity ? `${fromMs} ms and later` : `${fromMs} to ${toMs} ms`
+    throw new LabFailure('not-found', `span not in the record: ${requested} (it has ${reach})`)
   }
   if (format === 'snapshot') {
     const isNow = of === undefined && toMs >= info.toMs
     const hasKeys = of === undefined || (await lab.recordings.opened(of)?.keys()) != null
     const snapshot = isNow ? await snapshotNow(lab) : (await documentAt(source, toMs)).snapshot
     const document: Snapshot = { ...snapshot, version: SNAPSHOT_VERSION }
-    // Before the task begins: it is none of the record's.
-    const stretches = hasKeys ? await source.keys.stretches(fromMs, toMs) : []
-    const blocks = await record.packed(fromMs, toMs)
-    const lines = [...stretches.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
-    const parts = await asTask(lab, 'Export with the record', async (tell, stop) => {
+    // Read before the task starts, so that the task does not appear in the exported recording.
+    const spans = hasKeys ? await source.keys.spans(fromMs, toMs) : []
+    const blocks = await recording.packed(fromMs, toMs)
+    const lines = [...spans.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
+    const parts = await asTask(lab, 'Export with the record', async (onProgress, stop) => {
       const written: string[] = []
       for await (const part of paced(jsonParts(await withSum(document)))) written.push(part)
       let done = 0
       for await (const line of paced(lines)) {
         if (stop.aborted) break
         written.push('\n', ...(await line()))
-        tell(++done, lines.length)
+        onProgress(++done, lines.length)
       }
       return [...written, '\n']
     })
     return { name: 'ring.json', mime: 'application/json', text: new LongText(parts) }
   }
   const bounds = { fromMs: Math.max(fromMs, info.fromMs), toMs: Math.min(toMs, info.toMs) }
-  const blocks = (await record.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
-  return asTask(lab, `Export ${NAMES[format]}`, async (tell, stop) => {
+  const blocks = (await recording.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
+  return asTask(lab, `Export ${NAMES[format]}`, async (onProgress, stop) => {
     const parts: string[] = []
-    const hear = (part: WrittenPart): void => {
+    const onPart = (part: WrittenPart): void => {
       parts.push(part.text)
-      tell(part.done, part.total)
+      onProgress(part.done, part.total)
     }
-    const { mime, ending } = await lab.reader.read('span', { format, blocks, ...bounds }, { onPart: hear, stop })
+    const { mime, ending } = await lab.reader.read('span', { format, blocks, ...bounds }, { onPart, stop })
     return { name: `ring.${ending}`, mime, text: new LongText(parts) }
   })
 }

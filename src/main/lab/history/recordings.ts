@@ -1,4 +1,7 @@
-/** Records that came with snapshots, or from disk: the last few that were opened, by a name that is never given twice. */
+/**
+ * The recordings besides the live one: those on disk, and the last few opened from disk or a snapshot. Each opened
+ * recording gets a name that is never reused.
+ */
 import type { KeySpan } from '../../../shared/recording/key-span'
 import { OPENED_RECORDS } from '../../../shared/limits'
 import type { OpenedRecording } from '../../../shared/recording/types'
@@ -9,8 +12,8 @@ import type { ReadRecording } from '../../recorder/recording-lines'
 import type { SavedRecordings } from './saved-recordings'
 
 interface Opened {
-  record: Recording
-  /** Null where it has none. Put together when they are first asked for. */
+  recording: Recording
+  /** Null if the recording has no keys. Built on first use. */
   keys: () => Promise<RecordedKeys | null>
 }
 
@@ -23,18 +26,18 @@ export class Recordings {
     this.saved = saved
   }
 
-  /** Takes a record in; null when not one of its blocks is whole. */
+  /** Opens a recording. Returns null if none of its blocks is intact. */
   open({ blocks, keys, flaws }: ReadRecording): OpenedRecording | null {
     if (blocks.length === 0) return null
-    const record = Recording.ofBlocks(blocks)
+    const recording = Recording.ofBlocks(blocks)
     const of = `opened-${++this.#count}`
     let made: Promise<RecordedKeys | null> | undefined
     this.#opened.set(of, {
-      record,
+      recording,
       keys: () => (made ??= readKeys(keys))
     })
     for (const [oldest] of this.#opened) if (this.#opened.size > OPENED_RECORDS) this.#opened.delete(oldest)
-    return { ...record.info, of, flaws, hasKeys: keys.length > 0 }
+    return { ...recording.info, of, flaws, hasKeys: keys.length > 0 }
   }
 
   opened(of: string): Opened | undefined {
@@ -43,7 +46,7 @@ export class Recordings {
 }
 
 async function readKeys(packed: ReadRecording['keys']): Promise<RecordedKeys | null> {
-  const stretches: KeySpan[] = []
-  for (const one of packed) stretches.push(await spanIn(one))
-  return keysOfSpans(stretches)
+  const spans: KeySpan[] = []
+  for (const one of packed) spans.push(await spanIn(one))
+  return keysOfSpans(spans)
 }

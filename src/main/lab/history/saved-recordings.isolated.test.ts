@@ -26,15 +26,15 @@ function labIn(settingsFolder: string): Lab {
   return lab
 }
 
-const frozen = (state: LabState): unknown => JSON.parse(JSON.stringify({ ...state, atMs: 0 }))
+const comparable = (state: LabState): unknown => JSON.parse(JSON.stringify({ ...state, atMs: 0 }))
 const runFolder = (of: string): string => join(of, 'record', readdirSync(join(of, 'record'))[0] as string)
 
-/** A run that is kept, and its folder as it lay there when the process might have been killed. */
+/** A saved run, and a copy of its folder as it would be if the process had been killed. */
 async function killed(): Promise<{ crashed: string; before: LabState; after: LabState; keys: KeyRow[] }> {
   const lab = labIn(join(folder, 'first'))
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 5 })
   const before = await settled(lab, 3)
-  // What was before the setting is kept too, and a block that ends goes on in another.
+  // History from before the setting is saved too, and a finished block is followed by another.
   await ok(lab, 'settings.set', { keepRecord: true })
   await ok(lab, 'node.crash', { node: before.nodes[1]?.id as string, confirm: true })
   await settled(lab, 2)
@@ -46,7 +46,7 @@ async function killed(): Promise<{ crashed: string; before: LabState; after: Lab
   const crashed = join(folder, 'crashed')
   const own = runFolder(join(folder, 'first'))
   await vi.waitFor(() => {
-    // Both blocks that have ended, and what became of the keys.
+    // Both finished blocks, and the key changes.
     expect(readFileSync(join(own, '000001.blocks'), 'utf8').split('\n').length).toBeGreaterThanOrEqual(3)
     const keys = readFileSync(join(own, '000001.keys'), 'utf8').trimEnd().split('\n').at(-1) as string
     expect((JSON.parse(keys) as { keys: { toMs: number } }).keys.toMs).toBeGreaterThanOrEqual(putMs)
@@ -71,18 +71,18 @@ test('a run whose process was killed opens at the next start up to its last batc
   // The ring went on after that moment.
   expect(state.seq).toBeGreaterThanOrEqual(after.seq)
   const last = await ok(lab, 'record.moment', { atMs: after.atMs, events: 0, of: record.of })
-  expect(frozen(last.state)).toEqual(frozen(after))
+  expect(comparable(last.state)).toEqual(comparable(after))
   expect(snapshot.nodes).toHaveLength(3)
   expect(snapshot.keys.find(({ key }) => key === 'last')?.value).toBe('x')
-  // They are known from before the setting on.
+  // They are known from before the setting was turned on.
   expect((await ok(lab, 'key.list', { of: record.of, atMs: before.atMs })).total).toBe(before.keys)
   const list = { of: record.of, atMs: after.atMs }
   expect((await ok(lab, 'key.list', list)).rows).toEqual(keys)
   expect((await ok(lab, 'key.history', { key: 'last', ...list })).changes[0]?.did).toBe('took')
   const then = await ok(lab, 'record.moment', { atMs: before.atMs, events: 0, of: record.of })
-  expect(frozen(then.state)).toEqual(frozen(before))
+  expect(comparable(then.state)).toEqual(comparable(before))
   expect((await ok(lab, 'record.history', { node: before.nodes[0]?.id as string, of: record.of })).rpcs).not.toEqual([])
-  // The living lab knows nothing of it.
+  // The live lab is unaffected.
   expect(lab.model.state().nodes).toEqual([])
 })
 
@@ -92,7 +92,7 @@ test('damage is named with its file and line, and costs what it hits', async () 
   const file = join(run, readdirSync(run).find((name) => name.endsWith('.open')) as string)
   const text = readFileSync(file, 'utf8')
   writeFileSync(file, text.slice(0, text.trimEnd().lastIndexOf('\n') + 30))
-  // The highest bit of a byte: the file is no UTF-8 any more.
+  // Flip the highest bit of a byte, so that the file is no longer UTF-8.
   const blocks = readFileSync(join(run, '000001.blocks'))
   const at = blocks.indexOf('"body":"', blocks.indexOf('\n')) + 100
   blocks.writeUInt8(blocks.readUInt8(at) ^ 0x80, at)
@@ -104,7 +104,7 @@ test('damage is named with its file and line, and costs what it hits', async () 
   expect(record.fromMs).toBeLessThanOrEqual(before.atMs)
 })
 
-test('a run that ended in order leaves nothing open; without the setting nothing is written', async () => {
+test('a run that ended cleanly leaves nothing open; without the setting nothing is written', async () => {
   const first = labIn(folder)
   await ok(first, 'lab.start', { count: 2, sampleKeys: 0 })
   expect(readdirSync(folder)).toEqual([])
@@ -118,22 +118,22 @@ test('a run that ended in order leaves nothing open; without the setting nothing
   expect((await refusal(lab, 'record.open', { run: '../../etc' })).message).toBe('no such run on disk: "../../etc"')
 })
 
-test('a disk that refuses is told once, and the ring goes on', async () => {
+test('a disk error is reported once, and the ring goes on', async () => {
   writeFileSync(join(folder, 'record'), 'in the way')
   const lab = labIn(folder)
   await ok(lab, 'settings.set', { keepRecord: true })
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   await settled(lab, 2)
-  const told = async (): Promise<string[]> => {
+  const errors = async (): Promise<string[]> => {
     const { events } = await ok(lab, 'events.page', {})
     return events.filter((event) => event.type === 'error').map(({ text }) => text)
   }
-  await vi.waitFor(async () => expect(await told()).not.toEqual([]))
+  await vi.waitFor(async () => expect(await errors()).not.toEqual([]))
   await ok(lab, 'node.add', {})
-  expect(await told()).toEqual([expect.stringMatching(/^record not kept on disk: E/)])
+  expect(await errors()).toEqual([expect.stringMatching(/^record not kept on disk: E/)])
 })
 
-test('keys are asked for once those asked for before are written', async () => {
+test('keys are queried only after the previous ones are written', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   try {
     const listeners: (() => void)[] = []
@@ -141,10 +141,10 @@ test('keys are asked for once those asked for before are written', async () => {
       subscribe: (listener: () => void) => void listeners.push(listener),
       record: { info: { fromMs: 0 }, keepIn: async () => undefined }
     }
-    const answers: ((stretch: undefined) => void)[] = []
-    const ask = (): Promise<undefined> => new Promise((resolve) => answers.push(resolve))
-    const shelf = new SavedRecordings(folder, model as unknown as LabModel, 0, ask)
-    await shelf.setSaving(true)
+    const answers: ((span: undefined) => void)[] = []
+    const queryKeys = (): Promise<undefined> => new Promise((resolve) => answers.push(resolve))
+    const saved = new SavedRecordings(folder, model as unknown as LabModel, 0, queryKeys)
+    await saved.setSaving(true)
     const later = async (): Promise<void> => {
       for (const listener of listeners) listener()
       await vi.advanceTimersByTimeAsync(5000)

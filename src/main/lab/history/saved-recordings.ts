@@ -1,4 +1,4 @@
-/** Records on disk: that of this run while the settings say so, and those of earlier ones, which open read-only. */
+/** Recordings on disk: saves this run's while the setting is on, and opens those of earlier runs read-only. */
 import { join } from 'node:path'
 import { MAX_SAVED_RECORDING_BYTES } from '../../../shared/limits'
 import type { KeySpan } from '../../../shared/recording/key-span'
@@ -12,53 +12,53 @@ import type { LabModel } from '../state/model'
 import type { TextReader } from '../import/reader'
 import type { SpanQuery } from '../../host/protocol'
 
-/** Small enough that making room takes little of a run at once. */
+/** Small enough that freeing space deletes only a little of a run at a time. */
 const FILE_BYTES = 8 * 1024 * 1024
 
-/** How often the changes of the keys are written, ms: so much of them is lost when the program is killed. */
+/** How often key changes are written. This much is lost if the process is killed. */
 const KEYS_EVERY_MS = 1000
-/** Without changes it is written this often that there were none, ms: after the end of a host nobody could tell. */
+/** How often an empty span is written when nothing changes. After a host exits, it could not be queried any more. */
 const UNCHANGED_EVERY_MS = 10_000
 
-/** Asks the nodes' host for a stretch of the keys; undefined where there is none. */
-type AskKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
+/** Queries the host for a span of key history. Resolves to undefined if no host is running. */
+type QueryKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
 
 export class SavedRecordings {
-  /** Null: this lab has no place of its own. */
+  /** Null if the lab has no folder for recordings. */
   readonly #folder: string | null
   readonly #model: LabModel
   readonly #run: string
-  readonly #askKeys: AskKeys
-  #keeper: RunWriter | null = null
+  readonly #queryKeys: QueryKeys
+  #writer: RunWriter | null = null
   #changing: Promise<void> = Promise.resolve()
-  /** Up to when the keys are written, ms. */
+  /** Lab time up to which the keys are written. */
   #keysToMs = 0
   #keysTimer: NodeJS.Timeout | undefined
   #keysWritten: Promise<void> = Promise.resolve()
-  #deafen: () => void = () => undefined
+  #unsubscribe: () => void = () => undefined
 
-  constructor(folder: string | null, model: LabModel, startedAt: number, askKeys: AskKeys) {
+  constructor(folder: string | null, model: LabModel, startedAt: number, queryKeys: QueryKeys) {
     this.#folder = folder
     this.#model = model
     this.#run = runName(startedAt, process.pid)
-    this.#askKeys = askKeys
+    this.#queryKeys = queryKeys
   }
 
-  /** Begins or ends keeping this run. Resolves when that holds. */
-  setSaving(keeps: boolean): Promise<void> {
+  /** Starts or stops saving this run. Resolves once the change has taken effect. */
+  setSaving(isOn: boolean): Promise<void> {
     const folder = this.#folder
     const model = this.#model
-    if (folder !== null && keeps !== (this.#keeper !== null)) {
+    if (folder !== null && isOn !== (this.#writer !== null)) {
       const bounds = { mostBytes: MAX_SAVED_RECORDING_BYTES, fileBytes: FILE_BYTES }
-      const told = (reason: string): void =>
+      const onError = (reason: string): void =>
         model.emit({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
       const keysWritten = this.saveKeys()
-      this.#deafen()
-      this.#keeper = keeps ? new RunWriter(folder, this.#run, bounds, told) : null
-      // What the record had before is kept too, and so are its keys.
+      this.#unsubscribe()
+      this.#writer = isOn ? new RunWriter(folder, this.#run, bounds, onError) : null
+      // Also save what was recorded before now, including its keys.
       this.#keysToMs = model.record.info.fromMs
-      if (keeps) this.#deafen = model.subscribe(() => this.#saveKeysSoon())
-      this.#changing = Promise.all([this.#changing, keysWritten, model.record.keepIn(this.#keeper)]).then(
+      if (isOn) this.#unsubscribe = model.subscribe(() => this.#saveKeysSoon())
+      this.#changing = Promise.all([this.#changing, keysWritten, model.record.keepIn(this.#writer)]).then(
         () => undefined
       )
     }
@@ -66,39 +66,39 @@ export class SavedRecordings {
   }
 
   #saveKeysSoon(): void {
-    // One after the other: a busy host would be asked for the same changes again and again.
-    const keep = (): void => void this.#keysWritten.then(() => this.saveKeys())
-    this.#keysTimer ??= setTimeout(keep, KEYS_EVERY_MS).unref()
+    // Wait for the previous write, or a busy host would be queried for the same changes repeatedly.
+    const save = (): void => void this.#keysWritten.then(() => this.saveKeys())
+    this.#keysTimer ??= setTimeout(save, KEYS_EVERY_MS).unref()
   }
 
-  /** Writes what became of the keys since the last time. */
+  /** Writes the key changes since the last call. */
   saveKeys(): Promise<void> {
     clearTimeout(this.#keysTimer)
     this.#keysTimer = undefined
-    const keeper = this.#keeper
-    if (keeper === null) return this.#keysWritten
-    const held = keeper.wantsHeld
-    const asked = this.#askKeys({ fromMs: this.#keysToMs, held }).catch((cause: unknown) => this.#refuseKeys(cause))
+    const writer = this.#writer
+    if (writer === null) return this.#keysWritten
+    const held = writer.wantsHeld
+    const query = this.#queryKeys({ fromMs: this.#keysToMs, held }).catch((cause: unknown) => this.#refuseKeys(cause))
     this.#keysWritten = this.#keysWritten.then(async () => {
-      const stretch = await asked
-      if (stretch === undefined) return
-      const isQuiet = stretch.held === null && stretch.changes.length === 0
-      if (isQuiet && stretch.toMs - this.#keysToMs < UNCHANGED_EVERY_MS) return
-      this.#keysToMs = stretch.toMs
-      await keeper.addKeys(await keysLineOf(stretch), stretch.held !== null)
+      const span = await query
+      if (span === undefined) return
+      const isQuiet = span.held === null && span.changes.length === 0
+      if (isQuiet && span.toMs - this.#keysToMs < UNCHANGED_EVERY_MS) return
+      this.#keysToMs = span.toMs
+      await writer.addKeys(await keysLineOf(span), span.held !== null)
     })
     return this.#keysWritten
   }
 
-  /** A host that ends is followed by another. What it refuses it would refuse again. */
+  /** A host that exits gets replaced, so carry on. A query that it refuses would be refused again, so stop. */
   #refuseKeys(cause: unknown): undefined {
     const { code, message } = failureOf(cause)
     if (code !== 'invalid') return
-    this.#deafen()
+    this.#unsubscribe()
     this.#model.emit({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
   }
 
-  /** What there is of earlier runs. */
+  /** Lists the earlier runs. */
   async view(): Promise<SavedRuns> {
     const folder = this.#folder
     const runs = folder === null ? [] : await savedRuns(folder).catch(refuse)

@@ -1,4 +1,4 @@
-/** Records in files, compared without a lab. */
+/** Compares two recordings in files, without a lab. */
 import { statSync } from 'node:fs'
 import { type Comparison, compareRecords } from '../../../shared/recording/compare'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
@@ -8,29 +8,29 @@ import { Recording } from '../../recorder/recording'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import { read } from './read'
 
-/** What differs between two records, and what of each could not be opened. */
+/** The differences between two recordings, and errors for the parts of each that could not be opened. */
 export interface ComparedFiles {
   comparison: Comparison
   flaws: string[]
 }
 
-/** Compares snapshots with a record, or folders of runs that a lab kept. Throws Error that names the file. */
+/** Compares snapshots that include a recording, or folders of saved runs. Throws an Error that names the file. */
 export async function compareFiles(a: string, b: string): Promise<ComparedFiles> {
-  const [one, other] = [await recordIn(a), await recordIn(b)]
-  const flaws = [...one.flaws.map((flaw) => `${a}: ${flaw}`), ...other.flaws.map((flaw) => `${b}: ${flaw}`)]
-  return { comparison: compareRecords(one.record.compared, other.record.compared), flaws }
+  const [one, other] = [await recordingIn(a), await recordingIn(b)]
+  const errors = [...one.flaws.map((error) => `${a}: ${error}`), ...other.flaws.map((error) => `${b}: ${error}`)]
+  return { comparison: compareRecords(one.recording.compared, other.recording.compared), flaws: errors }
 }
 
-async function recordIn(path: string): Promise<{ record: Recording; flaws: string[] }> {
+async function recordingIn(path: string): Promise<{ recording: Recording; flaws: string[] }> {
   try {
-    const found = statSync(path).isDirectory() ? await read('run', { folder: path }) : await recordBehind(path)
+    const found = statSync(path).isDirectory() ? await read('run', { folder: path }) : await recordingOfSnapshot(path)
     if (found === null || found.blocks.length === 0) throw new Error(found?.flaws[0] ?? 'it has no record')
-    return { record: Recording.ofBlocks(found.blocks), flaws: found.flaws }
+    return { recording: Recording.ofBlocks(found.blocks), flaws: found.flaws }
   } catch (cause) {
     throw new Error(`record cannot be read: ${whyUnread(path, cause)}`, { cause })
   }
 }
 
-async function recordBehind(path: string): Promise<ReadRecording | null> {
+async function recordingOfSnapshot(path: string): Promise<ReadRecording | null> {
   return (await read('snapshot', { text: await readTextFile(path, MAX_SNAPSHOT_CHARS, decodeSnapshot) })).record
 }

@@ -1,6 +1,6 @@
 /**
- * Tables of keys as people and spreadsheets save them: separated by commas, semicolons or tabs, with titles above the
- * header, empty rows, and columns that are none of ours. What could be read in two ways is refused.
+ * Parses tables of keys as people and spreadsheets save them: separated by commas, semicolons or tabs, with title rows
+ * above the header, empty rows and unknown columns. Ambiguous input is refused.
  */
 import { CsvError, parse as parseCsv } from 'csv-parse/sync'
 import { fromCell } from '../../../shared/formats/csv'
@@ -18,11 +18,11 @@ type Separator = (typeof SEPARATORS)[number]
 export interface KeyTable {
   count: number
   separator: Separator
-  /** The texts of a row by column. Throws LabFailure where the row has too many cells, or too few. */
+  /** A row's cells by column. Throws LabFailure if the row has too many or too few cells. */
   row(i: number): Partial<Record<Column, string>>
-  /** The line that a row begins on, from 1. */
+  /** The line on which a row starts, counting from 1. */
   lineOf(i: number): number
-  /** What was left out, or taken for granted. */
+  /** What the parser ignored or assumed. */
   notes: string[]
 }
 
@@ -48,38 +48,40 @@ export function readTable(text: string): KeyTable {
   }
 }
 
-/** How cells are told from each other. */
-interface Cut {
+/** How cells are delimited. */
+interface Dialect {
   separator: Separator
-  /** Whether spaces behind a separator belong to it: `key, value`. */
+  /** Whether spaces after a separator are part of it: `key, value`. */
   isSpaced: boolean
 }
 
-interface Head extends Cut {
-  /** Null for a column that is none of ours. */
+interface Head extends Dialect {
+  /** Null for an unknown column. */
   columns: (Column | null)[]
-  /** Where the rows begin, in bytes. */
+  /** Byte offset of the first row. */
   from: number
   notes: string[]
 }
 
 function headOf(bytes: Buffer): Head {
-  const told = SEPARATOR_LINE.exec(bytes.toString('latin1', 0, 16))
-  const start = told?.[0].length ?? 0
-  const looks = SEPARATORS.filter((one) => told === null || told[1] === one).map((one) => lookFor(bytes, one, start))
-  const [header] = looks
-    .flatMap((look) => (look.header === null ? [] : [{ ...look, header: look.header }]))
+  const declared = SEPARATOR_LINE.exec(bytes.toString('latin1', 0, 16))
+  const start = declared?.[0].length ?? 0
+  const probes = SEPARATORS.filter((one) => declared === null || declared[1] === one).map((one) =>
+    probeSeparator(bytes, one, start)
+  )
+  const [header] = probes
+    .flatMap((probe) => (probe.header === null ? [] : [{ ...probe, header: probe.header }]))
     .sort((a, b) => a.header.from - b.header.from)
   if (header !== undefined) return headerOf(bytes, header)
-  // Its signs would become keys, each with a zero behind it.
+  // Read as UTF-8, such text would give keys with a NUL after each character.
   if (bytes.includes(0)) throw new LabFailure('invalid', 'line 1: not UTF-8, but UTF-16 without its byte order mark?')
-  const isNamed = looks.some(({ head }) => head !== null && namesOf(head.cells).some(isColumn))
-  // Without a header each line is a key and its value, by one separator alone.
-  const pairs = looks.filter(({ first }) => first !== null && first.cells.length > 1 && filled(first.cells) <= 2)
+  const isNamed = probes.some(({ head }) => head !== null && namesOf(head.cells).some(isColumn))
+  // Without a header, each line must be a key and a value, and only one separator may fit.
+  const pairs = probes.filter(({ first }) => first !== null && first.cells.length > 1 && filled(first.cells) <= 2)
   const [pair, other] = pairs
   const line = lineAfter(bytes, start)
   if (isNamed || pair === undefined) {
-    const cells = (looks.find(({ head }) => head !== null) ?? looks[0])?.first?.cells ?? []
+    const cells = (probes.find(({ head }) => head !== null) ?? probes[0])?.first?.cells ?? []
     const names = cells.map((name) => name.trim().toLowerCase()).join()
     throw new LabFailure('invalid', `line ${line}: header is not key,value[,encoding][,ttl_seconds]: ${excerpt(names)}`)
   }
@@ -100,18 +102,18 @@ function headOf(bytes: Buffer): Head {
   return { separator, isSpaced, columns: ['key', 'value'], from: start, notes }
 }
 
-/** What spreadsheets write and read above a table. */
+/** The `sep=` line that spreadsheets write and read above a table. */
 const SEPARATOR_LINE = /^"?sep=([,;\t])"?[,;\t]*(\r\n?|\n)/i
 
 const SPACED = 'spaces behind separators left out'
 
-/** Whether a space stands behind each separator of a row. */
+/** Whether a space follows every separator in a row. */
 function hasSpaces(bytes: Buffer, { from, to }: CsvRow, separator: Separator): boolean {
   const cells = bytes.toString('latin1', from, to).split(separator)
   return cells.length > 1 && cells.slice(1).every((cell) => /^ +[^ \r\n]/.test(cell))
 }
 
-function headerOf(bytes: Buffer, { separator, first, head, header }: Look & { header: CsvRow }): Head {
+function headerOf(bytes: Buffer, { separator, first, head, header }: Probe & { header: CsvRow }): Head {
   const { cells, from, to } = header
   const line = lineAfter(bytes, from)
   if (head !== null && head !== header)
@@ -136,7 +138,7 @@ const isHeader = ({ cells }: CsvRow): boolean => ['key', 'value'].every((name) =
 
 const isColumn = (name: string): name is Column => (COLUMNS as readonly string[]).includes(name)
 
-/** Names as ours are written: `TTL Seconds` and `ttlSeconds` are `ttl_seconds`. */
+/** Normalises column names: `TTL Seconds` and `ttlSeconds` become `ttl_seconds`. */
 const namesOf = (cells: readonly string[]): string[] =>
   cells.map((cell) => {
     const name = cell.trim().toLowerCase()
@@ -145,78 +147,78 @@ const namesOf = (cells: readonly string[]): string[] =>
 
 interface CsvRow {
   cells: string[]
-  /** Where the row begins and ends in the text as UTF-8; empty lines may stand before it. */
+  /** The row's byte offsets in the UTF-8 text. The range may start with empty lines. */
   from: number
   to: number
 }
 
-/** A title above a header is a row with one cell that is filled; people write few of them. */
-const MOST_TITLES = 20
+/** A title is a row above the header with one non-empty cell. People write only a few. */
+const MAX_TITLES = 20
 
-interface Look {
+interface Probe {
   separator: Separator
   first: CsvRow | null
-  /** The first row with more than one cell that is filled. */
+  /** The first row with more than one non-empty cell. */
   head: CsvRow | null
   /** The first row that names the columns. */
   header: CsvRow | null
 }
 
-function lookFor(bytes: Buffer, separator: Separator, start: number): Look {
-  const look: Look = { separator, first: null, head: null, header: null }
+function probeSeparator(bytes: Buffer, separator: Separator, start: number): Probe {
+  const probe: Probe = { separator, first: null, head: null, header: null }
   let seen = 0
   try {
     eachRow(bytes, { separator, isSpaced: true, from: start }, (row) => {
-      look.first ??= row
-      if (row.cells.filter((cell) => cell !== '').length > 1) look.head ??= row
-      if (isHeader(row)) look.header = row
-      return look.header === null && ++seen <= MOST_TITLES
+      probe.first ??= row
+      if (row.cells.filter((cell) => cell !== '').length > 1) probe.head ??= row
+      if (isHeader(row)) probe.header = row
+      return probe.header === null && ++seen <= MAX_TITLES
     })
   } catch (cause) {
-    // By this separator it is no table: by another it may be.
+    // The text does not parse with this separator, but may with another.
     if (!(cause instanceof CsvError)) throw cause
   }
-  return look
+  return probe
 }
 
-function rowsOf(bytes: Buffer, cut: Cut & { from: number }): CsvRow[] {
+function rowsOf(bytes: Buffer, dialect: Dialect & { from: number }): CsvRow[] {
   const rows: CsvRow[] = []
   try {
-    eachRow(bytes, cut, (row) => {
+    eachRow(bytes, dialect, (row) => {
       rows.push(row)
-      // One more than is taken, so that they are counted as too many.
+      // Read one row beyond the limit, so that the caller detects the excess.
       return rows.length <= MAX_BULK_KEYS
     })
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause
-    // The parser counts a line's end twice where it is CRLF inside of quotes, but knows how far it came.
-    const line = lineAfter(bytes, cut.from + (typeof cause['bytes'] === 'number' ? cause['bytes'] : 0))
+    // The parser counts a CRLF inside quotes as two lines, so derive the line from its byte offset.
+    const line = lineAfter(bytes, dialect.from + (typeof cause['bytes'] === 'number' ? cause['bytes'] : 0))
     throw new LabFailure('invalid', `line ${line}: not CSV: ${cause.message.split(':')[0]?.toLowerCase()}`)
   }
   return rows
 }
 
-/** A value of the most bytes as base64, its key, and room for quotes. */
+/** The largest value in base64, its key, and space for quotes. */
 const MAX_RECORD_CHARS = 2 * (MAX_VALUE_BYTES + MAX_KEY_BYTES)
 
 const ENOUGH = new Error('enough rows')
 
-/** Tells rows from `from` on that are not empty until `hear` returns false. Throws CsvError. */
-function eachRow(bytes: Buffer, cut: Cut & { from: number }, hear: (row: CsvRow) => boolean): void {
-  let { from } = cut
+/** Calls `onRow` for each non-empty row from `from` on, until it returns false. Throws CsvError. */
+function eachRow(bytes: Buffer, dialect: Dialect & { from: number }, onRow: (row: CsvRow) => boolean): void {
+  let { from } = dialect
   const take = (cells: string[], info: { bytes: number }): null => {
-    const row = { cells, from, to: cut.from + info.bytes }
+    const row = { cells, from, to: dialect.from + info.bytes }
     from = row.to
-    if (!isBlank(cells) && !hear(row)) throw ENOUGH
+    if (!isBlank(cells) && !onRow(row)) throw ENOUGH
     return null
   }
   try {
-    parseCsv(bytes.subarray(cut.from), {
-      delimiter: cut.separator,
-      ltrim: cut.isSpaced,
+    parseCsv(bytes.subarray(dialect.from), {
+      delimiter: dialect.separator,
+      ltrim: dialect.isSpaced,
       skip_empty_lines: true,
       relax_column_count: true,
-      // Each line may end in its own way: a file that was put together from several ends in all of them.
+      // Line endings may be mixed, as in a file concatenated from several.
       record_delimiter: ['\r\n', '\n', '\r'],
       max_record_size: MAX_RECORD_CHARS,
       on_record: take as never
@@ -226,18 +228,18 @@ function eachRow(bytes: Buffer, cut: Cut & { from: number }, hear: (row: CsvRow)
   }
 }
 
-/** Spreadsheets write the separators of empty rows; a key may be made of spaces, a whole line not. */
+/** Spreadsheets write separators even for empty rows. A key may consist of spaces, but a whole line may not. */
 const isBlank = (cells: readonly string[]): boolean =>
   cells.length === 1 ? cells[0]?.trim() === '' : cells.every((cell) => cell === '')
 
-/** How many cells there are without the empty ones at the end. */
+/** The number of cells, not counting trailing empty ones. */
 function filled(cells: readonly string[]): number {
   let count = cells.length
   while (count > 0 && cells[count - 1] === '') count--
   return count
 }
 
-/** The line of what follows a place, empty lines left out. */
+/** The number of the first non-empty line at or after a byte offset. */
 function lineAfter(bytes: Buffer, from: number): number {
   let at = from
   while (bytes[at] === 10 || bytes[at] === 13) at++

@@ -25,7 +25,7 @@ test('JSON: keys keep the order and the lines of the text, whatever they look li
   ])
 })
 
-test('CSV: each line ends in its own way', () => {
+test('CSV: line endings may be mixed', () => {
   const text = 'key,value\na,1\r\nb,"2\r\n2"\rc,3\n\r\nd,4'
   expect(parseEntries('csv', text)).toEqual([utf8('a', '1'), utf8('b', '2\r\n2'), utf8('c', '3'), utf8('d', '4')])
 })
@@ -38,7 +38,7 @@ test('CSV: columns by name, quotes, several lines in one cell, a byte order mark
   ])
 })
 
-const flaws: [format: 'json' | 'csv', text: string, message: string][] = [
+const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '', 'line 1: not JSON: '],
   ['json', '[\n  {"key": "a" "value": "1"}\n]', 'line 2: not JSON: '],
   ['json', '// no\n[]', 'line 1: not JSON: '],
@@ -82,8 +82,8 @@ const flaws: [format: 'json' | 'csv', text: string, message: string][] = [
   ['csv', `key,value\n${'k'.repeat(1025)},1\n`, 'line 2: key too long: 1025 bytes (limit 1024): ']
 ]
 
-// Some texts have millions of letters: a test is named by what is said of them.
-test.each(flaws.map(([format, text, message]) => ({ format, text, message })))(
+// Some inputs have millions of characters, so name each test by its message.
+test.each(invalid.map(([format, text, message]) => ({ format, text, message })))(
   '$format is refused: $message',
   async ({ format, text, message }) => {
     const failure: unknown = await inlineReader.read('entries', { format, text }).catch((cause: unknown) => cause)

@@ -1,4 +1,4 @@
-/** Entries from a JSON or CSV text. All or nothing: what is malformed is named with its line. */
+/** Parses key-value entries from JSON or CSV. All or nothing: a malformed entry fails with its line number. */
 import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/limits'
 import { quoted } from '../../../shared/util/text'
 import { readJson } from '../../util/json'
@@ -9,7 +9,7 @@ import { readTable } from './csv-table'
 
 export interface KeyEntries {
   entries: BulkEntry[]
-  /** What was left out of the text, or taken for granted. */
+  /** What the parser ignored or assumed. */
   notes: string[]
 }
 
@@ -42,7 +42,7 @@ function csvEntries(text: string): KeyEntries {
   const row = (i: number): Row => {
     const { key, value, encoding, ttl_seconds } = table.row(i)
     const ttl = ttl_seconds?.trim() ?? ''
-    // Where semicolons separate, a point may stand between thousands.
+    // In semicolon-separated files, a point may be a thousands separator.
     if (table.separator === ';' && /^[1-9]\d{0,2}\.\d{3}$/.test(ttl))
       fail(`ttl may be ${Number(ttl)} or ${ttl.replace('.', '')} seconds: ${show(ttl)}`)
     return {
@@ -55,7 +55,7 @@ function csvEntries(text: string): KeyEntries {
   return { entries: collect(table.count, row, table.lineOf), notes: table.notes }
 }
 
-/** An entry before it is checked. */
+/** An entry before validation. */
 interface Row {
   key: unknown
   value: unknown

@@ -2,7 +2,7 @@ import { TextError } from '../../../shared/util/text'
 import { failureOf, LabFailure } from '../../host/failure'
 import { SnapshotError } from '../../recorder/snapshot'
 
-/** What is wrong with a text, as the lab says it. */
+/** Converts a parse error to a LabFailure. */
 export function readFailure(cause: unknown): LabFailure {
   if (cause instanceof TextError || cause instanceof SnapshotError) return new LabFailure('invalid', cause.message)
   const { code, message } = failureOf(cause)

@@ -1,4 +1,6 @@
-/** What the lab makes of texts that come in, and of forks: plain functions, so that a thread of its own can do it. */
+/**
+ * The lab's CPU-heavy jobs: parsing, exporting and running forks. They are plain functions, so a worker can run them.
+ */
 import type { LabState } from '../../../shared/model'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
@@ -18,21 +20,21 @@ import { type RingPlan, planOf } from '../ring-plan'
 import { snapshotState } from '../state/snapshot-state'
 import { type KeyEntries, parseEntries } from './entries'
 
-/** Request and result of everything that is read. */
+/** The request and result of each kind of job. */
 export interface Reads {
   /** Entries to import. */
   entries: { request: { format: 'json' | 'csv'; text: string }; result: KeyEntries }
-  /** A snapshot to look at. */
+  /** A snapshot to view. */
   snapshot: { request: { text: string }; result: SnapshotRead }
-  /** The same for windows: the parts of its JSON, which nobody on the way has to take apart. */
+  /** The same for windows, as chunks of JSON that pass through without being parsed again. */
   written: { request: { text: string }; result: SnapshotWritten }
-  /** The record of an earlier run, in a folder of its own. */
+  /** The recording of an earlier run, from its folder. */
   run: { request: { folder: string }; result: ReadRecording }
-  /** A fork of a moment to run. */
+  /** A fork to run. */
   fork: { request: ForkPlan; result: ForkResult }
-  /** A span of a record to write; its text is told in parts. */
+  /** A span of a recording to export. Its text is emitted in parts. */
   span: { request: SpanRequest; result: { mime: string; ending: string } }
-  /** A snapshot as a ring to start; `nowMs` is the wall time that lifetimes are counted from. */
+  /** A snapshot as the plan of a ring. Remaining TTLs count from the wall time `nowMs`. */
   plan: { request: { text: string; nowMs: number }; result: RingPlan }
 }
 
@@ -40,7 +42,7 @@ export interface SnapshotRead {
   snapshot: Snapshot
   state: LabState
   record: ReadRecording | null
-  /** Says that the document has changed since it was written, where it has. */
+  /** Set if the snapshot was modified after it was written. */
   warning?: string
 }
 
@@ -50,11 +52,11 @@ export type ReadKind = keyof Reads
 
 type Awaitable<T> = T | Promise<T>
 
-/** Hears of a text as it is written. */
+/** Receives each part of an export as it is written. */
 export type PartListener = (part: WrittenPart) => void
 
 const READERS: {
-  [K in ReadKind]: (request: Reads[K]['request'], tell: PartListener) => Awaitable<Reads[K]['result']>
+  [K in ReadKind]: (request: Reads[K]['request'], onPart: PartListener) => Awaitable<Reads[K]['result']>
 } = {
   fork: (plan) => runFork(plan),
   span: writeSpan,
@@ -77,11 +79,11 @@ function readWhole(text: string): SnapshotRead {
   return { snapshot, state: snapshotState(snapshot), record: read, ...(warning === undefined ? {} : { warning }) }
 }
 
-/** Reads or writes a text, or runs a fork. Throws what is wrong with it. */
+/** Parses or exports a text, or runs a fork. Throws if the input is invalid. */
 export async function read<K extends ReadKind>(
   kind: K,
   request: Reads[K]['request'],
-  tell: PartListener = () => undefined
+  onPart: PartListener = () => undefined
 ): Promise<Reads[K]['result']> {
-  return READERS[kind](request, tell)
+  return READERS[kind](request, onPart)
 }

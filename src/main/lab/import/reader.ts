@@ -1,6 +1,6 @@
 /**
- * Reads texts and runs forks for the lab. Whoever hands one over decides how long it takes to read, so it is read in a thread of its
- * own, which has a bound of time and memory and ends with the text: the main thread keeps answering.
+ * Parses text and runs forks for the lab. The input determines how long that takes, so each job gets a worker thread
+ * with time and memory limits, and the main thread stays responsive.
  */
 import { Worker } from 'node:worker_threads'
 import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
@@ -10,20 +10,20 @@ import { type PartListener, read, type ReadKind, type Reads } from './read'
 import { readFailure } from './read-failure'
 import type { FromReader, Job } from './worker'
 
-/** Who follows the writing of a text. */
+/** Follows an export's progress and can cancel it. */
 export interface ReadListener {
   readonly onPart: PartListener
   readonly stop: AbortSignal
 }
 
 export interface TextReader {
-  /** Rejects with LabFailure, also when `watch` has it stopped. */
+  /** Rejects with LabFailure, also if `watch` cancels the job. */
   read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: ReadListener): Promise<Reads[K]['result']>
-  /** Ends what is being read. */
+  /** Aborts the job in progress. */
   close(): Promise<void>
 }
 
-/** Reads in the thread of its caller: for tests, measurements and the command line. */
+/** Runs jobs in the caller's thread, for tests, benchmarks and the command line. */
 export const inlineReader: TextReader = {
   read: async (kind, request, watch) => {
     try {
@@ -46,8 +46,8 @@ const BOUNDS: ReaderBounds = { mostMs: MAX_READ_MS, memoryMb: MAX_READER_MEMORY_
 class ThreadedReader implements TextReader {
   readonly #entry: string
   readonly #bounds: ReaderBounds
-  /** One text at a time: each may take the memory that is allowed. */
-  #turn: Promise<unknown> = Promise.resolve()
+  /** One job at a time, because each may use the whole memory limit. */
+  #queue: Promise<unknown> = Promise.resolve()
   #worker: Worker | null = null
   #closed = false
 
@@ -57,9 +57,9 @@ class ThreadedReader implements TextReader {
   }
 
   read<K extends ReadKind>(kind: K, request: Reads[K]['request'], watch?: ReadListener): Promise<Reads[K]['result']> {
-    const mine = this.#turn.then(() => this.#readNow(kind, request, watch))
-    this.#turn = mine.catch(() => undefined)
-    return mine
+    const result = this.#queue.then(() => this.#readNow(kind, request, watch))
+    this.#queue = result.catch(() => undefined)
+    return result
   }
 
   async close(): Promise<void> {
@@ -82,15 +82,15 @@ class ThreadedReader implements TextReader {
       return await new Promise((resolve, reject) => {
         const what = kind === 'fork' ? 'fork not run' : 'text not read'
         const late = (): void => reject(new LabFailure('invalid', `${what} within ${mostMs} ms`))
-        // What the lab writes is its own, and whoever waits for it can cancel it.
+        // An export has no timeout: its input is the lab's own, and the user can cancel it.
         if (kind !== 'span') timer = setTimeout(late, mostMs)
         watch?.stop.addEventListener('abort', () => reject(new LabFailure('cancelled', STOPPED)), { once: true })
-        const hear = (answer: FromReader<K>): void => {
+        const onMessage = (answer: FromReader<K>): void => {
           if ('part' in answer) watch?.onPart(answer.part)
           else if (answer.ok) resolve(answer.value)
           else reject(new LabFailure(answer.error.code, answer.error.message))
         }
-        void new ChunkedPort<Job, FromReader<K>>(worker, hear, true).send({ kind, request })
+        void new ChunkedPort<Job, FromReader<K>>(worker, onMessage, true).send({ kind, request })
         worker.once('error', (cause) => reject(threadFailure(cause, memoryMb)))
         worker.once('exit', () => reject(new LabFailure('cancelled', 'reading was ended')))
       })
@@ -108,7 +108,7 @@ function threadFailure(cause: unknown, memoryMb: number): LabFailure {
   return readFailure(cause)
 }
 
-/** Reads each text in a thread of its own, from `entry`, the bundled src/main/lab/import/worker.ts. */
+/** Runs each job in a new thread. `entry` is the bundled src/main/lab/import/worker.ts. */
 export function threadedReader(entry: string, bounds: Partial<ReaderBounds> = {}): TextReader {
   return new ThreadedReader(entry, { ...BOUNDS, ...bounds })
 }

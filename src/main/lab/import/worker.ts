@@ -1,4 +1,4 @@
-/** Entry of the thread that reads one text, or runs one fork, and ends. */
+/** Entry point of the worker thread that parses one text or runs one fork, and then ends. */
 import { parentPort } from 'node:worker_threads'
 import type { Failure } from '../../../shared/api/contract'
 import { ChunkedPort } from '../../util/chunked-port'
@@ -11,7 +11,7 @@ export type FromReader<K extends ReadKind> =
   | { ok: false; error: Failure }
   | { part: WrittenPart }
 
-/** What is to be read. */
+/** The job to run. */
 export interface Job {
   kind: ReadKind
   request: Reads[ReadKind]['request']

@@ -1,4 +1,4 @@
-/** Files that the bundler puts in as their text. */
+/** Files that the bundler imports as strings. */
 declare module '*.jsonc?raw' {
   const text: string
   export { text as default }

@@ -1,6 +1,6 @@
-// oxlint-disable-next-line typescript/triple-slash-reference -- whoever includes this file must find the types of raw texts
+// oxlint-disable-next-line typescript/triple-slash-reference -- every project that includes this file needs the raw-text types
 /// <reference path="./raw-texts.d.ts" />
-/** The lessons that the lab brings, as they stand in resources/lessons: part of the bundle, so that no file can be missing. */
+/** The built-in lessons from resources/lessons. They are bundled, so that no file can be missing. */
 import { type Lesson, lessonSchema } from '../../../shared/formats/lesson'
 import { readBySchema } from '../../util/commented-json'
 import hashing from '../../../../resources/lessons/1-hashing.jsonc?raw'
@@ -23,7 +23,7 @@ const TEXTS = [
 
 let lessons: Lesson[] | null = null
 
-/** The lessons in the order in which they are taught. Read once, when somebody asks. */
+/** The lessons in teaching order, parsed on first use. */
 export function shippedLessons(): Lesson[] {
   lessons ??= TEXTS.map((text) => readBySchema(lessonSchema, text))
   return lessons

@@ -1,4 +1,4 @@
-/** What changed in the lab's state since the last batch went out. */
+/** The changes to the lab's state since the last batch. */
 import { DENSITY_BINS } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
 

@@ -1,23 +1,23 @@
 /**
- * What the lab tells of lost keys: a loss is news until somebody acknowledges it or a while has passed. The counts stay,
- * for as long as the keys are lost.
+ * Counts lost keys and tracks the latest loss. The notice of a loss lasts until the user acknowledges it or it expires.
+ * The counts stay for as long as the keys are lost.
  */
 import type { LabEvent, Recorded } from '../../../shared/events'
 import type { LossCause, LossCounts } from '../../../shared/model'
 
-/** How long a loss is the first thing that the ring's condition says, ms. */
+/** How long a loss leads the health summary. */
 export const LOSS_NOTICE_MS = 20_000
 
 type LossEvent = Recorded<Extract<LabEvent, { type: 'keys-lost' }>>
 
 export class LossNotices {
-  /** By the host that runs now. */
+  /** Losses reported by the current host. */
   #counts: LossCounts = {}
-  /** Keys that went with hosts before it. */
+  /** Keys lost with earlier hosts. */
   #withHosts = 0
   #newest: LossEvent | null = null
 
-  /** By cause, with those that went with hosts. */
+  /** Losses by cause, including those of earlier hosts. */
   get by(): LossCounts {
     return this.#withHosts === 0 ? this.#counts : { ...this.#counts, host: this.#withHosts + (this.#counts.host ?? 0) }
   }
@@ -26,13 +26,13 @@ export class LossNotices {
     return totalOf(this.by)
   }
 
-  /** The newest loss that is still news at `atMs`. */
+  /** The latest loss, if its notice is still active at `atMs`. */
   recentAt(atMs: number): LossEvent | null {
     if (this.#newest === null || this.keys === 0 || atMs - this.#newest.atMs >= LOSS_NOTICE_MS) return null
     return this.#newest
   }
 
-  /** Takes the host's counts; true when they are others than before. */
+  /** Stores the host's counts. Returns true if they changed. */
   count(counts: LossCounts): boolean {
     const before = totalOf(this.#counts)
     const changed =
@@ -41,7 +41,7 @@ export class LossNotices {
     return changed
   }
 
-  /** Takes an event in; true when it tells of a loss. */
+  /** Returns true if the event reports a loss. */
   onEvent(event: Recorded): boolean {
     if (event.type !== 'keys-lost') return false
     this.#newest = event
@@ -52,7 +52,7 @@ export class LossNotices {
     this.#newest = null
   }
 
-  /** The host ended with `keys` keys; what was lost before in it stays lost. */
+  /** The host exited while holding `keys` keys. Its earlier losses still count. */
   hostEnded(keys: number): void {
     this.#withHosts += totalOf(this.#counts) + keys
     this.#counts = {}

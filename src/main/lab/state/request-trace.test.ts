@@ -14,16 +14,16 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
   const views = [{ start: '30', end: '50', epoch: 1, members, state: 'serving' }]
   const nodes = RING.map((id) => [id, { id, state: states[id] ?? 'running', ...(id === '50' ? { views } : {}) }])
   const log = new RpcLog()
-  let hear: (calls: unknown) => void = () => {}
+  let onCalls: (calls: unknown) => void = () => {}
   const model = {
     nodes: new Map(nodes as [string, NodeView][]),
     truth: new IdealRing(idSpace(8), 3, RING),
     health: { sides: sides?.map((side) => ({ nodes: side })) },
     requests: new Map(),
     atMs: () => 0,
-    listenCalls: (listener: typeof hear) => void (hear = listener)
+    listenCalls: (listener: typeof onCalls) => void (onCalls = listener)
   }
-  const stories = new RequestTraces(model as never)
+  const traces = new RequestTraces(model as never)
   const called = (to: string, error?: string): void => {
     const call = {
       type: 'rpc',
@@ -44,9 +44,9 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
       queueMs: 0,
       handlerMs: 0
     })
-    hear(log.take())
+    onCalls(log.take())
   }
-  return { stories, called }
+  return { stories: traces, called }
 }
 
 const hop = (from: string, to: string, via: Hop['via'], facts: Partial<Hop> = {}): Hop => ({
@@ -73,18 +73,18 @@ const lookup = (facts: Partial<LookupView>): LookupView =>
     ...facts
   }) as LookupView
 
-test('whoever was asked is named with what came of it: on the way, the owner, and the copies that it turned to', () => {
-  const { stories, called } = modelOf({})
+test('every contacted node is listed with its outcome: the route, the owner and its replicas', () => {
+  const { stories: traces, called } = modelOf({})
   const path = [hop('10', '30', 'finger'), hop('30', '70', 'owner'), hop('70', '50', 'predecessor')]
   const rolesOf = (): string[] =>
-    (stories.whole(lookup({ path })).asked ?? []).map(({ node, role, answer }) => `${node} ${role} ${answer}`)
-  const way = ['30 way answered', '70 owner refused', '50 owner answered']
-  expect(rolesOf()).toEqual(way)
+    (traces.whole(lookup({ path })).asked ?? []).map(({ node, role, answer }) => `${node} ${role} ${answer}`)
+  const route = ['30 way answered', '70 owner refused', '50 owner answered']
+  expect(rolesOf()).toEqual(route)
   called('10')
-  expect(rolesOf()).toEqual([...way, '70 copy open', '10 copy answered'])
+  expect(rolesOf()).toEqual([...route, '70 copy open', '10 copy answered'])
   called('70', 'timeout')
-  expect(rolesOf()).toEqual([...way, '70 copy late', '10 copy answered'])
-  const own = stories.whole(lookup({ origin: '50', trace: 8 }))
+  expect(rolesOf()).toEqual([...route, '70 copy late', '10 copy answered'])
+  const own = traces.whole(lookup({ origin: '50', trace: 8 }))
   expect(own.asked).toEqual([{ node: '50', by: '50', role: 'owner', answer: 'answered', tookMs: 3 }])
   expect(own.stopped).toBeUndefined()
 })
@@ -104,12 +104,12 @@ test.each([
   ['a node that is gone', { '50': 'crashed' }, undefined, '50 is gone, and its place was not taken yet.'],
   ['a slow one, which lives', {}, undefined, '50 did not answer in time.']
 ] as const)('a request that failed says where and why: %s', (_, states, sides, why) => {
-  const { stories } = modelOf(
+  const { stories: traces } = modelOf(
     states,
     sides?.map((side) => [...side])
   )
   const path = [hop('10', '30', 'finger'), hop('30', '50', 'owner', { ok: false, end: 'late' })]
-  const { stopped } = stories.whole(lookup({ ok: false, owner: null, path, result: 'owner not reached' }))
+  const { stopped } = traces.whole(lookup({ ok: false, owner: null, path, result: 'owner not reached' }))
   expect(stopped).toMatchObject({ at: '30', next: '50', why })
   expect(stopped?.help).not.toBe('')
   expect(stopped?.copies.map(({ node }) => node)).toEqual(['50', '70', '10'])
@@ -118,16 +118,16 @@ test.each([
 test.each([
   ['with copies', '50', 'Ask again soon: the others take its place.'],
   ['without copies', '30', 'Wake it, or declare it gone.']
-])('the advice about a frozen owner %s is what helps there', (_, owner, help) => {
-  const { stories } = modelOf({ [owner]: 'hung' })
+])('the advice about a hung owner %s fits the case', (_, owner, help) => {
+  const { stories: traces } = modelOf({ [owner]: 'hung' })
   const path = [hop('10', owner, 'owner', { ok: false, end: 'late' })]
-  expect(stories.whole(lookup({ ok: false, owner: null, target: owner, path })).stopped?.help).toBe(help)
+  expect(traces.whole(lookup({ ok: false, owner: null, target: owner, path })).stopped?.help).toBe(help)
 })
 
 test('a request is known by its trace while it is under way', async () => {
   const requests = new Map()
-  const stories = new RequestTraces({ requests, listenCalls: () => undefined } as never)
+  const traces = new RequestTraces({ requests, listenCalls: () => undefined } as never)
   const request = { op: 'get', key: 'k', target: '42', origin: null } as const
-  await stories.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
+  await traces.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
   expect(requests.size).toBe(0)
 })

@@ -1,6 +1,6 @@
 /**
- * What the lab knows of a request beside the node that asked: which copies its owner turned to, and, where it failed, why it got
- * no further. Nodes see their own calls alone; the lab sees all of them, and the cuts.
+ * Adds to a request's result what its origin cannot know: which replicas the owner contacted and, if it failed, why. A
+ * node sees only its own RPCs; the lab sees all RPCs and the cut links.
  */
 import type { ContactedView, RequestRef, StopView } from '../../../shared/request-path'
 import { type Id, inArc, shortId } from '../../../shared/ids'
@@ -9,11 +9,11 @@ import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-colu
 import { processNumbers } from '../../host/trace-ids'
 import type { LabModel } from './model'
 
-/** No request takes longer than its calls are remembered, ms. */
+/** How long RPCs are remembered. No request takes longer. */
 const REMEMBERED_MS = 6000
-/** By the clock of another machine a call may seem to end so long before its request began, ms. */
+/** By another computer's clock, an RPC may appear to end this long before its request began. */
 const CLOCK_ERROR_MS = 250
-/** What an owner asks of those who keep copies. */
+/** The RPCs that an owner sends to its replicas. */
 const COPY_METHODS: ReadonlySet<string> = new Set(['confirm', 'replicate'])
 
 type Known = Pick<LabModel, 'nodes' | 'truth' | 'health' | 'requests'>
@@ -40,7 +40,7 @@ export class RequestTraces {
     return this.#recent.filter(({ atMs }) => (atMs[atMs.length - 1] ?? 0) > sinceMs)
   }
 
-  /** Runs a request under a trace of its own, so that messages of it that are held meanwhile can be told by it. */
+  /** Runs a request under a new trace, so that its held messages can be attributed to it. */
   async during<T>(request: RequestRef, work: (trace: number) => Promise<T>): Promise<T> {
     const trace = this.#nextTrace()
     const { requests } = this.#model
@@ -48,18 +48,22 @@ export class RequestTraces {
     return work(trace).finally(() => requests.delete(trace))
   }
 
-  /** The request as everybody is told of it. */
+  /** The request's result as the lab publishes it. */
   whole(lookup: LookupView): LookupView {
-    const asked = this.contacted(lookup)
-    return lookup.ok ? { ...lookup, asked } : { ...lookup, asked, stopped: stopOf(lookup, this.#model) }
+    const contacted = this.contacted(lookup)
+    return lookup.ok
+      ? { ...lookup, asked: contacted }
+      : { ...lookup, asked: contacted, stopped: stopOf(lookup, this.#model) }
   }
 
-  /** Who was asked, as far as their calls were told by now: those to copies mostly are a moment after the answer. */
+  /**
+   * The nodes contacted, as far as their RPCs have been reported. RPCs to replicas usually arrive just after the reply.
+   */
   contacted(lookup: LookupView): ContactedView[] {
-    return [...nodesOnTheWay(lookup), ...this.#copiesAsked(lookup)]
+    return [...nodesOnRoute(lookup), ...this.#contactedReplicas(lookup)]
   }
 
-  #copiesAsked({ trace, target, owner, atMs }: LookupView): ContactedView[] {
+  #contactedReplicas({ trace, target, owner, atMs }: LookupView): ContactedView[] {
     if (trace === undefined || owner === null) return []
     const members = holdersOf(target, owner, this.#model.nodes).slice(1)
     if (members.length === 0) return []
@@ -71,7 +75,7 @@ export class RequestTraces {
         const answer = ok ? 'answered' : error === 'timeout' ? 'late' : 'gone'
         calls.set(to, { node: to, by: owner, role: 'copy', answer, tookMs })
       }
-    // One question of an owner may answer several requests: then this one had none of its own.
+    // An owner may serve several requests with one RPC, in which case this request has none of its own.
     if (calls.size === 0) return []
     return members.map(
       (node) => calls.get(node) ?? { node, by: owner, role: 'copy' as const, answer: 'open' as const, tookMs: null }
@@ -79,26 +83,26 @@ export class RequestTraces {
   }
 }
 
-function nodesOnTheWay({ path, ok, origin, owner, tookMs }: LookupView): ContactedView[] {
+function nodesOnRoute({ path, ok, origin, owner, tookMs }: LookupView): ContactedView[] {
   const isOwner = (via: string): boolean => via === 'owner' || via === 'predecessor'
   const last = path.map(({ via }) => isOwner(via)).lastIndexOf(true)
-  const asked = path.map((hop, i): ContactedView => {
+  const contacted = path.map((hop, i): ContactedView => {
     const role = isOwner(hop.via) ? 'owner' : 'way'
     const isDone = role === 'way' || (ok && i === last)
     const answer = hop.ok ? (isDone ? 'answered' : 'refused') : (hop.end ?? 'refused')
     return { node: hop.to, by: hop.from, role, answer, tookMs: hop.tookMs }
   })
-  if (owner !== origin || asked.some(({ node }) => node === origin)) return asked
-  return [...asked, { node: origin, by: origin, role: 'owner', answer: 'answered', tookMs }]
+  if (owner !== origin || contacted.some(({ node }) => node === origin)) return contacted
+  return [...contacted, { node: origin, by: origin, role: 'owner', answer: 'answered', tookMs }]
 }
 
-/** Who keeps copies of an id, its owner first. */
+/** The nodes that hold replicas of an id, owner first. */
 function holdersOf(target: Id, owner: Id, nodes: ReadonlyMap<Id, NodeView>): Id[] {
   const view = nodes.get(owner)?.views?.find(({ start, end }) => inArc(start, target, end))
   return view === undefined ? [owner] : view.members.map(({ id }) => id)
 }
 
-/** Where a request stopped, by what the lab knows of the nodes that it needed. */
+/** Where a request stopped and why, judging by the state of the nodes that it needed. */
 function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, health }: Known): StopView {
   const failed = path.filter(({ ok }) => !ok).at(-1)
   const at = failed?.from ?? path.at(-1)?.to ?? origin
@@ -106,7 +110,7 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
   const side = health.sides?.find((one) => one.nodes.includes(origin))?.nodes
   const isLive = (id: Id): boolean => LIVE_STATES.includes(nodes.get(id)?.state ?? 'failed')
   const inReach = (id: Id): boolean => isLive(id) && (side === undefined || side.includes(id))
-  // Whoever owned it when all nodes could be reached: on each side of a split somebody takes its place.
+  // The owner in the unpartitioned ring. During a partition, another node stands in for it on the far side.
   const owner = truth.ownerOf(target) ?? origin
   const copies = holdersOf(target, owner, nodes).map((node) => ({ node, inReach: inReach(node) }))
   return { at, next, ...reasonOf(), copies }
@@ -116,8 +120,8 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
     if (side !== undefined && !inReach(owner)) {
       const there = health.sides?.find((one) => one.nodes.includes(owner))?.nodes ?? []
       const canAnswer = copies.filter(({ node }) => there.includes(node)).length * 2 > copies.length
-      const ask = canAnswer ? `, or ask a node of the other side, such as ${name}` : ''
-      return { why: `Its owner, ${name}, is on the other side of the split.`, help: `Heal the split${ask}.` }
+      const alternative = canAnswer ? `, or ask a node of the other side, such as ${name}` : ''
+      return { why: `Its owner, ${name}, is on the other side of the split.`, help: `Heal the split${alternative}.` }
     }
     const gone = copies.filter((one) => !one.inReach).length
     if (copies.length > 1 && gone * 2 >= copies.length)

@@ -1,4 +1,4 @@
-/** The state that a snapshot shows, for looking at it without a living ring. */
+/** Converts a snapshot to a lab state, so that it can be viewed without a live ring. */
 import { idSpace, turnOf } from '../../../shared/ids'
 import { DENSITY_BINS, type LabState, type NodeView } from '../../../shared/model'
 import type { Fault, FaultView } from '../../../shared/api/fault'
@@ -45,14 +45,14 @@ export function snapshotState(snapshot: Snapshot): LabState {
   }
 }
 
-/** A fault that was on when the snapshot was taken. */
+/** A fault that was active when the snapshot was taken. */
 function viewOf(what: Fault, i: number): FaultView {
   const name = `f${i + 1}`
   const times = { setAtMs: 0, sinceMs: 0, startsAtMs: null, endsAtMs: null }
   return { fault: name, group: 'g1', title: 'latency', what, state: 'on', ...times, when: null, flap: null }
 }
 
-/** The port of `host:port`, 0 where there is none. */
+/** The port of `host:port`, or 0 if there is none. */
 export function portOf(address: string): number {
   const port = Number(address.slice(address.lastIndexOf(':') + 1))
   return Number.isInteger(port) && port >= 0 && port <= 65_535 ? port : 0

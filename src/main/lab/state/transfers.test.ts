@@ -36,12 +36,12 @@ test('a transfer is entered with the ring as it was when it began', () => {
     ringNodes: 17
   })
   expect(transfers.enter(event('committed', 30), ring)).toMatchObject({ state: 'done', moved: 30, tookMs: 30 })
-  // What comes after the commit says nothing new about how long it took, and a failure cannot undo it.
+  // Events after the commit do not change the duration, and a failure cannot undo it.
   expect(transfers.enter(event('confirmed', 30, { tookMs: 0 }), ring)).toMatchObject({ state: 'done', tookMs: 30 })
   expect(transfers.enter(event('failed', 30), ring).state).toBe('done')
 })
 
-test('a failure tells why, and so does the end of one side', () => {
+test('a failure gives its reason, and so does the death of either node', () => {
   const transfers = new Transfers()
   transfers.enter(event('started', 0), ring)
   expect(transfers.enter(event('failed', 3, { reason: 'link lost' }), ring)).toMatchObject({
@@ -59,8 +59,8 @@ test('only the last ended transfers are kept; those under way always', () => {
   const transfers = new Transfers()
   transfers.enter(event('started', 0, { transfer: 'going' }), ring)
   for (let i = 0; i < 200; i++) transfers.enter(event('committed', 1, { transfer: `t-${i}` }), ring)
-  const kept = transfers.all().map((view) => view.transfer)
-  expect(kept).toHaveLength(51)
-  expect(kept[0]).toBe('going')
-  expect(kept.at(-1)).toBe('t-199')
+  const retained = transfers.all().map((view) => view.transfer)
+  expect(retained).toHaveLength(51)
+  expect(retained[0]).toBe('going')
+  expect(retained.at(-1)).toBe('t-199')
 })

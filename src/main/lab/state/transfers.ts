@@ -1,4 +1,4 @@
-/** The ledger of keys that change hands, from the nodes' own events. */
+/** Tracks key transfers between nodes, from the nodes' events. */
 import type { LabEvent, Recorded } from '../../../shared/events'
 import { foldTransfers } from '../../../shared/lab-state'
 import type { TransferView } from '../../../shared/model'
@@ -18,7 +18,7 @@ export class Transfers {
     this.#views = []
   }
 
-  /** Takes in what happened, in order; gives the entries that are others than before. `ring` is the state of the lab. */
+  /** Applies events in order and returns the entries that changed. `ring` is the ring's current size. */
   take(events: readonly Recorded[], ring: { keys: number; nodes: number }): TransferView[] {
     const changed = new Map<string, TransferView>()
     for (const event of events) {
@@ -30,7 +30,7 @@ export class Transfers {
     return [...changed.values()]
   }
 
-  /** Enters what a node told; `ring` is the state of the lab at that moment. Gives the entry as it is now. */
+  /** Applies one transfer event and returns the updated entry. `ring` is the ring's size at that moment. */
   enter(event: Recorded<TransferEvent>, ring: { keys: number; nodes: number }): TransferView {
     const before = this.#views.find((one) => one.transfer === event.transfer)
     const view: TransferView = {
@@ -55,7 +55,7 @@ export class Transfers {
     return view
   }
 
-  /** Ends every transfer that a dead node takes part in, with the reason. */
+  /** Fails every transfer in progress that involves a dead node. */
   abandon(node: string, reason: string): TransferView[] {
     const failed = this.#views
       .filter((view) => view.state === 'moving' && (view.from === node || view.to === node))
@@ -65,7 +65,7 @@ export class Transfers {
   }
 }
 
-/** Committed is done: ownership has moved. What comes after cannot undo it. */
+/** A committed transfer is done: ownership has moved, and no later phase can undo that. */
 function stateAfter(phase: TransferEvent['phase'], before: TransferView | undefined): TransferView['state'] {
   if (before?.state === 'done' || phase === 'committed' || phase === 'confirmed') return 'done'
   return phase === 'failed' ? 'failed' : 'moving'

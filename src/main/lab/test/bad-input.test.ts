@@ -16,7 +16,7 @@ const value = { encoding: 'utf8', data: 'v' }
 
 beforeAll(async () => {
   lab = inlineLab()
-  // A paused ring keeps still, so that whatever changes was changed by the command.
+  // A paused ring is idle, so any change comes from the command.
   const first = await ok(lab, 'node.add', { id: `1${'0'.repeat(39)}` })
   const second = await ok(lab, 'node.add', { id: `1${'1'.repeat(39)}` })
   ;[live, livePort, dead, deadPort] = [first.node.id, first.node.port, second.node.id, second.node.port]
@@ -25,7 +25,7 @@ beforeAll(async () => {
   await ok(lab, 'node.crash', { node: dead })
   await settled(lab, 1)
   await ok(lab, 'clock.set', { paused: true })
-  // What was under way ends: the record keeps still from one look to the next.
+  // Wait for work in progress: the recording stays the same from one poll to the next.
   let seq = -1
   await vi.waitUntil(() => seq === (seq = lab.model.state().seq), { interval: 500 })
 })
@@ -58,7 +58,7 @@ const node = (id: string) => ({
 })
 const restore = (changes: object) => ({ text: JSON.stringify({ ...SNAPSHOT, ...changes }), confirm: true })
 
-test('a circle whose places are all taken has room for nobody', async () => {
+test('an id space with every position taken accepts no more nodes', async () => {
   const small = inlineLab({ bits: 1 })
   try {
     for (const id of ['0', '1']) await ok(small, 'node.add', { id })
@@ -264,7 +264,7 @@ test.each(table)('%s: %s → %s %s', async (command, request, code, message) => 
   expect((await ok(lab, 'key.list', {})).rows.map((row) => row.key)).toEqual(['kept'])
 })
 
-test('a port that somebody else holds is named, and the row of a node that cannot come back says so', async () => {
+test('a port that another program holds is named, and a node that cannot restart shows why', async () => {
   const net = await import('node:net')
   const server = net.createServer()
   await new Promise<void>((resolve) => server.listen(deadPort, '127.0.0.1', resolve))

@@ -9,7 +9,7 @@ afterEach(() => lab.close())
 const put = (key: string, from?: string) =>
   ok(lab, 'key.put', { key, value: { encoding: 'utf8', data: 'x' }, ...(from === undefined ? {} : { from }) })
 
-/** Every call names a parent that is there, or begins the trace; what is deeper is begun by what is less deep. */
+/** Every call has a parent in the trace or is its root, and a parent is less deep than its children. */
 function expectTree(rpcs: readonly TracedRpc[]): void {
   const byNumber = new Map(rpcs.map((rpc) => [rpc.rpc, rpc]))
   for (const { hop, parent, startedMs, lamportSent, from } of rpcs) {
@@ -27,16 +27,16 @@ test('the calls of a put are one tree over the nodes, with their times', async (
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 12, sampleKeys: 0 })
   await settled(lab, 12)
-  // So many keys that some are looked up over other nodes.
+  // Enough keys that some lookups pass through other nodes.
   const lookups = await Promise.all(Array.from({ length: 30 }, (_, i) => put(`key-${i}`)))
-  // A busy machine may let a call time out: what was answered is looked at.
+  // On a busy computer a call may time out, so check only the answered ones.
   const clean = lookups.filter(({ path }) => path.every(({ ok: answered }) => answered))
   const away = clean.filter(({ origin, owner }) => origin !== owner)
   const longest = away.reduce((a, b) => (b.path.length > a.path.length ? b : a))
   expect(longest.path.length).toBeGreaterThan(1)
   const { kind, rpcs, more } = await vi.waitFor(async () => {
     const found = await ok(lab, 'record.trace', { trace: longest.trace as number })
-    // The last call is told a moment after the answer; a write that was answered late was sent twice.
+    // The last call is reported shortly after the reply, and a write that was answered late was sent twice.
     expect(found.rpcs.some((rpc) => rpc.method === 'write' && rpc.ok)).toBe(true)
     return found
   })
@@ -57,14 +57,14 @@ test('the calls of a put are one tree over the nodes, with their times', async (
     const { like } = await ok(lab, 'record.trace', { trace: longest.trace as number })
     expect(like?.traces).toBeGreaterThanOrEqual(clean.length - 1)
   })
-  // A call that nobody waited for may be told after the others.
+  // A call that was not awaited may be reported after the others.
   await vi.waitFor(async () => {
     const byCall = await ok(lab, 'record.trace', { rpc: rpcs[0]?.rpc as number })
     expect(byCall.rpcs).toEqual((await ok(lab, 'record.trace', { trace: longest.trace as number })).rpcs)
   })
 })
 
-test('what a person asked of a node by name has its trace too, and events say which call made them', async () => {
+test('a request sent to a named node has a trace too, and events say which call caused them', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 0 })
   await settled(lab, 5)
@@ -78,7 +78,7 @@ test('what a person asked of a node by name has its trace too, and events say wh
   if (write !== undefined) expect(written?.by?.rpc).toBe(write.rpc)
 })
 
-test('a crash set off what those did who found it dead', async () => {
+test('a crash is the cause of the reactions of the nodes that detected it', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 6, sampleKeys: 0 })
   const { nodes } = await settled(lab, 6)
@@ -100,7 +100,7 @@ test('a join is a trace, and the hand-off that it leads to another one with a ca
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 50 })
   await settled(lab, 4)
-  // At the id of a key: a node that gets none is pushed nothing.
+  // Join at a key's id, because nothing is pushed to a node that gets no keys.
   const [row] = (await ok(lab, 'key.list', {})).rows
   const { node } = await ok(lab, 'node.add', { id: row?.id as string })
   await settled(lab, 5)
@@ -120,7 +120,7 @@ test('the history of a node is what concerns it, the newest last', async () => {
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const { nodes } = await settled(lab, 3)
   const id = nodes[0]?.id as string
-  // A founded ring is whole before its nodes have said much to each other.
+  // A statically bootstrapped ring is ideal before its nodes have exchanged many messages.
   const { events, rpcs, more } = await vi.waitFor(async () => {
     const history = await ok(lab, 'record.history', { node: id, limit: 20_000 })
     expect(Math.min(history.events.length, history.rpcs.length)).toBeGreaterThan(2)
@@ -134,7 +134,7 @@ test('the history of a node is what concerns it, the newest last', async () => {
   expect([short.events.length, short.rpcs.length, short.more]).toEqual([2, 2, true])
 })
 
-test('what the record does not have is refused by name', async () => {
+test('anything outside the recording is refused by name', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 1, sampleKeys: 0 })
   expect((await refusal(lab, 'record.trace', { trace: 5 })).message).toBe('trace not in the record: 5')

@@ -1,4 +1,4 @@
-/** Clocks of real nodes, by the orders that a window gives. */
+/** Clocks of real nodes, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Lab } from '../lab'
 import { inlineLab, ok, refusal, settled } from './testing'
@@ -16,7 +16,7 @@ afterAll(() => lab.close())
 
 const at = (index: number): string => ids[index] as string
 
-test('a key is gone at once where the clock of its owner is ahead, and lives once that clock follows', async () => {
+test("a key expires at once if its owner's clock is ahead, and survives once that clock is synchronized", async () => {
   const { owner } = await ok(lab, 'key.lookup', { key: 'short' })
   const other = ids.find((id) => id !== owner) as string
   await ok(lab, 'fault.set', { faults: [{ kind: 'clock', nodes: owner!, offsetMs: 90_000 }] })
@@ -42,7 +42,7 @@ const clockOf = async (node: string): Promise<unknown[]> => {
   return [does, followed]
 }
 
-test('an order that cannot be done says why, and changes nothing', async () => {
+test('a command that fails says why, and changes nothing', async () => {
   const before = await clockOf(at(0))
   const follow = (node: string, whom: string) =>
     refusal(lab, 'node.order', { node, order: { time: { do: 'follow', nodes: [whom] } } })

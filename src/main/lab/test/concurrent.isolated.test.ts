@@ -1,4 +1,6 @@
-/** Commands that meet: two windows, a script. Whatever they do together, no server is left that no row names. */
+/**
+ * Concurrent commands, as from two windows or a script. No combination may leave a server that is not a listed node.
+ */
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { CommandName, Request } from '../../../shared/api/contract'
@@ -18,12 +20,12 @@ beforeEach(() => void (lab = inlineLab({ stabilizeIntervalMs: PERIOD_MS })))
 
 afterEach(async () => lab.close())
 
-/** Sockets of this process that listen. */
+/** The listening sockets of this process. */
 function serversNow(): number {
   return process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length
 }
 
-/** What a person, a second window or a script may ask about the node with this id. */
+/** The commands that a user, a second window or a script may send about the node with this id. */
 const ABOUT_ONE: Record<string, (node: string) => Command> = {
   add: (id) => ['node.add', { id }],
   crash: (node) => ['node.crash', { node, confirm: true }],
@@ -37,10 +39,10 @@ const ABOUT_ONE: Record<string, (node: string) => Command> = {
 }
 const NAMES = Object.keys(ABOUT_ONE)
 type State = 'running' | 'crashed' | 'hung' | 'none'
-/** In which state a node must be for a command to do something. */
+/** The state that a node must be in for a command to have an effect. */
 const NEEDS: Record<string, State> = { add: 'none', restart: 'crashed', forget: 'crashed', resume: 'hung' }
 
-/** All at once, as the messages of two windows come. */
+/** Sends all at once, as two windows would. */
 async function atOnce(commands: Command[]): Promise<void> {
   await Promise.all(commands.map(([command, request]) => send(lab, command, request as never)))
 }
@@ -56,7 +58,7 @@ async function ringWith(state: State): Promise<string> {
   return node.id
 }
 
-/** Every server is named by a row, and the nodes make one ring. */
+/** Every server belongs to a listed node, and the nodes form one ring. */
 async function expectNoGhost(): Promise<void> {
   for (const { id, state } of lab.model.state().nodes) if (state === 'hung') await ok(lab, 'node.resume', { node: id })
   await vi.waitFor(
@@ -85,9 +87,9 @@ test('no two commands on one node, at once, leave a ghost', async () => {
 
 test('no three commands at once, begun a moment apart, leave a ghost', async () => {
   const step = fc.record({ name: fc.constantFrom(...NAMES), afterMs: fc.constantFrom(0, 0, 0, 1, 3) })
-  const story = fc.array(step, { minLength: 3, maxLength: 3 })
+  const trace = fc.array(step, { minLength: 3, maxLength: 3 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom<State[]>('running', 'crashed', 'none'), story, async (state, steps) => {
+    fc.asyncProperty(fc.constantFrom<State[]>('running', 'crashed', 'none'), trace, async (state, steps) => {
       const node = await ringWith(state)
       await Promise.all(
         steps.map(async ({ name, afterMs }) => {
@@ -102,7 +104,7 @@ test('no three commands at once, begun a moment apart, leave a ghost', async () 
 })
 
 test('a reset stops a start that is under way, and every server with it', async () => {
-  // Within the turn that tells of the first node: a ring is founded quickly.
+  // Within the tick that reports the first node, because a ring bootstraps quickly.
   const begun = new Promise<void>((resolve) => {
     lab.subscribe((update) => {
       if (update.kind === 'batch' && update.nodes.length > 0) resolve()

@@ -1,4 +1,4 @@
-/** Rings with 300 keys in folders, for the tests of what lies on disk. */
+/** Rings with 300 keys in data folders, for tests of persistence. */
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,10 +9,10 @@ import { FailingHost, ok, PROTO_DIR, send } from './testing'
 
 export const KEYS = Array.from({ length: 300 }, (_, i) => `key-${i}`)
 
-/** What `serve` does with its lab, and says of it. */
+/** What `serve` does with its lab, and what it prints. */
 type Start = (lab: Lab, ring: { nodes: number; sampleKeys: number }) => Promise<string>
 
-/** Labs of one test file, and the folders that they keep their rings in. */
+/** The labs of one test file, and their data folders. */
 export class SavedRings {
   readonly #start: Start
   readonly parent = mkdtempSync(join(tmpdir(), 'torus-lab-kept-'))
@@ -35,7 +35,7 @@ export class SavedRings {
     return lab
   }
 
-  /** Four nodes that keep the keys, a quarter of the circle each, and end in order. */
+  /** Four nodes that save the keys, a quarter of the circle each, and shut down cleanly. */
   async make(replicas: number): Promise<void> {
     const lab = this.lab(this.#made(replicas), replicas)
     for (const start of ['0', '4', '8', 'c']) await ok(lab, 'node.add', { id: start.repeat(40) })
@@ -46,7 +46,7 @@ export class SavedRings {
     await this.close()
   }
 
-  /** A folder that `make` made, to do with as one likes. */
+  /** A folder made by `make`, which the test may modify. */
   folder(replicas: number, place = join(this.parent, `copy-${++this.#copies}`)): string {
     cpSync(this.#made(replicas), place, { recursive: true })
     return place
@@ -70,7 +70,7 @@ export class SavedRings {
   }
 }
 
-/** The next run finds everything, and complains of nothing. */
+/** The next run finds everything and reports no errors. */
 export async function expectSaved(rings: SavedRings, folder: string, replicas: number): Promise<void> {
   await rings.close()
   const next = rings.lab(folder, replicas)

@@ -1,4 +1,4 @@
-/** A lab that keeps its nodes and keys on disk: what comes back, and what is in the way. */
+/** A lab that saves its nodes and keys on disk: what is restored, and what prevents that. */
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -90,7 +90,7 @@ test('a node that crashed brings its keys back when it starts again, in this run
   const keys = Array.from({ length: 30 }, (_, i) => `user:${i}`)
   const owners = new Set<string>()
   for (const key of keys) owners.add((await put(first, key, `value of ${key}`)).owner as string)
-  // Ids fall at random: a node that no key belongs to would lose none.
+  // Ids are random, and a node that owns no key would lose none.
   const [one = ''] = owners
   const other = idsOf(first).find((id) => id !== one) as string
   expect((await ok(first, 'node.crash', { node: one })).keysLost).toBeGreaterThan(0)
@@ -109,15 +109,15 @@ test('a node that crashed brings its keys back when it starts again, in this run
   await expectKeys(second, keys)
 })
 
-test('a folder that another lab has open is refused with a sentence, and that lab goes on', async () => {
+test('a folder that another lab has open is refused with a message, and that lab goes on', async () => {
   const folder = newFolder()
   const first = labOf(folder)
   await ok(first, 'lab.start', { count: 1 })
   await put(first, 'a', 'value of a')
   const second = labOf(folder)
-  const sentence = `data folder is in use: ${join(folder, 'lab')}`
-  expect(await startRing(second, { nodes: 2, sampleKeys: 0 })).toBe(`The ring did not start: ${sentence}`)
-  expect(await refusal(second, 'node.add', {})).toEqual({ code: 'conflict', message: sentence })
+  const message = `data folder is in use: ${join(folder, 'lab')}`
+  expect(await startRing(second, { nodes: 2, sampleKeys: 0 })).toBe(`The ring did not start: ${message}`)
+  expect(await refusal(second, 'node.add', {})).toEqual({ code: 'conflict', message })
   expect(second.model.nodes.size).toBe(0)
   await expectKeys(first, ['a'])
   await first.close()
@@ -140,7 +140,7 @@ test('a node that is taken off the list, and a lab that is reset, leave nothing 
   expect(await ok(labOf(folder), 'lab.reopen', {})).toEqual({ nodes: [], down: 0 })
 })
 
-test('a node whose folder is damaged starts empty, and its folder is set aside', async () => {
+test('a node whose folder is damaged starts empty, and its folder is quarantined', async () => {
   const folder = newFolder()
   const first = labOf(folder)
   await ok(first, 'lab.start', { count: 2 })
@@ -150,10 +150,10 @@ test('a node whose folder is damaged starts empty, and its folder is set aside',
   const second = labOf(folder)
   expect((await ok(second, 'lab.reopen', {})).nodes.sort()).toEqual(idsOf(second))
   expect(readdirSync(join(folder, 'nodes'))).toContain(`${one}.damaged-1`)
-  const told = second.model.record
+  const reported = second.model.record
     .page(Infinity, 1000)
     .events.flatMap((event) => (event.type === 'node-error' ? [event.text] : []))
-  expect(told.join()).toContain(`set aside as ${join(folder, 'nodes', one)}.damaged-1`)
+  expect(reported.join()).toContain(`set aside as ${join(folder, 'nodes', one)}.damaged-1`)
 })
 
 test('keys that were encrypted come back with their passphrase alone', async () => {

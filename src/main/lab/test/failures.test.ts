@@ -1,4 +1,4 @@
-/** What a silent node costs the others: it accepts connections and never answers. */
+/** The effect of a hung node, which accepts connections and never answers, on the others. */
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { shortId } from '../../../shared/ids'
 import type { Lab } from '../lab'
@@ -18,7 +18,7 @@ describe('a hung node', () => {
     const held = lab.model.nodes.get(hung)!.keys
     const from = nodes.filter((id) => id !== hung)
     await ok(lab, 'node.hang', { node: hung })
-    // On a busy machine it may take longer than a request waits until the others know.
+    // On a busy computer, the others may take longer to notice than a request waits.
     await settled(lab, 3)
     // What only the hung node holds is out of reach until it is back.
     expect(lab.model.health).toMatchObject({
@@ -43,11 +43,11 @@ describe('a hung node', () => {
     for (const key of written) expect((await ok(lab, 'key.get', { from: hung, key })).value?.data).toBe(key)
   })
 
-  test('that is declared gone is replaced, and brings home what it holds when it is back', async () => {
+  test('that is declared gone is replaced, and hands off its records when it resumes', async () => {
     lab = inlineLab()
     const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
     await settled(lab, 4)
-    // Ids fall at random: not every node has a key.
+    // Ids are random, so not every node has a key.
     const [row] = (await ok(lab, 'key.list', {})).rows
     const [gone, own] = [row?.owner as string, row?.key as string]
     const reader = nodes.find((id) => id !== gone) as string

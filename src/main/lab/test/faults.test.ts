@@ -1,4 +1,4 @@
-/** Faults, messages in hand, breaks and scenario runs of a lab, on real nodes. */
+/** Faults, held messages, breakpoints and scenario runs of a lab, on real nodes. */
 import { shortId } from '../../../shared/ids'
 import { afterEach, expect, test, vi } from 'vitest'
 import { isLinkFault, namesOf } from '../../../shared/api/fault'
@@ -17,7 +17,7 @@ async function ring(count: number): Promise<string[]> {
   return [...lab.model.nodes.keys()].sort()
 }
 
-test('faults are listed, told, replaced, and taken back by one command', async () => {
+test('faults are listed, reported, replaced, and cleared by one command', async () => {
   const [a = '', b = ''] = await ring(3)
   const cut = { kind: 'cut', from: a.slice(0, 12), to: b } as const
   const { faults } = await ok(lab, 'fault.set', { faults: [cut, { kind: 'delay', from: null, to: null, ms: 1 }] })
@@ -36,8 +36,8 @@ test('faults are listed, told, replaced, and taken back by one command', async (
   })
   expect(await ok(lab, 'fault.clear', {})).toEqual({ cleared: 2 })
   expect(lab.model.state().faults).toEqual([])
-  const told = lab.model.record.page(Infinity, 5000).events.filter(({ type }) => type === 'fault')
-  expect(told.map((event) => (event.type === 'fault' ? event.phase : ''))).toEqual([
+  const reported = lab.model.record.page(Infinity, 5000).events.filter(({ type }) => type === 'fault')
+  expect(reported.map((event) => (event.type === 'fault' ? event.phase : ''))).toEqual([
     'set',
     'set',
     'began',
@@ -60,7 +60,7 @@ test('a fault waits for its condition, lasts for its time, and undoes what it di
   expect(lab.model.faults).toMatchObject([{ state: 'waiting', when: { node: c, state: 'crashed' } }])
   expect(nodeOf(lab, a).state).toBe('running')
   await ok(lab, 'fault.set', { faults: [{ kind: 'crash', nodes: [b, c] }], title: 'two at once' })
-  // A busy machine may look only when both are over.
+  // A busy computer may poll only after both have ended.
   const statesOf = (id: string): string[] =>
     lab.model.record
       .page(Infinity, 5000)
@@ -73,7 +73,7 @@ test('a fault waits for its condition, lasts for its time, and undoes what it di
   await settled(lab, 4)
 })
 
-test('a message is held, seen with its fields, and decided over; a break stops the clock before it leaves', async () => {
+test('a message is held, inspected and decided on; a breakpoint pauses the clock before it is sent', async () => {
   const nodes = await ring(3)
   const [first = ''] = nodes
   await ok(lab, 'fault.set', {
@@ -88,7 +88,7 @@ test('a message is held, seen with its fields, and decided over; a break stops t
       { from, to: owner, method: 'write', isAnswer: false, frozen: true, fields: { key: 'apple', value: 'red' } }
     ])
   )
-  // It has taken the one message that it was to take, and is over.
+  // The fault has held its one message, so it has ended.
   await until(() => expect(lab.model.faults).toEqual([]))
   await ok(lab, 'held.decide', { held: [lab.model.held[0]?.held ?? ''], decision: 'duplicate' })
   expect((await put).ok).toBe(true)
@@ -98,7 +98,7 @@ test('a message is held, seen with its fields, and decided over; a break stops t
   expect(await ok(lab, 'break.clear', {})).toEqual({ cleared: 1 })
 })
 
-test('whoever stops releases what was held of it', async () => {
+test('a node that stops releases its held messages', async () => {
   const [a = ''] = await ring(2)
   await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: a, to: null }] })
   await until(() => expect(lab.model.state().held.length).toBeGreaterThan(0))
@@ -106,7 +106,7 @@ test('whoever stops releases what was held of it', async () => {
   await until(() => expect(lab.model.state().held).toEqual([]))
 })
 
-test('a scenario shows its progress, takes its faults back when it is stopped, and leaves the ring alone when it is flawed', async () => {
+test('a scenario shows its progress, clears its faults when stopped, and leaves the ring alone if it is invalid', async () => {
   await ring(2)
   const before = [...lab.model.nodes.keys()]
   const { kept } = await ok(lab, 'settings.get', {})
@@ -154,7 +154,7 @@ test('what is done by hand becomes a scenario that can be played', async () => {
   })
 })
 
-test('several nodes go at once, or none; what it costs is said before', async () => {
+test('several nodes go at once, or none; the keys at risk are reported first', async () => {
   const [a = '', b = '', c = ''] = await ring(5)
   await ok(lab, 'key.generate', { count: 60 })
   await until(() => expect(lab.model.state()).toMatchObject({ keys: 60, tasks: [{ state: 'done' }] }))
@@ -164,12 +164,12 @@ test('several nodes go at once, or none; what it costs is said before', async ()
   expect(refused).toEqual({ code: 'not-found', message: 'unknown node: nobody' })
   expect([...lab.model.nodes.values()].map(({ id, state }) => [id, state])).toEqual(before)
 
-  const stake = await ok(lab, 'node.stake', { act: 'crash', nodes: [a, b] })
-  expect(stake).toMatchObject({ last: false, keys: expect.any(Number) })
-  if (held > 0 && stake.keys > 0)
+  const atRisk = await ok(lab, 'node.stake', { act: 'crash', nodes: [a, b] })
+  expect(atRisk).toMatchObject({ last: false, keys: expect.any(Number) })
+  if (held > 0 && atRisk.keys > 0)
     expect(await refusal(lab, 'node.bulk', { act: 'crash', nodes: [a, b] })).toEqual({
       code: 'confirm',
-      message: stake.sentence
+      message: atRisk.sentence
     })
   const gone = await ok(lab, 'node.bulk', { act: 'crash', nodes: [a, b, a], confirm: true })
   expect(gone).toMatchObject({ done: [a, b], failed: [] })
@@ -178,10 +178,10 @@ test('several nodes go at once, or none; what it costs is said before', async ()
   expect(await ok(lab, 'node.bulk', { act: 'restart', nodes: [a, b] })).toMatchObject({ failed: [], keysLost: 0 })
   const cut = await ok(lab, 'node.bulk', { act: 'cut', nodes: [b, c], confirm: true })
   expect(cut.done).toEqual([b, c])
-  // They hear each other, and nobody else.
-  const ways = lab.model.faults.map(({ what }) => what).filter(isLinkFault)
+  // They can reach each other, but no other node.
+  const links = lab.model.faults.map(({ what }) => what).filter(isLinkFault)
   expect(
-    ways.every(({ from, to }) => [b, c].every((id) => namesOf(from).includes(id) !== namesOf(to).includes(id)))
+    links.every(({ from, to }) => [b, c].every((id) => namesOf(from).includes(id) !== namesOf(to).includes(id)))
   ).toBe(true)
   expect(await ok(lab, 'fault.clear', { faults: cut.faults })).toEqual({ cleared: 2 })
   const all = [...lab.model.nodes.keys()]
@@ -211,18 +211,18 @@ test('a load shows what it does, and its histories are judged when it is over', 
   expect(await refusal(lab, 'load.stop', {})).toEqual({ code: 'not-found', message: 'no load is running' })
 })
 
-test('every key is read when links become so slow that two answers take as long as a right to answer', async () => {
+test('every key is readable when links become so slow that two replies take as long as a lease', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 60 })
   const [reader] = (await settled(lab, 5)).nodes
   const { rows } = await ok(lab, 'key.list', { limit: 60 })
   await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 120 }] })
-  // One key of each owner: the rights that they had from before run out meanwhile.
+  // One key per owner: their earlier leases expire in the meantime.
   for (const { key } of new Map(rows.map((row) => [row.owner, row])).values())
     expect((await ok(lab, 'key.get', { from: reader?.id, key })).value?.data).toBeDefined()
 })
 
-test('a node that joins over slow links gets its range the first time it is brought', async () => {
+test('a node that joins over slow links gets its range on the first hand-off', async () => {
   lab = inlineLab({ replicas: 1 })
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 60 })
   await settled(lab, 5)
@@ -234,7 +234,7 @@ test('a node that joins over slow links gets its range the first time it is brou
   expect(phases.filter((phase) => phase !== 'progress')).toEqual(['started', 'committed', 'confirmed'])
 })
 
-test('latency.set is short for a steady delay, and the state tells it in short', async () => {
+test('latency.set is shorthand for a constant delay, and the state summarises it', async () => {
   const [a = '', b = ''] = await ring(2)
   const rule = { from: a, to: b, ms: 20 }
   expect(await ok(lab, 'latency.set', { from: a.slice(0, 12), to: b, ms: 5 })).toEqual({
@@ -249,12 +249,12 @@ test('latency.set is short for a steady delay, and the state tells it in short',
 test('a node that is restarted while the clock is paused says that it waits', async () => {
   const [a = ''] = await ring(2)
   await ok(lab, 'clock.set', { paused: true })
-  // A paused ring repairs nothing: whoever comes back finds its dead self in its place.
+  // A paused ring repairs nothing, so the restarted node finds its dead incarnation at its position.
   await ok(lab, 'node.crash', { node: a })
   await ok(lab, 'node.restart', { node: a })
   const { events } = lab.model.record.page(Infinity, 5000)
-  const said = events.filter((event) => event.type === 'user' && event.action === 'node.restart')
-  expect(said).toMatchObject([{ text: `restart ${shortId(a)}: it joins when the clock runs again` }])
+  const message = events.filter((event) => event.type === 'user' && event.action === 'node.restart')
+  expect(message).toMatchObject([{ text: `restart ${shortId(a)}: it joins when the clock runs again` }])
   await ok(lab, 'clock.set', { paused: false })
   await settled(lab, 2)
 })

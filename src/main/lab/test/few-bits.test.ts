@@ -1,4 +1,4 @@
-/** Kademlia on real nodes whose ids have few bits, by the orders that a window gives. */
+/** Kademlia on real nodes with short ids, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SearchView } from '../../../shared/services/kademlia'
 import type { Lab } from '../lab'
@@ -22,7 +22,7 @@ test('the same key is found by Kademlia, and each node knows all others', async 
   expect(target).toHaveLength(2)
   const { answer } = await ok(lab, 'node.order', { node: origin, order: { kademlia: { do: 'find', id: target } } })
   const far = (id: string): number => Number.parseInt(id, 16) ^ Number.parseInt(target, 16)
-  // A search may end without a node that is slow, as any is now and then on a busy machine.
+  // A search may omit a slow node, and on a busy computer any node is slow at times.
   const slow = (answer['questions'] as SearchView['questions']).filter((one) => one.answer === 'open')
   const others = IDS.filter((id) => !slow.some(({ node }) => node === id))
   const nearest = others.sort((a, b) => far(a) - far(b)).slice(0, 4)

@@ -1,4 +1,4 @@
-/** The scenario of figure 8 with the fault that it warns of. */
+/** The scenario of figure 8, with the bug that it warns of. */
 import { readFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { type AnyService, MAKE } from '../../chord/services/registry'
@@ -20,9 +20,9 @@ afterEach(async () => {
 
 test('a leader that counts who has entries of earlier terms breaks R4 on real nodes', async () => {
   const { countAppend } = GROUP_MUTANTS.get('old-terms-counted')!.rules!
-  MAKE.raft = (seat) => new RaftGroup(seat as never, { countAppend }) as unknown as AnyService
+  MAKE.raft = (context) => new RaftGroup(context as never, { countAppend }) as unknown as AnyService
   const scenario = readScenario(readFileSync(FILE, 'utf8'))
-  // It commits entry 7, which the right one does not: that alone is not to end the run.
+  // It commits entry 7, which a correct leader does not. That alone must not end the run.
   const isAbout = (expected: unknown): boolean => JSON.stringify(expected ?? '').includes('"role":"leader","commit":6')
   const steps = scenario.steps.map(({ expect: expected, ...step }) =>
     expected === undefined || isAbout(expected) ? step : { ...step, expect: expected }

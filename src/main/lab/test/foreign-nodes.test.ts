@@ -11,7 +11,7 @@ afterEach(async () => {
   await lab?.close()
 })
 
-it('a ring with a node of Torus says so, is judged with it, and without it when it is gone', async () => {
+it('a ring with a Torus node says so, and its health includes that node until it is gone', async () => {
   lab = inlineLab()
   const { model } = lab
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
@@ -19,7 +19,7 @@ it('a ring with a node of Torus says so, is judged with it, and without it when 
   expect(health.strangers).toBeUndefined()
   peer = await TestPeer.start()
   await peer.join(nodes[0]?.address ?? '')
-  const said = '1 node of another kind: no promise for its keys'
+  const message = '1 node of another kind: no promise for its keys'
   await expect
     .poll(() => model.state().health, WAIT)
     .toMatchObject({
@@ -27,11 +27,11 @@ it('a ring with a node of Torus says so, is judged with it, and without it when 
       live: 3,
       broken: [],
       strangers: [{ ...peer.self, kind: 'torus', flaws: [] }],
-      sentence: expect.stringMatching(new RegExp(`^3 nodes · ring ideal · .*${said}$`))
+      sentence: expect.stringMatching(new RegExp(`^3 nodes · ring ideal · .*${message}$`))
     })
   expect(model.state().nodes.filter((node) => node.strangers !== undefined).length).toBeGreaterThan(0)
   expect(model.truth.ownerOf(peer.self.id)).toBe(peer.self.id)
-  // It is asked itself, again and again.
+  // The lab polls the node itself.
   const { id } = peer.self
   await expect
     .poll(() => model.state().health.strangers?.[0], WAIT)
@@ -42,7 +42,7 @@ it('a ring with a node of Torus says so, is judged with it, and without it when 
   expect(model.state().health.sentence).not.toContain('another kind')
 })
 
-it('a ring with several copies turns a node of Torus away, says why, and goes on', async () => {
+it('a ring with several copies rejects a Torus node, says why, and goes on', async () => {
   lab = inlineLab({ replicas: 3 })
   const { model } = lab
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 20 })

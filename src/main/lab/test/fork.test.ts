@@ -74,7 +74,7 @@ test('with one copy in place of three a crash loses what the node owned, whoever
   expect(endOf(changed).health.lostKeys).toBe(victim.keys)
 })
 
-test('what is done besides is done in the changed run alone: joins take keys, leaves give them, a hang hides them', async () => {
+test('extra actions apply only to the changed run: joins take keys, leaves give them, a hang hides them', async () => {
   await ringOf(6, 60)
   const { atMs, nodes } = lab.model.state()
   const [leaver = '', hung = ''] = [nodes[1]?.id, nodes[4]?.id]
@@ -103,7 +103,7 @@ test('what is done besides is done in the changed run alone: joins take keys, le
   // What the hung node alone holds is out of reach.
   expect(end.health.lostKeys).toBe(end.nodes.find((node) => node.id === hung)?.keys)
   expect(end.keys).toBe(60)
-  // The living ring knows nothing of it.
+  // The live ring is unaffected.
   expect(lab.model.state().nodes.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id))
 })
 
@@ -116,7 +116,7 @@ test('faults of the moment are in both runs, others in the changed one alone', a
   const faults = (['from', 'to'] as const).map((end) => ({ kind: 'cut' as const, from: null, to: null, [end]: second }))
   const { same, changed } = await ok(lab, 'fork.run', { atMs, forMs: 6000, seed: 1, faults })
   const successorsOf = (run: ForkRun, id: string) => endOf(run).nodes.find((node) => node.id === id)?.successors
-  // Nobody on the other side has the node in its list for long.
+  // The nodes on the other side soon drop it from their lists.
   const others = nodes.map(({ id }) => id).slice(2)
   for (const id of others) {
     expect(successorsOf(same, id)).not.toContain(first)
@@ -148,7 +148,7 @@ test('a ring with more copies, or fewer, makes or drops them', async () => {
   }
 })
 
-test('a fork that cannot be says why, by value', async () => {
+test('an invalid fork is refused, naming the value', async () => {
   await ringOf(2, 0)
   const { atMs } = lab.model.state()
   const run = (more: object) => refusal(lab, 'fork.run', { atMs, forMs: 1000, seed: 1, ...more })
@@ -164,7 +164,7 @@ test('a fork that cannot be says why, by value', async () => {
   expect((await refusal(lab, 'fork.restore', { atMs })).code).toBe('confirm')
 })
 
-test('a moment becomes the living ring: its nodes, its keys and their values', async () => {
+test('a moment becomes the live ring: its nodes, its keys and their values', async () => {
   await ringOf(4, 10)
   await ok(lab, 'key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
   const before = lab.model.state()
@@ -176,25 +176,25 @@ test('a moment becomes the living ring: its nodes, its keys and their values', a
   const after = await settled(lab, 4)
   expect(after.keys).toBe(11)
   expect((await ok(lab, 'key.get', { key: 'colour' })).value?.data).toBe('blue')
-  // The record of before is still there.
+  // The earlier recording is still there.
   const past = await ok(lab, 'key.history', { key: 'colour', atMs: before.atMs })
   expect(past.value?.data).toBe('blue')
 })
 
-test('acts are read from what nodes told, once each', () => {
-  const told = (atMs: number, node: string, before: string | null, after: string) =>
+test('acts are derived from node events, once each', () => {
+  const reported = (atMs: number, node: string, before: string | null, after: string) =>
     ({ type: 'node-state', node, address: '', before, after, seq: atMs, atMs }) as never
   const events = [
-    told(5, 'a', 'running', 'crashed'),
-    told(20, 'b', 'running', 'hung'),
-    told(30, 'b', 'hung', 'running'),
-    told(40, 'c', 'running', 'leaving'),
-    told(41, 'c', 'leaving', 'left'),
-    told(50, 'a', 'crashed', 'starting'),
-    told(51, 'a', 'starting', 'joining'),
-    told(52, 'a', 'joining', 'running')
+    reported(5, 'a', 'running', 'crashed'),
+    reported(20, 'b', 'running', 'hung'),
+    reported(30, 'b', 'hung', 'running'),
+    reported(40, 'c', 'running', 'leaving'),
+    reported(41, 'c', 'leaving', 'left'),
+    reported(50, 'a', 'crashed', 'starting'),
+    reported(51, 'a', 'starting', 'joining'),
+    reported(52, 'a', 'joining', 'running')
   ]
-  // What the batch of the moment had not told yet happens at once.
+  // Events that the moment's batch did not yet include happen at once.
   expect(actsIn([{ events } as never], 4, 10)[0]).toEqual({ afterMs: 0, do: 'crash', node: 'a' })
   expect(actsIn([{ events } as never], 5, 10)).toEqual([
     { afterMs: 10, do: 'hang', node: 'b' },

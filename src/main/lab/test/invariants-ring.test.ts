@@ -10,7 +10,7 @@ afterEach(() => lab.close())
 const goal = (predicates: readonly PredicateView[]): PredicateView => predicates.find((one) => one.name === 'L0')!
 
 test('a crash in a real ring: L0 heals, names nodes and the crash, then holds, with its events in order', async () => {
-  // Nobody else is to be taken for dead, however busy the machine is.
+  // No other node may be suspected, however busy the computer is.
   lab = inlineLab({ successors: 3, rpcTimeoutMs: 10_000 })
   const { nodes } = await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })
   const before = await settled(lab, 8)
@@ -37,7 +37,7 @@ test('a crash in a real ring: L0 heals, names nodes and the crash, then holds, w
   const views = listener.batches.flatMap((batch) => (batch.health === undefined ? [] : [goal(batch.health.predicates)]))
   const healing = views.filter((view) => view.level === 'healing')
   expect(healing[0]).toMatchObject({ seq: crash.seq, sinceMs: crash.atMs })
-  // The three before the dead node name it in their lists, the one behind it as predecessor.
+  // The three nodes before the dead one have it in their lists, and the one after it has it as predecessor.
   const order = [...nodes].sort()
   const at = order.indexOf(victim)
   const around = [-3, -2, -1, 1].map((steps) => order[(at + steps + 8) % 8]!)

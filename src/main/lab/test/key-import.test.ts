@@ -6,7 +6,7 @@ import { ok, PROTO_DIR } from './testing'
 const lab = createLab({ connect: (options) => new InlineHost(options), protoDir: PROTO_DIR })
 afterAll(() => lab.close())
 
-test('an import says first how many keys it would replace, and then what it left out', async () => {
+test('an import first reports how many keys it would replace, and then what it ignored', async () => {
   await ok(lab, 'lab.start', { count: 2 })
   await ok(lab, 'key.put', { key: 'a', value: { encoding: 'utf8', data: 'old' } })
   const file = { format: 'csv', text: 'Key;Value;Note\na;new;x\nb;2;\n' } as const

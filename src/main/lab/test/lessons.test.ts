@@ -1,4 +1,4 @@
-/** Every lesson that the lab brings is run on real nodes: its acts work, and its questions have an answer. */
+/** Runs every built-in lesson on real nodes: its acts work, and its questions have an answer. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Question } from '../../../shared/formats/lesson'
 import {
@@ -30,7 +30,7 @@ const ioOf = (over: Lab): LessonIo => ({
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 })
 
-/** Some answer of the right kind: whether it is right does not matter here, that it can be judged does. */
+/** Any answer of the right kind. It need not be correct, only gradable. */
 function anyGuess(question: Question): Guess {
   switch (question.kind) {
     case 'place':
@@ -56,23 +56,23 @@ describe('the lessons', () => {
     it(`${id} runs to its end on real nodes`, async () => {
       const lesson = shippedLessons().find((one) => one.id === id)
       if (lesson === undefined) throw new Error(`unknown lesson: ${id}`)
-      // As a new person's lab: a lesson has a ring of its own kind.
+      // Like a new user's lab. A lesson brings its own ring settings.
       lab = inlineLab({ replicas: 3 })
       const io = ioOf(lab)
       await startLessonRing(io, lesson)
       const course = newCourse()
-      const told: Record<string, string> = {}
+      const reported: Record<string, string> = {}
       for (const { title, before, ask, act, after } of lesson.frames) {
         await runActs(io, before, course)
         const measured = await runActs(io, act, course)
-        if (ask !== undefined) told[title] = (await judge(io, ask, anyGuess(ask), measured)).truth
+        if (ask !== undefined) reported[title] = (await judge(io, ask, anyGuess(ask), measured)).truth
         for (const text of texts(after)) expect(filledIn(text, measured), title).not.toMatch(/\{[a-z]+\}/)
       }
-      expect(told).toMatchObject(TRUTHS[id] ?? {})
+      expect(reported).toMatchObject(TRUTHS[id] ?? {})
     })
 })
 
-/** What the texts of the lessons say beforehand, found to be so. */
+/** Results that the lesson texts state in advance. */
 const TRUTHS: Record<string, Record<string, unknown>> = {
   hashing: { 'A circle of numbers': '2bd8', 'The next node clockwise owns it': '5e91' },
   joining: { 'Keys first, then pointers': 'user:0009, user:0012, user:0033', 'Leaving on purpose': '0 keys' },

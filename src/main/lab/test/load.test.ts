@@ -11,7 +11,7 @@ it('counts bytes and requests where they happen, and how late the host runs', as
   const value = { encoding: 'utf8', data: 'x'.repeat(50_000) } as const
   for (let i = 0; i < 8; i++) await ok(lab, 'key.put', { key: `load:${i}`, value })
   await vi.waitFor(() => expect(load().requests).toBe(before.requests + 8))
-  // Keys of which the asked node is the owner itself cross no wire; with eight keys, some do.
+  // A key that the contacted node owns causes no traffic; with eight keys, some do.
   await vi.waitFor(() => expect(load().bytes).toBeGreaterThan(before.bytes + 50_000))
 
   await vi.waitFor(() => expect(load().lag).not.toBeNull())

@@ -1,4 +1,4 @@
-/** Machines with several places: real nodes that come, go and share keys as their machine does. */
+/** Machines with several virtual nodes: real nodes that join, leave and share keys as one machine. */
 import { afterEach, expect, test } from 'vitest'
 import type { NodeView } from '../../../shared/model'
 import type { Lab } from '../lab'
@@ -7,8 +7,9 @@ import { inlineLab, ok, refusal, settled } from './testing'
 let lab: Lab
 afterEach(() => lab.close())
 
-const places = (machine: string): NodeView[] => [...lab.model.nodes.values()].filter((one) => one.machine === machine)
-const statesOf = (machine: string): string[] => [...new Set(places(machine).map(({ state }) => state))]
+const virtualNodes = (machine: string): NodeView[] =>
+  [...lab.model.nodes.values()].filter((one) => one.machine === machine)
+const statesOf = (machine: string): string[] => [...new Set(virtualNodes(machine).map(({ state }) => state))]
 
 /** Every key has its copies, each on another machine. */
 async function spread(live: number): Promise<void> {
@@ -21,10 +22,10 @@ async function spread(live: number): Promise<void> {
     .toEqual([0, 'holds'])
 }
 
-test('the places of a machine crash, start again, hang, resume and leave as one, and no key is lost', async () => {
+test('the virtual nodes of a machine crash, restart, hang, resume and leave together, and no key is lost', async () => {
   lab = inlineLab({ successors: 8, replicas: 3 })
   await ok(lab, 'lab.start', { count: 4, places: 3 })
-  expect(places('m4')).toHaveLength(3)
+  expect(virtualNodes('m4')).toHaveLength(3)
   await spread(12)
   await ok(lab, 'key.generate', { count: 60 })
   await expect.poll(() => lab.model.tasks.at(-1)?.state).toBe('done')
@@ -48,12 +49,12 @@ test('the places of a machine crash, start again, hang, resume and leave as one,
   await ok(lab, 'node.bulk', { act: 'resume', nodes: ['m1'] })
   await spread(12)
 
-  const own = new Set(places('m3').map(({ id }) => id))
+  const own = new Set(virtualNodes('m3').map(({ id }) => id))
   const before = lab.model.state().seq
   expect(await ok(lab, 'node.bulk', { act: 'leave', nodes: ['m3'] })).toMatchObject({ failed: [] })
   expect(statesOf('m3')).toEqual(['left'])
-  const told = (await ok(lab, 'events.page', {})).events
-  const given = told.filter(
+  const reported = (await ok(lab, 'events.page', {})).events
+  const given = reported.filter(
     (event) => event.seq > before && event.type === 'transfer' && own.has(event.from) && own.has(event.to)
   )
   expect(given).toEqual([])
@@ -62,7 +63,7 @@ test('the places of a machine crash, start again, hang, resume and leave as one,
 })
 
 test('a ring that many machines begin together has its copies on different ones from the start', async () => {
-  // Whoever answers late on a busy machine would be taken for dead, and other views would begin.
+  // On a busy computer a late node would be suspected, which would start view changes.
   lab = inlineLab({ successors: 8, replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 17, places: 4 })
   const { health, nodes } = await settled(lab, 68)
@@ -70,18 +71,18 @@ test('a ring that many machines begin together has its copies on different ones 
   expect(nodes.flatMap(({ views = [] }) => views).every(({ epoch }) => epoch === 1)).toBe(true)
 })
 
-test('a heavier machine has more places, and a snapshot knows whose they are', async () => {
+test('a heavier machine has more virtual nodes, and a snapshot records their machine', async () => {
   lab = inlineLab({ successors: 3, replicas: 1 })
   await ok(lab, 'lab.start', { count: 2 })
   await ok(lab, 'node.addMany', { count: 2, places: 2, weight: 1.5 })
   await ok(lab, 'node.addMany', { count: 1, places: 4, weight: 0.25 })
-  expect([places('m1').length, places('m2').length, places('m3').length]).toEqual([3, 3, 0])
+  expect([virtualNodes('m1').length, virtualNodes('m2').length, virtualNodes('m3').length]).toEqual([3, 3, 0])
   const snapshot = await ok(lab, 'snapshot.export', {})
   await ok(lab, 'snapshot.restore', { text: JSON.stringify(snapshot), confirm: true })
-  expect([places('m1').length, places('m2').length, lab.model.nodes.size]).toEqual([3, 3, 9])
+  expect([virtualNodes('m1').length, virtualNodes('m2').length, lab.model.nodes.size]).toEqual([3, 3, 9])
 })
 
-test('what makes no machine is refused by its name, and changes nothing', async () => {
+test('invalid machine parameters are refused by name, and change nothing', async () => {
   lab = inlineLab({ successors: 3 })
   await ok(lab, 'lab.start', { count: 2 })
   for (const weight of [0, 1000])

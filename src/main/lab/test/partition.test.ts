@@ -1,4 +1,4 @@
-/** What a parted network does to real nodes behind real sockets, and how they find each other again. */
+/** The effect of a network partition on real nodes with real sockets, and how their rings merge again. */
 import { afterEach, expect, test, vi } from 'vitest'
 import type { NodeEvent } from '../../../shared/events'
 import { presetFaults } from '../../../shared/api/fault'
@@ -13,7 +13,7 @@ import { isIdeal, type RingView } from '../../invariants/predicates'
 
 const SUCCESSORS = 4
 const PERIOD_MS = 200
-const PATIENCE = { timeout: 60_000, interval: 10 }
+const WAIT = { timeout: 60_000, interval: 10 }
 const space = idSpace(160)
 
 class StoppedRing {
@@ -51,17 +51,17 @@ class StoppedRing {
         })
       )
       expect(isIdeal(view, SUCCESSORS)).toBe(true)
-    }, PATIENCE)
+    }, WAIT)
   }
 
-  /** Cuts or mends every link between the two groups, both ways. */
+  /** Cuts or restores every link between the two groups, in both directions. */
   part(how: 'cut' | 'mend', some: readonly RunningNode[], others: readonly RunningNode[]): void {
     const [here, there] = [some, others].map((nodes) => nodes.map(({ id }) => id)) as [Id[], Id[]]
     const cuts = presetFaults('split-brain', here, there)
     this.faults.set(how === 'mend' ? [] : cuts.map((what, i) => ({ fault: `cut ${i}`, what, flap: null })))
   }
 
-  /** Every node's rounds until the ring of all is Ideal, at the slowest node. */
+  /** The rounds that the slowest node needs until the whole ring is Ideal. */
   async roundsToMerge(): Promise<number> {
     for (const { id } of this.nodes) this.rounds.set(id, 0)
     await this.ideal(this.nodes)
@@ -77,7 +77,7 @@ afterEach(async () => {
   ring.current = new StoppedRing()
 })
 
-test('the halves of a parted ring are rings of their own, and one again within 2(r + log2 N) rounds', async () => {
+test('the halves of a partitioned ring form separate rings, and merge within 2(r + log2 N) rounds', async () => {
   const { current } = ring
   await current.start(8)
   const sorted = [...current.nodes].sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -89,7 +89,7 @@ test('the halves of a parted ring are rings of their own, and one again within 2
   expect(await current.roundsToMerge()).toBeLessThanOrEqual(2 * (SUCCESSORS + Math.log2(8)))
 })
 
-test('a node that is cut off never declares itself the ring while it remembers others, and finds its way back', async () => {
+test('an isolated node never declares itself the ring while it remembers others, and rejoins', async () => {
   const { current } = ring
   await current.start(6)
   const [alone, ...others] = current.nodes as [RunningNode, ...RunningNode[]]
@@ -97,7 +97,7 @@ test('a node that is cut off never declares itself the ring while it remembers o
   await current.ideal(others)
   // Long after it has given up every one of them.
   current.rounds.set(alone.id, 0)
-  await vi.waitFor(() => expect(current.rounds.get(alone.id)).toBeGreaterThanOrEqual(3), PATIENCE)
+  await vi.waitFor(() => expect(current.rounds.get(alone.id)).toBeGreaterThanOrEqual(3), WAIT)
   expect(alone.node.beliefs().successors).not.toContain(alone.id)
   current.part('mend', [alone], others)
   expect(await current.roundsToMerge()).toBeLessThanOrEqual(2 * (SUCCESSORS + Math.log2(6)))

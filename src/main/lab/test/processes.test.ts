@@ -1,4 +1,4 @@
-/** Nodes in processes of their own beside those of the lab: a ring under kill -9 and SIGSTOP, and no process that is left behind. */
+/** Nodes in separate processes alongside the lab's: the ring survives kill -9 and SIGSTOP, and no process is leaked. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -54,7 +54,7 @@ const isAlive = (pid: number): boolean => {
   }
 }
 
-test('a process joins the ring, takes its keys, stands still, is killed, comes back, and leaves', async () => {
+test('a process joins the ring, takes its keys, is paused, is killed, comes back, and leaves', async () => {
   lab = processLab()
   const listener = new Listener(lab)
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 60 })
@@ -95,7 +95,7 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
   await ok(lab, 'node.resume', { node: id })
   await settled(lab, 4)
 
-  // Killed by somebody else: the lab sees it all the same.
+  // Killed from outside: the lab still notices.
   process.kill(pid, 'SIGKILL')
   await vi.waitFor(() => expect(nodeOf(lab, id).state).toBe('crashed'), { interval: 5 })
   expect(nodeOf(lab, id).reason).toBe('process ended: SIGKILL')
@@ -103,7 +103,7 @@ test('a process joins the ring, takes its keys, stands still, is killed, comes b
   // Others have copies.
   await keysSettled(lab, 60)
   expect(lab.model.health.lostKeys).toBe(0)
-  // What changes while its process starts holds for it too, and it starts once.
+  // A change made while its process starts applies to it too, and it starts only once.
   const [back, again] = await Promise.all([
     ok(lab, 'node.restart', { node: id }),
     refusal(lab, 'node.restart', { node: id }),
@@ -132,7 +132,7 @@ test('with one copy, the keys of a process beside several threads are out of rea
     await ok(lab, 'key.generate', { count: 1, ...(count % 2 === 0 ? { from: node } : {}) })
     await keysSettled(lab, count)
   }
-  // Longer than one piece of the line that the lab hears the process by.
+  // Longer than one chunk of the connection between the lab and the process.
   const value = { encoding: 'utf8', data: 'v'.repeat(1_048_576) } as const
   await ok(lab, 'key.put', { key: 'large', value })
   await keysSettled(lab, 65)
@@ -159,7 +159,7 @@ test('a process has no disk, so it hands its keys over when a lab with a data fo
   expect((await ok(lab, 'key.list', {})).total).toBe(20)
 })
 
-test('a ring of processes alone answers, and ends with its lab, one that stands still included', async () => {
+test('a ring of processes alone answers, and ends with its lab, even if one is paused', async () => {
   lab = processLab()
   // All at once: one of them begins the ring.
   const nodes = await Promise.all([1, 2, 3].map(async () => (await ok(lab, 'node.add', { process: true })).node))
@@ -174,16 +174,16 @@ test('a ring of processes alone answers, and ends with its lab, one that stands 
   expect(pids.filter(isAlive)).toEqual([])
 })
 
-test('a ring of processes ends with its command: killed, one of them that stands still included, or asked to stop', async () => {
+test('a ring of processes ends with its command: when killed, even if one is paused, or when asked to stop', async () => {
   lab = processLab()
   const ring = async (): Promise<{ command: ChildProcess; pids: number[] }> => {
     const command = spawn(process.execPath, [join(outDir, 'cli.cjs'), 'ring', '3', '--json'], { stdio: 'pipe' })
     commands.push(command)
     const pids: number[] = []
     for await (const line of createInterface(command.stdout)) {
-      const told = JSON.parse(line) as { event: string; pid: number }
-      if (told.event === 'running') pids.push(told.pid)
-      if (told.event === 'ring') break
+      const reported = JSON.parse(line) as { event: string; pid: number }
+      if (reported.event === 'running') pids.push(reported.pid)
+      if (reported.event === 'ring') break
     }
     expect([pids.length, pids.every(isAlive)]).toEqual([3, true])
     return { command, pids }
@@ -193,14 +193,14 @@ test('a ring of processes ends with its command: killed, one of them that stands
   process.kill(killed.pids[1]!, 'SIGSTOP')
   killed.command.kill('SIGKILL')
   await gone(killed.pids)
-  const asked = await ring()
-  const code = new Promise((resolve) => asked.command.on('exit', resolve))
-  asked.command.kill('SIGTERM')
+  const stopped = await ring()
+  const code = new Promise((resolve) => stopped.command.on('exit', resolve))
+  stopped.command.kill('SIGTERM')
   expect(await code).toBe(0)
-  await gone(asked.pids)
+  await gone(stopped.pids)
 })
 
-test('a process that does not come up says why with its last lines, and leaves no row', async () => {
+test('a process that fails to start reports its last lines of output, and is not listed', async () => {
   lab = processLab(['-e', 'console.error("no such luck"); process.exit(3)', '--'])
   expect(await refusal(lab, 'node.add', { process: true })).toEqual({
     code: 'unavailable',

@@ -1,4 +1,4 @@
-/** A load on the settings of a group whose members are killed, frozen and cut off: what its clients saw has one order. */
+/** A load on a Raft group whose members are killed, hung and cut off: the clients' history is linearizable. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { unjudgedWords } from '../../../shared/api/load'
 import { leaderOf } from '../../../shared/services/raft-members'
@@ -19,7 +19,7 @@ afterEach(() => lab.close())
 const form = () =>
   ok(lab, 'node.order', { node: ids[0] as string, order: { raft: { do: 'form', nodes: ids.slice(1) } } })
 
-test('what clients saw is linearizable when the leader is killed, frozen and cut off', async () => {
+test("the clients' history is linearizable when the leader is killed, hung and cut off", async () => {
   await form()
   await ok(lab, 'load.start', { asks: 'group', keys: 2, inFlight: 4, ratePerSecond: 200, forMs: 600_000 })
   const leader = async (): Promise<string> => {
@@ -37,10 +37,10 @@ test('what clients saw is linearizable when the leader is killed, frozen and cut
   await ok(lab, 'node.crash', { node: killed })
   await goesOn()
   await ok(lab, 'node.restart', { node: killed })
-  const frozen = await leader()
-  await ok(lab, 'node.hang', { node: frozen })
+  const hung = await leader()
+  await ok(lab, 'node.hang', { node: hung })
   await goesOn()
-  await ok(lab, 'node.resume', { node: frozen })
+  await ok(lab, 'node.resume', { node: hung })
   await ok(lab, 'fault.preset', { preset: 'split-brain', nodes: [await leader(), killed] })
   await goesOn()
   await ok(lab, 'fault.clear', {})
@@ -48,14 +48,14 @@ test('what clients saw is linearizable when the leader is killed, frozen and cut
   expect(unjudgedWords(workload)).toBeNull()
   expect(workload.verdict).toMatchObject({ keys: 2, wrongReads: 0 })
   expect((await ok(lab, 'lab.state', {})).health.services ?? []).toEqual([])
-  // A group has no room for the settings of many loads.
+  // A Raft group has no capacity for the settings of many loads.
   const found = async () =>
     (await ok(lab, 'node.order', { node: ids[1] as string, order: { raft: { do: 'get', name: 'config/' } } })).answer
       .found
   await expect.poll(found).toEqual([])
 })
 
-test('a load on a group that is none, or has no room for it, says so', async () => {
+test('a load is refused if there is no Raft group, or the group has no capacity for it', async () => {
   expect((await refusal(lab, 'load.start', { asks: 'group' })).message).toBe('no node is in a group: form one first')
   await form()
   expect((await refusal(lab, 'load.start', { asks: 'group', keys: 300 })).message).toContain('not 300')

@@ -1,4 +1,4 @@
-/** A group of real nodes that keeps one log by Raft, by the orders that a window gives. */
+/** A Raft group of real nodes, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { RaftOrder, RaftView } from '../../../shared/services/raft'
 import { leaderOf } from '../../../shared/services/raft-members'
@@ -29,7 +29,7 @@ const views = async (): Promise<Map<string, RaftView>> => {
 }
 const leader = async () => leaderOf((await ok(lab, 'lab.state', {})).nodes)
 
-test('a group of real nodes keeps its settings when its leader crashes, and nobody stands while the lab is paused', async () => {
+test('a Raft group of real nodes keeps its settings when its leader crashes, and holds no election while the lab is paused', async () => {
   expect(await order(at(0), { do: 'form', nodes: ids.slice(1, 5) })).toMatchObject({
     note: '3 of 5 decide: it works on when 2 are gone.'
   })
@@ -70,7 +70,7 @@ test('a member that crashed is removed, also when it is off the list of nodes', 
   expect(await why(at(1), { do: 'add', nodes: [down] })).toBe(`node is crashed: ${down}`)
 })
 
-test('a node of another program is in no group', async () => {
+test('a foreign node cannot be in a Raft group', async () => {
   const peer = await TestPeer.start()
   onTestFinished(() => peer.crash())
   await peer.join((await ok(lab, 'lab.state', {})).nodes.find(({ id }) => id === at(5))?.address ?? '')
@@ -78,7 +78,7 @@ test('a node of another program is in no group', async () => {
   expect(await why(at(5), { do: 'form', nodes: [at(6), peer.self.id] })).toContain('node of another program')
 })
 
-test('what cannot be done is answered in a sentence', async () => {
+test('a command that fails is answered with a message', async () => {
   expect(await why(at(5), { do: 'get', name: 'config/colour' })).toBe('this node is in no group: form one first')
   expect(await why(at(5), { do: 'form', nodes: [at(6)] })).toBe('a group has 3 to 7 members, not 2')
   expect(await why(at(5), { do: 'form', nodes: [at(6), at(1)] })).toContain('it is in another group')

@@ -10,8 +10,8 @@ import { inlineLab, Listener, ok, send, refusal, settled } from './testing'
 let lab: Lab
 afterEach(() => lab.close())
 
-/** A state as plain data, without the moment at which it was asked for. */
-const frozen = (state: LabState): unknown => {
+/** A state as plain data, without the time at which it was queried. */
+const comparable = (state: LabState): unknown => {
   const { atMs: _, ...rest } = state
   return JSON.parse(JSON.stringify(rest))
 }
@@ -23,7 +23,7 @@ test('any moment of a random run is rebuilt as it was', async () => {
   const note = async (): Promise<void> => {
     const state = lab.model.state()
     const keys = await ok(lab, 'key.list', { limit: 1000 })
-    truths.push({ atMs: state.atMs, state: frozen(state), keys })
+    truths.push({ atMs: state.atMs, state: comparable(state), keys })
   }
   const act = fc.oneof(
     fc.record({ do: fc.constant('put'), key: fc.integer({ min: 0, max: 30 }) }),
@@ -36,7 +36,7 @@ test('any moment of a random run is rebuilt as it was', async () => {
   for (const { do: what, key } of acts) {
     const nodes = [...lab.model.nodes.values()]
     const node = nodes[key % Math.max(1, nodes.length)]?.id ?? ''
-    // A request waits seconds for a node that hangs, and a leave twice as long: nothing more is to be seen by that.
+    // A request waits seconds for a hung node, and a leave twice as long. Waiting would show nothing more.
     if (what === 'put' || what === 'leave')
       for (const { id, state } of nodes) if (state === 'hung') await ok(lab, 'node.resume', { node: id })
     if (what === 'put') await send(lab, 'key.put', { key: `k${key}`, value: { encoding: 'utf8', data: String(key) } })
@@ -49,18 +49,18 @@ test('any moment of a random run is rebuilt as it was', async () => {
   expect(new Set(truths.map(({ state }) => JSON.stringify(state))).size).toBeGreaterThan(15)
   for (const { atMs, state, keys } of truths) {
     const moment = await ok(lab, 'record.moment', { atMs, events: 0 })
-    expect(frozen(moment.state)).toEqual(state)
+    expect(comparable(moment.state)).toEqual(state)
     expect(await ok(lab, 'key.list', { limit: 1000, atMs }), `keys at ${atMs}`).toEqual(keys)
   }
 })
 
-test('any moment of a random run with faults, held messages and breaks is rebuilt as it was', async () => {
+test('any moment of a random run with faults, held messages and breakpoints is rebuilt as it was', async () => {
   lab = inlineLab({ stabilizeIntervalMs: 200 })
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 10 })
   const truths: { atMs: number; state: unknown }[] = []
   const note = (): void => {
     const state = lab.model.state()
-    truths.push({ atMs: state.atMs, state: frozen(state) })
+    truths.push({ atMs: state.atMs, state: comparable(state) })
   }
   const set = (fault: FaultInput, forMs?: number) =>
     send(lab, 'fault.set', { faults: [fault], ...(forMs === undefined ? {} : { forMs }) })
@@ -81,7 +81,7 @@ test('any moment of a random run with faults, held messages and breaks is rebuil
     else if (kind === 'clear') await send(lab, 'fault.clear', {})
     else if (kind === 'decide') await send(lab, 'held.decide', { decision: 'deliver' })
     else if (kind === 'break') await send(lab, 'break.set', { when: { keys: 1000 + (at % 5) } })
-    // Nobody waits for its answer: it may be held.
+    // Do not await the reply: it may be held.
     else void send(lab, 'key.put', { key: `k${at % 30}`, value: { encoding: 'utf8', data: 'x' } })
     note()
   }
@@ -93,10 +93,10 @@ test('any moment of a random run with faults, held messages and breaks is rebuil
   expect(truths.some(({ state }) => (state as LabState).breaks.length > 0)).toBe(true)
   expect(new Set(truths.map(({ state }) => JSON.stringify((state as LabState).faults))).size).toBeGreaterThan(15)
   for (const { atMs, state } of truths)
-    expect(frozen((await ok(lab, 'record.moment', { atMs, events: 0 })).state), `at ${atMs}`).toEqual(state)
+    expect(comparable((await ok(lab, 'record.moment', { atMs, events: 0 })).state), `at ${atMs}`).toEqual(state)
 })
 
-test('the way from one moment to the next is the batches that windows got, calls included', async () => {
+test('the batches between two moments are those that windows got, including calls', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
   const listener = new Listener(lab)
@@ -112,10 +112,10 @@ test('the way from one moment to the next is the batches that windows got, calls
   const plain = (all: readonly Batch[]): unknown => JSON.parse(JSON.stringify(all))
   expect(plain(batches)).toEqual(plain(listener.batches))
   expect(batches.some((batch) => batch.events.some((event) => event.type === 'rpc'))).toBe(true)
-  expect(frozen(batches.reduce(foldBatch, before))).toEqual(frozen(after))
+  expect(comparable(batches.reduce(foldBatch, before))).toEqual(comparable(after))
 })
 
-test('every call is in the record, those whose events were dropped included', async () => {
+test('every call is in the recording, including those whose events were dropped', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })
   const { task } = await ok(lab, 'key.generate', { count: 3000 })
@@ -126,13 +126,15 @@ test('every call is in the record, those whose events were dropped included', as
   const [first, last] = [listener.batches[0] as Batch, listener.batches.at(-1) as Batch]
   const calls = lab.model.record.calls(first.atMs, last.atMs, 1_000_000)
   const recorded = calls.reduce((sum, { rows }) => sum + rows.length, 0)
-  const told = listener.batches.slice(1).flatMap((batch) => batch.events.filter((event) => event.type === 'rpc')).length
-  // A quick machine drops some of the events, a slow one none; the record has every call in any case.
-  expect(recorded).toBeGreaterThanOrEqual(told)
+  const reported = listener.batches
+    .slice(1)
+    .flatMap((batch) => batch.events.filter((event) => event.type === 'rpc')).length
+  // A fast computer drops some events and a slow one none; the recording has every call either way.
+  expect(recorded).toBeGreaterThanOrEqual(reported)
   expect(recorded).toBe(listener.batches.slice(1).reduce((sum, batch) => sum + batch.rpcs, 0))
 })
 
-test('a moment outside of the record is refused with what there is', async () => {
+test('a moment outside the recording is refused with the available range', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   expect((await refusal(lab, 'record.moment', { atMs: 1e9 })).message).toMatch(
@@ -147,7 +149,7 @@ test('a moment outside of the record is refused with what there is', async () =>
   )
 })
 
-test('a reset does not end the record: what was before it can still be seen', async () => {
+test('a reset does not end the recording: earlier moments can still be viewed', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const before = lab.model.state()

@@ -1,4 +1,4 @@
-/** What a released version stored opens, whole: each file in `released/` was written by the commit that its name says. */
+/** Data saved by a released version opens intact. Each file in `released/` was written by the commit in its name. */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ function labOf(options: Partial<CreateLabOptions>): void {
   lab = createLab({ connect: (host) => new InlineHost(host), protoDir: PROTO_DIR, ...options })
 }
 
-/** A copy of what was stored, for the lab to go on with. */
+/** A copy of the saved data, which the lab may modify. */
 function copyOf(name: string): string {
   const copy = join(parent, name)
   cpSync(join(RELEASED, name), copy, { recursive: true })
@@ -40,7 +40,7 @@ test.each([
   for (const { key, value } of read.snapshot.keys) expect((await ok(lab, 'key.get', { key })).value?.data).toBe(value)
 })
 
-test('settings and the record of a run', async () => {
+test('settings and the recording of a run', async () => {
   labOf({ settingsFolder: copyOf('settings-b89f95e') })
   const { kept, problem } = await ok(lab, 'settings.get', {})
   expect(problem).toBeNull()

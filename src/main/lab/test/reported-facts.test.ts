@@ -1,15 +1,15 @@
-/** What a ring of real nodes tells of itself beside its state: who was asked, what is held for whom, what moved and why. */
+/** What a real ring reports besides its state: the nodes contacted, the held messages' requests, and transfers. */
 import { afterEach, expect, test, vi } from 'vitest'
 import type { Lab } from '../lab'
 import { inlineLab, ok, settled } from './testing'
 
-const PATIENCE = { timeout: 20_000, interval: 5 }
+const WAIT = { timeout: 20_000, interval: 5 }
 
 let lab: Lab
 afterEach(() => lab.close())
 
 test('transfers, requests, held messages and faults say what the window has to know', async () => {
-  // Copies that a busy machine keeps waiting would count as late.
+  // On a busy computer, replicas would otherwise count as late.
   lab = inlineLab({ replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
@@ -21,27 +21,27 @@ test('transfers, requests, held messages and faults say what the window has to k
   })
 
   const put = await ok(lab, 'key.put', { key: 'apple', value: { encoding: 'utf8', data: 'red' } })
-  // A read that meets a question of the new views shares it, and has none of its own to tell of.
+  // A read that coincides with a query about the new views shares that RPC, and has none of its own to report.
   const reads: string[] = []
   await vi.waitFor(async () => {
     reads.push((await ok(lab, 'key.get', { key: 'apple', from: node.id })).lookup)
-    const told = await Promise.all(reads.map((lookup) => ok(lab, 'record.lookup', { lookup })))
-    const copies = told.map(({ asked = [], owner }) =>
+    const reported = await Promise.all(reads.map((lookup) => ok(lab, 'record.lookup', { lookup })))
+    const copies = reported.map(({ asked = [], owner }) =>
       asked.filter(({ role }) => role === 'copy').map(({ by, answer }) => [by === owner, answer])
     )
     expect(copies).toContainEqual([
       [true, 'answered'],
       [true, 'answered']
     ])
-  }, PATIENCE)
+  }, WAIT)
 
   await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request', count: 1 }] })
-  // Whoever owns the key may have heard of its copies a moment ago, and asks nobody.
-  const asker = lab.model.live().find(({ id }) => id !== put.owner)?.id ?? ''
-  const got = ok(lab, 'key.get', { key: 'apple', from: asker })
-  await vi.waitFor(() => expect(lab.model.held).toHaveLength(1), PATIENCE)
+  // The owner may have heard from its replicas just before, and then calls none of them.
+  const origin = lab.model.live().find(({ id }) => id !== put.owner)?.id ?? ''
+  const got = ok(lab, 'key.get', { key: 'apple', from: origin })
+  await vi.waitFor(() => expect(lab.model.held).toHaveLength(1), WAIT)
   const [held] = lab.model.held
-  expect(held?.request).toEqual({ op: 'get', key: 'apple', target: put.target, origin: asker })
+  expect(held?.request).toEqual({ op: 'get', key: 'apple', target: put.target, origin })
   await ok(lab, 'held.decide', { decision: 'deliver' })
   expect((await got).trace).toBe(held?.trace?.trace)
 
@@ -49,7 +49,7 @@ test('transfers, requests, held messages and faults say what the window has to k
   await vi.waitFor(() => {
     const { messages = 0, of = 0 } = lab.model.faults[0]?.touched ?? {}
     expect([messages > 0, messages < of]).toEqual([true, true])
-  }, PATIENCE)
+  }, WAIT)
   await ok(lab, 'fault.clear', {})
 
   await ok(lab, 'node.crash', { node: node.id })

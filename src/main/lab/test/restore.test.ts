@@ -1,4 +1,4 @@
-/** Restoring that fails when the ring of before has stopped already: it is put back. */
+/** When a restore fails after the previous ring has stopped, that ring is brought back. */
 import { steadyDelay } from '../../../shared/api/fault'
 import { latencyOf } from '../../../shared/formats/snapshot'
 import { afterEach, expect, test } from 'vitest'
@@ -37,7 +37,7 @@ async function otherRing(): Promise<string> {
   return text
 }
 
-test.each([['reset'], ['start'], ['bulk']] as HostOp[][])('%s fails: the ring of before is back', async (op) => {
+test.each([['reset'], ['start'], ['bulk']] as HostOp[][])('%s fails: the previous ring is back', async (op) => {
   const text = await otherRing()
   lab = failingLab()
   const { nodes } = await ok(lab, 'lab.start', { count: 5, sampleKeys: 25 })
@@ -65,12 +65,12 @@ test.each([['reset'], ['start'], ['bulk']] as HostOp[][])('%s fails: the ring of
   const { events } = await ok(lab, 'events.page', {})
   expect(events.some((event) => event.type === 'error' && event.text.includes(`${op} failed on purpose`))).toBe(true)
 
-  // And the next attempt is not in the way of the one that failed.
+  // The failed attempt does not block the next one.
   expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(2)
   await keysSettled(lab, 10)
 })
 
-test('when neither comes up, the message says both, and the ring of before waits until it is asked for again', async () => {
+test('when neither ring starts, the message says so, and the previous ring stays parked until it is reopened', async () => {
   const text = await otherRing()
   lab = failingLab()
   const { nodes } = await ok(lab, 'lab.start', { count: 2, sampleKeys: 5 })
@@ -82,7 +82,7 @@ test('when neither comes up, the message says both, and the ring of before waits
   await keysSettled(lab, 5)
 })
 
-test('a ring that cannot be looked at is not replaced', async () => {
+test('a ring that cannot be read is not replaced', async () => {
   const text = await otherRing()
   lab = failingLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 5 })

@@ -1,6 +1,6 @@
 /**
- * Whatever fails or takes the lab's place, what its nodes keep on disk is there afterwards: 300 keys in the folders of four
- * nodes, with one copy of each and with three.
+ * Whatever fails or replaces the ring, its data on disk survives: 300 keys in the folders of four nodes, with one
+ * replica and with three.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ const rings = new SavedRings(startRing)
 /** A snapshot of another ring, with two nodes and 20 keys. */
 let otherRing = ''
 
-/** A node that is down: the lab has its keys on disk alone. Returns what brings it back. */
+/** Takes a node down, so that its keys are only on disk. Returns a function that brings it back. */
 async function withOneDown(lab: Lab): Promise<() => Promise<void>> {
   const node = [...lab.model.nodes.values()].reduce((most, one) => (one.keys > most.keys ? one : most)).id
   expect((await ok(lab, 'node.crash', { node })).node.kept).toBeGreaterThan(0)
@@ -50,15 +50,15 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
       if (how === 'gone') rmSync(join(place, 'CURRENT'))
       else writeFileSync(join(place, 'CURRENT'), how)
       const lab = rings.lab(folder, replicas)
-      const said = await rings.open(lab)
-      expect(said).toContain('4 nodes are back with what they kept.')
-      expect(said).toContain(`set aside as ${place}.damaged-1; what can be read of it goes on.`)
+      const message = await rings.open(lab)
+      expect(message).toContain('4 nodes are back with what they kept.')
+      expect(message).toContain(`set aside as ${place}.damaged-1; what can be read of it goes on.`)
       await expectAll(lab)
       await expectSaved(rings, folder, replicas)
     }
   )
 
-  test('a folder of which nothing can be read: the node begins empty, and it is told what is missing', async () => {
+  test('a completely unreadable folder: the node starts empty, and the missing keys are reported', async () => {
     const folder = rings.folder(replicas)
     const [node = ''] = idsIn(folder)
     const place = join(folder, 'nodes', node)
@@ -71,7 +71,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await vi.waitFor(async () => expect((await missingIn(lab)).length).toBeLessThan(300))
   })
 
-  test('records that a disk lost are told, and come back from copies where there are any', async () => {
+  test('records that a disk lost are reported, and are restored from replicas if there are any', async () => {
     const folder = rings.folder(replicas)
     const [node = ''] = idsIn(folder)
     const place = join(folder, 'nodes', node)
@@ -80,10 +80,10 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     const middle = Math.floor(bytes.length / 2)
     writeFileSync(join(place, log), bytes.fill(0x55, middle, middle + 100))
     const lab = rings.lab(folder, replicas)
-    const said = await rings.open(lab)
-    expect(said).toContain(`Node ${node.slice(0, 4)}: records missing on disk: `)
+    const message = await rings.open(lab)
+    expect(message).toContain(`Node ${node.slice(0, 4)}: records missing on disk: `)
     if (replicas === 1) {
-      const missing = Number(/missing on disk: (\d+) of/.exec(said)?.[1])
+      const missing = Number(/missing on disk: (\d+) of/.exec(message)?.[1])
       return vi.waitFor(async () => expect(await missingIn(lab)).toHaveLength(missing))
     }
     await expectAll(lab)
@@ -97,13 +97,13 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     const program = new ClassicLevel(join(folder, 'nodes', node))
     await program.open()
     const lab = rings.lab(folder, replicas)
-    const said = await rings.open(lab)
-    expect(said).toContain(`is left out: data folder is in use: ${join(folder, 'nodes', node)}; `)
-    const missing = Number(/ (\d+) keys are there alone, and out of reach\./.exec(said)?.[1])
+    const message = await rings.open(lab)
+    expect(message).toContain(`is left out: data folder is in use: ${join(folder, 'nodes', node)}; `)
+    const missing = Number(/ (\d+) keys are there alone, and out of reach\./.exec(message)?.[1])
     // Those of the others are read once their ranges are served again.
     if (replicas === 1) await vi.waitFor(async () => expect(await missingIn(lab)).toHaveLength(missing))
     else {
-      expect(said).toContain('the other nodes have all its keys.')
+      expect(message).toContain('the other nodes have all its keys.')
       await expectAll(lab)
     }
     expect(lab.model.nodes.get(node)).toMatchObject({
@@ -135,7 +135,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await expectSaved(rings, folder, replicas)
   })
 
-  test('more nodes that cannot start take nobody along', async () => {
+  test('added nodes that fail to start do not affect the others', async () => {
     const folder = rings.folder(replicas)
     const lab = rings.lab(folder, replicas)
     await rings.open(lab)
@@ -147,7 +147,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await expectSaved(rings, folder, replicas)
   })
 
-  test('a lesson runs beside what is kept, whether it is closed or cut short', async () => {
+  test('a lesson leaves the saved ring intact, whether it is closed or cut short', async () => {
     const folder = rings.folder(replicas)
     const lab = rings.lab(folder, replicas)
     await rings.open(lab)
@@ -169,7 +169,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await expectSaved(rings, folder, replicas)
   })
 
-  test('a scenario runs beside what is kept, and that comes back', async () => {
+  test('a scenario leaves the saved ring intact, and that ring comes back', async () => {
     const folder = rings.folder(replicas)
     const lab = rings.lab(folder, replicas)
     await rings.open(lab)
@@ -260,7 +260,7 @@ test('a restore that the end of the lab cuts short leaves one of both rings whol
   }
 })
 
-test('a ring that was restored takes the place of the old one, and what lay beside that stays', async () => {
+test('a restored ring replaces the old one, and other files in the folder stay', async () => {
   const folder = rings.folder(1)
   const before = idsIn(folder)
   cpSync(join(folder, 'nodes', before[0]!), join(folder, 'nodes', `${before[0]}.damaged-1`), { recursive: true })
@@ -282,7 +282,7 @@ test('a restore deletes no ring that the lab has not shown', async () => {
   expect(readdirSync(join(folder, 'nodes'))).toEqual(expect.arrayContaining(unseen))
 })
 
-test('what is left of a scenario is not done to the ring that took its place', async () => {
+test('the remaining steps of a scenario do not run on the ring that replaced its own', async () => {
   const lab = rings.lab(rings.folder(1), 1)
   await rings.open(lab)
   // The wait ends when another ring comes.
@@ -296,7 +296,7 @@ test('what is left of a scenario is not done to the ring that took its place', a
   expect(lab.model.keys).toBe(20)
 })
 
-test('forgetting a node deletes its keys on a word alone', async () => {
+test('forgetting a node deletes its keys only with confirmation', async () => {
   const folder = rings.folder(1)
   const lab = rings.lab(folder, 1)
   await rings.open(lab)
@@ -309,10 +309,10 @@ test('forgetting a node deletes its keys on a word alone', async () => {
   await ok(lab, 'node.forget', { node: other, confirm: true })
   expect(readdirSync(join(folder, 'nodes')).filter((name) => name.startsWith(one))).toEqual([`${one}.forgotten-1`])
   expect(existsSync(join(folder, 'nodes', other))).toBe(false)
-  const told = lab.model.record
+  const reported = lab.model.record
     .page(Infinity, 1000)
     .events.flatMap((event) => (event.type === 'error' ? event.text : []))
-  expect(told).toContain(`records of ${one} stay on disk: ${join(folder, 'nodes', one)}.forgotten-1`)
+  expect(reported).toContain(`records of ${one} stay on disk: ${join(folder, 'nodes', one)}.forgotten-1`)
 })
 
 test('a reset deletes what its ring keeps, and nothing that another program has open', async () => {

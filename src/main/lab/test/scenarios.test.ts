@@ -1,4 +1,4 @@
-/** The scenarios that come with the lab, on real nodes and in the simulator: both must come to the same verdict. */
+/** The bundled scenarios, on real nodes and in the simulator. Both must reach the same verdict. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test } from 'vitest'
 import { readScenario } from '../../scenario/read'
@@ -19,7 +19,7 @@ afterEach(async () => {
 
 describe.each(FILES)('%s', (file) => {
   const { steps } = readScenario(textOf(file))
-  // The simulator's clock is nobody's to set.
+  // The simulator's clock cannot be set.
   test.skipIf(steps.some(({ clock }) => clock !== undefined))('passes in the simulator, with three seeds', async () => {
     const scenario = readScenario(textOf(file))
     for (const seed of [1, 2, 3]) {

@@ -19,7 +19,7 @@ const written = (content: unknown) =>
   writeFileSync(file(), typeof content === 'string' ? content : JSON.stringify(content))
 
 describe('a settings file', () => {
-  it('is not there at first, and holds what was kept afterwards', () => {
+  it('does not exist at first, and later holds what was saved', () => {
     const keeper = openSettings(folder)
     expect(keeper.view()).toEqual({
       kept: DEFAULT_SAVED_SETTINGS,
@@ -64,7 +64,7 @@ describe('a settings file', () => {
     [{ format: 'torus-lab-settings', version: 1, nodes: 9999 }, 'nodes'],
     [{ format: 'torus-lab-settings', version: 2 }, 'version'],
     [{ nodes: 3 }, 'format']
-  ])('that is bad is set aside and named: %j', (content, word) => {
+  ])('that is invalid is quarantined and named: %j', (content, word) => {
     written(content)
     const { kept, problem } = openSettings(folder).view()
     expect(kept).toEqual(DEFAULT_SAVED_SETTINGS)
@@ -77,7 +77,7 @@ describe('a settings file', () => {
     expect(openSettings(folder).view().problem).toContain('settings.bad-2.json')
   })
 
-  it.runIf(process.platform !== 'win32')('that is a pipe or a folder is set aside, and hangs nobody', () => {
+  it.runIf(process.platform !== 'win32')('that is a pipe or a folder is quarantined, without blocking', () => {
     execFileSync('mkfifo', [join(folder, 'settings.json')])
     const keeper = openSettings(folder)
     expect(keeper.view()).toMatchObject({
@@ -92,7 +92,7 @@ describe('a settings file', () => {
     expect(openSettings(folder).view().problem).toContain('settings.bad-2.json: not a regular file: ')
   })
 
-  it('is strict text: other bytes, names that come twice and sizes beyond all reason are set aside', () => {
+  it('is strict text: invalid bytes, duplicate names and excessive sizes are quarantined', () => {
     const text = JSON.stringify({ format: 'torus-lab-settings', version: 1, nodes: 3 }, null, 1)
     const file = join(folder, 'settings.json')
     for (const [content, problem] of [
@@ -118,7 +118,7 @@ describe('a settings file', () => {
   })
 })
 
-it('another number of copies holds for a run, is not written down, and ends when somebody chooses one', () => {
+it('an overridden number of copies lasts for the run, is not saved, and ends when the user chooses one', () => {
   const file = openSettings(folder)
   const run = withCopies(file, 1)
   run.keep({ ...run.view().kept, nodes: 5 })
@@ -158,7 +158,7 @@ describe('the settings of a lab', () => {
     await second.close()
   })
 
-  it('hold as they were kept last, also when several changes are under way', async () => {
+  it('match the last save, even with several concurrent changes', async () => {
     const lab = inlineLab()
     await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
     await Promise.all([
@@ -171,7 +171,7 @@ describe('the settings of a lab', () => {
     await lab.close()
   })
 
-  it('give living nodes another patience at once: the silent one is found dead only now', async () => {
+  it('change the RPC timeout of live nodes at once: the hung node is detected only then', async () => {
     const lab = inlineLab()
     await ok(lab, 'settings.set', { rpcTimeoutMs: 10_000 })
     await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
@@ -181,14 +181,14 @@ describe('the settings of a lab', () => {
       lab.model.record.page(Infinity, 2000).events.filter((event) => event.type === 'peer-dead' && event.peer === hung)
     await ok(lab, 'node.hang', { node: hung })
     await ok(lab, 'settings.set', { rpcTimeoutMs: 50 })
-    // At the old patience, a call under way alone would take ten seconds and its repetition as many.
+    // With the old timeout, a call in flight would take ten seconds, and its retry ten more.
     await expect.poll(() => given().length).toBeGreaterThan(0)
-    const said = lab.model.record.page(Infinity, 2000).events.filter((event) => event.type === 'user')
-    expect(said.map((event) => event.type === 'user' && event.text)).toContain('answers awaited for 50 ms')
+    const message = lab.model.record.page(Infinity, 2000).events.filter((event) => event.type === 'user')
+    expect(message.map((event) => event.type === 'user' && event.text)).toContain('answers awaited for 50 ms')
     await lab.close()
   })
 
-  it('give the living ring another number of copies, also from one to several and back', async () => {
+  it("change the live ring's number of copies, including from one to several and back", async () => {
     const lab = inlineLab({ stabilizeIntervalMs: 200 })
     await ok(lab, 'lab.start', { count: 5, sampleKeys: 0 })
     const keys = Array.from({ length: 30 }, (_, i) => `user:${i}`)
@@ -210,7 +210,7 @@ describe('the settings of a lab', () => {
     await lab.close()
   })
 
-  it('stay those of a ring that has a number of copies of its own, until somebody chooses another', async () => {
+  it("leave a ring's own number of copies alone, until the user chooses another", async () => {
     const lab = inlineLab({ replicas: 3 })
     await ok(lab, 'lab.reset', { confirm: true, replicas: 1 })
     await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
@@ -221,7 +221,7 @@ describe('the settings of a lab', () => {
     await lab.close()
   })
 
-  it('give living nodes another pace at once', async () => {
+  it('change the maintenance interval of live nodes at once', async () => {
     const lab = inlineLab({ stabilizeIntervalMs: 60_000 })
     await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
     await settled(lab, 3)
@@ -229,7 +229,7 @@ describe('the settings of a lab', () => {
       lab.model.record.page(Infinity, 2000).events.filter((event) => event.type === 'stabilized').length
     await ok(lab, 'settings.set', { stabilizeIntervalMs: 100 })
     const before = rounds()
-    // At the old pace, these would take twenty minutes.
+    // At the old interval, these would take twenty minutes.
     await expect.poll(rounds).toBeGreaterThan(before + 60)
     expect(lab.model.state().settings.stabilizeIntervalMs).toBe(100)
     await lab.close()

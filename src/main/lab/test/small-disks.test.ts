@@ -1,6 +1,6 @@
 /**
- * Disks that are full, or take no files: what lies there stays, whoever writes hears why it cannot be, and with room again
- * everything goes on. On file systems of their own, which only root may mount.
+ * Disks that are full or accept no files: existing data survives, the writer learns why it failed, and work resumes
+ * once there is space. Uses separate file systems, which only root may mount.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -25,8 +25,8 @@ function useUpFiles(disk: string): void {
 
 const remount = (disk: string, how: 'ro' | 'rw'): void => void execFileSync('mount', ['-o', `remount,${how}`, disk])
 
-/** Each with what brings it about, what ends it, and what the sentence says. */
-const TROUBLES: [string, (disk: string) => void, (disk: string) => void, RegExp][] = [
+/** Each with its setup, its teardown, and the expected message. */
+const DISK_ERRORS: [string, (disk: string) => void, (disk: string) => void, RegExp][] = [
   ['full', fill, clear, /No space left on device \(make room there/],
   ['nearly full', (disk) => fill(disk, 24_576), clear, /No space left on device \(make room there/],
   [
@@ -43,7 +43,7 @@ const TROUBLES: [string, (disk: string) => void, (disk: string) => void, RegExp]
   ]
 ]
 
-describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody may mount one)', () => {
+describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission to mount one)', () => {
   beforeAll(async () => {
     for (const replicas of [1, 3]) await rings.make(replicas)
   })
@@ -55,7 +55,7 @@ describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody m
   })
 
   describe.each([1, 3])('with copies: %i', (replicas) => {
-    test.each(TROUBLES)('a start on a disk that is %s leaves all for the next one', async (_, begin, end, why) => {
+    test.each(DISK_ERRORS)('a start on a disk that is %s leaves all for the next one', async (_, begin, end, why) => {
       const disk = smallDisk('size=4m,nr_inodes=400')
       const folder = rings.folder(replicas, join(disk, 'data'))
       const nodes = readdirSync(join(folder, 'nodes'))
@@ -101,11 +101,11 @@ describe.skipIf(!disks.canBeMade)('on disks of their own (skipped where nobody m
       clear(disk)
       await (await openOne(name)).store.end()
     }
-    // It was given up at different steps.
+    // It was abandoned at different steps.
     expect(begun.size).toBeGreaterThan(1)
   })
 
-  test('a lab without room begins nothing, and with room all of it', async () => {
+  test('a lab without disk space starts nothing, and starts everything once there is space', async () => {
     const disk = smallDisk('size=1m')
     const folder = join(disk, 'data')
     fill(disk)

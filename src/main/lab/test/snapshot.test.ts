@@ -15,7 +15,7 @@ test('a ring survives export, reading and restoring', async () => {
   await ok(lab, 'key.put', { key: 'deleted', value: { encoding: 'utf8', data: 'x' } })
   await ok(lab, 'key.delete', { key: 'deleted' })
   await settled(lab, 6)
-  // One that holds keys, so that there is a loss to tell.
+  // One that holds keys, so that there is a loss to report.
   const victim = [...lab.model.nodes.values()].reduce((most, node) => (node.keys > most.keys ? node : most)).id
   const { keysLost } = await ok(lab, 'node.crash', { node: victim })
   const before = await settled(lab, 5)
@@ -44,7 +44,7 @@ test('a ring survives export, reading and restoring', async () => {
   expect(read.state).toMatchObject({ keys: before.keys, density: before.density })
   expect(read.state.settings).toEqual(settings)
   expect(read.state.health).toMatchObject({ level: 'lost', lostKeys: keysLost, behind: [] })
-  // But for the maintenance of the living ring.
+  // Except for the live ring's maintenance.
   expect(listener.batches.flatMap((batch) => batch.events.filter((event) => !isRoutine(event)))).toEqual([])
 
   // Restoring brings the same ring to life in another lab.

@@ -1,4 +1,4 @@
-/** Helpers of the cluster's tests. */
+/** Helpers for the lab's tests. */
 import { fileURLToPath } from 'node:url'
 import { expect, vi } from 'vitest'
 import {
@@ -24,8 +24,8 @@ export const PROTO_DIR = fileURLToPath(new URL('../../../../proto', import.meta.
 const HOSTS = Number(process.env['TORUS_LAB_TEST_HOSTS'] ?? 1)
 
 /**
- * A lab in this thread. Its rings keep one copy of each record unless `settings` say otherwise: most tests are about one
- * node's keys, which a crash then loses, or about strangers, which join no other ring.
+ * A lab in this thread. Its rings have one replica per record unless `settings` say otherwise: most tests are about one
+ * node's keys, which a crash then loses, or about foreign nodes, which can join only such a ring.
  */
 export function inlineLab(settings: Partial<LabSettings> = {}): Lab {
   const { replicas = 1 } = settings
@@ -38,7 +38,7 @@ export function inlineLab(settings: Partial<LabSettings> = {}): Lab {
   })
 }
 
-/** A host that fails an operation once it was told to; of one with several steps, the step that was named (`replace end`). */
+/** A host that fails the operations listed in `next`. For one with several steps, name the step (`replace end`). */
 export class FailingHost extends InlineHost {
   static next: string[] = []
 
@@ -52,7 +52,7 @@ export class FailingHost extends InlineHost {
   }
 }
 
-/** The reply to a request as a door hands it on: validated, defaults filled in. */
+/** The reply to a request as the API passes it on: validated, with defaults filled in. */
 export async function send<C extends CommandName>(lab: Lab, command: C, request: Request<C>): Promise<Reply<C>> {
   const parsed = parseRequest(command, request)
   return parsed.ok ? lab.handle(command, parsed.request) : parsed
@@ -64,7 +64,7 @@ export async function ok<C extends CommandName>(lab: Lab, command: C, request: R
   if (!reply.ok) throw new Error(`${command} failed: ${reply.error.code}: ${reply.error.message}`)
   const { value } = reply
   const inParts = Object.entries(value).filter(([, one]) => one instanceof LongText || one instanceof WrittenJson)
-  // As it comes out of a door.
+  // As an API client receives it.
   return { ...value, ...Object.fromEntries(inParts.map(([name, one]) => [name, (one as LongText).toJSON()])) }
 }
 
@@ -117,7 +117,7 @@ export class Listener {
     return this.updates.filter((update) => update.kind === 'batch')
   }
 
-  /** What is wrong with the numbering: the first must be a state, and no number may be missing or come twice. */
+  /** Errors in the numbering: the first update must be a state, and no number may be missing or repeated. */
   gaps(): string[] {
     const found = this.updates[0]?.kind === 'state' ? [] : ['the first update is no state']
     let seq = this.updates[0]?.kind === 'state' ? this.updates[0].state.seq : 0

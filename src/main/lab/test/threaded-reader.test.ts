@@ -91,9 +91,9 @@ test.each(hostile)('while %s is read, the lab answers', async (_name, text, mess
     order.push('read')
     return failure
   })
-  const asked = ok(lab, 'lab.state', {}).then(() => order.push('state'))
+  const request = ok(lab, 'lab.state', {}).then(() => order.push('state'))
   expect((await read).message).toMatch(message)
-  await asked
+  await request
   expect(order).toEqual(['state', 'read'])
   await lab.close()
 })

@@ -35,7 +35,7 @@ beforeAll(async () => {
 afterEach(() => lab?.close())
 afterAll(() => rm(outDir, { recursive: true, force: true }))
 
-test('a living ring over two threads goes from several copies of each record to one and back, and loses nothing', async () => {
+test('a live ring on two threads goes from several copies of each record to one and back, and loses nothing', async () => {
   const settings = { stabilizeIntervalMs: 200 }
   lab = createLab({ connect: threadedHost(hostEntry), protoDir: PROTO_DIR, threads: 2, settings })
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 40 })
@@ -74,7 +74,7 @@ test('a threaded lab does what an inline one does, and its stream has no gaps', 
   expect(listener.gaps()).toEqual([])
 })
 
-test('a host that ends by itself is told, its nodes are crashed and their keys lost, and the lab goes on', async () => {
+test('a host that exits is reported, its nodes are crashed and their keys lost, and the lab goes on', async () => {
   const hosts: WorkerHost[] = []
   const startedAt = Date.now()
   const connect = (settings: typeof DEFAULT_SETTINGS): WorkerHost => {
@@ -96,7 +96,7 @@ test('a host that ends by itself is told, its nodes are crashed and their keys l
   expect(state).toMatchObject({ keys: 0, health: { level: 'none', lostKeys: 10 } })
   expect((await ok(lab, 'events.page', {})).events.filter((event) => event.type === 'error')).toHaveLength(1)
 
-  // Who held which key went with the host, and whoever asks is told why.
+  // The key history was lost with the host, and the error says so.
   expect((await refusal(lab, 'key.list', { atMs: knownMs })).message).toMatch(
     new RegExp(`^keys of the moment not known: ${knownMs} ms \\(they are from \\d+ ms on; host ended: .+\\)$`)
   )
@@ -106,14 +106,14 @@ test('a host that ends by itself is told, its nodes are crashed and their keys l
   await ok(lab, 'node.restart', { node: nodes[0]! })
   await settled(lab, 1)
   expect(hosts).toHaveLength(2)
-  // Links name lookups by their numbers: no two of a run have the same.
+  // Links name lookups by number, so numbers are unique within a run.
   expect((await ok(lab, 'key.lookup', { key: 'a' })).lookup).not.toBe(before)
   expect(lab.model.nodes.size).toBe(3)
   await ok(lab, 'node.forget', { node: nodes[1]! })
   expect(lab.model.nodes.size).toBe(2)
 })
 
-test('closing stops the thread, and what was under way is told so', async () => {
+test('closing stops the thread, and requests in flight fail with that reason', async () => {
   lab = createLab({ connect: threadedHost(hostEntry), protoDir: PROTO_DIR })
   await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })
   const { task } = await ok(lab, 'key.generate', { count: 100_000 })

@@ -1,4 +1,4 @@
-/** One ring over several threads does what it does in one: its keys, losses and past are those of the whole ring. */
+/** A ring on several threads behaves as on one: its keys, losses and history are those of the whole ring. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
 import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from './testing'
 
-/** A host whose end can be brought about. */
+/** A host that the test can make exit. */
 class MortalHost extends InlineHost {
   readonly #onEnd: ((reason: string) => void)[] = []
 
@@ -26,7 +26,7 @@ class MortalHost extends InlineHost {
   }
 }
 
-/** What a host does where a test puts nothing in its way. */
+/** The host's real behaviour, for calls that a test does not intercept. */
 const callInline = InlineHost.prototype.call
 
 const isJoining = (event: LabEvent): boolean => event.type === 'node-state' && event.after === 'joining'
@@ -53,7 +53,7 @@ function labOver(
   return { lab, hosts }
 }
 
-test('a small ring has one thread, a large one as many as there are processors, and never two nodes the same place', () => {
+test('a small ring has one thread, a large one has one per CPU, and no two nodes share a position', () => {
   expect(threadsFor('auto', 64, 160)).toBe(1)
   expect(threadsFor(3, 2, 160)).toBe(2)
   expect(threadsFor(3, 100, 16)).toBe(1)
@@ -75,7 +75,7 @@ test('keys that move between threads are lost nowhere, and counted once', async 
   expect((await ok(lab, 'key.list', { limit: 1000 })).rows).toHaveLength(80)
   expect(lab.model.health.lostKeys).toBe(0)
 
-  // What a crash costs is lost until somebody writes it again, in whichever thread it lies then.
+  // A crashed key stays lost until a client writes it again, in whichever thread it then lives.
   const held = await ok(lab, 'key.list', { node: node.id, limit: 1000 })
   const { keysLost } = await ok(lab, 'node.crash', { node: node.id })
   expect(keysLost).toBe(held.total)
@@ -87,7 +87,7 @@ test('keys that move between threads are lost nowhere, and counted once', async 
   expect(listener.gaps()).toEqual([])
 })
 
-test('a ring that begins with many nodes is founded by those of all threads together, and nobody joins it', async () => {
+test('a ring that starts with many nodes is bootstrapped by all threads together, without joins', async () => {
   const { lab, hosts } = labOver(2, { replicas: 3 })
   const listener = new Listener(lab)
   const { nodes } = await ok(lab, 'lab.start', { count: 66, sampleKeys: 0 })
@@ -97,7 +97,7 @@ test('a ring that begins with many nodes is founded by those of all threads toge
   expect(lab.model.state().health.lostKeys).toBe(0)
 })
 
-test('where one thread cannot give its founders their places, none of any thread is left', async () => {
+test('if one thread cannot bootstrap its nodes, no thread keeps any', async () => {
   const { lab, hosts } = labOver(2)
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   await ok(lab, 'lab.reset', { confirm: true })
@@ -141,7 +141,7 @@ test('a thread that ends takes its own nodes with it, and they can come back', a
   expect([hosts.length, nodeOf(lab, down[0]!.id).port]).toEqual([3, down[0]!.port])
 })
 
-test('a reset leaves one thread that works, whichever of them ended before, and nobody joins by who is gone', async () => {
+test('a reset leaves one working thread, whichever exited before, and no node joins through a dead one', async () => {
   const { lab, hosts } = labOver(2)
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
   await ok(lab, 'node.add', {})
@@ -153,7 +153,7 @@ test('a reset leaves one thread that works, whichever of them ended before, and 
   await keysSettled(lab, 5)
 })
 
-test('keys of the time before there were several threads go with the first one, and whoever asks is told why', async () => {
+test('key history from before there were several threads is lost with the first thread, and the error says so', async () => {
   const { lab, hosts } = labOver(2)
   const { nodes } = await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })
   await keysSettled(lab, 5)
@@ -166,7 +166,7 @@ test('keys of the time before there were several threads go with the first one, 
   const isGone = async (): Promise<void> =>
     expect((await refusal(lab, 'key.list', { atMs })).message).toMatch(/ms on; host ended: out of memory\)$/)
   await isGone()
-  // The thread that takes its place knows as little.
+  // The replacement thread does not know them either.
   await ok(lab, 'node.restart', { node: nodes[0]! })
   await settled(lab, 2)
   await isGone()

@@ -1,4 +1,4 @@
-/** Each row of docs/torus.md against a ring of ours: what loses keys there, and what becomes of them here. */
+/** Tests each row of docs/torus.md on our ring: what loses keys in Torus, and what happens to them here. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Lab } from '../lab'
 import { inlineLab, ok, send, settled } from './testing'
@@ -15,20 +15,21 @@ const put = (key: string, data: string, ttlSeconds?: number) =>
 const get = async (key: string): Promise<string | null> => (await ok(lab, 'key.get', { key })).value?.data ?? null
 
 /** Fifty at a time: on a busy machine the last of hundreds at once would wait past its deadline. */
-async function askAll<T>(keys: readonly string[], ask: (key: string) => Promise<T>): Promise<T[]> {
+async function requestAll<T>(keys: readonly string[], request: (key: string) => Promise<T>): Promise<T[]> {
   const answers: T[] = []
-  for (let at = 0; at < keys.length; at += 50) answers.push(...(await Promise.all(keys.slice(at, at + 50).map(ask))))
+  for (let at = 0; at < keys.length; at += 50)
+    answers.push(...(await Promise.all(keys.slice(at, at + 50).map(request))))
   return answers
 }
 
 async function putAll(count: number): Promise<string[]> {
   const keys = Array.from({ length: count }, (_, i) => `user:${i}`)
-  await askAll(keys, (key) => put(key, `value of ${key}`))
+  await requestAll(keys, (key) => put(key, `value of ${key}`))
   return keys
 }
 
 async function unreadable(keys: readonly string[]): Promise<string[]> {
-  const values = await askAll(keys, get)
+  const values = await requestAll(keys, get)
   return keys.filter((key, i) => values[i] !== `value of ${key}`)
 }
 
@@ -72,7 +73,7 @@ test('keys of an owner that is killed, and of the next one when there are new co
 test('keys of a node that gets SIGTERM: none is lost', async () => {
   await ok(lab, 'lab.start', { count: 3 })
   const keys = await putAll(300)
-  // Ids fall at random: one that has a key is asked to go.
+  // Ids are random, so pick a node that has a key.
   const [row] = (await ok(lab, 'key.list', {})).rows
   const { keysHandedOver, unfinished } = await ok(lab, 'node.leave', { node: row?.owner as string })
   expect(unfinished).toBeUndefined()
@@ -105,12 +106,12 @@ test('a key that was deleted stays so when its owner dies, and when that one is 
   expect(await get('gone')).toBeNull()
 })
 
-test('writes while one of four nodes is frozen, with three copies: done, or in doubt at once; all go on without it', async () => {
+test('writes while one of four nodes is hung, with three copies: done, or in doubt at once; all go on without it', async () => {
   await lab.close()
   lab = inlineLab({ replicas: 3 })
   await ok(lab, 'lab.start', { count: 4 })
-  const [frozen, ...others] = ids() as [string, ...string[]]
-  await ok(lab, 'node.hang', { node: frozen })
+  const [hung, ...others] = ids() as [string, ...string[]]
+  await ok(lab, 'node.hang', { node: hung })
   const write = (round: number) =>
     Promise.all(
       Array.from({ length: 40 }, (_, i) =>
@@ -122,7 +123,7 @@ test('writes while one of four nodes is frozen, with three copies: done, or in d
       )
     )
   const codes = (await write(1)).map((reply) => (reply.ok ? 'done' : reply.error.code))
-  // What was sent to the frozen node before anybody knew may be done when it wakes up.
+  // A write sent to the hung node before it was suspected may take effect when it resumes.
   expect(codes.filter((code) => code !== 'done' && code !== 'timeout' && code !== 'in-doubt')).toEqual([])
   expect((await write(2)).filter((reply) => !reply.ok)).toEqual([])
   expect((await ok(lab, 'key.list', {})).rows.filter(({ key }) => key.startsWith('2:')).length).toBe(40)

@@ -1,4 +1,4 @@
-/** A data folder without its list of nodes, and folders that hold something else. */
+/** A data folder without its manifest, and folders that hold something else. */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
@@ -22,11 +22,11 @@ test.each([
   if (how === 'gone') rmSync(join(folder, 'lab'), { recursive: true })
   else writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
   const lab = rings.lab(folder, replicas)
-  const said = await rings.open(lab)
-  expect(said).toContain(
+  const message = await rings.open(lab)
+  expect(message).toContain(
     '4 nodes are back with what they kept. List of nodes is missing, with the settings of their ring: '
   )
-  expect(said).toContain(`made anew by the folders of 4 nodes in ${join(folder, 'nodes')}.`)
+  expect(message).toContain(`made anew by the folders of 4 nodes in ${join(folder, 'nodes')}.`)
   expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
   await expectAll(lab)
   await expectSaved(rings, folder, replicas)

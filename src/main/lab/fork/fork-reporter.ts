@@ -1,4 +1,4 @@
-/** What a fork tells: numbered events, the ring's condition, hand-offs, and the batches that carry them. */
+/** A fork's output: numbered events, ring health, key transfers, and the batches that carry them. */
 import type { LabEvent, Recorded } from '../../../shared/events'
 import type { LabSettings, LabState, LossCounts, NodeView, TransferView } from '../../../shared/model'
 import { LIVE_STATES } from '../../../shared/model'
@@ -6,7 +6,7 @@ import type { Batch } from '../../../shared/api/stream'
 import { HealthMonitor } from '../health/monitor'
 import { Transfers } from '../state/transfers'
 
-interface Look {
+interface Sample {
   changed: NodeView[]
   nodes: NodeView[]
   rpcs: number
@@ -43,27 +43,27 @@ export class ForkReporter {
     return this.#seq
   }
 
-  /** What nodes told while they were put together is no news of the fork. */
+  /** Discards the events that nodes emitted during setup, which are not part of the fork. */
   forget(): void {
     this.#events = []
     this.#changedTransfers.clear()
     this.#seq = this.#before.seq
   }
 
-  /** The state that the fork begins with. */
+  /** The fork's initial state. */
   begin(nodes: NodeView[], { keys, density }: { keys: number; density: number[] }): LabState {
     const before = this.#before
     const settings = this.#settings
     this.#keys = keys
     this.#live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
-    const health = this.#look(nodes, before.atMs, {})
+    const health = this.#checkHealth(nodes, before.atMs, {})
     this.#health = JSON.stringify(health)
     return { ...before, settings, nodes, transfers: [], tasks: [], health, keys, density }
   }
 
-  #look(nodes: NodeView[], atMs: number, losses: LossCounts): LabState['health'] {
+  #checkHealth(nodes: NodeView[], atMs: number, losses: LossCounts): LabState['health'] {
     const { clock, health } = this.#before
-    // What was lost before the moment stays lost.
+    // Keys lost before the fork stay lost.
     const lost = Object.values(losses).reduce((sum, count) => sum + count, health.lostKeys)
     return this.#monitor.check(
       {
@@ -80,13 +80,13 @@ export class ForkReporter {
     )
   }
 
-  /** What was told since the batch before, and what changed; null when nothing did. */
-  batch(atMs: number, { changed, nodes, rpcs, losses, keys, density }: Look): Batch | null {
+  /** The events and changes since the previous batch, or null if there are none. */
+  batch(atMs: number, { changed, nodes, rpcs, losses, keys, density }: Sample): Batch | null {
     const firstSeq = this.#seq - this.#events.length + 1
     this.#keys = keys
     this.#live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
     this.#monitor.note(this.#events)
-    const health = this.#look(nodes, atMs, losses)
+    const health = this.#checkHealth(nodes, atMs, losses)
     const text = JSON.stringify(health)
     const isOther = text !== this.#health
     this.#health = text
