@@ -102,8 +102,8 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
     const { code, message } = failureOf(cause)
     const before = sizeOf(planOfLiving(userRing.state, userRing.records, Date.now()))
     const back = await unparkRing(lab, userRing).then(
-      () => `the ring of before is back: ${before}`,
-      (again: unknown) => `the ring of before did not come back: ${failureOf(again).message}`
+      () => `the previous ring is back: ${before}`,
+      (again: unknown) => `the previous ring did not come back: ${failureOf(again).message}`
     )
     const failure = new LabFailure(code, `${message}; ${back}`)
     lab.model.emit({ type: 'error', text: `restore ${sizeOf(plan)}: ${failure.message}`, nodes: [] })

@@ -49,9 +49,9 @@ export async function startNodes(
 
 /** Describes how many keys exist only in an unused folder. `keys` is undefined if that is unknown. */
 function missing(keys: number | undefined): string {
-  if (keys === undefined) return 'how many keys are there alone cannot be said'
+  if (keys === undefined) return 'the number of keys stored only there is unknown'
   if (keys === 0) return 'the other nodes have all its keys'
-  return `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} there alone, and out of reach`
+  return `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} stored only there, and out of reach`
 }
 
 /** The live keys in the folders of nodes that are down. Omits a folder whose keys are unknown. */

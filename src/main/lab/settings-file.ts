@@ -106,7 +106,7 @@ function quarantine(file: string, reason: string): string {
     renameSync(file, target)
     return `settings file set aside as ${target}: ${reason}`
   } catch (cause) {
-    return `settings file not understood: ${reason}; and not set aside: ${messageOf(cause)}`
+    return `settings file is invalid: ${reason}; it could not be set aside: ${messageOf(cause)}`
   }
 }
 
@@ -114,6 +114,6 @@ function write(file: string, content: object): void {
   try {
     writeWhole(file, `${JSON.stringify(content, null, 2)}\n`)
   } catch (cause) {
-    throw new LabFailure('unavailable', `settings not kept: ${messageOf(cause)}`, { cause })
+    throw new LabFailure('unavailable', `settings not saved: ${messageOf(cause)}`, { cause })
   }
 }

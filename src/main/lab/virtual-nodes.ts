@@ -25,7 +25,7 @@ export function machineWords(machines: NewMachines): string {
   const virtualNodes = virtualNodeCount(machines)
   return virtualNodes === 1
     ? plural(machines.count, 'node')
-    : `${plural(machines.count, 'machine')} with ${virtualNodes} places${machines.count === 1 ? '' : ' each'}`
+    : `${plural(machines.count, 'machine')} with ${virtualNodes} virtual nodes${machines.count === 1 ? '' : ' each'}`
 }
 
 /**

@@ -30,10 +30,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         .replace(/^localhost:/, '127.0.0.1:')
       if (!ADDRESS.test(address)) throw new LabFailure('invalid', `address is not host:port: ${typed}`)
       if (model.nodes.size > 0)
-        throw new LabFailure(
-          'conflict',
-          `lab has a ring of its own: ${plural(model.nodes.size, 'node')} (reset it first)`
-        )
+        throw new LabFailure('conflict', `lab already has a ring: ${plural(model.nodes.size, 'node')} (reset it first)`)
       const tls = folder.trim() === '' ? undefined : certificateIn(folder.trim())
       const work = async () => {
         const { nodes, settings } = await lab.host.call('attach', { address, token, tls })
@@ -41,7 +38,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         const outside = nodes.filter((node) => node.outside === true)
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
       }
-      const act = () => lab.act('ring.attach', `attach to the ring of ${address}`, [], work)
+      const act = () => lab.act('ring.attach', `attach to the ring at ${address}`, [], work)
       return lab.exclusive.run(`attaching to ${address}`, act, 'yields')
     }
   }

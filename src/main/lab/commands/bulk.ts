@@ -134,7 +134,7 @@ async function leave(lab: LabContext, node: string, together: string[]): Promise
 
 function summaryOf(act: BulkAct, count: number, keys: number, last: boolean): string {
   const what = `${act} ${plural(count, 'node')}`
-  const all = last ? `${what}, the last live ones` : what
+  const all = last ? `${what}, leaving none live` : what
   const fate = act === 'hang' || act === 'cut' ? 'out of reach' : 'lost'
   return keys === 0 ? `${all}; no key would be ${fate}` : `${all}; ${plural(keys, 'key')} would be ${fate}`
 }

@@ -57,9 +57,9 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
       const missing = faults?.find((name) => !known.some(({ fault }) => fault === name))
       if (missing !== undefined) throw new LabFailure('not-found', `unknown fault: ${missing}`)
       if (group !== undefined && !known.some((one) => one.group === group))
-        throw new LabFailure('not-found', `unknown group of faults: ${group}`)
+        throw new LabFailure('not-found', `unknown fault group: ${group}`)
       const isAll = faults === undefined && group === undefined
-      const text = isAll ? 'take all faults back' : `take back ${faults?.join(', ') ?? group}`
+      const text = isAll ? 'clear all faults' : `clear ${faults?.join(', ') ?? group}`
       return lab.act('fault.clear', text, [], async () => ({
         cleared: await lab.faults.clear((one) => isAll || one.group === group || (faults?.includes(one.fault) ?? false))
       }))
@@ -67,7 +67,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     'latency.set': (request) => setLatency(lab, request, (...delay) => set('latency.set', delay, { title: 'latency' })),
     'fault.list': () => ({ seed: lab.faults.seed, faults: model.faults }),
     'fault.seed': ({ seed }) =>
-      lab.act('fault.seed', `seed of faults ${seed}`, [], async () => {
+      lab.act('fault.seed', `set the fault seed to ${seed}`, [], async () => {
         await lab.faults.setSeed(seed)
         return { seed }
       }),
@@ -88,7 +88,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     },
     'break.clear': async ({ name }) => {
       const cleared = await lab.faults.clearBreaks(name)
-      if (name !== undefined && cleared === 0) throw new LabFailure('not-found', `unknown break: ${name}`)
+      if (name !== undefined && cleared === 0) throw new LabFailure('not-found', `unknown breakpoint: ${name}`)
       return { cleared }
     }
   }

@@ -43,7 +43,7 @@ async function runFork(
   const wrong = acts.find(({ node }) => node.length * 4 < state.settings.bits)
   if (wrong !== undefined) throw new LabFailure('invalid', `not an id of ${state.settings.bits} bits: ${wrong.node}`)
   const unfit = faults.find((fault) => !isForkable(fault))
-  if (unfit !== undefined) throw new LabFailure('invalid', `fault is none of a fork: ${unfit.kind}`)
+  if (unfit !== undefined) throw new LabFailure('invalid', `fault not supported in a fork: ${unfit.kind}`)
   const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
   const happened = again
     ? actsIn(source.recording.batches(state.atMs, atMs + forMs, MAX_RECORD_BATCHES), state.seq, atMs).slice(

@@ -17,9 +17,9 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
 
   return {
     'load.start': (request) => {
-      if (running !== null) throw new LabFailure('conflict', 'load is running already')
+      if (running !== null) throw new LabFailure('conflict', 'load is already running')
       const { get, put, delete: remove } = request.mix
-      if (get + put + remove === 0) throw new LabFailure('invalid', 'mix of nothing: 0')
+      if (get + put + remove === 0) throw new LabFailure('invalid', 'request mix is empty: 0')
       const from = (request.from ?? []).map((text) => findServingNode(model.nodes, text).id)
       if (!model.live().some(({ state }) => state === 'running')) throw new LabFailure('conflict', 'no node is running')
       const targetsGroup = request.asks === 'group'

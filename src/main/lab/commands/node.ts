@@ -36,7 +36,7 @@ export function nodeCommands(
       if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
       checkPort(lab, port)
       const nodes = id === null ? [] : [id]
-      const what = process ? 'add 1 in a process of its own' : 'add 1'
+      const what = process ? 'add 1 in its own process' : 'add 1'
       return lab.act('node.add', what, nodes, () => lab.host.call('add', { id, port, process }))
     },
     'node.addMany': (machines) => {
@@ -98,11 +98,11 @@ export function nodeCommands(
 /** Only a hung node can be declared gone. That loses the keys that only it holds, so the user must confirm. */
 function checkHung(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
   if (!all.some(({ state, outside }) => state === 'running' && outside !== true))
-    throw new LabFailure('conflict', `no running node takes commands, so none can be told: ${text}`)
+    throw new LabFailure('conflict', `no running node accepts commands, so none can be notified: ${text}`)
   if (node.state !== 'hung') throw notIn(node, text)
   const held = plural(node.keys, 'key')
   if (!confirm)
-    throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost but for copies elsewhere`)
+    throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost unless copied elsewhere`)
 }
 
 /** Makes a node leave. If it has to stay, emits an error with the reason. */
@@ -111,7 +111,7 @@ async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promi
   const { unfinished } = answer
   if (unfinished !== undefined) {
     const held = plural(unfinished.keys, 'key')
-    const text = `${shortId(node)} stays with ${held} that nobody else holds: ${unfinished.reason}`
+    const text = `${shortId(node)} stays with ${held} that no other node holds: ${unfinished.reason}`
     lab.model.emit({ type: 'error', text, nodes: [node] })
   }
   return answer

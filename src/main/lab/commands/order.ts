@@ -12,8 +12,7 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
   /** Finds a live lab node. */
   const find = (text: string): NodeRef => {
     const isForeign = lab.model.state().health.strangers?.some(({ id }) => id.startsWith(text)) === true
-    if (isForeign)
-      throw new LabFailure('conflict', `node of another program, which runs nothing beside the ring: ${text}`)
+    if (isForeign) throw new LabFailure('conflict', `foreign node runs no services: ${text}`)
     const node = findNode(nodes, text)
     if (!LIVE_STATES.includes(node.state)) throw notIn(node, text)
     return { id: node.id, address: node.address }

@@ -29,7 +29,8 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
     'record.open': async ({ run }) => {
       const read = await lab.recordings.saved.read(run, lab.reader)
       const record = lab.recordings.open(read)
-      if (record === null) throw new LabFailure('invalid', `record cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
+      if (record === null)
+        throw new LabFailure('invalid', `recording cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
       await turn()
       const { snapshot, state } = await documentAt(source(record.of), record.toMs)
       return { snapshot: await withSum(snapshot), state, record }
@@ -48,12 +49,12 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
       const found = await traceIn(recordingOf(of).searched, request)
       if (found !== null) return found
       const what = trace !== undefined ? 'trace' : rpc !== undefined ? 'call' : 'event'
-      throw new LabFailure('not-found', `${what} not in the record: ${named}`)
+      throw new LabFailure('not-found', `${what} not in the recording: ${named}`)
     },
     'record.lookup': async ({ lookup, of }) => {
       const found = await lookupIn(recordingOf(of).searched, lookup)
       if (found !== null) return of === undefined ? { ...found, asked: lab.requests.contacted(found) } : found
-      throw new LabFailure('not-found', `lookup not in the record: ${lookup}`)
+      throw new LabFailure('not-found', `lookup not in the recording: ${lookup}`)
     },
     'record.history': ({ node, rpc, fromMs, toMs, limit, of }) => {
       if ((node === undefined) === (rpc === undefined))
@@ -63,7 +64,7 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
     'record.export': (request) => exportSpan(lab, source(request.of), request),
     'record.compare': ({ a, b }) => compareRecords(recordingOf(a).compared, recordingOf(b).compared),
     'record.batches': ({ afterMs, toMs, limit, of }) => {
-      if (toMs < afterMs) throw new LabFailure('invalid', `record ends before it begins: ${toMs} (after ${afterMs})`)
+      if (toMs < afterMs) throw new LabFailure('invalid', `span ends before it begins: ${toMs} (after ${afterMs})`)
       const batches = recordingOf(of).batches(afterMs, toMs, limit + 1)
       return { batches: batches.slice(0, limit), more: batches.length > limit }
     }
@@ -78,7 +79,7 @@ function momentOf(source: RecordingSource, { atMs, seq }: Accepted<'record.momen
     throw new LabFailure('invalid', 'record.moment needs atMs or seq, and not both')
   if (seq !== undefined) {
     if (seq < fromSeq || seq > toSeq)
-      throw new LabFailure('not-found', `event not in the record: ${seq} (it has ${fromSeq} to ${toSeq})`)
+      throw new LabFailure('not-found', `event not in the recording: ${seq} (it covers ${fromSeq} to ${toSeq})`)
     return recording.atSeq(seq)
   }
   return momentAt(source, atMs as number)

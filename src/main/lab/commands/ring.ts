@@ -40,8 +40,8 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
     'lab.reopen': async () => {
       const { parked, scenario } = model
       if (parked === null) {
-        if (model.nodes.size > 0) throw new LabFailure('conflict', `lab has nodes already: ${model.nodes.size}`)
-        return lab.exclusive.run('opening what was kept', () => reopen(lab), 'yields')
+        if (model.nodes.size > 0) throw new LabFailure('conflict', `lab already has nodes: ${model.nodes.size}`)
+        return lab.exclusive.run('opening the saved ring', () => reopen(lab), 'yields')
       }
       // The scenario's steps are meant for the current ring.
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)

@@ -64,9 +64,9 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
     'scenario.record': ({ on }) => {
       const recorder = lab.scenarioRecorder
       if (on) {
-        if (recorder !== null) throw new LabFailure('conflict', 'scenario is being recorded already')
+        if (recorder !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
         const live = model.live().map(({ id }) => id)
-        if (live.length === 0) throw new LabFailure('conflict', 'no ring to begin with: 0 live nodes')
+        if (live.length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
         lab.scenarioRecorder = new ScenarioRecorder(model.atMs(), model.settings, live.sort())
         return { recording: true, text: null }
       }

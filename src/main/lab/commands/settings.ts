@@ -56,7 +56,7 @@ class SettingsApplier {
     const changes: string[] = []
     if (stabilizeIntervalMs !== model.settings.stabilizeIntervalMs)
       changes.push(`maintenance every ${stabilizeIntervalMs} ms`)
-    if (rpcTimeoutMs !== model.settings.rpcTimeoutMs) changes.push(`answers awaited for ${rpcTimeoutMs} ms`)
+    if (rpcTimeoutMs !== model.settings.rpcTimeoutMs) changes.push(`RPC timeout of ${rpcTimeoutMs} ms`)
     if (replicas !== before) changes.push(`${replicas === 1 ? 'one copy' : `${replicas} copies`} of each record`)
     if (changes.length === 0) return
     const settings = { ...model.settings, stabilizeIntervalMs, rpcTimeoutMs, replicas }

@@ -119,8 +119,8 @@ test('a ring separated by cuts is partitioned, whatever its pointers say', () =>
   const cuts = [what(few, many), what(many, few)].map((cut) => ({ state: 'on' as const, what: cut, flap: null }))
   const writes = new Map([['0dd7,5457', 12]])
   const parted = new HealthMonitor().check(input({ faults: [...cuts, ...FAULTS], writes }))
-  expect(parted).toMatchObject({ level: 'ideal', sentence: 'Split: 2 nodes cannot reach 5 · 1 fault on' })
-  expect(parted.short).toBe('Split: 2 | 5 · 1 fault on')
+  expect(parted).toMatchObject({ level: 'ideal', sentence: 'Partition: 2 nodes cannot reach 5 · 1 fault on' })
+  expect(parted.short).toBe('Partition: 2 | 5 · 1 fault on')
   expect(parted.sides).toEqual([{ nodes: many.sort() }, { nodes: few, writes: 12 }])
 })
 
@@ -195,7 +195,7 @@ test('lost keys are reported once the ring is ideal again; wrong fingers alone a
     short: '2 keys lost'
   })
   expect(lost({ hung: 1 })).toMatchObject({
-    sentence: '1 key out of reach: held by hung nodes alone',
+    sentence: '1 key out of reach: held only by hung nodes',
     short: '1 key out of reach'
   })
   expect(lost({ hung: 37, crashed: 1009, dropped: 1 }).sentence).toBe(

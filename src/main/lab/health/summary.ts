@@ -67,9 +67,9 @@ function copiesOf(keys: number, copies: Ideal['copies']): string {
 
 /** A ring with Torus nodes or custom nodes. The lab nodes' guarantees do not cover the keys that those own. */
 export function withForeignNodes({ sentence, short }: Summary, count: number): Summary {
-  const nodes = `${plural(count, 'node')} of another kind`
+  const nodes = plural(count, 'foreign node')
   return {
-    sentence: `${sentence} · ${nodes}: no promise for ${count === 1 ? 'its' : 'their'} keys`,
+    sentence: `${sentence} · ${nodes}: no guarantees for ${count === 1 ? 'its' : 'their'} keys`,
     short: `${short} · ${nodes}`
   }
 }
@@ -77,7 +77,7 @@ export function withForeignNodes({ sentence, short }: Summary, count: number): S
 /** A partition overrides any other summary, because nothing heals until the cuts do. */
 export function partitionSummary(sides: readonly (readonly Id[])[]): Summary {
   const sizes = sides.map((side) => side.length).sort((a, b) => a - b)
-  return { sentence: `Split: ${splitWords(sides)}`, short: `Split: ${sizes.join(' | ')}` }
+  return { sentence: `Partition: ${splitWords(sides)}`, short: `Partition: ${sizes.join(' | ')}` }
 }
 
 /** Appends the number of active faults. */
@@ -89,10 +89,10 @@ export function withFaults({ sentence, short }: Summary, count: number): Summary
 /** What happened to the last holders of the lost keys, worded as the only cause and as one of several. */
 const FATES: Record<LossCause, [alone: string, among: string]> = {
   crashed: ['all copies crashed', 'crashed'],
-  hung: ['held by hung nodes alone', 'held by hung nodes'],
+  hung: ['held only by hung nodes', 'held by hung nodes'],
   left: ['their node left without handing them over', 'left with their node'],
   dropped: ['dropped by the last node that held them', 'dropped'],
-  host: ['their host ended', 'ended with their host']
+  host: ['their host ended', 'lost with their host']
 }
 
 export function lossSummary(by: LossCounts): Summary {

@@ -31,7 +31,7 @@ async function exported(): Promise<{ text: string; before: LabState; after: LabS
   const after = await ok(lab, 'lab.state', {})
   const { text } = await ok(lab, 'record.export', { format: 'snapshot' })
   const lines = text.split('\n').length - 2
-  expect(lab.model.tasks.at(-1)).toMatchObject({ title: 'Export with the record', state: 'done', done: lines })
+  expect(lab.model.tasks.at(-1)).toMatchObject({ title: 'Export with the recording', state: 'done', done: lines })
   return { text, before, after }
 }
 
@@ -123,7 +123,7 @@ test('a recording that is truncated or has a flipped bit opens as far as it is i
   const keyless = await recordOf(flip(1))
   expect(keyless).toMatchObject({ hasKeys: false, flaws: ['line 2: keys are damaged: their checksum does not fit'] })
   const none = await refusal(lab, 'key.list', { of: keyless?.of as string })
-  expect(none.message).toBe(`record holds no keys: ${keyless?.of}`)
+  expect(none.message).toBe(`recording holds no keys: ${keyless?.of}`)
   expect(rest?.stretches.length).toBe(1)
   const newer = lines.map((line, i) => (i === 2 ? line.replace('"version":1', '"version":9') : line)).join('\n')
   expect((await recordOf(newer))?.flaws).toEqual(['line 3: block version not supported: 9 (this lab reads up to 1)'])
@@ -164,14 +164,14 @@ test('a recording differs from an earlier copy of itself from where the copy end
   const same = await ok(lab, 'record.compare', { b: of })
   expect(same.differences).toEqual([])
   expect(same.comparedMs).toBeGreaterThan(before.atMs - 1)
-  expect((await refusal(lab, 'record.compare', { b: 'x' })).message).toBe('record is not open: x')
+  expect((await refusal(lab, 'record.compare', { b: 'x' })).message).toBe('recording is not open: x')
 })
 
 test('spans outside the recording are refused with the available range', async () => {
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   const early = await refusal(lab, 'record.export', { format: 'html', fromMs: 1e9 })
-  expect(early.message).toMatch(/^span not in the record: 1000000000 ms and later \(it has \d+ to \d+ ms\)$/)
+  expect(early.message).toMatch(/^span not in the recording: 1000000000 ms and later \(it covers \d+ to \d+ ms\)$/)
   expect((await refusal(lab, 'record.export', { format: 'csv', fromMs: 5, toMs: 2 })).message).toBe(
     'span ends before it begins: 2 (from 5)'
   )

@@ -45,7 +45,7 @@ export async function exportSpan(
   if (fromMs > info.toMs || toMs < info.fromMs) {
     const reach = `${Math.floor(info.fromMs)} to ${Math.ceil(info.toMs)} ms`
     const requested = toMs === Infinity ? `${fromMs} ms and later` : `${fromMs} to ${toMs} ms`
-    throw new LabFailure('not-found', `span not in the record: ${requested} (it has ${reach})`)
+    throw new LabFailure('not-found', `span not in the recording: ${requested} (it covers ${reach})`)
   }
   if (format === 'snapshot') {
     const isNow = of === undefined && toMs >= info.toMs
@@ -56,7 +56,7 @@ export async function exportSpan(
     const spans = hasKeys ? await source.keys.spans(fromMs, toMs) : []
     const blocks = await recording.packed(fromMs, toMs)
     const lines = [...spans.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
-    const parts = await asTask(lab, 'Export with the record', async (onProgress, stop) => {
+    const parts = await asTask(lab, 'Export with the recording', async (onProgress, stop) => {
       const written: string[] = []
       for await (const part of paced(jsonParts(await withSum(document)))) written.push(part)
       let done = 0

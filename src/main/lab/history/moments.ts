@@ -43,11 +43,11 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordingSour
     }
   }
   const opened = lab.recordings.opened(of)
-  if (opened === undefined) throw new LabFailure('not-found', `record is not open: ${of}`)
+  if (opened === undefined) throw new LabFailure('not-found', `recording is not open: ${of}`)
   const { recording, keys } = opened
   const known = async (): Promise<RecordedKeys> => {
     const found = await keys()
-    if (found === null) throw new LabFailure('not-found', `record holds no keys: ${of}`)
+    if (found === null) throw new LabFailure('not-found', `recording holds no keys: ${of}`)
     return found
   }
   return {
@@ -70,7 +70,7 @@ export function momentAt({ recording, nowMs }: Pick<RecordingSource, 'recording'
   const { fromMs, toMs } = recording.info
   if (atMs < Math.floor(fromMs) || atMs > Math.ceil(nowMs)) {
     const reach = `${Math.floor(fromMs)} to ${Math.ceil(toMs)} ms`
-    throw new LabFailure('not-found', `moment not in the record: ${Math.round(atMs)} ms (it has ${reach})`)
+    throw new LabFailure('not-found', `moment not in the recording: ${Math.round(atMs)} ms (it covers ${reach})`)
   }
   return recording.at(atMs)
 }

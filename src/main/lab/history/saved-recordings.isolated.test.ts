@@ -130,7 +130,7 @@ test('a disk error is reported once, and the ring goes on', async () => {
   }
   await vi.waitFor(async () => expect(await errors()).not.toEqual([]))
   await ok(lab, 'node.add', {})
-  expect(await errors()).toEqual([expect.stringMatching(/^record not kept on disk: E/)])
+  expect(await errors()).toEqual([expect.stringMatching(/^recording not saved to disk: E/)])
 })
 
 test('keys are queried only after the previous ones are written', async () => {

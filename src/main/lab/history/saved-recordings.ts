@@ -51,7 +51,7 @@ export class SavedRecordings {
     if (folder !== null && isOn !== (this.#writer !== null)) {
       const bounds = { mostBytes: MAX_SAVED_RECORDING_BYTES, fileBytes: FILE_BYTES }
       const onError = (reason: string): void =>
-        model.emit({ type: 'error', text: `record not kept on disk: ${reason}`, nodes: [] })
+        model.emit({ type: 'error', text: `recording not saved to disk: ${reason}`, nodes: [] })
       const keysWritten = this.saveKeys()
       this.#unsubscribe()
       this.#writer = isOn ? new RunWriter(folder, this.#run, bounds, onError) : null
@@ -95,7 +95,7 @@ export class SavedRecordings {
     const { code, message } = failureOf(cause)
     if (code !== 'invalid') return
     this.#unsubscribe()
-    this.#model.emit({ type: 'error', text: `keys not kept on disk: ${message}`, nodes: [] })
+    this.#model.emit({ type: 'error', text: `keys not saved to disk: ${message}`, nodes: [] })
   }
 
   /** Lists the earlier runs. */
@@ -114,5 +114,5 @@ export class SavedRecordings {
 }
 
 function refuse(cause: unknown): never {
-  throw new LabFailure('unavailable', `records on disk not readable: ${(cause as Error).message}`, { cause })
+  throw new LabFailure('unavailable', `saved recordings cannot be read: ${(cause as Error).message}`, { cause })
 }

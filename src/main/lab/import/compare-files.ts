@@ -24,10 +24,10 @@ export async function compareFiles(a: string, b: string): Promise<ComparedFiles>
 async function recordingIn(path: string): Promise<{ recording: Recording; flaws: string[] }> {
   try {
     const found = statSync(path).isDirectory() ? await read('run', { folder: path }) : await recordingOfSnapshot(path)
-    if (found === null || found.blocks.length === 0) throw new Error(found?.flaws[0] ?? 'it has no record')
+    if (found === null || found.blocks.length === 0) throw new Error(found?.flaws[0] ?? 'it has no recording')
     return { recording: Recording.ofBlocks(found.blocks), flaws: found.flaws }
   } catch (cause) {
-    throw new Error(`record cannot be read: ${whyUnread(path, cause)}`, { cause })
+    throw new Error(`recording cannot be read: ${whyUnread(path, cause)}`, { cause })
   }
 }
 

@@ -18,18 +18,18 @@ const VARIANTS: [what: string, file: string | Uint8Array, notes?: string[]][] = 
   ['empty rows', CLEAN.replaceAll('\n', '\n,,\n\n')],
   ['trailing separators', CLEAN.replaceAll('\n', ',,\n')],
   ['no trailing separators', CLEAN.replace('y,\n', 'y')],
-  ['a title', `"Keys, March",,\n,,\n${CLEAN}`, ['left out above the header: line 1']],
+  ['a title', `"Keys, March",,\n,,\n${CLEAN}`, ['ignored above the header: line 1']],
   ['the separator said', 'sep=;\nkey;value;ttl_seconds\nuser:1;a, b;60\n0012;"x;y";\n'],
   [
     'spaces behind separators',
     'key, value, ttl_seconds\nuser:1, "a, b", 60\n0012, x;y, \n',
-    ['spaces behind separators left out']
+    ['spaces after separators ignored']
   ],
   ['a lifetime as spreadsheets shorten it', CLEAN.replace('60', '6.0E+01')],
   [
     'further columns',
     'Owner,key,value,ttl_seconds,Note\nAda,user:1,"a, b",60,\n,0012,x;y,,old\n',
-    ['columns left out: "Owner, Note"']
+    ['columns ignored: "Owner, Note"']
   ]
 ]
 
@@ -53,12 +53,12 @@ test.each([
 })
 
 test.each([
-  ['a;1,5\n', 'line 1: separator is not clear, a header key,value above would tell it: "a;1,5"'],
+  ['a;1,5\n', 'line 1: separator is ambiguous; add a key,value header: "a;1,5"'],
   [Buffer.from('key,value\na,1\n', 'utf16le').toString(), 'line 1: not UTF-8, but UTF-16 without its byte order mark?'],
   ['a,1,2\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "a,1,2"'],
   ['Keys\n\na,1\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "keys"'],
-  ['Keys,\na,1\n', 'line 1: a title, or a key without a value, a header key,value above would tell it: "Keys,"'],
-  ['Day;1 May\nkey;value\na;1\n', 'line 2: header below a row that is no title: "Day;1 May"'],
+  ['Keys,\na,1\n', 'line 1: a title, or a key without a value; add a key,value header: "Keys,"'],
+  ['Day;1 May\nkey;value\na;1\n', 'line 2: header below a row that is not a title: "Day;1 May"'],
   ['key;value;ttl_seconds\na;1;3.600\n', 'line 2: ttl may be 3.6 or 3600 seconds: "3.600"'],
   ['Keys\n\nkey;value\na;1\n\nb;2;3\n', 'line 6: 3 cells instead of 2']
 ])('%j is refused', (text, message) => {

@@ -88,14 +88,14 @@ function headOf(bytes: Buffer): Head {
   const { separator, first } = pair
   const unclear =
     other !== undefined
-      ? 'separator is not clear'
+      ? 'separator is ambiguous'
       : filled(first!.cells) < 2
         ? 'a title, or a key without a value'
         : null
   if (unclear !== null)
     throw new LabFailure(
       'invalid',
-      `line ${line}: ${unclear}, a header key,value above would tell it: ${excerpt(first!.cells.join(separator))}`
+      `line ${line}: ${unclear}; add a key,value header: ${excerpt(first!.cells.join(separator))}`
     )
   const isSpaced = hasSpaces(bytes, first!, separator)
   const notes = [`no header: line ${line} is the first key`, ...(isSpaced ? [SPACED] : [])]
@@ -105,7 +105,7 @@ function headOf(bytes: Buffer): Head {
 /** The `sep=` line that spreadsheets write and read above a table. */
 const SEPARATOR_LINE = /^"?sep=([,;\t])"?[,;\t]*(\r\n?|\n)/i
 
-const SPACED = 'spaces behind separators left out'
+const SPACED = 'spaces after separators ignored'
 
 /** Whether a space follows every separator in a row. */
 function hasSpaces(bytes: Buffer, { from, to }: CsvRow, separator: Separator): boolean {
@@ -119,7 +119,7 @@ function headerOf(bytes: Buffer, { separator, first, head, header }: Probe & { h
   if (head !== null && head !== header)
     throw new LabFailure(
       'invalid',
-      `line ${line}: header below a row that is no title: ${excerpt(head.cells.join(separator))}`
+      `line ${line}: header below a row that is not a title: ${excerpt(head.cells.join(separator))}`
     )
   const names = namesOf(cells.slice(0, filled(cells)))
   const twice = names.find((name, i) => isColumn(name) && names.indexOf(name) < i)
@@ -127,8 +127,8 @@ function headerOf(bytes: Buffer, { separator, first, head, header }: Probe & { h
   const further = names.flatMap((name, i) => (isColumn(name) ? [] : [cells[i]?.trim() || `column ${i + 1}`]))
   const isSpaced = hasSpaces(bytes, header, separator)
   const notes = [
-    ...(first !== header ? [`left out above the header: line ${lineAfter(bytes, first?.from ?? 0)}`] : []),
-    ...(further.length > 0 ? [`columns left out: ${excerpt(further.join(', '))}`] : []),
+    ...(first !== header ? [`ignored above the header: line ${lineAfter(bytes, first?.from ?? 0)}`] : []),
+    ...(further.length > 0 ? [`columns ignored: ${excerpt(further.join(', '))}`] : []),
     ...(isSpaced ? [SPACED] : [])
   ]
   return { separator, isSpaced, columns: names.map((name) => (isColumn(name) ? name : null)), from: to, notes }

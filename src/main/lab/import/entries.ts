@@ -92,9 +92,9 @@ function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => 
 }
 
 function entryOf({ key, value, encoding = 'utf8', ttlSeconds }: Row): BulkEntry {
-  if (typeof key !== 'string') fail(key === undefined ? 'no key' : `key is not a text: ${show(key)}`)
+  if (typeof key !== 'string') fail(key === undefined ? 'no key' : `key is not a string: ${show(key)}`)
   checkKey(key)
-  if (typeof value !== 'string') fail(value === undefined ? 'no value' : `value is not a text: ${show(value)}`)
+  if (typeof value !== 'string') fail(value === undefined ? 'no value' : `value is not a string: ${show(value)}`)
   if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${show(encoding)}`)
   bytesOf({ encoding, data: value })
   return { key, encoding, data: value, ttlMs: ttlMs(ttlSeconds) }

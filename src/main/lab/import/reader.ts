@@ -92,7 +92,7 @@ class ThreadedReader implements TextReader {
         }
         void new ChunkedPort<Job, FromReader<K>>(worker, onMessage, true).send({ kind, request })
         worker.once('error', (cause) => reject(threadFailure(cause, memoryMb)))
-        worker.once('exit', () => reject(new LabFailure('cancelled', 'reading was ended')))
+        worker.once('exit', () => reject(new LabFailure('cancelled', 'reading was aborted')))
       })
     } finally {
       clearTimeout(timer)

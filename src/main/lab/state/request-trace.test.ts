@@ -97,11 +97,11 @@ test.each([
       ['50', '70'],
       ['10', '30']
     ],
-    'Its owner, 50, is on the other side of the split.'
+    'Its owner, 50, is on the other side of the partition.'
   ],
   ['copies that are gone', { '50': 'crashed', '70': 'crashed' }, undefined, '2 of its 3 copies are out of reach.'],
-  ['a frozen node', { '50': 'hung' }, undefined, '50 is frozen and never answers.'],
-  ['a node that is gone', { '50': 'crashed' }, undefined, '50 is gone, and its place was not taken yet.'],
+  ['a frozen node', { '50': 'hung' }, undefined, '50 is hung and never answers.'],
+  ['a node that is gone', { '50': 'crashed' }, undefined, '50 is gone, and no node has taken over yet.'],
   ['a slow one, which lives', {}, undefined, '50 did not answer in time.']
 ] as const)('a request that failed says where and why: %s', (_, states, sides, why) => {
   const { stories: traces } = modelOf(
@@ -116,8 +116,8 @@ test.each([
 })
 
 test.each([
-  ['with copies', '50', 'Ask again soon: the others take its place.'],
-  ['without copies', '30', 'Wake it, or declare it gone.']
+  ['with copies', '50', 'Try again soon: other nodes will take over.'],
+  ['without copies', '30', 'Resume it, or declare it gone.']
 ])('the advice about a hung owner %s fits the case', (_, owner, help) => {
   const { stories: traces } = modelOf({ [owner]: 'hung' })
   const path = [hop('10', owner, 'owner', { ok: false, end: 'late' })]

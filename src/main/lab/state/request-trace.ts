@@ -120,8 +120,11 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
     if (side !== undefined && !inReach(owner)) {
       const there = health.sides?.find((one) => one.nodes.includes(owner))?.nodes ?? []
       const canAnswer = copies.filter(({ node }) => there.includes(node)).length * 2 > copies.length
-      const alternative = canAnswer ? `, or ask a node of the other side, such as ${name}` : ''
-      return { why: `Its owner, ${name}, is on the other side of the split.`, help: `Heal the split${alternative}.` }
+      const alternative = canAnswer ? `, or ask a node on the other side, such as ${name}` : ''
+      return {
+        why: `Its owner, ${name}, is on the other side of the partition.`,
+        help: `Heal the partition${alternative}.`
+      }
     }
     const gone = copies.filter((one) => !one.inReach).length
     if (copies.length > 1 && gone * 2 >= copies.length)
@@ -130,13 +133,13 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
     const who = next === null ? '' : shortId(next)
     if (state === 'hung') {
       const hasCopies = nodes.get(next as Id)?.views !== undefined
-      const help = hasCopies ? 'Ask again soon: the others take its place.' : 'Wake it, or declare it gone.'
-      return { why: `${who} is frozen and never answers.`, help }
+      const help = hasCopies ? 'Try again soon: other nodes will take over.' : 'Resume it, or declare it gone.'
+      return { why: `${who} is hung and never answers.`, help }
     }
     if (state !== undefined && !isLive(next as Id))
-      return { why: `${who} is gone, and its place was not taken yet.`, help: 'Ask again when the ring is whole.' }
+      return { why: `${who} is gone, and no node has taken over yet.`, help: 'Try again when the ring has healed.' }
     if (failed?.end === 'late')
-      return { why: `${who} did not answer in time.`, help: 'It lives: ask again, or take back what slows it down.' }
+      return { why: `${who} did not answer in time.`, help: 'It is alive: try again, or undo what slows it down.' }
     return { why: `${result.charAt(0).toUpperCase()}${result.slice(1)}.`, help: '' }
   }
 }

@@ -140,7 +140,7 @@ const table: Row[] = [
     'key.import',
     () => ({ format: 'json', text: '[\n{"key": "a", "value": 1}]' }),
     'invalid',
-    'line 2: value is not a text: "1"'
+    'line 2: value is not a string: "1"'
   ],
   ['key.import', () => ({ format: 'csv', text: 'key,value\na,1\n,2\n' }), 'invalid', 'line 3: key is empty: ""'],
   ['task.cancel', () => ({ task: 'task-0' }), 'not-found', 'unknown task: task-0'],
@@ -165,10 +165,10 @@ const table: Row[] = [
     'message inside of another condition: notify'
   ],
   ['fault.clear', () => ({ faults: ['f99'] }), 'not-found', 'unknown fault: f99'],
-  ['fault.clear', () => ({ group: 'g99' }), 'not-found', 'unknown group of faults: g99'],
+  ['fault.clear', () => ({ group: 'g99' }), 'not-found', 'unknown fault group: g99'],
   ['held.decide', () => ({ held: ['h9'], decision: 'drop' }), 'not-found', 'message is not held: h9'],
   ['held.decide', () => ({ decision: 'delay' }), 'invalid', 'delay without ms: delay'],
-  ['break.clear', () => ({ name: 'b9' }), 'not-found', 'unknown break: b9'],
+  ['break.clear', () => ({ name: 'b9' }), 'not-found', 'unknown breakpoint: b9'],
   ['snapshot.read', () => ({ text: '{"format":\n"x"' }), 'invalid', /^line 2: not JSON: /],
   ['snapshot.read', () => ({ text: '{"format": "x"}' }), 'invalid', 'snapshot format is not torus-lab-snapshot: "x"'],
   [

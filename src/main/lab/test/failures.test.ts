@@ -23,7 +23,7 @@ describe('a hung node', () => {
     // What only the hung node holds is out of reach until it is back.
     expect(lab.model.health).toMatchObject({
       lostBy: { hung: held },
-      sentence: `${held} key${held === 1 ? '' : 's'} out of reach: held by hung nodes alone · 1 fault on`
+      sentence: `${held} key${held === 1 ? '' : 's'} out of reach: held only by hung nodes · 1 fault on`
     })
     const written: string[] = []
     for (let i = 0; i < 60; i++) {

@@ -19,7 +19,7 @@ it('a ring with a Torus node says so, and its health includes that node until it
   expect(health.strangers).toBeUndefined()
   peer = await TestPeer.start()
   await peer.join(nodes[0]?.address ?? '')
-  const message = '1 node of another kind: no promise for its keys'
+  const message = '1 foreign node: no guarantees for its keys'
   await expect
     .poll(() => model.state().health, WAIT)
     .toMatchObject({

@@ -125,7 +125,7 @@ test('faults of the moment are in both runs, others in the changed one alone', a
   }
   const held = [{ kind: 'hold' as const, from: null, to: null }]
   expect((await refusal(lab, 'fork.run', { atMs, forMs: 1000, seed: 1, faults: held })).message).toBe(
-    'fault is none of a fork: hold'
+    'fault not supported in a fork: hold'
   )
 })
 
@@ -159,7 +159,7 @@ test('an invalid fork is refused, naming the value', async () => {
   expect(await run({ acts: [{ afterMs: 0, do: 'join', node: 'abcd' }] })).toMatchObject({
     message: 'not an id of 160 bits: abcd'
   })
-  expect((await run({ atMs: 9e9 })).message).toMatch(/^moment not in the record: 9000000000 ms \(it has /)
+  expect((await run({ atMs: 9e9 })).message).toMatch(/^moment not in the recording: 9000000000 ms \(it covers /)
   expect((await run({ forMs: 1e9 })).code).toBe('invalid')
   expect((await refusal(lab, 'fork.restore', { atMs })).code).toBe('confirm')
 })

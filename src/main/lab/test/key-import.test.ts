@@ -10,7 +10,7 @@ test('an import first reports how many keys it would replace, and then what it i
   await ok(lab, 'lab.start', { count: 2 })
   await ok(lab, 'key.put', { key: 'a', value: { encoding: 'utf8', data: 'old' } })
   const file = { format: 'csv', text: 'Key;Value;Note\na;new;x\nb;2;\n' } as const
-  const notes = ['columns left out: "Note"']
+  const notes = ['columns ignored: "Note"']
   expect(await ok(lab, 'key.stake', file)).toEqual({ keys: 2, replaced: 1, notes })
   expect((await ok(lab, 'key.get', { key: 'a' })).value?.data).toBe('old')
   expect((await ok(lab, 'key.import', file)).notes).toEqual(notes)

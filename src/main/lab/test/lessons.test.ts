@@ -75,9 +75,9 @@ describe('the lessons', () => {
 /** Results that the lesson texts state in advance. */
 const TRUTHS: Record<string, Record<string, unknown>> = {
   hashing: { 'A circle of numbers': '2bd8', 'The next node clockwise owns it': '5e91' },
-  joining: { 'Keys first, then pointers': 'user:0009, user:0012, user:0033', 'Leaving on purpose': '0 keys' },
+  joining: { 'Keys first, then pointers': 'user:0009, user:0012, user:0033', 'Leaving gracefully': '0 keys' },
   crash: { 'The ring heals': '5e91' },
-  machines: { 'One machine, three places': '0 keys', 'And another one': '0 keys' },
-  kademlia: { 'Another distance': 'c6b2', 'Three at a time': '2 rounds' },
-  raft: { 'Who leads next': '5e91' }
+  machines: { 'One machine, three virtual nodes': '0 keys', 'A second failure': '0 keys' },
+  kademlia: { 'A different distance': 'c6b2', 'Three at a time': '2 rounds' },
+  raft: { 'The next leader': '5e91' }
 }

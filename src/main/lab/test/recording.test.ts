@@ -138,14 +138,14 @@ test('a moment outside the recording is refused with the available range', async
   lab = inlineLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   expect((await refusal(lab, 'record.moment', { atMs: 1e9 })).message).toMatch(
-    /^moment not in the record: 1000000000 ms \(it has \d+ to \d+ ms\)$/
+    /^moment not in the recording: 1000000000 ms \(it covers \d+ to \d+ ms\)$/
   )
   expect((await refusal(lab, 'record.moment', { seq: 1e9 })).message).toMatch(
-    /^event not in the record: 1000000000 \(it has 0 to \d+\)$/
+    /^event not in the recording: 1000000000 \(it covers 0 to \d+\)$/
   )
   expect((await refusal(lab, 'record.moment', {})).code).toBe('invalid')
   expect((await refusal(lab, 'record.batches', { afterMs: 9, toMs: 3 })).message).toBe(
-    'record ends before it begins: 3 (after 9)'
+    'span ends before it begins: 3 (after 9)'
   )
 })
 

@@ -55,7 +55,7 @@ test.each([['reset'], ['start'], ['bulk']] as HostOp[][])('%s fails: the previou
   const failure = await refusal(lab, 'snapshot.restore', { text, confirm: true })
   expect(failure.code).toBe('unavailable')
   expect(failure.message).toMatch(
-    new RegExp(`${op} failed on purpose.*; the ring of before is back: 4 nodes, ${26 - keysLost} keys$`)
+    new RegExp(`${op} failed on purpose.*; the previous ring is back: 4 nodes, ${26 - keysLost} keys$`)
   )
   expect(FailingHost.next).toEqual([])
   await settled(lab, 4)
@@ -76,7 +76,7 @@ test('when neither ring starts, the message says so, and the previous ring stays
   const { nodes } = await ok(lab, 'lab.start', { count: 2, sampleKeys: 5 })
   FailingHost.next = ['start', 'start']
   const { message } = await refusal(lab, 'snapshot.restore', { text, confirm: true })
-  expect(message).toBe('start failed on purpose; the ring of before did not come back: start failed on purpose')
+  expect(message).toBe('start failed on purpose; the previous ring did not come back: start failed on purpose')
   expect(lab.model.state().aside).toEqual({ nodes: 2, keys: 5 })
   expect((await ok(lab, 'lab.reopen', {})).nodes.sort()).toEqual(nodes.sort())
   await keysSettled(lab, 5)

@@ -65,7 +65,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     for (const name of readdirSync(place)) writeFileSync(join(place, name), 'nonsense')
     const lab = rings.lab(folder, replicas)
     expect(await rings.open(lab)).toContain(
-      `set aside as ${place}.damaged-1; nothing of it can be read; how many keys are there alone cannot be said.`
+      `set aside as ${place}.damaged-1; nothing of it can be read; the number of keys stored only there is unknown.`
     )
     if (replicas === 3) return expectAll(lab)
     await vi.waitFor(async () => expect((await missingIn(lab)).length).toBeLessThan(300))
@@ -99,7 +99,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     const lab = rings.lab(folder, replicas)
     const message = await rings.open(lab)
     expect(message).toContain(`is left out: data folder is in use: ${join(folder, 'nodes', node)}; `)
-    const missing = Number(/ (\d+) keys are there alone, and out of reach\./.exec(message)?.[1])
+    const missing = Number(/ (\d+) keys are stored only there, and out of reach\./.exec(message)?.[1])
     // Those of the others are read once their ranges are served again.
     if (replicas === 1) await vi.waitFor(async () => expect(await missingIn(lab)).toHaveLength(missing))
     else {
@@ -220,7 +220,7 @@ test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
     const bringUp = await withOneDown(lab)
     FailingHost.next = [step]
     expect((await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })).message).toMatch(
-      /failed on purpose.*; the ring of before is back: 3 nodes, \d+ keys$/
+      /failed on purpose.*; the previous ring is back: 3 nodes, \d+ keys$/
     )
     expect([...lab.model.nodes.keys()].sort()).toEqual(idsIn(folder))
     await bringUp()
@@ -235,7 +235,7 @@ test('a restore that finds the remains of an older one is refused, and everythin
   await rings.open(lab)
   const bringUp = await withOneDown(lab)
   expect((await refusal(lab, 'snapshot.restore', { text: otherRing, confirm: true })).message).toContain(
-    `folder is in the way: ${join(folder, 'nodes.before')}; the ring of before is back: 3 nodes`
+    `folder is in the way: ${join(folder, 'nodes.before')}; the previous ring is back: 3 nodes`
   )
   await bringUp()
   await expectSaved(rings, folder, 1)

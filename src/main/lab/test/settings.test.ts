@@ -113,7 +113,7 @@ describe('a settings file', () => {
   it('that cannot be written changes nothing', () => {
     writeFileSync(join(folder, 'flat'), '')
     const keeper = openSettings(join(folder, 'flat'))
-    expect(() => keeper.keep({ ...DEFAULT_SAVED_SETTINGS, nodes: 1 })).toThrow(/^settings not kept: /)
+    expect(() => keeper.keep({ ...DEFAULT_SAVED_SETTINGS, nodes: 1 })).toThrow(/^settings not saved: /)
     expect(keeper.view().kept).toEqual(DEFAULT_SAVED_SETTINGS)
   })
 })
@@ -184,7 +184,7 @@ describe('the settings of a lab', () => {
     // With the old timeout, a call in flight would take ten seconds, and its retry ten more.
     await expect.poll(() => given().length).toBeGreaterThan(0)
     const message = lab.model.record.page(Infinity, 2000).events.filter((event) => event.type === 'user')
-    expect(message.map((event) => event.type === 'user' && event.text)).toContain('answers awaited for 50 ms')
+    expect(message.map((event) => event.type === 'user' && event.text)).toContain('RPC timeout of 50 ms')
     await lab.close()
   })
 
