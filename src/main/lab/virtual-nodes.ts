@@ -14,8 +14,7 @@ export interface NewMachines {
 }
 
 /** Virtual nodes per machine, at least one. */
-export const virtualNodeCount = ({ places: virtualNodes, weight }: NewMachines): number =>
-  Math.max(1, Math.round(virtualNodes * weight))
+export const virtualNodeCount = ({ places, weight }: NewMachines): number => Math.max(1, Math.round(places * weight))
 
 /** The total number of nodes. */
 export const nodesOf = (machines: NewMachines): number => machines.count * virtualNodeCount(machines)

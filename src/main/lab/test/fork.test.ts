@@ -64,7 +64,7 @@ test('a fork of a quiet ring begins as quiet as that was', async () => {
   expect(callsIn(0, 1000)).toBeLessThan(2.5 * callsIn(7000, 8000))
 })
 
-test('with one copy in place of three a crash loses what the node owned, whoever had a spare one', async () => {
+test('with one copy in place of three a crash loses what the node owned, whichever node had a spare one', async () => {
   await ringOf(4, 40, 3)
   const { atMs, nodes } = lab.model.state()
   const victim = nodes.reduce((most, node) => (node.keys > most.keys ? node : most))
@@ -204,7 +204,7 @@ test('acts are derived from node events, once each', () => {
   ])
 })
 
-test('a fork of a ring with copies begins with them: a crash loses nothing, and the copies are made anew', async () => {
+test('a fork of a ring with copies begins with them: a crash loses nothing, and the copies are recreated', async () => {
   await ringOf(6, 60, 3)
   const whole = (state: LabState): boolean =>
     state.nodes.filter(({ state: one }) => one === 'running').reduce((sum, { copies = 0 }) => sum + copies, 0) === 120

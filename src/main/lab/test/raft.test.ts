@@ -75,7 +75,7 @@ test('a foreign node cannot be in a Raft group', async () => {
   onTestFinished(() => peer.crash())
   await peer.join((await ok(lab, 'lab.state', {})).nodes.find(({ id }) => id === at(5))?.address ?? '')
   await expect.poll(async () => (await ok(lab, 'lab.state', {})).health.strangers?.length).toBe(1)
-  expect(await why(at(5), { do: 'form', nodes: [at(6), peer.self.id] })).toContain('node of another program')
+  expect(await why(at(5), { do: 'form', nodes: [at(6), peer.self.id] })).toContain('foreign node runs no services')
 })
 
 test('a command that fails is answered with a message', async () => {
