@@ -31,7 +31,7 @@ const leader = async () => leaderOf((await ok(lab, 'lab.state', {})).nodes)
 
 test('a Raft group of real nodes keeps its settings when its leader crashes, and holds no election while the lab is paused', async () => {
   expect(await order(at(0), { do: 'form', nodes: ids.slice(1, 5) })).toMatchObject({
-    note: '3 of 5 decide: it works on when 2 are gone.'
+    note: 'A majority is 3 of 5, so the group survives 2 failures.'
   })
   expect(await leader()).toBe(at(0))
   await order(at(2), { do: 'set', name: 'config/colour', value: 'red' })
