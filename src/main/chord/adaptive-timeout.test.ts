@@ -9,14 +9,14 @@ function after(...answers: number[]): number {
 
 const times = (n: number, tookMs: number): number[] => Array.from({ length: n }, () => tookMs)
 
-describe('how long an answer may take', () => {
-  test('the least on a quiet network, whatever one slow answer says', () => {
+describe('the adaptive timeout', () => {
+  test('is the minimum on an idle network, despite one slow reply', () => {
     expect(after(...times(100, 1))).toBe(300)
     expect(after(...times(100, 1), 250)).toBe(300)
   })
 
-  test('more than the answers of a busy ring take, before they take longer than the least', () => {
-    // Answers that grow slower step by step, as they do while a queue grows: each comes within the deadline before it.
+  test('stays ahead of the replies of a ring that gets busier', () => {
+    // Replies that slow down gradually, as when a queue grows: each arrives within the previous timeout.
     const patience = new AdaptiveTimeout(300)
     for (let tookMs = 1; tookMs < 900; tookMs *= 1.05) {
       expect(patience.timeoutMs).toBeGreaterThan(tookMs)
@@ -25,21 +25,21 @@ describe('how long an answer may take', () => {
     expect(patience.timeoutMs).toBeGreaterThan(900)
   })
 
-  test('what the first answers take in a ring that was busy before this node came', () => {
+  test('follows the first replies in a ring that was already busy', () => {
     expect(after(250)).toBeGreaterThan(700)
   })
 
-  test('longer before any answer, for nobody knows yet', () => {
+  test('is longer before the first reply', () => {
     expect(after()).toBe(900)
   })
 
-  test('soon the least again when answers are quick, and never more than ten times that', () => {
+  test('soon returns to the minimum when replies are fast, and never exceeds ten times that', () => {
     expect(after(...times(50, 800))).toBeGreaterThan(800)
     expect(after(...times(50, 800), ...times(30, 1))).toBe(300)
     expect(after(...times(50, 60_000))).toBe(3000)
   })
 
-  test('the least may change meanwhile', () => {
+  test('follows a change of the minimum', () => {
     const patience = new AdaptiveTimeout(300)
     patience.answered(1)
     patience.leastMs = 100

@@ -1,27 +1,26 @@
 /**
- * How long an answer may take before its absence means something. On a busy machine or a slow network all answers take
- * long, and a fixed deadline would then find live peers dead, whose replacement is more work still. So it is reckoned as
- * TCP does (Jacobson 1988; for a DHT: Rhea et al., "Handling Churn in a DHT", 2004): the mean time of the answers that came
- * and four times their mean deviation.
+ * The adaptive RPC timeout. On a busy machine or a slow network a fixed timeout would declare live peers dead, and
+ * replacing them would add more load. So it is computed as in TCP (Jacobson 1988; for a DHT: Rhea et al., "Handling
+ * Churn in a DHT", 2004): the smoothed round-trip time plus four times its mean deviation.
  */
 
-/** Weight of one answer in the mean, and in the mean deviation. */
+/** Weight of one sample in the mean, and in the mean deviation. */
 const GAIN = 1 / 8
 const DEVIATION_GAIN = 1 / 4
 const DEVIATIONS = 4
-/** Bound, in multiples of the least: a peer that takes longer is of no use. */
+/** Upper bound, as a multiple of the minimum: a slower peer is of no use. */
 const MOST = 10
 
-/** Before the first answer nobody knows how long one takes, nor how long connecting does (RFC 6298, 2.1): so many times the least. */
+/** Timeout before the first sample, as a multiple of the minimum; it must also cover connecting (RFC 6298, 2.1). */
 const FIRST = 3
 
-/** Who waits before it answers does so for this share of its caller's time, and leaves the rest for the way back. */
+/** A handler waits for at most this fraction of its caller's timeout, leaving the rest for the reply to travel. */
 export const WAIT_SHARE = 0.8
 
 export class AdaptiveTimeout {
-  /** Deadline on a quiet network, ms. */
+  /** The minimum timeout, used on an idle network. */
   leastMs: number
-  /** Null before the first answer. */
+  /** Null before the first sample. */
   #meanMs: number | null = null
   #deviationMs = 0
 
@@ -29,20 +28,19 @@ export class AdaptiveTimeout {
     this.leastMs = leastMs
   }
 
-  /** Deadline of one call, ms. */
   get timeoutMs(): number {
     if (this.#meanMs === null) return FIRST * this.leastMs
     return Math.min(Math.max(this.leastMs, this.answerMs), MOST * this.leastMs)
   }
 
-  /** What hardly any answer has exceeded so far, ms; 0 before the first one. */
+  /** Estimated upper bound on the round-trip time; 0 before the first sample. */
   get answerMs(): number {
     return (this.#meanMs ?? 0) + DEVIATIONS * this.#deviationMs
   }
 
-  /** An answer came after so many ms. One that did not come says nothing of how long it would have taken. */
+  /** Adds a round-trip sample. A call that got no reply yields none. */
   answered(tookMs: number): void {
-    // The first one counts in full (RFC 6298, 2.2): a node that comes into a busy ring must not take everybody for dead.
+    // The first sample counts in full (RFC 6298, 2.2), or a node joining a busy ring would declare all peers dead.
     if (this.#meanMs === null) {
       this.#meanMs = tookMs
       this.#deviationMs = tookMs / 2

@@ -1,19 +1,19 @@
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 
-/** Addresses kept; the least used go first. A dropped one is learned again from the next answer that names it. */
+/** Capacity, with LRU eviction. An evicted address is relearned from the next reply that mentions it. */
 export const ADDRESS_BOOK_SIZE = 4096
 
 /**
- * Where peers are. Others speak of it, and may mean an earlier life of the peer, and so may we: a second address is kept for
- * when the first one fails.
+ * Maps peer ids to addresses. Either a reported or a stored address may belong to an earlier incarnation, so an
+ * alternate address is kept in case the primary fails.
  */
 export class AddressBook {
   readonly #self: NodeRef
-  /** Who may be a peer. */
+  /** Whether a node is acceptable as a peer. */
   readonly isGenuine: (ref: NodeRef) => boolean
   readonly #addresses = new Map<Id, string>()
-  /** Where else a peer is said to be. */
+  /** Alternate addresses. */
   readonly #others = new Map<Id, string>()
   #isKept: (id: Id) => boolean = () => false
 
@@ -23,7 +23,7 @@ export class AddressBook {
     this.#addresses.set(self.id, self.address)
   }
 
-  /** These addresses are never forgotten. */
+  /** Protects the matching addresses from eviction. */
   keep(isKept: (id: Id) => boolean): void {
     this.#isKept = isKept
   }
@@ -36,12 +36,12 @@ export class AddressBook {
     return { id, address: this.#addresses.get(id) ?? '' }
   }
 
-  /** Everybody but the node itself. */
+  /** Every known node except this one. */
   others(): NodeRef[] {
     return [...this.#addresses].filter(([id]) => id !== this.#self.id).map(([id, address]) => ({ id, address }))
   }
 
-  /** Somebody says where the peer is. */
+  /** Records a second-hand address. It becomes the alternate if the peer has a primary and is not down. */
   learn(ref: NodeRef, isDown: (id: Id) => boolean): void {
     const known = this.#addresses.get(ref.id)
     if (known === ref.address || ref.address === '' || !this.isGenuine(ref)) return
@@ -49,7 +49,7 @@ export class AddressBook {
     else if (ref.id !== this.#self.id) this.#others.set(ref.id, ref.address)
   }
 
-  /** Somebody who talks to the peer says where it is: what was known before is the second address. */
+  /** Records an address from a node in contact with the peer. The previous address becomes the alternate. */
   learnFromRing(ref: NodeRef): void {
     const known = this.#addresses.get(ref.id)
     if (known === ref.address || ref.address === '' || ref.id === this.#self.id || !this.isGenuine(ref)) return
@@ -57,18 +57,18 @@ export class AddressBook {
     if (known !== undefined) this.#others.set(ref.id, known)
   }
 
-  /** The peer itself spoke from there. */
+  /** Records an address that the peer itself confirmed. */
   met(ref: NodeRef): void {
     this.#note(ref)
     this.#others.delete(ref.id)
   }
 
-  /** Moves the address to the end of those that are forgotten first. */
+  /** Marks the address as recently used. */
   used({ id, address }: NodeRef): void {
     if (this.#addresses.size >= ADDRESS_BOOK_SIZE && this.#addresses.delete(id)) this.#addresses.set(id, address)
   }
 
-  /** Takes the second address of the peer for its first; false where there is none. */
+  /** Promotes the peer's alternate address to primary; false if it has none. */
   turnToOther(id: Id): boolean {
     const other = this.#others.get(id)
     if (other === undefined) return false

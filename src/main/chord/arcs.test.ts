@@ -7,7 +7,7 @@ const IDS = '0123456789abcdef'.split('')
 const arc = fc.record({ start: fc.constantFrom(...IDS), end: fc.constantFrom(...IDS) })
 
 describe('arcs', () => {
-  test('what is left of an arc is what lies in it and not in the hole', () => {
+  test('the difference holds the ids that are in the arc and not in the hole', () => {
     fc.assert(
       fc.property(arc, arc, (whole, hole) => {
         const left = without(whole, hole)
@@ -41,7 +41,7 @@ describe('arcs', () => {
   })
 })
 
-test('arcs that lie without a gap before an id are followed back to where they begin, once around at most', () => {
+test('adjacent arcs before an id are followed back to their start, at most once around', () => {
   const parts = (...pairs: string[]) => pairs.map(([start, end]) => ({ start: start as string, end: end as string }))
   expect(coveredFrom(parts('35', '13'), '5')).toBe('1')
   expect(coveredFrom(parts('35', '12'), '5')).toBe('3')

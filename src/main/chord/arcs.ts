@@ -1,4 +1,4 @@
-/** Arcs of the circle, as ranges and views have them: what two have in common, and what one leaves of another. */
+/** Set operations on arcs of the identifier circle: overlap, intersection, difference and coverage. */
 import { type Id, inArc } from '../../shared/ids'
 
 /** The arc (start, end]; start = end is the whole circle. */
@@ -12,7 +12,7 @@ export function overlaps(a: Arc, b: Arc): boolean {
   return inArc(a.start, b.end, a.end) || inArc(b.start, a.end, b.end)
 }
 
-/** A place as seen from the start of an arc: texts compare in clockwise order. */
+/** An id relative to the start of an arc: the `at` strings sort in clockwise order. */
 interface Mark {
   readonly at: string
   readonly id: Id
@@ -23,15 +23,15 @@ function markOf(origin: Id, id: Id, side: 'start' | 'end'): Mark {
   return { at: (id > origin ? '0' : '1') + id, id }
 }
 
-/** What of (start, end] lies outside of `hole`: nothing, or up to three arcs, in clockwise order. */
+/** The difference `arc` − `hole`: up to three arcs, in clockwise order. */
 export function without(arc: Arc, hole: Arc): Arc[] {
-  // Of the many views that a node knows few lie in the arc.
+  // Fast path: few of the views that a node knows overlap a given arc.
   if (!overlaps(arc, hole)) return [arc]
   const origin = arc.start
   const [a, b] = [markOf(origin, hole.start, 'start'), markOf(origin, hole.end, 'end')]
   const end = markOf(origin, arc.end, 'end')
   const begin = markOf(origin, origin, 'start')
-  // A hole that goes around over the start of the arc is two holes.
+  // A hole that wraps past the start of the arc splits in two.
   const around: [Mark, Mark][] = [
     [begin, b],
     [a, markOf(origin, origin, 'end')]
@@ -48,19 +48,19 @@ export function without(arc: Arc, hole: Arc): Arc[] {
   return left
 }
 
-/** Whether `arc` lies in the arcs that `parts` make together. */
+/** Whether the union of `parts` contains `arc`. */
 export function covered(arc: Arc, parts: readonly Arc[]): boolean {
   let left: Arc[] = [arc]
   for (const part of parts) left = left.flatMap((one) => without(one, part))
   return left.length === 0
 }
 
-/** Start of the arc that ends at `id` and that `parts`, which do not overlap, cover without a gap; null when there is none. */
+/** Start of the longest arc that ends at `id` and is covered by the disjoint `parts`; null if there is none. */
 export function coveredFrom(parts: readonly Arc[], id: Id): Id | null {
   const last = parts.find((part) => inArc(part.start, id, part.end))
   if (last === undefined) return null
   let from = last.start
-  // No more steps than there are parts: they may go all around the circle without one that begins at `id`.
+  // Bound the loop: the parts may cover the whole circle without any of them starting at `id`.
   for (const _ of parts) {
     const before: Arc | undefined = from === id ? last : parts.find((part) => part.end === from)
     if (before === undefined) return from
@@ -70,13 +70,13 @@ export function coveredFrom(parts: readonly Arc[], id: Id): Id | null {
   return from
 }
 
-/** What two arcs have in common. */
+/** The intersection of two arcs. */
 export function common(a: Arc, b: Arc): Arc[] {
   if (b.start === b.end) return [{ start: a.start, end: a.end }]
   return without(a, { start: b.end, end: b.start })
 }
 
-/** The id right before this one, which is the start of its arc. */
+/** The preceding id, so that (idBefore(id), id] contains only `id`. */
 export function idBefore(id: Id): Id {
   const digits = [...id]
   for (let at = digits.length - 1; at >= 0; at--) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { DisciplinedClock } from './disciplined-clock'
 
-/** A clock that ticks in milliseconds, as those of machines do, and can be turned. */
+/** A clock with millisecond resolution, like a real one, that the test can set. */
 function steered() {
   const time = { ms: 1_000_000, turnedMs: 0 }
   const nothing = () => () => {}
@@ -14,7 +14,7 @@ function steered() {
   return { time, clock }
 }
 
-test('slow corrections never turn the clock back, whenever they begin and end', () => {
+test('slewing never turns the clock back, whenever it begins and ends', () => {
   const { time, clock } = steered()
   let before = clock.wall()
   for (const toMs of [-20, 5, 0, 40, 39.5, -60, 0, 0]) {
@@ -28,7 +28,7 @@ test('slow corrections never turn the clock back, whenever they begin and end', 
   }
 })
 
-test('a clock that is put right at once, or that somebody turns, may go back', () => {
+test('a clock may go back when it is stepped, or when the underlying clock is set back', () => {
   const { time, clock } = steered()
   clock.steer(20)
   time.ms += 1000

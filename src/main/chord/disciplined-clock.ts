@@ -1,18 +1,18 @@
-/** The clock of a node as a service may correct it: small errors by and by, so that time never runs backwards, large ones at once. */
+/** A wall clock that a service can correct. Small errors are slewed, so time never runs backwards; large ones step. */
 import type { Cancel, Clock } from './ports'
 
-/** Errors from here on are put right at once, ms. */
+/** Errors of at least this size are corrected in one step. */
 export const STEP_MS = 128
-/** How much of each second a slow correction gains or loses. */
+/** The slew rate, in seconds per second. */
 const SLEW = 0.05
 
 export class DisciplinedClock implements Clock {
   readonly #clock: Clock
-  /** The correction at `#fromMs`, and where it is going. */
+  /** The offset at `#fromMs`, and the target offset. */
   #start = 0
   #end = 0
   #fromMs = 0
-  /** What was read last during slow corrections, of which time of the clock below. */
+  /** The last reading (`ms`), and the underlying clock's time at that reading (`ofMs`). */
   #shown = { ofMs: Number.NEGATIVE_INFINITY, ms: 0 }
 
   constructor(clock: Clock) {
@@ -23,35 +23,34 @@ export class DisciplinedClock implements Clock {
     return this.#clock.now()
   }
 
-  /** As everybody in the node reads it. */
+  /** The corrected time, which the whole node uses. */
   wall(): number {
     const ofMs = this.#clock.wall()
-    // Nobody corrects most clocks.
+    // Fast path: most clocks are never corrected.
     if (this.#end === 0 && this.#start === 0) return ofMs
     const ms = Math.floor(ofMs + this.steeredMs)
-    // The correction goes on within a millisecond of the clock below. Only who turns that one back turns this one back.
+    // Slewing continues within one ms of the underlying clock, so clamp: go backwards only if that clock did.
     this.#shown = { ofMs, ms: ofMs < this.#shown.ofMs ? ms : Math.max(ms, this.#shown.ms) }
     return this.#shown.ms
   }
 
-  /** As it would be without corrections. */
   uncorrectedWall(): number {
     return this.#clock.wall()
   }
 
-  /** The correction of this moment, ms. */
+  /** The current offset. */
   get steeredMs(): number {
     const leftMs = this.#end - this.#start
     const doneMs = (this.#clock.now() - this.#fromMs) * SLEW
     return doneMs >= Math.abs(leftMs) ? this.#end : this.#start + Math.sign(leftMs) * doneMs
   }
 
-  /** The correction that it has in the end, ms. */
+  /** The offset once slewing has finished. */
   get goalMs(): number {
     return this.#end
   }
 
-  /** Corrects the clock by so much, all in all. Returns whether it was put right at once. */
+  /** Sets the target offset. Returns whether the clock was stepped rather than slewed. */
   steer(toMs: number): boolean {
     const fromMs = this.steeredMs
     const isStep = Math.abs(toMs - fromMs) >= STEP_MS

@@ -1,4 +1,4 @@
-/** What a node is made from. */
+/** The constructor arguments of a ChordNode. */
 import type { NodeEvent } from '../../shared/events'
 import type { Id, IdSpace } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
@@ -8,47 +8,47 @@ import type { Numbers, Tracing } from './tracing'
 import type { DurableState, Clock, Random, Store, Transport } from './ports'
 import type { RpcHandlers } from './messages'
 
-/** What one node is: its place, its ring, and its pace. */
+/** A node's identity and protocol parameters. */
 export interface NodeOptions {
   readonly self: NodeRef
   readonly space: IdSpace
   /** r, the length of the successor list; 8 in the lab. */
   readonly successors: number
-  /** n, the copies of each record; one where it is left out. */
+  /** n, the replication factor. Default: 1. */
   readonly replicas?: number
-  /** The digits that its lives share with those of the other places of its machine; left out, it is the only one. */
+  /** Prefix of the incarnation id, shared by the virtual nodes of one machine. Omit it for a standalone node. */
   readonly machine?: string | undefined
-  /** Peers are those alone whose id is the hash of their address; ids may be chosen when it is left out. */
+  /** Accept only peers whose id is the hash of their address. By default any id is accepted. */
   readonly hashedIds?: boolean | undefined
-  /** How long a ring with copies keeps a tombstone at least, ms; ten minutes where it is left out. */
+  /** Minimum lifetime of a tombstone in a replicated ring. Default: ten minutes. */
   readonly tombstoneMs?: number
-  /** A node that coordinates more views than this merges them; `MAX_VIEWS` where it is left out. */
+  /** A node that coordinates more views than this merges them. Default: `MAX_VIEWS`. */
   readonly maxViews?: number
-  /** Slow maintenance period, ms of protocol time. */
+  /** Maintenance period of a stable ring, in protocol time. */
   readonly stabilizeIntervalMs: number
-  /** Deadline of one call between peers, ms. */
+  /** Minimum timeout of one call between peers. */
   readonly rpcTimeoutMs: number
 }
 
-/** What a node is given of the world. */
+/** A node's external dependencies. */
 export interface NodeEnvironment {
   readonly transport: Transport
   readonly clock: Clock
   readonly random: Random
   readonly store: Store
-  /** The first bytes of SHA-256 of the text as an id of the node's space. */
+  /** Maps text to an id: the leading bits of its SHA-256. */
   hash(text: string): Id
   emit(event: NodeEvent): void
-  /** Where services keep what must outlive the process; left out, nothing does. */
+  /** Persistent storage for services. Default: memory only. */
   readonly durableState?: DurableState | undefined
-  /** What the node's services show is not what it was. */
+  /** Called when the status of a service changes. */
   servicesChanged?(): void
-  /** What the root does beside the core with what is asked; nothing when it is left out. */
+  /** Middleware: lets the host wrap the node's RPC handlers. */
   gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
-  /** Called before a peer is asked what it holds of an arc: what this node has of it beside the store goes ahead. */
+  /** Called before querying a peer's records of an arc, so that data held outside the store is sent first. */
   giveAhead?(to: NodeRef, arc: Arc, onAnswer: () => void): Promise<void>
-  /** Told of each call to a peer when it has ended, with what travelled with it. */
+  /** Called after each call to a peer, with its trace data. */
   readonly onCall?: PeersDeps['onCall']
-  /** Numbers of traces and calls; nodes that share them can be told apart in one record. */
+  /** Generates trace and call ids. Nodes that share a generator have distinct ids in one recording. */
   readonly numbers?: Numbers
 }

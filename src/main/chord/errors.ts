@@ -1,28 +1,28 @@
 import type { Hop } from '../../shared/model'
 import { messageOf } from '../../shared/util/errors'
 
-/** The one error of the protocol core. Each code says what the caller should do. */
+/** Error codes of the protocol core. Each code tells the caller what to do. */
 export type ChordErrorCode =
-  /** Nobody listens there, or the connection broke: treat the peer as suspect, try another. */
+  /** The peer is not listening, or the connection broke: suspect the peer and try another. */
   | 'unavailable'
-  /** No answer in time: the effect may or may not have happened; retry with the same operation id. */
+  /** No reply in time. The call may have taken effect; retry with the same operation id. */
   | 'timeout'
   /** The caller gave up or the node is stopping: do not retry. */
   | 'cancelled'
-  /** The node can keep nothing now, as when its disk is full, and nobody else may in its place: tell the user, who may try again. */
+  /** The node cannot store anything now (a full disk, say), and no other node may instead: the user can retry later. */
   | 'full'
-  /** The request itself is wrong, and will be wrong next time: tell the user. */
+  /** The request is malformed, so a retry will fail too: report it to the user. */
   | 'invalid'
-  /** The node cannot do this in its present state: look again, then retry. */
+  /** The node cannot do this in its current state: refresh the routing information, then retry. */
   | 'refused'
-  /** The node has no place on a ring (it starts, or it has left): for the ring it is as good as dead. */
+  /** The node has not joined a ring yet, or has left: the ring treats it as dead. */
   | 'off-ring'
-  /** A bug on the other side: report it. */
+  /** A bug in the peer: report it. */
   | 'internal'
 
 export class ChordError extends Error {
   readonly code: ChordErrorCode
-  /** How far a request came that failed by this. */
+  /** The hops that the request took before it failed. */
   path: readonly Hop[] = []
 
   constructor(code: ChordErrorCode, message: string, options?: ErrorOptions) {
@@ -31,20 +31,20 @@ export class ChordError extends Error {
     this.code = code
   }
 
-  /** Makes a ChordError of whatever was thrown; what is one already passes through. */
+  /** Wraps any thrown value as `internal`; a ChordError is returned unchanged. */
   static from(cause: unknown): ChordError {
     if (cause instanceof ChordError) return cause
     return new ChordError('internal', messageOf(cause), { cause })
   }
 }
 
-/** How a step ended at which a call failed so. */
+/** The `end` of a hop whose call failed with this error. */
 export function endOf({ code }: ChordError): Pick<Hop, 'end'> {
   if (code === 'timeout') return { end: 'late' }
   return code === 'unavailable' || code === 'off-ring' ? { end: 'gone' } : {}
 }
 
-/** The request never left, for nobody took the connection: what it asked for was not done. */
+/** The connection could not be opened, so the request was never sent and had no effect. */
 export class Unsent extends ChordError {
   constructor(message: string) {
     super('unavailable', message)

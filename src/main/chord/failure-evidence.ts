@@ -1,25 +1,25 @@
-/** What is a sign of a peer's death, and what proves it. */
+/** Which observations suggest that a peer is dead, and which prove it. */
 import type { NodeRef } from '../../shared/model'
 import type { ChordError } from './errors'
 import type { Transport } from './ports'
 
-/** So often in a row a connection has to be refused to prove a death: a reset on the way looks the same. */
+/** Consecutive refused connections that prove a death. A single one could be a reset in the network. */
 const REFUSALS = 4
 
-/** Nobody listens there, nobody answers, or it said so itself. */
+/** Why a peer counts as down: its port is closed, it is silent, or it said that it is off the ring (`told`). */
 export type Evidence = 'refused' | 'timeout' | 'told'
 
-/** Whether that proves the death of a process: nobody listens there, or it said so itself. Silence does not. */
+/** Whether the evidence proves that the process has ended. A timeout does not. */
 export function isProof(evidence: Evidence | null | undefined): boolean {
   return evidence === 'refused' || evidence === 'told'
 }
 
-/** Whether an error may mean that the peer is gone; the others are its answer. */
+/** Whether an error may mean that the peer has failed. Any other error is a reply from a live peer. */
 export function isSignOfDeath({ code }: ChordError): boolean {
   return code === 'unavailable' || code === 'timeout' || code === 'off-ring'
 }
 
-/** Whether somebody listens there; null where nothing is heard. */
+/** Checks whether the peer's port accepts connections; null on a timeout. */
 export async function probeLiveness(
   transport: Transport,
   ref: NodeRef,

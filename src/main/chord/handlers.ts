@@ -1,4 +1,4 @@
-/** What a node answers to peers and clients: one function for each method. */
+/** A node's RPC handlers: one function for each method that peers and clients call. */
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import { formatVersion } from './records/records'
@@ -17,7 +17,7 @@ type RingMethod = 'ping' | 'neighbours' | 'notify' | 'changed' | 'nudge' | 'rout
 type DataMethod = 'write' | 'read' | 'bringHome'
 type ClientMethod = 'put' | 'get' | 'delete' | 'lookup'
 
-/** What clients ask for, done by this node on their behalf. */
+/** The operations that a node performs on behalf of clients. */
 export interface ClientOperations {
   put(
     key: string,
@@ -30,7 +30,7 @@ export interface ClientOperations {
   delete(key: string, timeoutMs: number, consistency: Consistency): Promise<RequestOutcome>
 }
 
-/** All answers of a node; `requests` does what clients ask for. */
+/** Builds all handlers of a node; `requests` serves the client methods. */
 export function answersOf(parts: NodeParts, requests: ClientOperations): RpcHandlers {
   return {
     ...ringAnswers(parts),
@@ -41,12 +41,12 @@ export function answersOf(parts: NodeParts, requests: ClientOperations): RpcHand
   }
 }
 
-/** What this node says of its place on the ring and of its range. */
+/** This node's pointers and served range, as reported to peers. */
 export function positionOf({ ring, storage }: NodeParts): Neighbours {
   return ring.neighbours(storage.servedFrom)
 }
 
-/** An answer that only a node with a place on the ring can give: others take the error for "not there". */
+/** Wraps a handler so that it throws `off-ring` unless this node is on the ring. Peers treat that as a failure. */
 function member<A, B>(
   { ring, self }: NodeParts,
   answer: (request: A, timeoutMs: number) => B
@@ -113,7 +113,6 @@ function dataAnswers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
   }
 }
 
-/** What is said about views. */
 function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
   const { ranges } = parts
   const { replica } = ranges
@@ -123,7 +122,7 @@ function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
     prepare: (request) => replica.prepare(request),
     accept: (request) => replica.accept(request),
     install: (request) => replica.onInstall(request),
-    // Whoever has said goodbye takes nothing any more: it would go with it.
+    // A node that has announced its leave must not accept records: they would be lost with it.
     push: member(parts, (request: RequestOf<'push'>) => replica.push(request)),
     branches: (request) => replica.branches(request),
     fetch: (request) => replica.fetch(request),
@@ -136,7 +135,6 @@ function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
   }
 }
 
-/** What is said to the protocols beside the ring. */
 function serviceAnswers({ services }: NodeParts): Pick<RpcHandlers, ServiceMethod> {
   const answers = SERVICE_METHODS.map((method) => [
     method,
@@ -172,7 +170,7 @@ function clientAnswers(parts: NodeParts, requests: ClientOperations): Pick<RpcHa
   }
 }
 
-/** The nodes that handled the request in order, this one first, the owner not counted. */
+/** The nodes that handled the request, in order: starting with this one and excluding the owner. */
 function pathThrough({ self, peers }: NodeParts, outcome: RequestOutcome): NodeRef[] {
   const asked = outcome.path.filter((hop) => hop.ok && hop.to !== outcome.owner.id)
   return [self, ...asked.map((hop) => peers.ref(hop.to))]

@@ -1,22 +1,21 @@
 import type { Id } from '../../shared/ids'
 
-/** A node in one of its lives: a process that starts again under the same id is another party. */
+/** One run of a node's process. A node that restarts with the same id is a new incarnation. */
 export interface Incarnation {
   readonly id: Id
-  /** At least 96 random bits in lower-case hex. */
+  /** The incarnation id: at least 96 random bits in lower-case hex. */
   readonly life: string
 }
 
-/** 96 random bits name a life; the first half of them names its machine. */
+/** An incarnation id has 96 random bits; the first half identifies the machine. */
 export const LIFE_DIGITS = 24
 export const MACHINE_DIGITS = 12
 
-/** The machine of a life; null for one that is not known. */
+/** The machine part of an incarnation id; null if the id is unknown (empty). */
 export function machineOf(life: string): string | null {
   return life === '' ? null : life.slice(0, MACHINE_DIGITS)
 }
 
-/** Whether both are the same process. */
 export function sameIncarnation(a: Incarnation, b: Incarnation): boolean {
   return a.id === b.id && a.life === b.life
 }

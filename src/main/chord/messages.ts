@@ -1,6 +1,6 @@
 /**
- * What peers say to each other: one entry per RPC, plain data both ways. The wire form of the same messages stands in
- * proto/ring.proto, proto/storage.proto and proto/replicas.proto.
+ * The request and response types of every RPC between nodes. Their wire format is in proto/ring.proto,
+ * proto/storage.proto and proto/replicas.proto.
  */
 import type { Id } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
@@ -10,102 +10,99 @@ import type { AcceptedProposal, Ballot, AcceptorVerdict } from './replication/ac
 import type { ServiceMethods } from './services/methods'
 import type { View, ViewName } from './replication/view'
 
-/**
- * A stored value. `version` orders the writes of one key: wall milliseconds, a counter for writes within one
- * millisecond, and the writer's id to break ties (a hybrid logical clock). A tombstone is a record.
- */
+/** A key's stored value, or its tombstone if `deleted` is set. */
 export interface StoredRecord {
   keyId: Id
   key: string
   value: Uint8Array
   version: Version
-  /** Milliseconds since 1970, or 0 for never: absolute, so that it survives every transfer. */
+  /** Unix time in ms, or 0 for no expiry. Absolute, so that it survives transfers. */
   expiresAtMs: number
   deleted: boolean
-  /** The write that made it, so that its retry is known wherever the record goes; empty for none. */
+  /** Operation id of the write, so that any node holding the record recognises a retry. May be empty. */
   operation: string
-  /** Whether a reader saw the key when this was written: a retry of that write is answered alike. */
+  /** Whether the key existed before this write, so that a retry gets the same reply. */
   existed: boolean
-  /** That of the view in which it was written, or of the record that it replaced if that is later. */
+  /** `partedMs` of the view that wrote it (replication/view.ts), or of the record that it replaced if later. */
   partedMs: number
 }
 
-/** Orders the writes of one key: by wall time, then counter, then writer. */
+/** A hybrid logical clock that orders a key's writes: by wall time, then a counter, then the writer's id. */
 export interface Version {
   wallMs: number
   counter: number
   writer: Id
 }
 
-/** What a node says of its place: the answer to the one question that maintenance asks. */
+/** A node's pointers and range: the reply to the query that stabilize makes. */
 export interface Neighbours {
   node: NodeRef
   predecessor: NodeRef
   /** Exactly r entries outside the bootstrap phase; an entry with an empty address is padding. */
   successors: NodeRef[]
-  /** The process that speaks: a node that starts again under the same id has another life. */
+  /** The sender's incarnation id, which changes when it restarts. */
   life: string
   /** Start of the range that the node serves, or null while it serves none. */
   servedFrom: Id | null
-  /** Grows with each time the node says this in one life: which of two such answers is the newer one. */
+  /** Increases with every such message of one incarnation, so that the receiver can tell which is newer. */
   serial: number
-  /** n, the copies that the node keeps of each record; 0 for a plain node, which knows no views. */
+  /** n, the node's replication factor; 0 for a foreign node, which has no views. */
   copies: number
-  /** How often that number was changed on this ring: the later one holds. */
+  /** How many times the replication factor was changed on this ring. The later change wins. */
   copiesChanges: number
 }
 
-/** The answer of one node to "who owns this id?". */
+/** One node's reply to "who owns this id?". */
 export type RouteReply =
-  /** `owner` owns the id by what I know; `predecessor` is the start of its arc; the list goes on behind the owner. */
+  /** `owner` owns the id as far as this node knows; `predecessor` is the start of its arc. */
   | { kind: 'owner'; owner: NodeRef; predecessor: Id; via: 'owner' | 'successor' }
-  /** Ask one of these, best first; `exponents[i]` is the finger that named it, −1 for the successor list. */
+  /** Nodes to query next, best first. `exponents[i]` is the finger that points to one, or −1 for the successor list. */
   | { kind: 'closer'; nodes: NodeRef[]; exponents: number[] }
 
-/** The answer of a node asked to read or write: done, or who to ask instead. */
+/** The reply to a read or write: a result, a redirect, or the reason for a failure. */
 export type DataReply =
   | { kind: 'found'; record: StoredRecord | null }
   /**
-   * `existed`: a reader would have seen the key before. At least `copies` of the `members` of its view held the write when
-   * this was said; both are 0 where each key has one copy.
+   * `existed`: the key existed before the write. At least `copies` of the view's `members` held the write at the time
+   * of the reply; both are 0 without replication.
    */
   | { kind: 'written'; version: Version; existed: boolean; copies: number; members: number }
   /**
-   * Not mine to serve: ask `hint` if there is one, else look the key up again. `wasStored`: this node stored the write before
-   * its view ended, so the next attempt is a retry.
+   * This node does not serve the key: call `hint` or, if null, repeat the lookup. `wasStored`: this node stored the
+   * write before its view ended, so the next attempt is a retry.
    */
   | { kind: 'moved'; hint: NodeRef | null; wasStored?: boolean }
-  /** The only copy is at `holder`, which does not answer. */
+  /** The only replica is `holder`, which is not responding. */
   | { kind: 'absent'; holder: Id }
-  /** A retry of a write that may have been applied at a node that is out of reach: it is not applied here. */
+  /** The retry was not applied, because an unreachable node may have applied the first attempt. */
   | { kind: 'doubtful' }
-  /** The members of the view of (start, end] did not do it in time, though a write may be stored; `reached` of `copies` answered last. */
+  /** The view of (start, end] had no quorum in time: `reached` of `copies` replied. A write may still be stored. */
   | { kind: 'unreachable'; start: Id; end: Id; reached: number; copies: number }
 
-/** Where a record lies on the circle: several keys may share one id. Places are ordered by id, then by key. */
+/** A record's position on the ring. Several keys may share an id, so positions are ordered by id, then by key. */
 export interface RecordPosition {
   readonly keyId: Id
   readonly key: string
 }
 
-/** What lies in the arc (start, end], is as old as `wallMs`, and is not held where this is remembered, was deleted. */
+/** Stands in for collected tombstones: a record in (start, end] no newer than `wallMs` and missing here was deleted. */
 export interface Forgotten {
   readonly start: Id
   readonly end: Id
   readonly wallMs: number
 }
 
-/** A write whose record was replaced a moment ago, with the operation that asked for it. */
+/** A recently overwritten write, remembered so that its retry is recognised. */
 export interface ReplacedWrite {
   operation: string
   keyId: Id
   version: Version
   existed: boolean
-  /** The version that took its place; null where its record was dropped, as old tombstones are. */
+  /** The version that replaced it; null if the record was dropped, as old tombstones are. */
   by: Version | null
 }
 
-/** A write as the owner of its key is asked for it; `write` in Methods says what `operation` and `ageMs` are for. */
+/** A write as sent to the key's owner. `write` in Methods explains `operation` and `ageMs`. */
 export interface WriteRequest {
   keyId: Id
   key: string
@@ -114,127 +111,127 @@ export interface WriteRequest {
   deleted: boolean
   operation: string
   ageMs: number
-  /** How many copies must hold it before it is acknowledged, where there are several. */
+  /** How many replicas must hold the write before it is acknowledged. */
   consistency: Consistency
 }
 
-/** What a member answers who is asked for its support. `newer`: what holds for the arc instead, as far as it knows. */
+/** A member's reply to a request made in a view. `newer`: the views that it knows to have superseded that one. */
 export interface ViewAnswer {
   verdict: AcceptorVerdict
-  /** The ballot that it promised, if it did. */
+  /** The ballot that the member promised, if any. */
   promised: Ballot | null
   newer: readonly View[]
-  /** The life of who answers. */
+  /** The member's incarnation id. */
   life: string
 }
 
-/** Records on their way to who holds copies of (start, end], or will. */
+/** Records sent to a current or future replica of (start, end]. */
 export interface PushRequest {
   from: Incarnation
   start: Id
   end: Id
   records: readonly StoredRecord[]
-  /** Writes that were replaced a moment ago: whoever holds the copies may have to answer retries of them. */
+  /** Recently overwritten writes, whose retries the replica may have to answer. */
   replaced: readonly ReplacedWrite[]
 }
 
 /** Request and response of every unary method. */
 export interface Methods extends ServiceMethods {
   ping: { request: Record<string, never>; response: { node: NodeRef; life: string } }
-  /** Predecessor, successor list and served range in one answer (stabilize, join). */
+  /** Returns the predecessor, successor list and served range (stabilize, join). */
   neighbours: { request: Record<string, never>; response: Neighbours }
-  /** I may be your predecessor (rectify). `copies` as in Neighbours. */
+  /** The caller may be the callee's predecessor (rectify). `copies` is as in Neighbours. */
   notify: { request: { node: NodeRef; life: string; copies: number }; response: Record<string, never> }
-  /** My place or my range changed: this is the answer to your next question about it. A hint; nothing depends on it. */
+  /** Announces the caller's new pointers or range, saving a `neighbours` call. Only a hint; it may be lost. */
   changed: { request: Neighbours; response: Record<string, never> }
-  /** Something around you changed: stabilize when you like. A hint; nothing depends on it. */
+  /** Suggests that the callee stabilize, because something changed nearby. Only a hint; it may be lost. */
   nudge: { request: Record<string, never>; response: Record<string, never> }
   /**
-   * Best next step towards an id. `avoid` lists ids found dead on this lookup. `near` asks to answer from the whole
-   * successor list, where a lookup by the paper uses only its head: maintenance saves contacts that way.
+   * One step of an iterative lookup. `avoid` lists the nodes that failed during this lookup. With `near` the callee may
+   * name an owner from its whole successor list, not only its head as in the paper, which saves maintenance hops.
    */
   route: { request: { id: Id; avoid: Id[]; near: boolean }; response: RouteReply }
   /**
-   * Who owns an id, as maintenance asks: each node passes the question on over links that it has, where a lookup would
-   * connect to every node of the path. `hopsLeft` bounds the way.
+   * Recursive lookup, for maintenance: each node forwards the query over an existing connection, whereas an iterative
+   * lookup would connect to every node on the path. `hopsLeft` bounds the forwarding.
    */
   resolve: { request: { id: Id; hopsLeft: number }; response: { owner: NodeRef } }
-  /** Every distinct finger, for a neighbour whose own table cannot be far from it. */
+  /** Returns the distinct fingers, from which a neighbour initialises its own table. */
   fingers: { request: Record<string, never>; response: { nodes: NodeRef[] } }
-  /** I am leaving; these are my neighbours. */
+  /** The caller is leaving, and names its neighbours. */
   leaving: { request: { node: NodeRef; predecessor: NodeRef; successors: NodeRef[] }; response: Record<string, never> }
 
   /**
-   * Write at the owner. `operation` makes a retry idempotent; `ageMs` is how long ago it was first sent to a node that may
-   * have applied it, 0 for a first attempt: a duration, so that no clocks are compared.
+   * Writes at the owner. `operation` is a unique id that makes retries idempotent. `ageMs` is the time since the first
+   * attempt that may have been applied, or 0; it is a duration so that no clocks have to be compared.
    */
   write: { request: WriteRequest; response: DataReply }
-  /** Read at the owner; `record` is null when absent. */
+  /** Reads at the owner; `record` is null if the key is absent. */
   read: { request: { keyId: Id; key: string; consistency: Consistency }; response: DataReply }
 
   /**
-   * Records of ranges that you serve, found elsewhere. `refused` are the indexes of those that you do not serve. With
-   * `range` they are on their way from or to a plain node, and the range becomes yours.
+   * Hands orphaned records to the node that serves them. `refused` lists the indexes of those that it did not accept.
+   * With `range`, this is a hand-off to or from a foreign node, and the callee takes over that range.
    */
   bringHome: {
     request: { from: Incarnation; records: readonly StoredRecord[]; range: GivenRange | null }
     response: { refused: number[] }
   }
-  /** Views (docs/replication.md). The coordinator brings records to a member of its view. */
+  /** The coordinator sends records to a member of its view (docs/replication.md). */
   replicate: {
     request: {
       view: ViewName
       from: Incarnation
       ceilingMs: number
       records: readonly StoredRecord[]
-      /** What they replaced: the member may have to answer retries of that one day. */
+      /** The writes that these records replaced, whose retries the member may have to answer. */
       replaced: readonly ReplacedWrite[]
     }
     response: ViewAnswer
   }
   /**
-   * The coordinator asks whether its view still holds, with versions up to the ceiling. Nodes behind the members are told the
-   * same: should all members die, whoever begins the range anew has to give later versions.
+   * The coordinator checks that its view is still current, and reserves versions up to `ceilingMs`. The nodes after the
+   * members get this too: if all members die, the node that restarts the range must issue later versions.
    */
   confirm: { request: { view: ViewName; from: Incarnation; ceilingMs: number }; response: ViewAnswer }
-  /** Support nobody in this view any more, and tell what you accepted: a proposer's first question about the next one. */
+  /** Paxos phase 1 for the next view: the callee stops serving in this view and returns what it has accepted. */
   prepare: {
     request: { view: View; from: Incarnation; ballot: Ballot }
     response: { answer: ViewAnswer; accepted: AcceptedProposal | null; ceilingMs: number }
   }
-  /** Accept these as the next views, unless you promised a higher ballot. */
+  /** Paxos phase 2: the callee accepts `next` as the next views, unless it has promised a higher ballot. */
   accept: {
     request: { view: ViewName; from: Incarnation; ballot: Ballot; next: readonly View[] }
     response: ViewAnswer
   }
-  /** These views were decided. */
+  /** Announces views that have been decided. */
   install: { request: { views: readonly View[] }; response: { life: string } }
-  /** These are records of an arc that you hold copies of, or will, and what else there is to know of it. */
+  /** Transfers an arc's records and overwritten writes to a current or future replica. */
   push: { request: PushRequest; response: { life: string } }
-  /** What your tree of digests has under these prefixes of ids in (start, end]. */
+  /** Returns the callee's Merkle tree branches under these id prefixes, restricted to (start, end]. */
   branches: {
     request: { start: Id; end: Id; prefixes: { prefix: string }[] }
     response: { branches: { bytes: Uint8Array }[] }
   }
-  /** Your records of these ids, behind `after`; `more` when the answer has not all of them. */
+  /** Returns the records with these ids, starting after `after`; `more` means that there is another page. */
   fetch: { request: { ids: Id[]; after: RecordPosition | null }; response: { records: StoredRecord[]; more: boolean } }
-  /** Writes of (start, end] that were replaced a moment ago, behind `after`; `more` when these are not all. */
+  /** Returns the recently overwritten writes of (start, end], paged like `fetch`. */
   replacedWrites: {
     request: { start: Id; end: Id; after: ReplacedWrite | null }
     response: { replaced: ReplacedWrite[]; more: boolean }
   }
   /**
-   * The views that you know of (start, end]. `hasSilent`: somebody fell silent who may know of others. No version that you have
-   * heard of, in any view, has a later wall time than the ceiling.
+   * Returns the views of (start, end] that the callee knows. `hasSilent`: a silent peer may know others. `ceilingMs`
+   * bounds the wall time of every version that the callee has heard of, in any view.
    */
   viewsOf: {
     request: { start: Id; end: Id }
     response: { views: readonly View[]; hasSilent: boolean; ceilingMs: number }
   }
-  /** I leave: go on without me where you coordinate a view of mine. */
+  /** The caller is leaving: the callee should remove it from the views that the callee coordinates. */
   retire: { request: { from: Incarnation }; response: Record<string, never> }
 
-  /** What a client outside the ring says: this node looks the owner up and asks it. */
+  /** The client API: this node looks up the owner and calls it on the client's behalf. */
   put: {
     request: { key: string; value: Uint8Array; ttlMs: number; consistency: Consistency }
     response: { owner: NodeRef; path: NodeRef[]; version: string }
@@ -257,7 +254,7 @@ export type Method = keyof Methods
 export type RequestOf<M extends Method> = Methods[M]['request']
 export type ResponseOf<M extends Method> = Methods[M]['response']
 
-/** What nodes say to each other about views; a plain node knows none of it. */
+/** The replication RPCs. Foreign nodes implement none of them. */
 export const REPLICA_METHODS = [
   'replicate',
   'confirm',
@@ -274,8 +271,8 @@ export const REPLICA_METHODS = [
 export type ReplicaMethod = (typeof REPLICA_METHODS)[number]
 
 /**
- * What a peer answers by itself and at once: how long it takes says how busy it is out there. An answer that comes after its
- * deadline is still wanted for that.
+ * RPCs that a peer answers immediately and without further calls. Their round-trip times, even those of late replies,
+ * feed the adaptive timeout.
  */
 export const PROMPT_METHODS: ReadonlySet<Method> = new Set<Method>([
   'ping',
@@ -286,14 +283,14 @@ export const PROMPT_METHODS: ReadonlySet<Method> = new Set<Method>([
   'confirm'
 ])
 
-/** The range (start, end] that a node becomes the owner of; `whole` when all of its records have been brought. */
+/** The range (start, end] that is being handed off. `whole` is set once all its records have been sent. */
 export interface GivenRange {
   readonly start: Id
   readonly end: Id
   readonly whole: boolean
 }
 
-/** One function for each method that peers and clients may call. */
+/** One handler for each method that peers and clients may call. */
 export type RpcHandlers = {
   [M in Method]: (request: RequestOf<M>, timeoutMs: number) => Promise<ResponseOf<M>> | ResponseOf<M>
 }

@@ -31,20 +31,20 @@ function held(ring: MemoryRing): number {
 }
 
 describe('membership', () => {
-  test('nodes started at once wait for nobody who takes its range from another one', async () => {
+  test('nodes started at once do not wait for a node that takes its range from another one', async () => {
     const ring = new MemoryRing()
     await ring.start(16)
-    // Of simulated time; whoever waits in vain does so for a second.
+    // In simulated time. A node that waits in vain does so for a second.
     expect(ring.clock.now()).toBeLessThan(500)
   })
 
-  test.each([1, 2, 3, 5, 8, 9, 10, 16, 40])('%i nodes started at once end exactly right', async (count) => {
+  test.each([1, 2, 3, 5, 8, 9, 10, 16, 40])('%i nodes started at once converge to the ideal ring', async (count) => {
     const ring = new MemoryRing()
     await ring.start(count)
     expect(ring.wrong()).toEqual([])
   })
 
-  test('nodes that join one after the other end exactly right', async () => {
+  test('nodes that join one after the other converge to the ideal ring', async () => {
     const ring = new MemoryRing({ successors: 3 })
     const [first] = await ring.start(1)
     for (let i = 1; i < 12; i++) {
@@ -92,7 +92,7 @@ describe('membership', () => {
     expect(again.state).toBe('running')
   })
 
-  test('an id that another node has is refused by name', async () => {
+  test('a duplicate id is refused with an error that names it', async () => {
     const ring = new MemoryRing()
     await ring.start(4)
     const taken = pick(ring, 2).self.id

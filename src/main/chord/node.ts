@@ -1,6 +1,12 @@
 /**
- * A Chord node: its beliefs, its maintenance, its records, and its answers to peers, put together over the four ports.
- * The same class runs in the lab over gRPC and in the simulator.
+ * A Chord node: its ring pointers, maintenance, records and RPC handlers. It reaches the outside only through the
+ * interfaces of ports.ts, so the same class runs over gRPC and in the simulator.
+ *
+ * The path of a put: `put` validates the request, and `#write` hashes the key and assigns an operation id. `atOwner`
+ * (routing/requests.ts) finds the key's owner and sends it the write, with retries. The owner's router
+ * (replication/request-router.ts) hands the write to the coordinator of the key's view, which stores it
+ * (records/storage.ts), replicates it, and replies once a quorum holds it. A *view* is the replica configuration of a
+ * range of ids: an epoch and a list of members, of which the first is the *coordinator*.
  */
 import type { Id } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
@@ -25,18 +31,18 @@ import { atOwner, lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from '.
 import type { Incoming, Tracing } from './tracing'
 
 const NO_BYTES = new Uint8Array(0)
-/** The methods of clients. They start a trace if the caller sent none. */
+/** RPCs that clients call. They start a request trace if the caller sent none. */
 const CLIENT_METHODS: ReadonlySet<Method> = new Set<Method>(['put', 'get', 'delete', 'lookup'])
 
 export class ChordNode implements Handler {
   readonly self: NodeRef
-  /** Names this process: a node that starts again is another party, whatever its id. */
+  /** Incarnation id, random for each start: it distinguishes a restarted node from its previous run. */
   readonly life: string
   readonly #environment: NodeEnvironment
   readonly #parts: NodeParts
   readonly #rounds: Rounds
   readonly #answers: RpcHandlers
-  /** True while pointers are set that the neighbours know already. */
+  /** True while installing pointers that the neighbours already know. */
   #skipsAnnouncements = false
   #operations = 0
 
@@ -53,7 +59,7 @@ export class ChordNode implements Handler {
     this.#parts.services.resume()
   }
 
-  /** Who hears of what: pointers and deaths wake maintenance, and a changed list is news to the predecessor. */
+  /** Wires the listeners: pointer changes and failures wake maintenance and are announced to the predecessor. */
   #connect(): void {
     const { storage, peers, ring, ranges } = this.#parts
     storage.onServed(() => this.#announceTo(ring.state.pred))
@@ -70,7 +76,7 @@ export class ChordNode implements Handler {
     const { ring, fingers, fingerInvalidation, peers, ranges, maintenance } = this.#parts
     fingers.setSuccessors(ring.state.succ)
     const [head] = before.succ
-    // Those whose fingers name a head that is down are told.
+    // If the old successor is down, the nodes whose fingers point to it must be notified.
     if (head !== undefined && head !== ring.head && peers.isDown(head)) fingerInvalidation.headDown(head)
     if (head !== ring.head) ranges.headChanged()
     if (ring.concernsPredecessor(before)) this.#announceTo(ring.state.pred)
@@ -80,26 +86,26 @@ export class ChordNode implements Handler {
   #predecessorChanged(before: RingState): void {
     const { ring, ranges, maintenance } = this.#parts
     ranges.recheck()
-    // Whoever believed to be our predecessor has a nearer successor now.
+    // The old predecessor now has a closer successor.
     this.#announceTo(before.pred)
-    // The first predecessor of a lone node is its first successor, too.
+    // A lone node's first predecessor is also its first successor.
     if (ring.isAlone) maintenance.wake()
     else maintenance.shortenPauses()
   }
 
-  /** `evidence`: the peer said goodbye (`told`), its port is closed (`refused`), or it is silent (`timeout`). */
+  /** `evidence`: the peer said that it is off the ring (`told`), its port is closed (`refused`), or it timed out. */
   #peerDown(id: Id, evidence: Evidence, isNews: boolean): void {
     const { fingers, membership, ranges, ring, maintenance } = this.#parts
     if (fingers.drop(id)) this.#rounds.fingerDown()
     if (evidence !== 'told') membership.gaveUp(id)
     if (evidence !== 'timeout') ranges.mayHaveDied(id)
     else ranges.recheck()
-    // A peer that was down before, and still is, changes nothing.
+    // A repeated verdict on a peer other than the successor changes nothing.
     if (id === ring.head) maintenance.wake()
     else if (isNews) maintenance.shortenPauses()
   }
 
-  /** Tells a peer this node's place and range, as the answer to its next question would. */
+  /** Sends this node's pointers and range to a peer, which saves that peer its next `neighbours` call. */
   #announceTo(peer: Id): void {
     const { ring, peers } = this.#parts
     if (ring.isOnRing && !this.#skipsAnnouncements) peers.send(peer, 'changed', positionOf(this.#parts))
@@ -109,12 +115,12 @@ export class ChordNode implements Handler {
     return this.#parts.membership.state
   }
 
-  /** The trace that this node's calls belong to, for whoever starts a request here. */
+  /** The tracing context of this node, for callers that start a request here. */
   get tracing(): Tracing {
     return this.#parts.tracing
   }
 
-  /** Whether this node has a place on the ring: from its join until it has said goodbye. */
+  /** True from this node's join until it announces its leave. */
   get isOnRing(): boolean {
     return this.#parts.ring.isOnRing
   }
@@ -124,35 +130,34 @@ export class ChordNode implements Handler {
     return this.#parts.ranges.views()
   }
 
-  /** Whether this node coordinates the view of an id. */
+  /** Whether this node coordinates the view that covers `keyId`. */
   coordinates(keyId: Id): boolean {
     return this.#parts.ranges.coordinates(keyId)
   }
 
-  /** Epoch of the newest view of an id that this node has heard of; 0 where it knows none. */
+  /** Epoch of the newest known view that covers `keyId`, or 0 if none is known. */
   epochAt(keyId: Id): number {
     return this.#parts.ranges.replica.knownAt(keyId)?.epoch ?? 0
   }
 
-  /** Whether a neighbour is a plain node, which knows no views: then there can be one copy of each record alone. */
+  /** Whether a neighbour runs another program. Such a node has no views, so the ring cannot replicate. */
   get hasForeignNeighbour(): boolean {
     const { ring, peers } = this.#parts
     const { pred, succ } = ring.state
     return [pred, ...succ].some((id) => peers.isForeign(id) && !peers.isDead(id))
   }
 
-  /** How many copies of each record this node sees to. */
+  /** The replication factor that this node maintains. */
   get copies(): number {
     return this.#parts.ring.copies
   }
 
-  /** Sets the number of copies of each record. */
   setCopies(copies: number): void {
     this.#parts.ring.changeCopies(copies)
     this.#parts.maintenance.wake()
   }
 
-  /** Somebody knows that the node will never answer again: its ranges begin anew with what others hold. */
+  /** Declares a silent node permanently failed: its ranges restart from the records that other nodes hold. */
   declareGone(id: Id): void {
     this.#parts.ranges.declareGone(id)
   }
@@ -167,22 +172,22 @@ export class ChordNode implements Handler {
     }
   }
 
-  /** Asks whoever is at the address whether it is there. Throws ChordError. */
+  /** Pings the node that listens at the address of `to`. Throws ChordError. */
   async ping(to: NodeRef, timeoutMs: number): Promise<void> {
     await this.#parts.peers.callAt(to, 'ping', {}, timeoutMs)
   }
 
-  /** The successor list with addresses; padding (`dropHead` of ring/steps.ts) has none. */
+  /** The successor list with addresses. Padding entries (see `dropHead` in ring/steps.ts) have none. */
   successors(): NodeRef[] {
     return this.#parts.ring.state.succ.map((id) => this.#parts.peers.ref(id))
   }
 
-  /** Where a node is, as far as this one has heard; the address is empty when it has not. */
+  /** The last known address of a node; empty if unknown. */
   ref(id: Id): NodeRef {
     return this.#parts.peers.ref(id)
   }
 
-  /** Becomes the first node of a ring, and serves all of it at once. `hasDisks`: others may join with records from before. */
+  /** Creates a ring of one and serves all of it. `hasDisks`: other nodes may join with records from an earlier run. */
   bootstrap(hasDisks = false): void {
     this.#parts.membership.bootstrap()
     this.#parts.ranges.start(this.self.id, hasDisks)
@@ -190,12 +195,12 @@ export class ChordNode implements Handler {
   }
 
   /**
-   * Starts in the middle of a ring's life instead of joining: with these neighbours, knowing these `others` for its
-   * fingers, serving (servedFrom, self]. `maintain` false leaves the pointers as they are (the paper's experiments).
+   * Starts from precomputed state instead of joining, and serves (servedFrom, self]. With `maintain` false the pointers
+   * stay as they are, as the paper's experiments require.
    */
   place(beliefs: Placed, maintain = true): void {
     this.#parts.peers.learn(...beliefs.others)
-    // In a ring that was at rest (`calm`) the neighbours know this node already.
+    // In a stable (`calm`) ring the neighbours already know this node.
     this.#skipsAnnouncements = beliefs.calm === true
     this.#parts.membership.place(beliefs.predecessor, beliefs.successors)
     this.#installViewsAndFingers(beliefs)
@@ -203,7 +208,7 @@ export class ChordNode implements Handler {
     if (maintain) this.#rounds.start(beliefs.calm)
   }
 
-  /** Takes its place in a ring that many nodes begin together. Once all of them have theirs, `finishBootstrap` follows. */
+  /** Phase 1 of a static bootstrap: installs the pointers. Call `finishBootstrap` once every founding node has. */
   placeAsFounder(beliefs: Placed): void {
     this.#skipsAnnouncements = true
     this.#parts.peers.learn(...beliefs.others)
@@ -211,7 +216,7 @@ export class ChordNode implements Handler {
     this.#installViewsAndFingers(beliefs)
   }
 
-  /** The first round of a founder, which asks its successor. Resolves when this node serves its range. */
+  /** Phase 2 of a static bootstrap: runs the first stabilize round. Resolves when this node serves its range. */
   async finishBootstrap(): Promise<void> {
     this.#skipsAnnouncements = false
     await this.#rounds.startAmongFounders()
@@ -224,7 +229,7 @@ export class ChordNode implements Handler {
     this.#parts.fingers.considerAll(others.map(({ id }) => id))
   }
 
-  /** Joins the ring of any of `contacts`. Resolves when this node has its place; its range may still be arriving. */
+  /** Joins through any of `contacts`. Resolves once this node is on the ring; its records may still be in transit. */
   async join(contacts: readonly NodeRef[]): Promise<void> {
     const by = this.tracing.begin('join')
     await this.tracing.within(by, () => this.#parts.membership.join(contacts))
@@ -237,8 +242,8 @@ export class ChordNode implements Handler {
   }
 
   /**
-   * Gives everything away and says goodbye. A leave that cannot be finished in `timeoutMs` is called off: the outcome then
-   * says why, how many keys are at stake, and that the node `stays`, unless it was told to abandon them.
+   * Hands off all records and announces the leave. If that takes longer than `timeoutMs`, the node `stays`, unless
+   * `options` say to abandon the keys; the outcome gives the reason and the number of keys at risk.
    */
   async leave(timeoutMs: number, options: LeaveOptions = {}): Promise<LeaveOutcome> {
     const outcome = await this.tracing.start('leave', () => this.#parts.ranges.leave(timeoutMs, options))
@@ -246,7 +251,7 @@ export class ChordNode implements Handler {
     return outcome
   }
 
-  /** Stops at once: no timer fires and no answer is given any more. */
+  /** Stops immediately: no further timer fires and no further request is answered. */
   halt(): void {
     this.#rounds.stop()
     this.#parts.services.halt()
@@ -255,22 +260,22 @@ export class ChordNode implements Handler {
     this.#parts.membership.stop()
   }
 
-  /** One maintenance round now, for stepping while the clock is paused. */
+  /** Runs one maintenance round now, for single-stepping while the clock is paused. */
   stabilizeOnce(): Promise<void> {
     return this.#rounds.step()
   }
 
-  /** Another slow maintenance period, ms. */
+  /** Sets the maintenance period of a stable ring. */
   setPeriod(ms: number): void {
     this.#parts.maintenance.setPeriod(ms)
   }
 
-  /** Another deadline for the calls to peers, ms; it holds from the next call on. */
+  /** Sets the minimum RPC timeout, starting with the next call. */
   setRpcTimeout(ms: number): void {
     this.#parts.peers.leastTimeoutMs = ms
   }
 
-  /** Stores `value` under `key` at its owner; `ttlMs` 0 means for ever. */
+  /** Stores `value` under `key` at the key's owner. A `ttlMs` of 0 means no expiry. */
   put(
     key: string,
     value: Uint8Array,
@@ -296,7 +301,7 @@ export class ChordNode implements Handler {
     return this.#request(() => this.#read(key, timeoutMs, consistency))
   }
 
-  /** Runs a request in the current trace, or starts a trace if there is none. What `work` throws rejects the request. */
+  /** Runs a request in the current trace, or in a new one. An exception from `work` becomes a rejection. */
   #request(work: () => Promise<RequestOutcome>): Promise<RequestOutcome> {
     try {
       return this.tracing.current === null ? this.tracing.start('request', work) : work()
@@ -306,19 +311,19 @@ export class ChordNode implements Handler {
   }
 
   /**
-   * The owner of an id by a full lookup, with the path to its predecessor. With `confirm` the owner is contacted as well,
-   * and passed over for the next node when it is down; that contact ends the path.
+   * Finds the owner of an id by a full lookup, and reports the path to its predecessor. With `confirm` the path ends
+   * with a ping of the owner, and an owner that is down is skipped in favour of its successor.
    */
   lookup(id: Id, confirm = false): Promise<RequestOutcome> {
     return this.#request(() => lookupOwner(this.#parts.lookup, id, confirm))
   }
 
-  /** Asks a protocol beside the ring for something; it begins with that where it was not there. Throws ChordError. */
+  /** Sends a command to a service (Raft, Kademlia, time), starting the service if necessary. Throws ChordError. */
   order(order: ServiceOrder, timeoutMs = REQUEST_TIMEOUT_MS): Promise<OrderAnswer> {
     return this.tracing.start('request', () => this.#parts.services.order(order, timeoutMs))
   }
 
-  /** What the protocols beside the ring show; undefined while there are none. */
+  /** The status of the services; undefined while none runs. */
   get services(): ServicesView | undefined {
     return this.#parts.services.views()
   }
@@ -334,12 +339,12 @@ export class ChordNode implements Handler {
     return this.tracing.serve(trace, kind, () => this.#answers[method](request, timeoutMs))
   }
 
-  /** The Lamport stamp of an answer that goes out now. */
+  /** Returns the Lamport timestamp for an outgoing reply. */
   tick(): number {
     return this.tracing.tick()
   }
 
-  /** The address of another member of the key's view that is not down and passes `isOne`; null if there is none. */
+  /** The address of another replica of the key that is not down and passes `accepts`; null if there is none. */
   replicaAddressOf(keyId: Id, isOne: (address: string) => boolean): string | null {
     const { ranges, peers } = this.#parts
     const members = ranges.replica.knownAt(keyId)?.members ?? []
@@ -376,13 +381,13 @@ export class ChordNode implements Handler {
     return atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
   }
 
-  /** Whether the request names a number of copies, and this node holds one: then it does not need the owner. */
+  /** Whether the owner can be bypassed: the request asks for a fixed number of replicas, and this node is one. */
   #mayAnswerHere(keyId: Id, consistency: Consistency): boolean {
     return countOf(consistency) !== null && this.#parts.ranges.holds(keyId)
   }
 }
 
-/** Random hexadecimal digits, 24 bits from each draw. */
+/** Random hexadecimal digits, 24 bits per draw. */
 function randomHex(random: Random, digits: number): string {
   let text = ''
   while (text.length < digits) {

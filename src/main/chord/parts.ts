@@ -1,4 +1,4 @@
-/** The parts of a node, put together over the four ports; node.ts says who hears of what. */
+/** Constructs the components of a node. node.ts wires their listeners together. */
 import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -31,18 +31,18 @@ export interface NodeParts {
   readonly fingerInvalidation: FingerInvalidation
   readonly lookup: LookupDeps
   readonly storage: Storage
-  /** Throws ChordError `invalid` for a record that may not be taken in. */
+  /** Validates a record from another node. Throws ChordError `invalid`. */
   check(record: StoredRecord): void
-  /** Tells an event of this node, with what the node is about. */
+  /** Emits an event, stamped with the current trace. */
   emit(event: NodeEvent): void
-  /** Answers for the ranges of this node, and keeps them in step with the ring. */
+  /** Serves this node's key ranges and keeps their views in step with the ring. */
   readonly ranges: RangeManager
   readonly membership: Membership
   readonly services: Services
   readonly maintenance: Maintenance
 }
 
-/** `round` is one round of maintenance. */
+/** `round` runs one maintenance round. */
 export function makeParts(
   options: NodeOptions,
   life: string,
@@ -97,7 +97,7 @@ export function makeParts(
   return { ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance }, ...routing }
 }
 
-/** The owner of an id as maintenance finds it: over the links that are there, else by a lookup of its own. */
+/** Finds an owner for maintenance: recursively over existing connections, else by an iterative lookup. */
 async function ownerOf(lookup: LookupDeps, target: Id): Promise<Id> {
   const { tracing, timeoutMs } = lookup.peers
   const by = tracing.current

@@ -1,4 +1,4 @@
-/** What a node makes of answers, silence and refusals: docs/protocol.md §2, evidence of death. */
+/** The failure detector on replies, silence and refusals: docs/protocol.md §2, evidence of death. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from './test/memory-ring'
 import { SimClock } from '../sim/clock'
@@ -13,7 +13,7 @@ import { Ring } from './ring/ring'
 const SELF = { id: '10', address: 'self' }
 const PEER = { id: '20', address: 'there' }
 
-/** What is at an address: it answers, refuses, or says nothing. */
+/** How an address behaves: it replies, refuses, or stays silent. */
 type Fate = 'alive' | 'refused' | 'silent'
 
 interface Setting {
@@ -21,13 +21,13 @@ interface Setting {
   clock: SimClock
   verdicts: Evidence[]
   asked: string[]
-  /** What the peer answers in the end, or null for a verdict of death. */
+  /** The peer's eventual reply, or null if it was found dead. */
   ask: () => Promise<unknown>
 }
 
 function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): Setting {
   const asked: string[] = []
-  // The last fate stays.
+  // The last behaviour repeats.
   const next = (address: string): Fate => {
     const left = fates[address] ?? ['refused']
     return left.length > 1 ? (left.shift() as Fate) : (left[0] as Fate)
@@ -58,7 +58,7 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
   return { peers, clock, verdicts, asked, ask }
 }
 
-test('a peer that was just found silent is asked when it enters the list again', async () => {
+test('a peer that was just found silent is called when it reenters the list', async () => {
   const fates: Record<string, Fate[]> = { there: ['silent'] }
   const { peers, clock, verdicts, ask } = peersOf(fates)
   peers.check(PEER.id)
@@ -75,13 +75,13 @@ test('a refused connection proves death, silence does not', async () => {
   const silent = peersOf({ there: ['silent'] })
   expect(await silent.ask()).toBeNull()
   expect([silent.verdicts, silent.peers.hasSilent, silent.peers.silent]).toEqual([['timeout'], true, ['20']])
-  // The link broke, and whoever tries to connect hears nothing.
+  // The link broke, and connection attempts time out.
   const cut = peersOf({ there: ['refused', 'silent'] })
   expect(await cut.ask()).toBeNull()
   expect(cut.verdicts).toEqual(['timeout'])
 })
 
-test('a peer that was slow once is pinged, and asked again when it answers', async () => {
+test('a peer that was slow once is pinged, and called again when it replies', async () => {
   const { verdicts, asked, ask } = peersOf({ there: ['silent', 'alive'] })
   expect(await ask()).toEqual({})
   expect([verdicts, asked]).toEqual([[], ['neighbours there', 'ping there', 'neighbours there']])
@@ -96,7 +96,7 @@ test.each<[string, Fate]>([
   expect([await ask(), verdicts]).toEqual([{}, []])
 })
 
-test('answers that take longer than a deadline from one moment on are waited for, and nobody is found dead', async () => {
+test('replies that suddenly exceed the timeout are waited for, and no peer is found dead', async () => {
   const clock = new SimClock()
   const late: ((peer: NodeRef, tookMs: number) => void)[] = []
   let takesMs = 1
@@ -131,7 +131,7 @@ test('answers that take longer than a deadline from one moment on are waited for
   expect(peers.timeoutMs).toBeGreaterThan(400)
 })
 
-test('whoever speaks lives, whatever was thought of it', async () => {
+test('a peer that is heard from is alive, whatever the earlier verdict', async () => {
   const { peers, ask } = peersOf({ there: ['silent'] })
   await ask()
   expect([peers.isDown('20'), peers.evidenceOf('20')]).toEqual([true, 'timeout'])
@@ -139,7 +139,7 @@ test('whoever speaks lives, whatever was thought of it', async () => {
   expect([peers.isDown('20'), peers.evidenceOf('20'), peers.hasSilent]).toEqual([false, null, false])
 })
 
-test('another life of a peer is news, once', () => {
+test('a new incarnation of a peer is reported once', () => {
   const { peers } = peersOf({})
   const ended: string[] = []
   peers.onNewLife((id) => ended.push(id))
@@ -147,7 +147,7 @@ test('another life of a peer is news, once', () => {
   expect([ended, peers.incarnationOf('20')]).toEqual([['20'], { id: '20', life: 'b' }])
 })
 
-test('a peer is dead only when nobody answers at the second address that it was said to have either', async () => {
+test('a peer is dead only if its alternate address fails too', async () => {
   const { peers, verdicts, ask } = peersOf({ there: ['refused'], elsewhere: ['alive', 'refused'] })
   peers.learn({ id: '20', address: 'elsewhere' })
   expect(await ask()).toEqual({})
@@ -156,17 +156,17 @@ test('a peer is dead only when nobody answers at the second address that it was 
   expect(verdicts).toEqual(['refused'])
 })
 
-test('a ring whose links slow down from one moment to the next finds nobody dead', async () => {
+test('a ring whose links suddenly slow down finds no node dead', async () => {
   const ring = new MemoryRing()
   await ring.start(8)
   await ring.clock.run(3000)
-  // There and back takes longer than a call may.
+  // The round trip exceeds the RPC timeout.
   ring.network.latencyMs = 400
   await ring.clock.run(20_000)
   expect(ring.events.filter(({ type }) => type === 'peer-dead')).toEqual([])
 })
 
-test('tells each call when it has ended, well or not', async () => {
+test('reports each call when it ends, successful or not', async () => {
   const told: object[] = []
   const { peers } = peersOf({ there: ['alive', 'refused'] }, (event) => told.push(event))
   await peers.call(PEER.id, 'ping', {})

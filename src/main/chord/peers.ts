@@ -1,7 +1,7 @@
 /**
- * What a node knows of its peers: where they are, and which of them are down. The address book (`address-book.ts`) learns from every answer;
- * the failure detector turns a failed call into a verdict. A refused connection proves death. Silence does not, and messages
- * get lost: so a silent peer is pinged again and again for the time of one call before it is given up.
+ * A node's RPC client and failure detector. The address book (address-book.ts) learns from every reply, and the
+ * detector turns a failed call into a verdict. Refused connections prove that a peer is dead. A timeout does not, as
+ * messages get lost, so a silent peer is pinged repeatedly for one RPC timeout before it counts as down.
  */
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
@@ -17,9 +17,9 @@ import { type Activity, type CallEvent, callEvent, type CallTrace, Tracing } fro
 import type { Clock, Transport } from './ports'
 import { insist } from './timers'
 
-/** How long a peer counts as down without being asked again, ms of real time. */
+/** How long a peer counts as down without being probed again, in real time. */
 const DOWN_MS = 1000
-/** How often a peer that seems to live is asked the same again before the caller must think of something else. */
+/** Attempts of one call to a peer that appears to be alive, before the error is passed to the caller. */
 const MAX_ATTEMPTS = 3
 
 export interface PeersDeps {
@@ -27,17 +27,17 @@ export interface PeersDeps {
   readonly transport: Transport
   readonly clock: Clock
   emit(event: NodeEvent): void
-  /** Told of each call that ended, whatever way it ended. */
+  /** Called after every call, successful or not. */
   onCall?: ((event: CallEvent, trace: CallTrace) => void) | undefined
-  /** Deadline of one call on a quiet network, ms. */
+  /** RPC timeout on an idle network. */
   readonly timeoutMs: number
   readonly tracing?: Tracing
-  /** Who may be a peer; everybody when it is left out. */
+  /** Whether a node is acceptable as a peer. By default all are. */
   isGenuine?(ref: NodeRef): boolean
 }
 
 export class Peers {
-  /** What the node is about: a call belongs to it unless its caller says otherwise. */
+  /** A call belongs to the current activity unless its caller names another. */
   readonly tracing: Tracing
   readonly #self: NodeRef
   readonly #transport: Transport
@@ -48,7 +48,7 @@ export class Peers {
   readonly #book: AddressBook
   readonly #down = new Map<Id, { sinceMs: number; evidence: Evidence }>()
   readonly #verdicts = new Map<Id, Promise<boolean>>()
-  /** Peers from which an answer came too late while their verdict was being worked out. */
+  /** Peers whose late reply arrived while they were being probed. */
   readonly #late = new Set<Id>()
   readonly #lives = new Map<Id, string>()
   #onNewLife: (id: Id) => void = () => {}
@@ -72,17 +72,17 @@ export class Peers {
     transport.onLinkLost((peer) => void this.suspect(peer.id, new ChordError('unavailable', 'link ended')))
   }
 
-  /** Deadline of one call between peers, ms: longer than `leastTimeoutMs` where answers take long. */
+  /** The current RPC timeout. It exceeds `leastTimeoutMs` when replies are slow. */
   get timeoutMs(): number {
     return this.#patience.timeoutMs
   }
 
-  /** By how much the deadlines of an activity are put off, for somebody has messages of it in hand, ms. */
+  /** How far an activity's deadlines are extended because the user held its messages. */
   heldMs(by: Activity | null): number {
     return by === null ? 0 : (this.#transport.heldMs?.(by.trace) ?? 0)
   }
 
-  /** How long an answer takes at most, as far as the last ones tell, ms. */
+  /** Estimated upper bound on the round-trip time. */
   get answerMs(): number {
     return this.#patience.answerMs
   }
@@ -96,29 +96,29 @@ export class Peers {
   }
 
   /**
-   * `listener` is told of each peer found dead, once per verdict. It is news unless the same was found before and nothing
-   * has been heard from the peer since.
+   * Calls `listener` once per verdict that a peer is down. `isNew` is false if it repeats the previous verdict and the
+   * peer has not been heard from in between.
    */
   onDown(listener: (id: Id, evidence: Evidence, isNews: boolean) => void): void {
     this.#onDown = listener
   }
 
-  /** `listener` is told when a peer turns out to be another process than before. */
+  /** Calls `listener` when a peer turns out to have restarted. */
   onNewLife(listener: (id: Id) => void): void {
     this.#onNewLife = listener
   }
 
-  /** `listener` is told whenever a peer says which of its lives it is in. */
+  /** Calls `listener` whenever a peer reports its incarnation id. */
   onLife(listener: (id: Id, life: string) => void): void {
     this.#onLife = listener
   }
 
-  /** The addresses of neighbours are never forgotten. */
+  /** Protects the addresses of neighbours from eviction. */
   keepAddressesOf(isNeighbour: (id: Id) => boolean): void {
     this.#book.keep(isNeighbour)
   }
 
-  /** The peer said which of its lives it is in. */
+  /** Records the incarnation id that a peer reported. */
   onIncarnation(id: Id, life: string): void {
     this.#onLife(id, life)
     const before = this.#lives.get(id)
@@ -128,58 +128,57 @@ export class Peers {
     if (before !== undefined) this.#onNewLife(id)
   }
 
-  /** The peer in the life that it last spoke of; an empty life is any. */
+  /** The peer's last reported incarnation. An empty `life` means unknown. */
   incarnationOf(id: Id): Incarnation {
     return { id, life: this.#lives.get(id) ?? '' }
   }
 
-  /** Whether a peer that was asked something turned out to be a plain node, which knows no views (proto/own-node.proto). */
+  /** Whether an earlier call showed the peer to be a foreign node, which has no views (proto/own-node.proto). */
   isForeign(id: Id): boolean {
     return this.#transport.isForeign?.(this.ref(id)) ?? false
   }
 
-  /** Others have heard from the peer: that it was silent here a moment ago says nothing any more. */
+  /** Clears a timeout verdict, because other nodes have heard from the peer. */
   mayBeBack(id: Id): void {
     if (this.#down.get(id)?.evidence === 'timeout') this.#down.delete(id)
   }
 
-  /** Why a peer counts as down; null when it does not. */
+  /** Why a peer counts as down; null if it does not. */
   evidenceOf(id: Id): Evidence | null {
     return this.isDown(id) ? (this.#down.get(id)?.evidence ?? null) : null
   }
 
-  /** Whether it is proven that the process of a peer has ended, and nothing was heard from the peer since. */
+  /** Whether the peer's process is proven to have ended, and the peer has not been heard from since. */
   isDead(id: Id): boolean {
     return isProof(this.#lastVerdicts.get(id))
   }
 
-  /** Whether some peer is silent: nothing proved its death, and nothing was heard from it since. */
+  /** Whether any peer is silent: it timed out, is not proven dead, and has not been heard from since. */
   get hasSilent(): boolean {
     for (const evidence of this.#lastVerdicts.values()) if (evidence === 'timeout') return true
     return false
   }
 
-  /** The silent peers. */
   get silent(): Id[] {
     return [...this.#lastVerdicts].flatMap(([id, evidence]) => (evidence === 'timeout' ? [id] : []))
   }
 
-  /** Takes note of where peers are by the word of others. An empty address is padding and says nothing. */
+  /** Records second-hand addresses. An empty address is padding and is ignored. */
   learn(...refs: readonly NodeRef[]): void {
     for (const ref of refs) this.#book.learn(ref, (id) => this.isDown(id))
   }
 
-  /** As `learn`, from a list that comes down the ring from those who talk to these peers: newer than what is known. */
+  /** Like `learn`, for addresses from a neighbour's pointers, which are fresher than the known ones. */
   learnFromRing(...refs: readonly NodeRef[]): void {
     for (const ref of refs) this.#book.learnFromRing(ref)
   }
 
-  /** Whether it is known where a peer is; of an id that was only ever padding it is not. */
+  /** Whether the peer's address is known. A padding id has none. */
   isKnown(id: Id): boolean {
     return this.#book.has(id)
   }
 
-  /** The peer with its address; the address is empty where none is known. */
+  /** The peer with its address, which is empty if unknown. */
   ref(id: Id): NodeRef {
     return this.#book.ref(id)
   }
@@ -189,7 +188,7 @@ export class Peers {
     return this.#book.others()
   }
 
-  /** Whether a peer counts as down: it was found silent or dead a moment ago. */
+  /** Whether the peer was recently found silent or dead. */
   isDown(id: Id): boolean {
     const verdict = this.#down.get(id)
     if (verdict === undefined) return false
@@ -198,24 +197,24 @@ export class Peers {
     return false
   }
 
-  /** To find a peer silent takes a whole deadline: it is not asked again right after that. */
+  /** Detecting a silent peer takes a whole timeout, so it is not probed again right away. */
   #wasJustSilent(id: Id): boolean {
     const verdict = this.#down.get(id)
     return verdict?.evidence === 'timeout' && this.#clock.now() - verdict.sinceMs < this.timeoutMs
   }
 
-  /** Whether asking the peer costs no new connection. */
+  /** Whether a connection to the peer is open. */
   isLinked(id: Id): boolean {
     return this.#transport.isLinked(id)
   }
 
-  /** Throws ChordError 'invalid' for somebody who may be no peer. */
+  /** Throws ChordError `invalid` if the node is not acceptable as a peer. */
   admit(ref: NodeRef): void {
     if (!this.#book.isGenuine(ref))
       throw new ChordError('invalid', `id is not the hash of the address: ${ref.id} at ${ref.address}`)
   }
 
-  /** The peer spoke, so it is not down. */
+  /** Records that the peer was heard from at this address. */
   markAlive(ref: NodeRef): void {
     this.#book.met(ref)
     this.#noteAlive(ref.id)
@@ -227,14 +226,14 @@ export class Peers {
     this.#down.delete(id)
   }
 
-  /** An answer that came too late still shows that the peer lives, and how long answers take. */
+  /** A late reply still shows that the peer is alive, and is a round-trip sample. */
   #answeredLate(id: Id, tookMs: number): void {
     this.#patience.answered(tookMs)
     this.#noteAlive(id)
     if (this.#verdicts.has(id)) this.#late.add(id)
   }
 
-  /** Asks a peer once; `timeoutMs` defaults to the node's own. Throws ChordError. */
+  /** Calls a peer once. Throws ChordError. */
   call<M extends Method>(
     id: Id,
     method: M,
@@ -245,7 +244,7 @@ export class Peers {
     return this.#call(this.ref(id), method, request, timeoutMs, by, true)
   }
 
-  /** Asks whoever is at an address, once; nothing is learned from it but how long answers take. Throws ChordError. */
+  /** Calls an address once, without updating the address book or the failure detector. Throws ChordError. */
   callAt<M extends Method>(
     ref: NodeRef,
     method: M,
@@ -278,7 +277,7 @@ export class Peers {
       }
       this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, startedMs, tookMs }, trace, error), trace)
     }
-    // This runs before whatever the caller does with the answer.
+    // Attached first, so it runs before the caller sees the reply.
     answered.then(
       () => ended(null),
       (cause) => ended(ChordError.from(cause))
@@ -287,8 +286,9 @@ export class Peers {
   }
 
   /**
-   * Asks a peer until it answers or is found dead; null is that verdict, and it is never an old one: a peer that died a
-   * moment ago may be back. A verdict that is being worked out is waited for. Only codes that are no sign of death throw.
+   * Calls a peer until it replies, or returns null once it is found down. The verdict is always fresh, because a peer
+   * that just died may be back; a pending verdict is awaited. Throws errors that do not indicate a failed peer, and the
+   * last error after `MAX_ATTEMPTS`.
    */
   async callUntilDead<M extends Method>(id: Id, method: M, request: RequestOf<M>): Promise<ResponseOf<M> | null> {
     const by = this.tracing.current
@@ -310,12 +310,12 @@ export class Peers {
     return (await this.#transport.probe(this.ref(id), this.timeoutMs)) === 'alive'
   }
 
-  /** Finds out whether a peer is down: somebody asked this node for what the peer should answer. */
+  /** Probes a peer that another node's request suggests is down. */
   check(id: Id): void {
     if (this.isKnown(id)) void this.suspect(id, new ChordError('timeout', 'said to be silent'))
   }
 
-  /** Turns a failed call into a verdict: whether the peer is down, dead or silent. Calls for one peer share one verdict. */
+  /** Probes a peer after a failed call, and resolves to whether it is down. Concurrent callers share one verdict. */
   suspect(id: Id, error: ChordError, by = this.tracing.current): Promise<boolean> {
     if (id === this.#self.id) return Promise.resolve(false)
     if (this.isDown(id)) return Promise.resolve(true)
@@ -334,7 +334,7 @@ export class Peers {
     const ref = this.ref(id)
     if (this.#closed) return false
     if (ref.address === '') return true
-    // It said so itself: it restarts, or it leaves.
+    // The peer itself said so: it is restarting or leaving.
     if (error.code === 'off-ring') return this.#foundDown(id, 'told', by)
     if (error.code === 'unavailable') {
       const found = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#probe(ref, leftMs))
@@ -347,11 +347,11 @@ export class Peers {
   }
 
   #probe(ref: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | null> {
-    // A node that has stopped judges nobody.
+    // A stopped node reports no failures.
     return this.#closed ? Promise.resolve('alive') : probeLiveness(this.#transport, ref, timeoutMs)
   }
 
-  /** What came back: an answer, or an error that is none of silence. */
+  /** Resolves to `alive` on a reply, null on a timeout, or else the error. */
   #ping(ref: NodeRef, timeoutMs: number, by: Activity): Promise<'alive' | ChordError | null> {
     if (this.#closed) return Promise.resolve('alive')
     return this.callAt(ref, 'ping', {}, timeoutMs, by).then(
@@ -363,7 +363,7 @@ export class Peers {
     )
   }
 
-  /** The peer says that it has left. */
+  /** Records that the peer announced its leave. */
   onGoodbye(id: Id): void {
     this.#book.dropOther(id)
     this.#foundDown(id, 'told', this.tracing.current)
@@ -371,7 +371,7 @@ export class Peers {
 
   #foundDown(id: Id, evidence: Evidence, by: Activity | null): boolean {
     if (this.#closed) return false
-    // The node may live at another address that somebody told.
+    // The peer may be alive at its alternate address.
     if (this.#book.turnToOther(id)) return false
     this.#down.set(id, { sinceMs: this.#clock.now(), evidence })
     const isNews = this.#lastVerdicts.get(id) !== evidence
@@ -384,12 +384,12 @@ export class Peers {
     return true
   }
 
-  /** The node stopped: no verdict is given any more. */
+  /** Stops the failure detector. */
   close(): void {
     this.#closed = true
   }
 
-  /** Sends a message that needs no answer and may be lost. */
+  /** Sends a one-way message, which may be lost. */
   send<M extends Method>(id: Id, method: M, request: RequestOf<M>): void {
     if (id === this.#self.id || this.isDown(id)) return
     this.call(id, method, request).catch(() => {})

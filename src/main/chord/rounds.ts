@@ -1,6 +1,6 @@
 /**
- * What a node does of its own accord: rounds of maintenance, which look after its pointers and then its range, with its
- * fingers beside them, and now and then a look for records that are over.
+ * A node's background work: maintenance rounds, which update its pointers and then its views; finger checks, which run
+ * alongside; and a periodic sweep for expired records.
  */
 import type { Id } from '../../shared/ids'
 import { ChordError } from './errors'
@@ -10,9 +10,9 @@ import type { Pace } from './ring/maintenance'
 import { FixFingers } from './routing/fix-fingers'
 import type { Activity } from './tracing'
 
-/** How often expired records and old tombstones are looked for, ms of protocol time. */
+/** Interval between sweeps for expired records, in protocol time. */
 const SWEEP_INTERVAL_MS = 30_000
-/** A round that takes longer tells of a busy ring, ms. */
+/** A round that takes longer than this indicates a busy ring. */
 const BUSY_MS = 20
 
 export class Rounds {
@@ -27,14 +27,14 @@ export class Rounds {
     this.#fingers = new FixFingers(parts.fingers, neighbour, (cause) => this.#failed(cause))
   }
 
-  /** Begins; in a `calm` ring as seldom as such a ring needs it. */
+  /** Starts the background work; with `calm`, at the slow period. */
   start(calm = false): void {
     if (calm) this.#fingers.settle()
     this.#parts.maintenance.start(calm)
     this.#sweepLater()
   }
 
-  /** Begins with a whole round, and goes on as in a calm ring: nobody knows more than this node did when it was founded. */
+  /** Runs one full round, then continues at the slow period: after a static bootstrap there is nothing to learn. */
   async startAmongFounders(): Promise<void> {
     this.start(true)
     await this.#parts.maintenance.step()
@@ -47,18 +47,18 @@ export class Rounds {
     this.#cancelSweep()
   }
 
-  /** One round now, with the fingers: for stepping while the clock is paused. */
+  /** Runs one round and its finger check now, for single-stepping while the clock is paused. */
   async step(): Promise<void> {
     await this.#parts.maintenance.step()
     await this.#fingers.whenDone()
   }
 
-  /** A finger is gone: what took its place is to be checked. */
+  /** A finger failed, so its replacement has to be checked. */
   fingerDown(): void {
     this.#fingers.unsettle()
   }
 
-  /** One round. Resolves to whether another one should follow at once. */
+  /** Runs one round. Resolves to whether another should follow immediately. */
   async run(pace: Pace): Promise<boolean> {
     const { ring, peers, tracing, fingerInvalidation, environment, emit, self } = this.#parts
     const { clock } = environment
@@ -74,16 +74,16 @@ export class Rounds {
         if (changed || pace === 'hurried') this.#fingers.unsettle()
         else tracing.start('fingers', () => this.#fingers.check(pace, tookMs > BUSY_MS))
       })
-      // A new successor has a predecessor to ask about. What changed further down the list is told by nudges.
+      // A new successor must be queried for its predecessor. Changes farther down the list arrive as hints.
       return ring.head !== head && !peers.isDown(ring.head)
     } catch (cause) {
-      // A round that fails is tried again after the next pause.
+      // A failed round is retried after the next pause.
       this.#failed(cause)
       return false
     }
   }
 
-  /** The pointers, then the range, then what can wait. Returns whether the list changed and its head may have news. */
+  /** Updates the pointers, then the views, then probes lost peers. True if the list changed and its head is up. */
   async #stabilize(calm: boolean, by: Activity | null): Promise<boolean> {
     const { membership, tracing, ranges, peers, ring } = this.#parts
     let changed = await membership.stabilize()
@@ -94,7 +94,7 @@ export class Rounds {
   }
 
   #sweepLater(): void {
-    // A founder may be stopped before its first round.
+    // A founding node may be stopped before its first round.
     if (this.#isOver) return
     const { environment, storage } = this.#parts
     this.#cancelSweep = environment.clock.schedule(SWEEP_INTERVAL_MS, () => {
@@ -103,7 +103,7 @@ export class Rounds {
     })
   }
 
-  /** A peer that vanished in the middle is the usual reason; the rest is a fault of ours. */
+  /** Most failures mean that a peer vanished mid-round. Only `internal` errors are bugs worth reporting. */
   #failed(cause: unknown): void {
     const { code, message } = ChordError.from(cause)
     if (code === 'internal') this.#parts.emit({ type: 'node-error', node: this.#parts.self.id, text: message })

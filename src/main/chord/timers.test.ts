@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { SimClock } from '../sim/clock'
 import { deferred, insist, withTimeout, pause } from './timers'
 
-test('a pause is over when its time is, and one of a past time at once', async () => {
+test('a pause ends on time, and a negative one immediately', async () => {
   const clock = new SimClock()
   const order: string[] = []
   void pause(clock, 20).then(() => order.push('20'))
@@ -13,7 +13,7 @@ test('a pause is over when its time is, and one of a past time at once', async (
   expect(order).toEqual(['-5', '20'])
 })
 
-test('what comes in time is what was awaited, with its error; what comes too late is null', async () => {
+test('withTimeout passes on a timely result or error, and returns null otherwise', async () => {
   const clock = new SimClock()
   const { promise, resolve } = deferred<number>()
   const late = withTimeout(clock, promise, 50)
@@ -26,7 +26,7 @@ test('what comes in time is what was awaited, with its error; what comes too lat
   expect([await late, await soon, await ever]).toEqual([null, 7, 7])
 })
 
-test('over a slow link the last of ten questions still has time for its answer', async () => {
+test('on a slow link the last of ten attempts still has time for its reply', async () => {
   const clock = new SimClock()
   let asked = 0
   const answer = insist(clock, 500, () => {

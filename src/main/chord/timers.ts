@@ -1,14 +1,14 @@
-/** Waiting by a node's clock. */
+/** Sleeps, timeouts and retries on a node's clock. */
 import type { Clock } from './ports'
 
 type Timer = Pick<Clock, 'deadline'>
 
-/** Resolves after so many ms of real time. */
+/** Resolves after `ms` of real time. */
 export function pause(clock: Timer, ms: number): Promise<void> {
   return new Promise((resolve) => clock.deadline(Math.max(0, ms), resolve))
 }
 
-/** What is awaited, or null when it takes longer than `ms`. */
+/** The result of `awaited`, or null if it takes longer than `ms`. */
 export function withTimeout<T>(clock: Timer, awaited: Promise<T>, ms: number): Promise<T | null> {
   if (ms === Number.POSITIVE_INFINITY) return awaited
   return new Promise((resolve, reject) => {
@@ -18,16 +18,16 @@ export function withTimeout<T>(clock: Timer, awaited: Promise<T>, ms: number): P
   })
 }
 
-/** So often somebody is asked who does not answer: of messages that get lost one in five, not all do. */
+/** Attempts per `insist`: enough that some get through even if one message in five is lost. */
 const TRIES = 10
 
 /**
- * Asks again and again over `ms`, until there is an answer; null when there is none by then. `ask` resolves to null where none
- * came in the time that it was given.
+ * Starts overlapping attempts until one yields a reply; resolves to null if none does within `ms`. `send` resolves to
+ * null when it times out.
  */
 export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Promise<T | null>): Promise<T | null> {
   return new Promise((resolve, reject) => {
-    // All questions leave in the first half of the time: over a slow link a later one could not be answered.
+    // Start all attempts in the first half of the time: on a slow link, a later one could not be answered.
     const pauseMs = ms / 2 / TRIES
     let isOver = false
     let cancel = (): void => {}
@@ -51,7 +51,7 @@ export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Pro
   })
 }
 
-/** A promise that somebody else ends. */
+/** A promise together with the functions that settle it. */
 export interface Deferred<T> {
   readonly promise: Promise<T>
   readonly resolve: (value: T) => void

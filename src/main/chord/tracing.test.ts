@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Tracing } from './tracing'
 
-test('a call has the activity for its tree, and what the callee does has the call for its parent', () => {
+test("a call belongs to its activity's trace, and is the parent of the callee's work", () => {
   const [caller, callee] = [new Tracing(), new Tracing()]
   const request = caller.begin('request')
   const call = caller.call(request)
@@ -11,7 +11,7 @@ test('a call has the activity for its tree, and what the callee does has the cal
   expect(callee.current).toBeNull()
 })
 
-test('a trace that another sets off names the last call of that one', () => {
+test("a trace caused by another refers to that one's last call", () => {
   const tracing = new Tracing()
   const round = tracing.begin('maintenance')
   round.last = 77
@@ -20,7 +20,7 @@ test('a trace that another sets off names the last call of that one', () => {
   expect(handoff.trace).not.toBe(round.trace)
 })
 
-test('a request without a trace begins one, and no turn inherits what another one was about', async () => {
+test('a request without a trace starts one, and no tick inherits the activity of another', async () => {
   const tracing = new Tracing()
   const kept = await tracing.serve(undefined, 'request', async () => {
     const by = tracing.current
@@ -42,7 +42,7 @@ test('Lamport stamps grow along messages and between events', () => {
   expect(a.stamp({ type: 'x' }).lamport).toBe(9)
 })
 
-test('an event says what made it', () => {
+test('an event records its cause', () => {
   const tracing = new Tracing()
   const event = tracing.serve({ trace: 5, kind: 2, rpc: 9, hop: 0, lamportSent: 3 }, 'other', () => tracing.stamp({}))
   expect(event.by).toEqual({ trace: 5, kind: 'maintenance', rpc: 9 })

@@ -1,41 +1,41 @@
 /**
- * Why a node does what it does. An activity is one thing that it is about: a request that it serves, a round of its own.
- * The activity of the moment is known within one turn of work; whoever awaits keeps it and goes on `within` it. (Following
- * promises by hooks would know it everywhere, and was measured to cost a put more than a tenth.)
+ * Causal tracing. An *activity* is one unit of a node's work, such as a request that it serves or a maintenance round.
+ * The current activity is known only until the next await, so async code saves it and resumes `within` it. (Async hooks
+ * would propagate it automatically, but were measured to slow a put by more than 10%.)
  */
 import type { EventStamps, NodeEvent } from '../../shared/events'
 import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from '../../shared/recording/trace'
 import type { ChordError } from './errors'
 
-/** One thing that a node is about. */
+/** The tracing context of one unit of work. */
 export interface Activity {
   readonly trace: number
   readonly kind: TraceKind
-  /** The call that is served, or the call or trace that set this off; NO_RPC for a timer or a person. */
+  /** The call being served, or the call or trace that triggered this activity; NO_RPC for a timer or the user. */
   readonly parent: number
-  /** Calls between the start of the trace and those of this activity. */
+  /** Call depth from the start of the trace. */
   readonly hop: number
-  /** The last call of this activity that was answered, or NO_RPC. */
+  /** The last call of this activity that got a reply, or NO_RPC. */
   last: number
 }
 
-/** One call on its way: what travels with the request, and what came back with the answer. */
+/** The trace data of one call: what is sent with the request, and what comes back with the reply. */
 export interface CallTrace {
   readonly trace: number
   readonly kind: number
   readonly rpc: number
   readonly parent: number
   readonly hop: number
-  /** Lamport stamps of the caller: of the request, and of the answer, 0 until it came. */
+  /** The caller's Lamport timestamps for the request and for the reply (0 until it arrives). */
   readonly lamportSent: number
   readonly lamportReceived: number
-  /** What the callee says of its work; NaN for times until it has. */
+  /** The callee's timings; NaN until it replies. */
   readonly served: Served
-  /** The callee answered, and said this of its work. */
+  /** Records the callee's reply. */
   answered(served: Served): void
 }
 
-/** What a callee says of its work. Times in ms; `arrivedMs` on its own monotonic clock. */
+/** The timings that a callee reports. `arrivedMs` is on its own monotonic clock. */
 export interface Served {
   readonly arrivedMs: number
   readonly queueMs: number
@@ -43,7 +43,7 @@ export interface Served {
   readonly lamport: number
 }
 
-/** What a request brings with it; strangers bring nothing. */
+/** The trace data of an incoming request. Foreign nodes send none. */
 export interface Incoming {
   readonly trace: number
   readonly kind: number
@@ -52,10 +52,10 @@ export interface Incoming {
   readonly lamportSent: number
 }
 
-/** Gives every number once. */
+/** Generates unique ids. */
 export type Numbers = () => number
 
-/** Numbers from 1 on, for a node that shares them with nobody. */
+/** Counts from 1, for a node that does not share its generator. */
 export function countedNumbers(): Numbers {
   let last = 0
   return () => ++last
@@ -70,18 +70,18 @@ export class Tracing {
     this.#next = next
   }
 
-  /** What the node is about in this turn, or null when nobody said so. */
+  /** The current activity, or null if none was set. */
   get current(): Activity | null {
     return this.#current
   }
 
-  /** The activity of a new trace, set off by what the node is about now; `trace` is its number where somebody gave it one. */
+  /** Creates the activity of a new trace, caused by the activity `by`. Pass `trace` if its id is already assigned. */
   begin(kind: TraceKind, by = this.#current, trace = this.#next()): Activity {
     const parent = by === null ? NO_RPC : by.last || by.parent || by.trace
     return { trace, kind, parent, hop: 0, last: NO_RPC }
   }
 
-  /** Does `work` as a part of `activity`, as far as it goes without waiting. */
+  /** Runs the synchronous part of `work` with `activity` as the current activity. */
   within<T>(activity: Activity | null, work: () => T): T {
     const before = this.#current
     this.#current = activity
@@ -92,12 +92,12 @@ export class Tracing {
     }
   }
 
-  /** Does `work` as the beginning of a new trace. */
+  /** Runs `work` in a new trace. */
   start<T>(kind: TraceKind, work: () => T): T {
     return this.within(this.begin(kind), work)
   }
 
-  /** Does `work` for a request; one that brings no trace begins one of this kind. */
+  /** Runs `work` for an incoming request. A request without trace data starts a new trace of this kind. */
   serve<T>(call: Incoming | undefined, kind: TraceKind, work: () => T): T {
     if (call === undefined) return this.within(this.begin(kind, null), work)
     this.receive(call.lamportSent)
@@ -105,23 +105,23 @@ export class Tracing {
     return this.within({ trace, kind: traceKindOf(call.kind), parent: rpc, hop: hop + 1, last: NO_RPC }, work)
   }
 
-  /** A call that `activity` makes now. */
+  /** Creates the trace data for an outgoing call of `activity`. */
   call(activity: Activity | null): CallTrace {
     return new Call(this, this.#next(), activity)
   }
 
-  /** The Lamport clock, one further. */
+  /** Advances the Lamport clock. */
   tick(): number {
     return ++this.#lamport
   }
 
-  /** A message with this Lamport stamp came. Returns the stamp of its arrival. */
+  /** Merges a received Lamport timestamp. Returns the timestamp of the arrival. */
   receive(stamp: number): number {
     this.#lamport = Math.max(this.#lamport, stamp) + 1
     return this.#lamport
   }
 
-  /** Stamps an event of this moment. */
+  /** Adds the current activity and a Lamport timestamp to an event. */
   stamp<E extends object>(event: E & EventStamps): E & EventStamps {
     const by = this.#current
     if (by !== null) event.by = { trace: by.trace, kind: by.kind, rpc: causeOf(by) }
@@ -130,7 +130,7 @@ export class Tracing {
   }
 }
 
-/** The call that is served; in an activity of the node's own the one that was answered last, or what set it off. */
+/** The call being served or, in an activity that started here, its last answered call or else its trigger. */
 function causeOf({ hop, last, parent }: Activity): number {
   return hop > 0 || last === NO_RPC ? parent : last
 }
@@ -168,7 +168,7 @@ const KIND_NUMBERS = Object.fromEntries(TRACE_KINDS.map((kind, i) => [kind, i]))
 
 export type CallEvent = NodeEvent & { type: 'rpc' }
 
-/** What is told of a call that has ended; `error` is why it failed. */
+/** Builds the event for a completed call; `error` is null on success. */
 export function callEvent(
   { from, to, method, startedMs, tookMs }: Pick<CallEvent, 'from' | 'to' | 'method' | 'startedMs' | 'tookMs'>,
   call: CallTrace,

@@ -14,7 +14,7 @@ const FACTS: RingFacts = {
   servicesOf: () => undefined
 }
 
-test('a ring whose lost keys are still told is ideal all the same, and one that heals is not', () => {
+test('a ring that still reports lost keys counts as ideal, and a healing one does not', () => {
   expect(holds({ ring: 'ideal' }, { ...FACTS, level: 'lost' })).toBe(true)
   expect(holds({ ring: 'lost' }, { ...FACTS, level: 'lost' })).toBe(true)
   expect(holds({ ring: 'lost' }, FACTS)).toBe(false)

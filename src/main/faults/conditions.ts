@@ -1,26 +1,26 @@
-/** Whether a condition holds, by what an observer knows of a ring. */
+/** Evaluates the conditions that trigger faults against the observed state of a ring. */
 import { type Condition, isMessage } from '../../shared/formats/condition'
 import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model'
 import type { ServicesView } from '../../shared/services/views'
 
-/** What an observer knows of a ring at a moment, of real nodes and of simulated ones alike. */
+/** A snapshot of a ring, real or simulated. */
 export interface RingFacts {
   readonly level: HealthView['level']
-  /** Live nodes, and those of them that are still on their way in. */
+  /** Live nodes, and how many of them are still joining. */
   readonly live: number
   readonly joining: number
   readonly keys: number
   readonly lostKeys: number
   readonly movingTransfers: number
-  /** Keys that have fewer copies than they should. */
+  /** Under-replicated keys. */
   readonly shortKeys: number
   readonly predicates: readonly Pick<PredicateView, 'name' | 'level'>[]
   stateOf(node: string): NodeState | null
-  /** What the protocols show that a node runs beside the ring, or last showed. */
+  /** The last known status of a node's services. */
   servicesOf(node: string): ServicesView | undefined
 }
 
-/** Of a ring that nobody looked at. */
+/** The facts before any observation. */
 export const NO_FACTS: RingFacts = {
   level: 'none',
   live: 0,
@@ -34,11 +34,11 @@ export const NO_FACTS: RingFacts = {
   servicesOf: () => undefined
 }
 
-/** Whether the ring is as expected. Lost keys are told for a while over a ring that is ideal: it is so all the same. */
+/** Whether the ring has the expected level. `lost` is shown for a while over an ideal ring, so it counts as ideal. */
 export const isRing = (level: HealthView['level'], expected: HealthView['level']): boolean =>
   level === expected || (level === 'lost' && expected === 'ideal')
 
-/** Whether the condition holds now. One that waits for a message never does by facts alone. */
+/** Whether the condition holds now. A message condition never holds on facts alone. */
 export function holds(condition: Condition, facts: RingFacts): boolean {
   if (isMessage(condition)) return false
   if ('not' in condition) return !holds(condition.not, facts)
@@ -57,7 +57,7 @@ export function holds(condition: Condition, facts: RingFacts): boolean {
   if ('copies' in condition) return facts.shortKeys > 0 === (condition.copies === 'short')
   const { predicate, level } = condition
   const named = facts.predicates.filter(({ name }) => predicate === 'any' || name === predicate)
-  // All of them hold, or any of them does not.
+  // For `any`, "holds" means that all hold; any other level needs only one predicate.
   return level === 'holds' && predicate === 'any'
     ? named.every((one) => one.level === 'holds')
     : named.some((one) => one.level === level)
@@ -65,7 +65,7 @@ export function holds(condition: Condition, facts: RingFacts): boolean {
 
 type Shown = Extract<Condition, { shows: unknown }>['shows']
 
-/** Whether each field that is named is what the node shows. */
+/** Whether every expected field matches the status of the node's services. */
 function shows(views: ServicesView | undefined, expected: Shown): boolean {
   return Object.entries(expected).every(([service, fields]) => {
     const view: Record<string, unknown> | undefined = views?.[service as keyof ServicesView]

@@ -10,7 +10,7 @@ import { FaultTable } from './table'
 const [A, B, C] = ['a', 'b', 'c'].map((id) => ({ id, address: id })) as [Named, Named, Named]
 type Named = { id: string; address: string }
 
-test('time stands still for a trace while any of its messages is held, wherever that is', async () => {
+test('the deadlines of a trace are suspended while any of its messages is held, anywhere', async () => {
   const clock = new SimClock()
   const still = new DeadlineSuspension(() => clock.now())
   still.begin(1)
@@ -24,7 +24,7 @@ test('time stands still for a trace while any of its messages is held, wherever 
   expect(still.heldMs(1)).toBe(200)
 })
 
-test('whoever asked a node waits on while what that node asks for its sake is held, and no longer', async () => {
+test('a caller keeps waiting while a nested call of its request is held, and no longer', async () => {
   const clock = new SimClock()
   const faults = new FaultTable(clock)
   faults.set([{ fault: 'f', flap: null, what: HOLD }])
@@ -62,7 +62,7 @@ test('whoever asked a node waits on while what that node asks for its sake is he
 
 const HOLD = { kind: 'hold', from: null, to: null, method: 'confirm', what: 'requests', freeze: true } as const
 
-test('a lookup goes on after a message of it was held for longer than a lookup may take', async () => {
+test('a lookup continues after one of its messages was held for longer than its timeout', async () => {
   const clock = new SimClock()
   const tracing = new Tracing()
   const by = tracing.begin('request')

@@ -1,14 +1,14 @@
-/** How long messages of each trace were held while those who wait for them were to wait on. */
+/** Tracks, per trace, how long deadlines were suspended because messages were held. */
 import { BoundedMap } from '../../shared/util/bounded-map'
 
-/** Traces that are remembered: more than there are requests under way. */
+/** Number of traces to remember: more than there are requests in flight. */
 const REMEMBERED = 1024
 
 interface Held {
-  /** Messages in hand now, and since when there is one without a break, ms. */
+  /** Messages held now, and since when at least one has been held continuously. */
   count: number
   sinceMs: number
-  /** Before that, ms. */
+  /** Total of the earlier suspensions. */
   beforeMs: number
 }
 
@@ -32,7 +32,7 @@ export class DeadlineSuspension {
     held.beforeMs += this.#now() - held.sinceMs
   }
 
-  /** So far, ms. */
+  /** The total suspension so far. */
   heldMs(trace: number): number {
     const held = this.#traces.get(trace)
     if (held === undefined) return 0

@@ -1,9 +1,9 @@
-/** What faults of a node do to it: its processor is slow, its clock is wrong, it stands still. */
+/** Applies node faults: a slow CPU, a skewed clock, a paused process. */
 import type { Id } from '../../shared/ids'
 import type { Cancel, Clock, Handler } from '../chord/ports'
 import type { FaultTable } from './table'
 
-/** The clock of one node: `clock`, with the node's own error, and standing still while the node does. */
+/** Wraps a node's clock: adds its skew, and defers its timers while it is paused. */
 export class FaultyClock implements Clock {
   readonly #clock: Clock
   readonly #faults: FaultTable
@@ -49,7 +49,7 @@ export class FaultyClock implements Clock {
   }
 }
 
-/** A Handler whose node may stand still or be slow: what comes in then waits its turn. */
+/** Wraps a Handler so that incoming requests queue while the node is paused or slow. */
 export function faultyHandler(inner: Handler, id: Id, faults: FaultTable, clock: Clock): Handler {
   let freeAtMs = 0
   const turn = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-/** A Transport that suffers the faults of a table, per pair of nodes, on top of a network that works. */
+/** Wraps a Transport and injects the faults of a fault table, per pair of nodes. */
 import type { NodeEvent } from '../../shared/events'
 import type { NodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
@@ -12,19 +12,19 @@ import type { HeldOutcome } from './held-messages'
 export interface FaultyOptions {
   self: NodeRef
   faults: FaultTable
-  /** Real time: latency does not stretch with the lab's slow motion. */
+  /** Real time: latency is not affected by the lab's slow motion. */
   clock: Clock
   emit(event: NodeEvent): void
 }
 
-/** A node may work so much longer for a caller who waits as long as messages are held, ms. */
+/** Extra time that a callee gets when its caller's deadline may be suspended by held messages. */
 const STILL_MS = 120_000
 
 /**
- * Every message has a fate of its own, the request on its way there and the answer on its way back. Delays count against
- * the deadline; a request that takes longer still gets there, and the peer does what nobody waits for any more. A call that
- * is held back is told first (`rpc-started`). What is lost ends with `timeout`, as it would on a network; when only the way
- * back is cut, the peer has done what it was asked. Streams lose nothing but time: their connection sends again what was lost.
+ * Faults apply to the request and the reply independently. Delays count against the deadline; a request that misses it
+ * is still delivered and executed. A delayed call first emits `rpc-started`. A lost message ends in `timeout`, as on a
+ * real network; if only the reply is lost, the call has taken effect. Streams are only delayed, because their
+ * connection retransmits.
  */
 export function faultyTransport(transport: Transport, options: FaultyOptions): Transport {
   const { faults, self } = options
@@ -62,9 +62,9 @@ export function faultyTransport(transport: Transport, options: FaultyOptions): T
   }
 }
 
-/** What a call is about, but for its request. */
+/** The parameters of a call, except its request. */
 interface CallOptions<M extends string> {
-  /** Tells that the connection ended, and says so as an error. */
+  /** Reports the connection as lost, and returns the matching error. */
   broken: (to: NodeRef) => ChordError
   to: NodeRef
   method: M
@@ -72,7 +72,7 @@ interface CallOptions<M extends string> {
   trace: CallTrace | undefined
 }
 
-/** One call, from its request's way there to its answer's way back. */
+/** One call under fault injection, from request to reply. */
 class FaultyCall<M extends Method> {
   readonly #transport: Transport
   readonly #options: FaultyOptions
@@ -83,7 +83,7 @@ class FaultyCall<M extends Method> {
   readonly #timeoutMs: number
   readonly #trace: CallTrace | undefined
   readonly #startedMs: number
-  /** Put off by as long as messages of its trace are held, this one or what others ask for its sake. */
+  /** Extended while any message of the same trace is held, including those of nested calls. */
   #deadlineMs: number
 
   constructor(
@@ -146,7 +146,7 @@ class FaultyCall<M extends Method> {
     try {
       answer = await this.#answered(request)
     } catch (cause) {
-      // What a peer says of its own accord has a way to go as an answer does.
+      // An error from the peer travels back like any other reply.
       const error = ChordError.from(cause)
       if (HERE.has(error.code)) throw error
       await this.#comeBack({ error: error.code, message: error.message })
@@ -156,7 +156,7 @@ class FaultyCall<M extends Method> {
     return answer
   }
 
-  /** The peer is given more time where what it asks in its turn may be held: this side knows for how long that was. */
+  /** Gives the peer extra time if its nested calls may be held, and enforces the real deadline on this side. */
   #answered(request: RequestOf<M>): Promise<ResponseOf<M>> {
     const leftMs = Math.max(1, this.#leftMs())
     const { faults, clock } = this.#options
@@ -177,14 +177,14 @@ class FaultyCall<M extends Method> {
     return this.#transport.call(this.#to, this.#method, request, timeoutMs, this.#trace)
   }
 
-  /** Delivers a request for which nobody waits any more. Its answer still says how long answers take, unless it is lost. */
+  /** Delivers a request whose caller has timed out. Its reply, unless lost, is still a round-trip sample. */
   async #askInVain(request: RequestOf<M>): Promise<void> {
     try {
-      // The peer cannot know: it has as much time as the request said when it left.
+      // The peer cannot know about the delay, so it gets the original timeout.
       const { delayMs, isLost } = this.#options.faults.fate(this.#answerOf(await this.#ask(request, this.#timeoutMs)))
       if (!isLost) this.#arrivesLate(delayMs)
     } catch {
-      // Nobody is there to be told.
+      // No caller is waiting for the error.
     }
   }
 
@@ -205,7 +205,7 @@ class FaultyCall<M extends Method> {
     if (faults.isPaused(self.id)) await going(faults, self)
   }
 
-  /** Waits for what somebody decides. With its deadline running, the call may end before: `late` then does what is left to do. */
+  /** Waits for a decision on a held message. If the call times out first, `late` runs on its eventual release. */
   async #held(message: FaultableMessage, freeze: boolean, late: () => void, caughtBy?: string): Promise<HeldOutcome> {
     const { faults, clock } = this.#options
     const sinceMs = clock.now()
@@ -248,7 +248,7 @@ class FaultyCall<M extends Method> {
     return this.#trace === undefined ? 0 : this.#options.faults.heldMessages.standstill.heldMs(this.#trace.trace)
   }
 
-  /** An answer that is not lost, only late, still says how long answers take. */
+  /** Reports a late reply, which is still a round-trip sample. */
   #arrivesLate(inMs: number): void {
     if (!PROMPT_METHODS.has(this.#method)) return
     const { clock } = this.#options
@@ -260,7 +260,7 @@ class FaultyCall<M extends Method> {
   }
 }
 
-/** Failures that are found on this side: no message said so. */
+/** Errors that arise locally and not from a reply. */
 const HERE: ReadonlySet<string> = new Set(['unavailable', 'timeout', 'cancelled'])
 
 async function faultyProbe(
@@ -281,12 +281,12 @@ async function faultyProbe(
   return transport.probe(to, timeoutMs - roundTripMs)
 }
 
-/** Which call is on its way. */
+/** The ids of a call, for its event. */
 function named(trace: CallTrace | undefined): { rpc?: number; trace?: number } {
   return trace === undefined ? {} : { rpc: trace.rpc, trace: trace.trace }
 }
 
-/** Swallows: the caller learns nothing until its time is over. */
+/** A lost message: the caller learns nothing until its timeout. */
 async function lost(clock: Clock, to: NodeRef, method: string, timeoutMs: number): Promise<never> {
   await wait(clock, timeoutMs)
   throw timeout(method, to)

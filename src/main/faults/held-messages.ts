@@ -1,4 +1,4 @@
-/** Messages in hand: each waits here until somebody decides what becomes of it. */
+/** Held messages: each waits here for a decision to deliver, drop, duplicate or delay it. */
 import type { Decision, HeldChange, HeldView } from '../../shared/api/held-messages'
 import type { Id } from '../../shared/ids'
 import { MAX_HELD } from '../../shared/limits'
@@ -8,7 +8,6 @@ import { fieldsOf } from './message-preview'
 import type { FaultableMessage } from './message'
 import { DeadlineSuspension } from './deadline-suspension'
 
-/** What becomes of a message that was held. */
 export type HeldOutcome = 'deliver' | 'drop' | 'duplicate'
 
 interface Held {
@@ -22,12 +21,12 @@ export class HeldMessages {
   #count = 0
   #added = new Map<string, HeldView>()
   #gone: string[] = []
-  /** Told when there are changes to be taken. */
+  /** Called when `takeChanges` has something to return. */
   onChange: () => void = () => undefined
-  /** Lab time at the zero of the clock, ms: what views are stamped by. */
+  /** Lab time at the clock's zero, for the timestamps in `views`. */
   zeroMs = 0
 
-  /** What waits as long as messages are held, here or in another thread of the ring. */
+  /** Suspends deadlines while messages are held, in this or another thread of the ring. */
   readonly standstill: DeadlineSuspension
   #elsewhere: ReadonlySet<number> = new Set()
 
@@ -36,7 +35,7 @@ export class HeldMessages {
     this.standstill = new DeadlineSuspension(() => clock.now())
   }
 
-  /** Messages of these traces are held somewhere, and whoever waits for them waits on. */
+  /** Sets the traces whose deadlines are suspended because their messages are held elsewhere. */
   standStill(traces: readonly number[]): void {
     const now = new Set(traces)
     for (const trace of now) if (!this.#elsewhere.has(trace)) this.standstill.begin(trace)
@@ -44,7 +43,7 @@ export class HeldMessages {
     this.#elsewhere = now
   }
 
-  /** Resolves to what somebody decided; at once to `deliver` when the tray is full. */
+  /** Resolves to the decision, or immediately to `deliver` if `MAX_HELD` messages are already held. */
   hold(message: FaultableMessage, frozen: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
     if (this.#all.size >= MAX_HELD) return Promise.resolve('deliver')
     const held = `h${++this.#count}`
@@ -69,7 +68,7 @@ export class HeldMessages {
     return this.#all.has(held)
   }
 
-  /** Decides over messages in this order. Those that are gone already are left out; returns how many were there. */
+  /** Applies a decision to the messages in order, skipping any no longer held. Returns how many it applied to. */
   decide(names: readonly string[], decision: Decision, ms = 0): number {
     let decided = 0
     for (const name of names) {
@@ -82,18 +81,18 @@ export class HeldMessages {
     return decided
   }
 
-  /** A node is gone: what it sent and what it was to get is nobody's any more. */
+  /** Releases the messages from and to a node that is gone. */
   forget(node: Id): void {
     for (const [name, held] of this.#all)
       if (held.view.from === node || held.view.to === node) this.#release(name, held, 'deliver')
   }
 
-  /** Lets everything go its way. */
+  /** Delivers all held messages. */
   releaseAll(): void {
     for (const [name, held] of this.#all) this.#release(name, held, 'deliver')
   }
 
-  /** What changed since the last call, or undefined. */
+  /** The changes since the last call, or undefined if there are none. */
   takeChanges(): HeldChange | undefined {
     if (this.#added.size === 0 && this.#gone.length === 0) return undefined
     const changes = { added: [...this.#added.values()], gone: this.#gone }

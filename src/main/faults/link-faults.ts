@@ -1,4 +1,4 @@
-/** The way from one node to another: which faults lie on it, and what they do to the next message. */
+/** The faults on the directed link from one node to another, and their effect on each message. */
 import type { LinkFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { traceKindOf } from '../../shared/recording/trace'
@@ -6,23 +6,22 @@ import { bytesOf, keyOf, type FaultableMessage } from './message'
 import { bySpecificity, type LinkRule } from './rules'
 import type { SeededRandom } from './seeded-random'
 
-/** What becomes of one message. */
+/** The effect of the faults on one message. */
 export interface Fate {
   readonly isLost: boolean
-  /** The connection ends under it; one that is only tried is refused. */
+  /** The connection is reset or, for a connection attempt, refused. */
   readonly isBroken: boolean
   readonly delayMs: number
   readonly isDoubled: boolean
-  /** Why it is held, if it is. */
+  /** The fault that holds the message, if any. */
   readonly hold: OfKind<'hold'> | null
 }
 
-/** The fate of a message that somebody waited for, and wants to have in hand. */
+/** A message that a watch matched and wants held. */
 export interface Caught {
   readonly caughtBy: string
 }
 
-/** The fate of what does not arrive. */
 export const LOST: Fate = { isLost: true, isBroken: false, delayMs: 0, isDoubled: false, hold: null }
 const BROKEN: Fate = { ...LOST, isLost: false, isBroken: true }
 
@@ -32,13 +31,13 @@ type RuleOfKind<K extends Kind> = LinkRule & { what: OfKind<K> }
 
 export class LinkFaults {
   readonly isClear: boolean
-  /** Rules by kind, the one that holds first. */
+  /** Rules by kind, in order of precedence. */
   readonly #rules = new Map<Kind, LinkRule[]>()
   readonly #from: Id
   readonly #to: Id
   readonly #spent: (fault: string, message: FaultableMessage) => void
 
-  /** `rules` are those of the whole table, oldest first; `spent` is told of a hold that takes no message any more. */
+  /** `rules` is the whole table, oldest first. `spent` is called when a hold has reached its message count. */
   constructor(
     from: Id,
     to: Id,
@@ -57,7 +56,7 @@ export class LinkFaults {
     this.isClear = fitting.length === 0
   }
 
-  /** What becomes of a message that is sent now. */
+  /** Decides the fate of a message that is sent now. */
   fate(message: FaultableMessage, nowMs: number): Fate {
     if (this.#one('cut', nowMs)?.met(true)) return LOST
     const { isAnswer, method } = message
@@ -92,7 +91,7 @@ export class LinkFaults {
   }
 
   #hold(message: FaultableMessage, nowMs: number): OfKind<'hold'> | null {
-    // A connection that is tried is nobody's message.
+    // Connection attempts are never held.
     if (message.method === 'probe') return null
     for (const rule of this.#rules.get('hold') ?? []) {
       const what = rule.what as OfKind<'hold'>
@@ -125,16 +124,16 @@ function wants({ method, key, trace, what }: OfKind<'hold'>, message: FaultableM
   return key === undefined || key === keyOf(message.fields)
 }
 
-/** Whether a message belongs to a trace, or to one of a kind. */
+/** Whether a message belongs to the given trace, or to a trace of the given kind. */
 function isOf(trace: NonNullable<OfKind<'hold'>['trace']>, { call }: FaultableMessage): boolean {
   return call !== undefined && (typeof trace === 'number' ? call.trace : traceKindOf(call.kind)) === trace
 }
 
-/** A delay of the distribution, never below 0. */
+/** Draws a non-negative delay from the distribution. */
 function drawn({ ms, jitterMs, distribution }: OfKind<'delay'>, random: SeededRandom): number {
   const u = random.next()
   if (distribution === 'uniform') return Math.max(0, ms + (2 * u - 1) * jitterMs)
   if (distribution === 'exponential') return ms - Math.log(1 - u) * jitterMs
-  // Box and Muller.
+  // Box–Muller transform.
   return Math.max(0, ms + jitterMs * Math.sqrt(-2 * Math.log(1 - u)) * Math.cos(2 * Math.PI * random.next()))
 }

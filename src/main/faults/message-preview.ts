@@ -1,10 +1,10 @@
-/** What a message says, as plain data that a person can read and a window can take. */
+/** A readable, serialisable preview of a message for the UI. */
 
 const MAX_TEXT = 120
 const MAX_LISTED = 8
 const MAX_DEPTH = 4
 
-/** The fields of a request or an answer; long ones are cut. */
+/** The fields of a request or reply, with long values truncated. */
 export function fieldsOf(message: unknown): Record<string, unknown> {
   const shown = show(message, 0)
   return typeof shown === 'object' && shown !== null && !Array.isArray(shown)
@@ -26,7 +26,7 @@ function show(value: unknown, depth: number): unknown {
 
 function showBytes(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes.subarray(0, MAX_TEXT))
-  // What is no text shows how long it is.
+  // Show binary data by its length.
   return text.includes('\uFFFD') ? `${bytes.byteLength} bytes` : cut(text)
 }
 

@@ -1,23 +1,23 @@
-/** A message between two nodes as faults see it. */
+/** A message between two nodes, as fault injection sees it. */
 import type { Id } from '../../shared/ids'
 import type { CallTrace } from '../chord/tracing'
 
 export interface FaultableMessage {
   readonly from: Id
   readonly to: Id
-  /** The method that it asks for or answers; `pull` for a stream of records, `probe` for a connection that is tried. */
+  /** The RPC method; `pull` for a stream of records, `probe` for a connection attempt. */
   readonly method: string
   readonly isAnswer: boolean
-  /** What it says. */
+  /** The payload. */
   readonly fields: unknown
-  /** The call that it is a part of. */
+  /** The call that the message belongs to. */
   readonly call?: Pick<CallTrace, 'trace' | 'kind'> | undefined
 }
 
-/** What every message costs on the wire besides its texts and values. */
+/** Fixed overhead of a message on the wire. */
 const FRAME_BYTES = 48
 
-/** About so many bytes: what limits the bandwidth of a way. */
+/** The approximate size of a message, for bandwidth limits. */
 export function bytesOf(fields: unknown): number {
   return FRAME_BYTES + sizeOf(fields)
 }
@@ -31,7 +31,7 @@ function sizeOf(value: unknown): number {
   return bytes
 }
 
-/** The key that a message speaks of, or null. */
+/** The key that a message refers to, or null. */
 export function keyOf(fields: unknown): string | null {
   if (typeof fields !== 'object' || fields === null) return null
   const { key, record } = fields as { key?: unknown; record?: unknown }

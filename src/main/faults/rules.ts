@@ -1,19 +1,19 @@
-/** Faults as rules: whom each concerns, whether it is on at a moment, and which of several holds. */
+/** Faults as rules: which nodes each matches, when it is active, and which of several takes precedence. */
 import { type Fault, type FaultEnd, isLinkFault, type LinkFault, namesOf, type NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
 import { SeededRandom } from './seeded-random'
 
-/** A fault as a table is told of it. */
+/** A fault as passed to the fault table. */
 export interface ActiveFault {
-  /** Its name: a rule that keeps its name keeps its draws and its place in its flapping. */
+  /** The fault's id. A rule that keeps its id keeps its random streams and its flap phase. */
   readonly fault: string
   readonly what: Fault
   readonly flap: { readonly onMs: number; readonly offMs: number } | null
 }
 
-/** One end of a rule, quick to ask. */
+/** Matches the sender or the receiver of a rule. */
 class End {
-  /** How closely it names whom it concerns: everybody, several, one. */
+  /** Specificity: 0 for all nodes, 1 for several, 2 for one. */
   readonly closeness: number
   readonly #ids: ReadonlySet<Id> | null
 
@@ -27,7 +27,7 @@ class End {
   }
 }
 
-/** What both kinds of rules have: a name, and turns of on and off. */
+/** What link and node rules share: an id, and an optional on/off cycle. */
 abstract class Rule<F extends Fault> {
   readonly fault: string
   readonly what: F
@@ -47,12 +47,12 @@ abstract class Rule<F extends Fault> {
     return (nowMs - this.#sinceMs) % (onMs + offMs) < onMs
   }
 
-  /** How long it has been there, ms. */
+  /** Time since the rule was added. */
   agedMs(nowMs: number): number {
     return nowMs - this.#sinceMs
   }
 
-  /** How long it stays on or off, ms; Infinity for one that does not flap. */
+  /** Time until it next switches on or off; Infinity if it does not flap. */
   turnsInMs(nowMs: number): number {
     if (this.#flap === null) return Infinity
     const { onMs, offMs } = this.#flap
@@ -61,23 +61,23 @@ abstract class Rule<F extends Fault> {
   }
 }
 
-/** What a rule keeps of the way between two nodes. */
+/** A rule's state for one directed link. */
 export interface LinkState {
-  /** A stream of draws of its own, so that one fault changes nothing about the chance in another. */
+  /** A separate random stream, so that one fault does not affect the draws of another. */
   readonly random: SeededRandom
-  /** When the wire is free again, ms. */
+  /** When the link has finished transmitting, for bandwidth limits. */
   freeAtMs: number
 }
 
-/** A rule for messages. */
+/** A rule that applies to messages. */
 export class LinkRule extends Rule<LinkFault> {
   readonly #from: End
   readonly #to: End
   readonly #seed: number
   readonly #kept = new Map<Id, Map<Id, LinkState>>()
-  /** Messages that a hold still takes. */
+  /** How many more messages a hold may take. */
   left: number
-  /** Messages that it did something to, and all that met it, since somebody asked last. */
+  /** Messages affected, and messages checked, since the last `takeTouched`. */
   #touched = { messages: 0, of: 0 }
 
   constructor(active: ActiveFault, what: LinkFault, nowMs: number, seed: number) {
@@ -88,7 +88,7 @@ export class LinkRule extends Rule<LinkFault> {
     this.left = what.kind === 'hold' ? (what.count ?? Infinity) : 0
   }
 
-  /** A message met the rule. Gives `isTouched` back. */
+  /** Counts a message that was checked against the rule. Returns `isTouched`. */
   met(isTouched: boolean): boolean {
     this.#touched.of++
     if (isTouched) this.#touched.messages++
@@ -105,7 +105,7 @@ export class LinkRule extends Rule<LinkFault> {
     return this.#from.has(from) && this.#to.has(to)
   }
 
-  /** What the rule keeps of one way, for as long as the rule is there. */
+  /** The state for one directed link, which lives as long as the rule. */
   stateOf(from: Id, to: Id): LinkState {
     let row = this.#kept.get(from)
     if (row === undefined) this.#kept.set(from, (row = new Map()))
@@ -117,13 +117,13 @@ export class LinkRule extends Rule<LinkFault> {
     return kept
   }
 
-  /** The sender counts before the receiver: a rule that names it is the more specific one. */
+  /** The sender outweighs the receiver: a rule that names the sender is more specific. */
   get closeness(): number {
     return this.#from.closeness * 3 + this.#to.closeness
   }
 }
 
-/** A rule for nodes. */
+/** A rule that applies to nodes. */
 export class NodeRule extends Rule<NodeFault> {
   readonly #ids: ReadonlySet<Id>
 
@@ -137,13 +137,12 @@ export class NodeRule extends Rule<NodeFault> {
   }
 }
 
-/** The rule of a fault. */
 export function ruleOf(active: ActiveFault, nowMs: number, seed: number): LinkRule | NodeRule {
   const { what } = active
   return isLinkFault(what) ? new LinkRule(active, what, nowMs, seed) : new NodeRule(active, what, nowMs)
 }
 
-/** The most specific first; among equals the newest. `rules` come oldest first. */
+/** Sorts the most specific rule first, and the newest among equals. `rules` must be oldest first. */
 export function bySpecificity(rules: readonly LinkRule[]): LinkRule[] {
   return [...rules].reverse().sort((a, b) => b.closeness - a.closeness)
 }

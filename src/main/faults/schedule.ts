@@ -1,17 +1,17 @@
 /**
- * When faults begin and end: at once, after a while, when a condition comes true; for a while, or until somebody takes them
- * back. It keeps the list of all that are on or waiting, and tells it whenever it changed.
+ * Starts and ends faults. A fault starts immediately, after a delay or on a condition, and lasts for a set time or
+ * until cleared. The schedule lists all active and waiting faults, and reports every change of that list.
  */
 import { type Condition, isMessage } from '../../shared/formats/condition'
 import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, targetOf } from '../../shared/api/fault'
 import type { Cancel, Clock } from '../chord/ports'
 import { type RingFacts, holds } from './conditions'
 
-/** Faults to be set together, with nodes by their ids. */
+/** A group of faults to set together. Nodes are given by id. */
 export interface FaultOrder {
   readonly faults: readonly Fault[]
   readonly title?: string | undefined
-  /** Counted from when the condition came true, if there is one. */
+  /** Counted from when the condition became true, if there is one. */
   readonly afterMs?: number | undefined
   readonly when?: Condition | undefined
   readonly forMs?: number | undefined
@@ -20,11 +20,11 @@ export interface FaultOrder {
 
 export interface ScheduleDeps {
   clock: Pick<Clock, 'deadline'>
-  /** The time that views are stamped by, ms. */
+  /** The time for the timestamps in `views`. */
   atMs: () => number
-  /** The list is another one. */
+  /** Called when the list has changed. */
   changed: (faults: FaultView[]) => void
-  /** What a fault does that no table can: nodes crash and hang. */
+  /** Applies the effects that the fault table cannot: crashing and hanging nodes. */
   begin: (fault: Fault) => Promise<void> | void
   end: (fault: Fault) => Promise<void> | void
   onPhase: (phase: 'set' | 'began' | 'ended' | 'cleared', fault: FaultView) => void
@@ -36,7 +36,7 @@ interface Entry {
   readonly afterMs: number
   readonly forMs: number | undefined
   cancel: Cancel
-  /** Its nodes are being crashed or hung: what is seen of them meanwhile says nothing. */
+  /** Its nodes are being crashed or hung right now, so their observed state is not meaningful yet. */
   isActing: boolean
 }
 
@@ -54,12 +54,12 @@ export class FaultSchedule {
     return [...this.#entries.values()].map(({ view }) => view)
   }
 
-  /** Sets faults, which take the places of those that say the same of the same ends. Resolves when those that begin now have begun. */
+  /** Sets faults, replacing those of the same kind and target. Resolves once the immediate ones have started. */
   async set(order: FaultOrder): Promise<FaultView[]> {
     const group = `g${++this.#groups}`
     const places = new Set(order.faults.map(targetOf))
     const replaced = [...this.#entries.values()].filter(({ place }) => places.has(place))
-    // Their effects go on without a gap: what takes their place has the same.
+    // Do not end their effects here: the replacements continue them without a gap.
     for (const entry of replaced) this.#drop(entry, 'cleared')
     const entries = order.faults.map((fault) => this.#enter(fault, group, order))
     const begun = order.when === undefined && order.afterMs === undefined ? entries : []
@@ -71,7 +71,7 @@ export class FaultSchedule {
     return entries.map(({ view }) => view)
   }
 
-  /** Takes back the faults that `which` accepts. Resolves to how many there were, when they are over. */
+  /** Clears the faults that match `which`. Resolves to their number once they have ended. */
   async clear(which: (fault: FaultView) => boolean): Promise<number> {
     const entries = [...this.#entries.values()].filter(({ view }) => which(view))
     for (const entry of entries) this.#drop(entry, 'cleared')
@@ -81,14 +81,14 @@ export class FaultSchedule {
     return entries.length
   }
 
-  /** Looks whether conditions have come true. */
+  /** Triggers the faults whose conditions now hold. */
   check(facts: RingFacts): void {
     for (const { view } of this.#entries.values())
       if (view.state === 'waiting' && view.when !== null && view.startsAtMs === null && !isMessage(view.when))
         if (holds(view.when, facts)) this.comeTrue(view.group)
   }
 
-  /** The condition of a group came true. Resolves when its faults have begun. */
+  /** Triggers a group whose condition became true. Resolves when its faults have started. */
   async comeTrue(group: string): Promise<void> {
     const due = [...this.#entries.values()].filter(
       ({ view }) => view.group === group && view.state === 'waiting' && view.startsAtMs === null
@@ -100,14 +100,14 @@ export class FaultSchedule {
     this.#changed()
   }
 
-  /** A fault is over by itself. Returns whether it was there. */
+  /** Ends a fault that has run its course. Returns whether it existed. */
   end(fault: string): boolean {
     const entry = this.#entries.get(fault)
     if (entry !== undefined) void this.#end(entry)
     return entry !== undefined
   }
 
-  /** Drops the nodes that `isOver` names from the faults that they are in, and faults of none: nothing has to be undone. */
+  /** Removes the nodes that match `isOver` from their faults, and faults left without nodes. Undoes nothing. */
   forget(isOver: (node: string, fault: FaultView) => boolean): void {
     let hasChanged = false
     for (const entry of this.#entries.values()) {
@@ -121,14 +121,14 @@ export class FaultSchedule {
     if (hasChanged) this.#changed()
   }
 
-  /** Forgets everything; the ring that it was about is gone. */
+  /** Drops all faults, because their ring is gone. */
   reset(): void {
     const hadAny = this.#entries.size > 0
     for (const entry of this.#entries.values()) this.#drop(entry, 'ended')
     if (hadAny) this.#changed()
   }
 
-  /** No timer is left behind, and nobody is told. */
+  /** Cancels all timers without reporting anything. */
   close(): void {
     for (const entry of this.#entries.values()) entry.cancel()
   }
@@ -189,12 +189,12 @@ export class FaultSchedule {
   }
 }
 
-/** Whether a fault that begins now does to its nodes what one that is taken back did. */
+/** Whether a newly started fault has the same effect on its nodes as a cleared one. */
 function sameAct(begun: FaultView, before: FaultView): boolean {
   return begun.state === 'on' && targetOf(begun.what) === targetOf(before.what)
 }
 
-/** The fault without some of its nodes; null when an end has none left. */
+/** The fault without some of its nodes; null if that leaves an end without nodes. */
 function without(fault: Fault, isOver: (node: string) => boolean): Fault | null {
   const left = (names: string | string[] | null): string[] | null =>
     names === null ? null : namesOf(names).filter((node) => !isOver(node))

@@ -5,7 +5,7 @@ import type { Random } from '../chord/ports'
 export class SeededRandom implements Random {
   readonly #next: () => number
 
-  /** Different texts give independent streams: one seed is split by naming the concern in the text. */
+  /** Different seeds give independent streams, so callers derive substreams by appending a label. */
   constructor(seed: string) {
     let state = 0x9e3779b9
     for (let i = 0; i < seed.length; i++) state = Math.imul(state ^ seed.charCodeAt(i), 0x01000193)

@@ -1,4 +1,4 @@
-/** The table of faults that are on, shared by every node of a host or of a simulation. It knows ids only. */
+/** The table of active faults, shared by all nodes of a host or simulation. It identifies nodes by id only. */
 import type { MessageCondition } from '../../shared/formats/condition'
 import type { NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
@@ -8,21 +8,20 @@ import { type ActiveFault, LinkRule, NodeRule, ruleOf } from './rules'
 import { HeldMessages } from './held-messages'
 import { type Caught, type Fate, LOST, LinkFaults } from './link-faults'
 
-/** Somebody waits for a message that is about to be sent. */
+/** A one-shot trigger on a message that is about to be sent. */
 export interface MessageWatch {
   readonly name: string
   readonly message: MessageCondition
-  /** Called before the message's fate is decided; with true it goes into the tray. */
+  /** Called before the message's fate is decided. Returns true to hold the message. */
   readonly seen: (message: FaultableMessage) => boolean
 }
 
 type OfKind<K extends NodeFault['kind']> = Extract<NodeFault, { kind: K }>
 
-/** Ways that are kept ready, at most: all pairs of 256 nodes. */
+/** Maximum number of cached links: all pairs of 256 nodes. */
 const MAX_WAYS = 65_536
 
 export class FaultTable {
-  /** Messages in hand. */
   readonly heldMessages: HeldMessages
   readonly #clock: Pick<Clock, 'now' | 'deadline'>
   #seed = 0
@@ -34,19 +33,19 @@ export class FaultTable {
   readonly #hung = new Set<Id>()
   readonly #watches = new Map<string, MessageWatch>()
   readonly #waiting = new Map<Id, (() => void)[]>()
-  /** Told of a hold that has taken the last message that it may. */
+  /** Called when a hold has reached its message count. */
   onSpent: (fault: string, message: FaultableMessage) => void = () => undefined
-  /** Whether anything is on at all: the common case costs one look. */
+  /** Whether any fault is active, so that the common case costs one check. */
   #active = false
   readonly #listeners = new Set<() => void>()
 
-  /** Real time: faults do not stretch with the lab's slow motion. */
+  /** `clock` is real time: faults are not affected by the lab's slow motion. */
   constructor(clock: Pick<Clock, 'now' | 'deadline'>) {
     this.#clock = clock
     this.heldMessages = new HeldMessages(clock)
   }
 
-  /** Makes these the faults that are on, oldest first. Another seed starts every draw anew. */
+  /** Replaces the active faults, given oldest first. A new seed restarts all random streams. */
   set(faults: readonly ActiveFault[], seed = this.#seed): void {
     const nowMs = this.#clock.now()
     if (seed !== this.#seed) this.#rules.clear()
@@ -63,37 +62,37 @@ export class FaultTable {
     this.#wake()
   }
 
-  /** Whether nothing is injected now. */
+  /** Whether no fault is active. */
   get quiet(): boolean {
     return !this.#active
   }
 
-  /** Whether messages may be held while those who wait for them wait on, whoever they are. */
+  /** Whether any message may be held with its caller's deadline suspended. */
   get freezes(): boolean {
     return this.#watches.size > 0 || this.#links.some(({ what }) => what.kind === 'hold' && what.freeze)
   }
 
-  /** Whether a call between two nodes meets nothing, there and back. */
+  /** Whether no fault affects a call between two nodes, in either direction. */
   isClear(from: Id, to: Id): boolean {
     if (this.freezes || this.#hung.size > 0 || this.#nodes.length > 0) return false
     return this.#way(from, to).isClear && this.#way(to, from).isClear
   }
 
-  /** What becomes of a message that is sent now. */
+  /** Decides the fate of a message that is sent now. */
   fate(message: FaultableMessage): Fate {
     const { from, to } = message
     if (this.#hung.has(from) || this.#hung.has(to) || this.isGone(to)) return LOST
     return this.#way(from, to).fate(message, this.#clock.now())
   }
 
-  /** Who waited for this message and wants it in hand before its fate is decided; null for nobody. */
+  /** The watch that wants this message held before its fate is decided; null if there is none. */
   catch(message: FaultableMessage): Caught | null {
     if (this.#watches.size === 0 || this.#hung.has(message.from)) return null
     const caughtBy = this.#notice(message)
     return caughtBy === null ? null : { caughtBy }
   }
 
-  /** A hung node neither asks nor answers; its connections stay up. */
+  /** A hung node neither sends nor replies, but its connections stay open. */
   hang(id: Id): void {
     this.#hung.add(id)
     this.#update()
@@ -108,17 +107,16 @@ export class FaultTable {
     this.#update()
   }
 
-  /** Whether a node is gone with its machine: nothing is heard of it any more, not even that a connection ended. */
+  /** Whether a node vanished with its machine: peers hear nothing from it, not even a connection reset. */
   isGone(id: Id): boolean {
     return this.#ruleOn(id, 'crash') !== null
   }
 
-  /** Whether a node stands still. */
   isPaused(id: Id): boolean {
     return this.#ruleOn(id, 'pause') !== null
   }
 
-  /** Runs `task` when the node goes on. */
+  /** Runs `task` when the paused node resumes. */
   whenGoing(id: Id, task: () => void): void {
     const waiting = this.#waiting.get(id)
     if (waiting !== undefined) return void waiting.push(task)
@@ -126,12 +124,12 @@ export class FaultTable {
     this.#wakeLater()
   }
 
-  /** What each request costs the node's processor, ms. */
+  /** The extra CPU time that each request costs the node. */
   workMs(id: Id): number {
     return this.#ruleOn(id, 'slow')?.what.ms ?? 0
   }
 
-  /** How far a node's wall clock is off, and what its drift has added until now, ms. */
+  /** A node's wall clock offset, and the drift accumulated so far. */
   clockOf(id: Id): { offsetMs: number; gainedMs: number } | null {
     const rule = this.#ruleOn(id, 'clock')
     if (rule === null) return null
@@ -139,7 +137,7 @@ export class FaultTable {
     return { offsetMs, gainedMs: (rule.agedMs(this.#clock.now()) * driftPpm) / 1_000_000 }
   }
 
-  /** Calls `watch.seen` once, at the first message that it waits for. */
+  /** Calls `watch.seen` once, on the first matching message. */
   watch(watch: MessageWatch): void {
     this.#watches.set(watch.name, watch)
     this.#update()
@@ -150,13 +148,13 @@ export class FaultTable {
     this.#update()
   }
 
-  /** What each fault of the ways did since the last call, where messages met it. */
+  /** For each link fault that saw messages since the last call: how many it affected, and of how many. */
   takeTouched(): { fault: string; messages: number; of: number }[] {
     if (this.#links.length === 0) return []
     return this.#links.map((rule) => ({ fault: rule.fault, ...rule.takeTouched() })).filter(({ of }) => of > 0)
   }
 
-  /** Takes everything back; what was held goes its way. */
+  /** Clears all faults and delivers all held messages. */
   clear(): void {
     this.#hung.clear()
     this.#watches.clear()
@@ -164,7 +162,7 @@ export class FaultTable {
     this.heldMessages.releaseAll()
   }
 
-  /** The newest rule of a kind that is on for a node. */
+  /** The newest active rule of a kind for a node. */
   #ruleOn<K extends NodeFault['kind']>(id: Id, kind: K): (NodeRule & { what: OfKind<K> }) | null {
     if (this.#nodes.length === 0) return null
     const nowMs = this.#clock.now()
@@ -175,10 +173,10 @@ export class FaultTable {
     return null
   }
 
-  /** Tells those who wait for this message; the name of one that wants it held. */
+  /** Fires the watches that match this message. Returns the name of one that wants it held. */
   #notice(message: FaultableMessage): string | null {
     let caughtBy: string | null = null
-    // Whoever is told may wait for the next one at once.
+    // Iterate over a copy: a callback may add a new watch.
     for (const watch of [...this.#watches.values()]) {
       const { message: method, from = message.from, to = message.to, answers = false } = watch.message
       if (method !== message.method || answers !== message.isAnswer) continue
@@ -206,7 +204,7 @@ export class FaultTable {
     this.#wayCount = 0
   }
 
-  /** One that flaps goes on by itself. */
+  /** A flapping pause ends on its own, so a timer has to resume the node. */
   #wakeLater(): void {
     const nowMs = this.#clock.now()
     const turnsInMs = Math.min(...this.#nodes.map((rule) => rule.turnsInMs(nowMs)))
@@ -217,7 +215,7 @@ export class FaultTable {
     })
   }
 
-  /** Nodes that stood still and may go on, do. */
+  /** Runs the queued tasks of nodes that are no longer paused. */
   #wake(): void {
     for (const [id, tasks] of this.#waiting) {
       if (this.isPaused(id)) continue
@@ -226,7 +224,7 @@ export class FaultTable {
     }
   }
 
-  /** Calls `listener` whenever the first fault comes or the last one goes, until the returned function is called. */
+  /** Calls `listener` whenever `quiet` changes. Returns a function that unsubscribes. */
   onTurn(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

@@ -1,6 +1,6 @@
 /**
- * Simulated time: a queue of tasks in order of due time, then of scheduling. Nothing happens until `run`. Between two tasks
- * all promise callbacks run to their end, so a run depends on nothing but what was scheduled.
+ * Simulated time: a queue of tasks, ordered by due time and then by insertion. Nothing happens until `run`. All promise
+ * callbacks finish between two tasks, so a run depends only on what was scheduled.
  */
 import type { Cancel, Clock } from '../chord/ports'
 
@@ -11,7 +11,7 @@ interface Task {
   cancelled: boolean
 }
 
-/** After so many tasks the event loop gets a turn, so that signals and a test's own timers are served. */
+/** Yield to the event loop after this many tasks, so that signals and a test's real timers are handled. */
 const TASKS_PER_TURN = 2000
 
 export class SimClock implements Clock {
@@ -26,7 +26,7 @@ export class SimClock implements Clock {
     return this.#nowMs
   }
 
-  /** Simulated runs start at a fixed date, so that versions and expiry repeat. */
+  /** Runs start at a fixed date, so that versions and expiry times are reproducible. */
   wall(): number {
     return 1_700_000_000_000 + this.#nowMs
   }
@@ -40,8 +40,8 @@ export class SimClock implements Clock {
   }
 
   /**
-   * Runs tasks until `done` holds, which is asked once before and then after each task with its promise callbacks, or
-   * until `limitMs` of simulated time from now. Resolves to whether `done` held; rejects with what `done` or a task threw.
+   * Runs tasks until `done` returns true or `limitMs` of simulated time has passed. `done` is checked at the start, and
+   * after each task and its promise callbacks. Resolves to its last result; rejects if it or a task throws.
    */
   run(limitMs: number, done: () => boolean = () => false): Promise<boolean> {
     const endMs = this.#nowMs + limitMs
@@ -118,8 +118,8 @@ function before(a: Task, b: Task): boolean {
 }
 
 /**
- * Runs `next` once every promise callback that is due has run, and those that they cause. Node takes a tick up only when
- * the queue of promise callbacks is empty; from inside a tick, a callback first, or the next tick would overtake them.
+ * Runs `next` after the microtask queue has drained. Node runs a nextTick callback only then, provided that it was
+ * queued from a microtask; queued from another tick, it would overtake the microtasks.
  */
 function afterCallbacks(next: () => void): void {
   void Promise.resolve().then(() => process.nextTick(next))

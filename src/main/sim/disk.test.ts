@@ -1,4 +1,4 @@
-/** What a simulated disk says that its damage cost is what the next process does not find as new as it was. */
+/** The records that a simulated disk reports as lost are those that the next process finds missing or stale. */
 import { expect, test } from 'vitest'
 import type { StoredRecord } from '../chord/messages'
 import type { DiskWrite } from '../store/disk'
@@ -19,7 +19,7 @@ test.each([
   ['the same again, as after a write that failed', first],
   ['its tombstone, when it had expired', { ...first, value: new Uint8Array(), deleted: true }]
 ])('damage to a record that was written, and then %s', async (_, second) => {
-  // Every kind of damage comes up among so many.
+  // Enough for every kind of damage to occur.
   for (let seed = 0; seed < 30; seed++) {
     const disk = new SimDisk(new SimRandom(`${seed}`))
     for (const record of [first, second]) await disk.write([put(record)])

@@ -1,6 +1,6 @@
 /**
- * A simulated disk under the store of real nodes (store/disk-store.ts). A write takes a while, and somewhere in between the
- * medium has it; whoever dies before keeps what was there. It may take no writes for a time, and lose what it has.
+ * A simulated disk under the real store (store/disk-store.ts). A write takes time and becomes durable at a random point
+ * in between; a crash before that point loses it. The disk can also refuse writes and corrupt records.
  */
 import type { Id } from '../../shared/ids'
 import { compareVersions } from '../chord/records/records'
@@ -13,42 +13,42 @@ import { decodeJson, decodeRecord, diskKeyOf } from '../store/record-codec'
 import type { Process } from './process'
 import type { SimRandom } from './random'
 
-/** Bounds of how long a write takes until it is on the medium, ms. */
+/** Bounds on the duration of a write. */
 const LEAST_MS = 0.05
 const MOST_MS = 20
 export const NO_SPACE = 'no space left on device'
 export const IO_ERROR = 'input/output error'
-/** A trouble that fails no write: each waits until it is over. */
+/** An error that fails no write, but blocks each until it is cleared. */
 export const STALLED = 'stalled'
 
-/** What is found of a record that was damaged: other bytes, nothing, or what was written there before. */
+/** The kinds of damage to a record: a flipped bit, its loss, or a rollback to its previous value. */
 const DAMAGES = ['changed', 'gone', 'older'] as const
 
 export class SimDisk implements Disk {
   sum: string | null = null
-  /** Why it takes no writes, for each fault that is on. */
+  /** Why the disk refuses writes: one entry per active fault. */
   readonly errors = new Set<{ readonly why: string }>()
-  /** The next write fails, and the one after it does not. */
+  /** Fails only the next write. */
   failsOnce = false
-  /** The share of its records that the next process finds damaged. */
+  /** The fraction of records that the next process will find damaged. */
   damage = 0
   readonly #random: SimRandom
   readonly #entries = new Map<string, Uint8Array>()
-  /** What was at a place before its newest write. */
+  /** The previous value of each key. */
   readonly #older = new Map<string, Uint8Array>()
-  /** Who writes; null while nobody runs there yet, when nothing can come in between. */
+  /** The process that uses the disk. While it is null, writes complete immediately. */
   #process: Process | null = null
 
   constructor(random: SimRandom) {
     this.#random = random
   }
 
-  /** A process has it from now on, or none. */
+  /** Attaches the disk to a process, or detaches it. */
   runs(process: Process | null): void {
     this.#process = process
   }
 
-  /** Time as the process on it has it. */
+  /** A timer on the clock of the attached process. */
   later(delayMs: number, task: () => void): Cancel {
     return this.#process?.deadline(delayMs, task) ?? (() => {})
   }
@@ -65,7 +65,7 @@ export class SimDisk implements Disk {
       let why: string | null = null
       this.later(tookMs * this.#random.next(), () => {
         why = this.#refusal()
-        // What could not be synced may have come there all the same.
+        // A write whose sync failed may still have reached the disk.
         if (why === null || (why === IO_ERROR && this.#random.chance(0.5))) this.#keep(batch, sum)
       })
       this.later(tookMs, () => (why === null ? resolve() : reject(new Error(why))))
@@ -100,7 +100,7 @@ export class SimDisk implements Disk {
     return Promise.resolve()
   }
 
-  /** The records and notes of deletions that lie there, as a next process would find them. */
+  /** The records and `forgotten` notes as the next process would find them. */
   image(): MemoryStore {
     const image = new MemoryStore()
     for (const key of this.#entries.keys()) {
@@ -112,7 +112,7 @@ export class SimDisk implements Disk {
     return image
   }
 
-  /** The record of a key as it lies there. */
+  /** The durable record of a key. */
   get(keyId: Id, key: string): StoredRecord | undefined {
     return this.#recordAt(RECORDS + diskKeyOf({ keyId, key })) ?? undefined
   }
@@ -122,7 +122,7 @@ export class SimDisk implements Disk {
     return key.startsWith(RECORDS) && bytes !== undefined ? decodeRecord(key.slice(RECORDS.length), bytes) : null
   }
 
-  /** The damage comes true. Returns the records that the next process does not find as new as they were. */
+  /** Applies the pending damage. Returns the records that were lost or rolled back. */
   spoil(): MemoryStore {
     const lost = new MemoryStore()
     if (this.damage === 0) return lost
@@ -130,7 +130,7 @@ export class SimDisk implements Disk {
       const record = this.#recordAt(key)
       if (record === null || !this.#random.chance(this.damage)) continue
       this.#spoilOne(key)
-      // What was there before is as new where a failed write was repeated, or the record has expired: that costs nothing.
+      // A rollback loses nothing if the version is the same, as after a repeated write or an expiry.
       const left = this.#recordAt(key)
       if (left === null || compareVersions(left.version, record.version) !== 0) lost.set(record)
     }

@@ -1,4 +1,4 @@
-/** A network inside one process: the in-memory twin of the gRPC transport, over any clock. Messages take `latencyMs`. */
+/** An in-memory stand-in for the gRPC transport, on any clock. Messages take `latencyMs`. */
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import { ChordError, Unsent } from '../chord/errors'
@@ -25,19 +25,19 @@ export class MemoryNetwork {
     return transport
   }
 
-  /** How long one message takes, ms. */
+  /** The latency of one message. */
   delayOf: (from: string, to: string) => number = () => this.latencyMs
 
-  /** Says which calls get lost on their way; none at first. */
+  /** Selects the calls that get lost. Default: none. */
   lose: (method: Method, to: string) => boolean = () => false
 
-  /** Says between which addresses a firewall refuses connections, as if nobody listened; none at first. */
+  /** Selects the address pairs between which a firewall refuses connections. Default: none. */
   refuses: (from: string, to: string) => boolean = () => false
 
   /** Throws for a message that the wire would refuse. */
   checkWire: WireCheck = () => {}
 
-  /** Addresses of nodes that hang: nothing reaches them and nothing comes from them. */
+  /** Addresses of hung nodes, which neither receive nor send messages. */
   readonly #hung = new Set<string>()
   readonly #unreachable = new Set<string>()
 
@@ -45,7 +45,7 @@ export class MemoryNetwork {
     this.#hung.add(address)
   }
 
-  /** As `hang`, and no connection can be made from there or to there. */
+  /** Like `hang`, but connection attempts also time out. */
   cutOff(address: string): void {
     this.hang(address)
     this.#unreachable.add(address)
@@ -68,7 +68,7 @@ export class MemoryNetwork {
     this.servers.set(address, handler)
   }
 
-  /** The node at `address` is gone: calls under way break, and those who talked to it see their connection end. */
+  /** Crashes the node at `address`: calls in flight fail, and its peers see their connections close. */
   crash(address: string): void {
     this.servers.delete(address)
     const gone = this.transports.get(address)
@@ -167,7 +167,7 @@ export class MemoryTransport implements Transport {
     return Promise.resolve()
   }
 
-  /** The peer is gone: for the network. */
+  /** Called by the network when a peer is gone. */
   lose(peer: NodeRef): void {
     for (const pending of [...this.#pending]) {
       if (pending.to === peer.address) pending.fail(new ChordError('unavailable', `link ended: ${peer.address}`))

@@ -1,6 +1,6 @@
 /**
- * The simulated network: it carries messages, each with a delay of its own, and does to them what the table of faults
- * says. All chance is drawn from seeds.
+ * The simulated network: delivers each message after a random delay, and applies the fault table to it. All randomness
+ * is seeded.
  */
 import type { Id } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
@@ -15,23 +15,23 @@ import type { SimRandom } from './random'
 import type { TraceHash } from './trace-hash'
 import type { WireCheck } from './wire-check'
 
-/** What the network is like when nothing is wrong with it. */
+/** The network's behaviour without faults. */
 export interface Conditions {
-  /** One-way delay, drawn between these for every message. */
+  /** Bounds on the one-way delay, which is drawn for every message. */
   leastMs: number
   mostMs: number
-  /** Messages of one pair arrive in the order in which they were sent; otherwise they overtake each other. */
+  /** Whether messages between two nodes arrive in the order sent. */
   inOrder: boolean
 }
 
-/** A process's side of its connections, as the network ends them. */
+/** The callbacks through which the network manages a process's connections. */
 interface Links {
   isLinked(id: Id): boolean
   /** The peer connected. */
   linkedBy(peer: NodeRef): void
-  /** The peer's connection is gone. */
+  /** The connection to the peer has closed. */
   lose(peer: NodeRef): void
-  /** The process is gone: nothing that it waits for arrives any more. */
+  /** The process has died, so its pending calls never complete. */
   abandon(): void
 }
 
@@ -43,27 +43,27 @@ export interface Endpoint {
   handler: Handler | null
 }
 
-/** An answer about a node's place on its way to the asker, who will adopt it. */
+/** A node's pointers, in flight to a node that will adopt them. */
 export interface Adoption {
   readonly asker: Id
   readonly answer: Neighbours
-  /** When it is too old to be used, ms. */
+  /** When they become too old to use. */
   readonly untilMs: number
 }
 
-/** What comes of a message that is sent. */
+/** Callbacks for the outcome of a send. */
 export interface Sending {
-  /** Called for each copy that gets there. */
+  /** Called for each copy that arrives. */
   arrive: () => void
-  /** Called once if none will. */
+  /** Called once if no copy will arrive. */
   lost?: () => void
-  /** The connection ended under it. */
+  /** Called if the connection is reset. */
   broken?: () => void
-  /** Whoever waits for it, whose time may stand still while somebody holds the message. */
+  /** The waiting call, whose deadline may be suspended while the message is held. */
   waiter?: { standStill(): void; goOn(): void }
 }
 
-/** Tellings are looked through for old ones when there are this many more. */
+/** Expired announcements are pruned once per this many new ones. */
 const TELLINGS_LOOK = 256
 
 export class SimNetwork {
@@ -73,14 +73,14 @@ export class SimNetwork {
   readonly faults: FaultTable
   readonly conditions: Conditions
   readonly endpoints = new Map<string, Endpoint>()
-  /** Addresses whose whole host is gone: nobody is there even to refuse. */
+  /** Addresses whose host is gone, so that connections time out instead of being refused. */
   readonly vanished = new Set<string>()
   readonly adoptions = new Set<Adoption>()
-  /** Told of the views that somebody says were decided. */
+  /** Called with the views that a node announces as decided. */
   onViews: (views: readonly View[]) => void = () => {}
   checkWire: WireCheck = () => {}
   messages = 0
-  /** Counts the blackouts: no connection, and so no message, outlasts one. */
+  /** Counts blackouts. No connection or message survives one. */
   era = 0
   #tellings = 0
   readonly #lastAtMs = new Map<string, number>()
@@ -93,7 +93,7 @@ export class SimNetwork {
     this.conditions = conditions
   }
 
-  /** Brings a process up at `ref.address`; messages reach it once it has a handler. */
+  /** Registers a process at `ref.address`. Messages reach it once it has a handler. */
   open(ref: NodeRef, process: Process, transport: Links): Endpoint {
     const endpoint: Endpoint = { ref, process, transport, handler: null }
     this.endpoints.set(ref.address, endpoint)
@@ -101,19 +101,19 @@ export class SimNetwork {
     return endpoint
   }
 
-  /** Takes note of something told unasked. */
+  /** Records an announcement (`changed`) as a pending adoption. */
   noteTelling(adoption: Adoption): void {
     this.adoptions.add(adoption)
     if (++this.#tellings % TELLINGS_LOOK === 0) this.forgetOldTellings()
   }
 
-  /** What was told too long ago is used by nobody any more. */
+  /** Drops announcements that are too old for any node to use. */
   forgetOldTellings(): void {
     const now = this.clock.now()
     for (const adoption of this.adoptions) if (adoption.untilMs < now) this.adoptions.delete(adoption)
   }
 
-  /** Ends a process. Its peers see their connections end, unless the host went with it. */
+  /** Kills a process. Its peers see their connections close, unless its host died too. */
   close(endpoint: Endpoint, withHost: boolean): void {
     const { address } = endpoint.ref
     endpoint.process.kill()
@@ -124,20 +124,20 @@ export class SimNetwork {
     else for (const other of this.endpoints.values()) this.#reset(other, endpoint.ref)
   }
 
-  /** The connection of two nodes ends: each is told, once the news can reach it. */
+  /** Resets the connection between two nodes, and notifies both ends. */
   #breakLink(one: Id, other: Id): void {
     const ends = [...this.endpoints.values()].filter(({ ref }) => ref.id === one || ref.id === other)
     for (const end of ends) for (const peer of ends) if (peer !== end) this.#reset(end, peer.ref)
   }
 
-  /** The end of a connection is news that travels like a message, and may be lost like one. */
+  /** A reset travels like a message, and can be lost like one. */
   #reset(endpoint: Endpoint, peer: NodeRef): void {
     if (!endpoint.transport.isLinked(peer.id)) return
     const news = { from: peer.id, to: endpoint.ref.id, method: 'probe', isAnswer: true, fields: {} }
     this.send(news, { arrive: () => endpoint.process.reach(() => endpoint.transport.lose(peer)) })
   }
 
-  /** Sends a message, which suffers the faults that are on. */
+  /** Sends a message, subject to the active faults. */
   send(message: FaultableMessage, sending: Sending): void {
     this.messages++
     const { faults } = this
@@ -165,7 +165,7 @@ export class SimNetwork {
     else this.#hold(message, sending, hold, (held) => go(count + held - 1))
   }
 
-  /** Puts a message into the tray, until somebody decides; `then` gets the number of copies that go on. */
+  /** Holds a message until it is decided on. `then` gets the number of copies to deliver. */
   #hold(
     message: FaultableMessage,
     { lost, waiter }: Sending,

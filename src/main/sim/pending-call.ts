@@ -1,4 +1,4 @@
-/** A call of a simulated node that has not ended yet. */
+/** A simulated node's call in flight. */
 import type { NodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { Cancel } from '../chord/ports'
@@ -7,11 +7,11 @@ import type { Process } from './process'
 export interface PendingOptions {
   process: Process
   to: NodeRef
-  /** What it waits for, in words. */
+  /** Describes the call in the timeout error. */
   what: string
   timeoutMs: number
   reject: (error: ChordError) => void
-  /** Told once, when it ends. */
+  /** Called once, when the call ends. */
   ended: (pending: Pending) => void
 }
 
@@ -33,7 +33,7 @@ export class Pending {
     this.goOn()
   }
 
-  /** Ends the call by `finish`, unless it has ended already. */
+  /** Ends the call with `finish`, unless it has already ended. */
   settle(finish: () => void): void {
     if (this.#isOver) return
     this.abandon()
@@ -45,13 +45,13 @@ export class Pending {
     this.settle(() => this.#options.reject(error))
   }
 
-  /** It never ends, for nobody is left to see it. */
+  /** Drops the call without settling it, because its process has died. */
   abandon(): void {
     this.#isOver = true
     this.#cancel()
   }
 
-  /** Its deadline stands still: somebody holds a message of it. */
+  /** Suspends the deadline while a message of the call is held. */
   standStill(): void {
     this.#cancel()
     this.#leftMs -= this.#options.process.now() - this.#armedMs

@@ -1,6 +1,6 @@
 /**
- * A simulated process: the life of one node between its start and its crash. Everything that would reach it, timers and
- * messages alike, goes through it: one that stands still takes nothing in until it goes on, a dead one never again.
+ * A simulated process: one incarnation of a node. All its timers and messages pass through here, so a paused process
+ * receives nothing until it resumes, and a dead one never again.
  */
 import type { Id } from '../../shared/ids'
 import type { Cancel, Clock } from '../chord/ports'
@@ -11,11 +11,11 @@ export interface ProcessOptions {
   /** The node that runs in it. */
   id: Id
   clock: SimClock
-  /** Says whether the node stands still. */
+  /** Determines whether the process is paused. */
   faults: FaultTable
-  /** How far the time that the process starts with is from that of the clock, ms. */
+  /** Offset of the process's wall clock from the simulated clock. */
   wallSkewMs?: number
-  /** Told of each thing that reaches the process, for the trace. */
+  /** Called for each event that reaches the process, for the trace hash. */
   onEvent?: () => void
 }
 
@@ -33,17 +33,16 @@ export class Process implements Clock {
     return this.#alive
   }
 
-  /** Whether it stands still. */
   get isPaused(): boolean {
     const { faults, id } = this.#options
     return !faults.quiet && faults.isPaused(id)
   }
 
-  /** Lets `task` reach the process: now, when it goes on, or never. */
+  /** Runs `task` in the process: now, once it resumes, or never if it is dead. */
   reach(task: () => void): void {
     if (!this.#alive) return
     const { faults, id, onEvent } = this.#options
-    // What waited comes in the order in which it came due, each as an event of its own.
+    // Deferred tasks run in the order in which they came due, each as a separate event.
     if (this.isPaused) return faults.whenGoing(id, () => this.#clock.deadline(0, () => this.reach(task)))
     onEvent?.()
     task()

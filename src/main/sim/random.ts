@@ -1,8 +1,8 @@
-/** Randomness for simulations: the draws that runs need. */
+/** The random distributions that simulations need. */
 import { SeededRandom } from '../faults/seeded-random'
 
 export class SimRandom extends SeededRandom {
-  /** A whole number, 0 ≤ n < `below`. */
+  /** An integer, 0 ≤ n < `below`. */
   int(below: number): number {
     return Math.floor(this.next() * below)
   }
@@ -11,7 +11,7 @@ export class SimRandom extends SeededRandom {
     return from[this.int(from.length)] as T
   }
 
-  /** Between `low` and `high`, every order of magnitude equally likely. */
+  /** Log-uniform between `low` and `high`. */
   magnitude(low: number, high: number): number {
     return low * (high / low) ** this.next()
   }

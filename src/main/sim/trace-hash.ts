@@ -1,6 +1,6 @@
 /**
- * The trace of a run as one number: every event is mixed in, in order, so two runs with the same hash did the same. Two
- * 32-bit lanes; not cryptographic.
+ * Hashes all events of a run in order, so two runs with the same hash behaved identically. Two 32-bit lanes; not
+ * cryptographic.
  */
 export class TraceHash {
   #a = 0x811c9dc5

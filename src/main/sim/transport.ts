@@ -64,7 +64,7 @@ export class SimTransport implements Transport {
     return { from: this.#self.id, to: to.id, method, isAnswer: false, fields, call }
   }
 
-  /** Registers a call with its deadline; null when this side is closed. */
+  /** Registers a call with its deadline; null if this transport is closed. */
   #begin(to: NodeRef, timeoutMs: number, what: string, reject: (error: ChordError) => void): Pending | null {
     if (this.#closed) {
       reject(new ChordError('cancelled', 'transport closed'))
@@ -76,7 +76,7 @@ export class SimTransport implements Transport {
     return pending
   }
 
-  /** A request arrives at an address: at its process, or at a host that refuses it, or nowhere. */
+  /** Delivers a request to an address: to its process, to a host that refuses it, or nowhere. */
   #reach(to: NodeRef, pending: Pending, then: (server: Endpoint) => void): void {
     const { endpoints, vanished, era } = this.#network
     if (era !== this.#era && !this.#process.alive) return
@@ -95,7 +95,7 @@ export class SimTransport implements Transport {
     })
   }
 
-  /** Sends an answer back, unless its process died while it worked. */
+  /** Sends a reply, unless the server died while handling the request. */
   #reply<M extends Method>(
     server: Endpoint,
     { method, response, trace }: { method: M; response: ResponseOf<M> | null; trace: CallTrace | undefined },
@@ -130,7 +130,7 @@ export class SimTransport implements Transport {
     )
   }
 
-  /** Zave's steps are atomic; ours have an answer on its way. Whoever decides what may fail must count it as applied. */
+  /** Zave's steps are atomic, but here a reply can be in flight. Choosing safe failures must count it as applied. */
   #noteAdoption<M extends Method>(method: M, response: ResponseOf<M> | null, pending: Pending): Adoption | null {
     if (method !== 'neighbours' || response === null || !this.#pending.has(pending)) return null
     const answer = response as ResponseOf<'neighbours'>
@@ -139,7 +139,7 @@ export class SimTransport implements Transport {
     return adoption
   }
 
-  /** The same for what a peer is told unasked: it may use that until it is too old. */
+  /** The same for an announcement, which the peer may use until it is too old. */
   #noteTelling(to: Id, answer: RequestOf<'changed'>, timeoutMs: number): void {
     this.#network.noteTelling({ asker: to, answer, untilMs: this.#network.clock.now() + 2 * timeoutMs })
   }
@@ -149,10 +149,10 @@ export class SimTransport implements Transport {
       const verdict = (error: ChordError): 'refused' | 'silent' => (error.code === 'unavailable' ? 'refused' : 'silent')
       const pending = this.#begin(to, timeoutMs, `probe of ${to.address}`, (error) => resolve(verdict(error)))
       if (pending === null) return
-      // It is a connection of its own: the end of another one says nothing of it.
+      // A probe has its own connection, so the loss of another one does not fail it.
       this.#probes.add(pending)
       const arrive = (): void => {
-        // The host accepts for the process, whether that stands still or not.
+        // The kernel accepts the connection even if the process is paused.
         const server = this.#network.endpoints.get(to.address)
         if (server === undefined) return this.#reach(to, pending, () => {})
         const back = { from: to.id, to: this.#self.id, method: 'probe', isAnswer: true, fields: {} }
@@ -180,7 +180,7 @@ export class SimTransport implements Transport {
     this.#linked.set(peer.id, peer)
   }
 
-  /** The connection to `peer` ended: calls on it fail, and whoever listens is told. */
+  /** The connection to `peer` closed: fails the calls on it and notifies the listener. */
   lose(peer: NodeRef): void {
     for (const pending of [...this.#pending])
       if (pending.to === peer.address && !this.#probes.has(pending)) pending.fail(linkEnded(peer))
@@ -193,7 +193,7 @@ export class SimTransport implements Transport {
     return Promise.resolve()
   }
 
-  /** The process is dead: its calls never end, for there is nobody left to see it. */
+  /** The process has died, so its calls never settle. */
   abandon(): void {
     this.#closed = true
     for (const pending of this.#pending) pending.abandon()

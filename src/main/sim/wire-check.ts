@@ -1,4 +1,6 @@
-/** Simulated messages travel as objects. This writes and reads them as a link does, so that the wire's limits hold here too. */
+/**
+ * Simulated messages travel as objects. This encodes and decodes them as a link would, to enforce the wire's limits.
+ */
 import type { IdSpace } from '../../shared/ids'
 import { ChordError } from '../chord/errors'
 import type { Method } from '../chord/messages'
@@ -7,10 +9,10 @@ import type { Shape } from '../rpc/wire/fields'
 import { METHODS } from '../rpc/wire/messages'
 import { idWidth, WireReader } from '../rpc/wire/protobuf'
 
-/** Is told of each request and response that is sent. */
+/** Called with each request and response that is sent. */
 export type WireCheck = (method: Method, part: 'request' | 'response', message: unknown) => void
 
-/** `onRefused` gets the error with which the receiver would refuse a message. */
+/** `onRefused` gets the error with which the receiver would reject a message. */
 export function wireCheck(space: IdSpace, onRefused: (error: ChordError) => void): WireCheck {
   const reader = new WireReader(idWidth(space))
   reader.checksAddresses = false

@@ -1,7 +1,7 @@
-/** The checksum that LevelDB puts over what it writes (CRC-32C, masked), and which damaged byte a wrong one speaks of. */
+/** LevelDB's checksum (masked CRC-32C), and single-byte error correction based on it. */
 
 const TABLE = new Uint32Array(256)
-/** Which entry of the table has this first byte: no two have the same. */
+/** Maps the high byte of a table entry to its index. The high bytes are all distinct. */
 const BY_FIRST = new Uint8Array(256)
 for (let i = 0; i < 256; i++) {
   let entry = i
@@ -10,14 +10,14 @@ for (let i = 0; i < 256; i++) {
   BY_FIRST[entry >>> 24] = i
 }
 
-/** The state of the checksum after one more byte; it begins with `START`. */
+/** The CRC state after one more byte. The initial state is `CRC_START`. */
 export function crcStep(state: number, byte: number): number {
   return TABLE[(state ^ byte) & 0xff]! ^ (state >>> 8)
 }
 
 export const CRC_START = 0xffffffff
 
-/** The checksum as it lies in a file, of a state that it came to. */
+/** The checksum as LevelDB stores it, for a final state. */
 export function maskedCrc(state: number): number {
   const crc = ~state
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
@@ -30,8 +30,8 @@ export function crcOf(bytes: Uint8Array, from: number, to: number): number {
 }
 
 /**
- * Puts one damaged byte of `bytes` between `from` and `to` right, or of the masked checksum behind `crcAt`. Returns whether the
- * two agree then. More damage than that passes for one byte in one of 500 cases at most: whoever reads goes by checksums of its own.
+ * Corrects one damaged byte in `bytes` between `from` and `to`, or in the masked checksum at `crcAt`. Returns whether
+ * it succeeded. Heavier damage is miscorrected in at most 1 of 500 cases, so readers verify their own checksums.
  */
 export function repairByte(bytes: Buffer, from: number, to: number, crcAt: number): boolean {
   const actual = crcOf(bytes, from, to)
@@ -41,7 +41,7 @@ export function repairByte(bytes: Buffer, from: number, to: number, crcAt: numbe
     bytes.writeUInt32LE(actual, crcAt)
     return true
   }
-  // Checksums are linear: what they differ by comes of the damage alone, and is led back byte for byte to where that is.
+  // CRCs are linear: the difference depends only on the error, so running it backwards locates the damaged byte.
   let state = (unmasked(actual) ^ unmasked(stored)) >>> 0
   for (let at = to - 1; at >= from; at--) {
     const byte = BY_FIRST[state >>> 24]!

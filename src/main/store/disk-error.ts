@@ -1,6 +1,6 @@
 /**
- * Why a folder cannot be used, or takes no writes. Trouble of the disk is told apart from damage: what is full, read-only or
- * out of files today holds everything tomorrow.
+ * Why a data folder cannot be opened or written. Transient errors are distinct from corruption: a folder that is full,
+ * read-only or out of file handles still holds all its data.
  */
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
@@ -8,15 +8,15 @@ import { ChordError } from '../chord/errors'
 export type WhyNot =
   /** Another program has it open. */
   | 'in-use'
-  /** The disk, the system or a right is in the way: the folder is as it was, and may be tried again. */
+  /** A disk, system or permission error. The folder is unchanged, and the caller may retry. */
   | 'trouble'
-  /** What was written there cannot be read any more. */
+  /** The data is corrupt. */
   | 'damaged'
   /** Written by a later version. */
   | 'version'
-  /** Of somebody else, or of something else. */
+  /** It belongs to another node or another program. */
   | 'foreign'
-  /** The passphrase does not fit. */
+  /** The passphrase is wrong or missing. */
   | 'sealed'
 
 export class DiskError extends ChordError {
@@ -29,7 +29,7 @@ export class DiskError extends ChordError {
   }
 }
 
-/** What would help, by what the system says: LevelDB passes on its words, Node its codes as well. */
+/** Advice by system error. LevelDB passes on only the message; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [
   [/no space left|ENOSPC|quota|EDQUOT/i, 'make room there: space, or files where it has no more of those'],
   [/too many open files|EMFILE|ENFILE/i, 'allow more open files (ulimit -n), or run fewer nodes'],
@@ -38,7 +38,7 @@ const REMEDIES: readonly [RegExp, string][] = [
   [/input\/output error|EIO\b/i, 'look after the disk, for it may be failing']
 ]
 
-/** What the system said, in one line, with what would help where that is known. */
+/** The system's error message, with advice if there is any. */
 export function reasonOf(error: unknown): string {
   const cause = causeOf(error)
   const said = messageOf(cause)
@@ -46,19 +46,19 @@ export function reasonOf(error: unknown): string {
   return remedy === undefined ? said : `${said} (${remedy})`
 }
 
-/** LevelDB's own words, where they are wrapped into others. */
+/** Unwraps LevelDB's original error. */
 const causeOf = (error: unknown): unknown => (error instanceof Error && error.cause !== undefined ? error.cause : error)
 
-/** A file that belongs to the others is gone: nothing that time or room would mend. */
+/** A missing file is corruption: neither waiting nor free space will fix it. */
 const GONE = /no such file|ENOENT/i
 
-/** What a failure of LevelDB, or of the system, says of the folder. */
+/** Classifies an error from LevelDB or the system. */
 export function diskError(folder: string, error: unknown): DiskError {
   if (error instanceof DiskError) return error
   const cause = causeOf(error)
   const { code } = cause as { code?: string }
   const said = messageOf(cause)
-  // LevelDB says so of every lock that it does not get, also where the disk has none to give.
+  // LevelDB reports every lock failure this way, even on a file system that has no locks.
   if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(said))
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
   if (code === 'LEVEL_CORRUPTION' || GONE.test(said))

@@ -23,7 +23,7 @@ async function opened(folder: string, trouble: string[] = []): Promise<DiskStore
   return store
 }
 
-/** Changes what lies in a closed folder, past everything that guards it. */
+/** Modifies a closed folder directly, bypassing all checks. */
 async function tamper(folder: string, change: (level: ClassicLevel<string, Uint8Array>) => Promise<void>) {
   const level = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' })
   await change(level)
@@ -48,7 +48,7 @@ describe('on a disk', () => {
 })
 
 describe('a folder that is opened again', () => {
-  test('has what services kept there, under the name of the same place', async () => {
+  test("has the services' durable state, with the same disk id", async () => {
     const folder = newFolder()
     const store = await opened(folder)
     await store.durableState.write('raft', '{"term":3}')
@@ -86,7 +86,7 @@ describe('a folder that is opened again', () => {
     expect(again.tree.digest('0', '0')).toBe(store.tree.digest('0', '0'))
   })
 
-  test('serves no record that is not as it was written; the others stay, and what was damaged is kept aside', async () => {
+  test('quarantines damaged records instead of serving them, and keeps the others', async () => {
     const folder = newFolder()
     const store = await opened(folder)
     for (const id of ['1', '2', '3', '4']) store.set(recordOf(id))
@@ -99,7 +99,7 @@ describe('a folder that is opened again', () => {
       value[value.length - 1]! ^= 1
       await level.put('r2key 2', value)
       await level.put('r3key 3', torn)
-      // A record at the place of another one.
+      // A record stored under another record's disk key.
       await level.put('r4key 4', (await level.get('r1key 1')) ?? new Uint8Array())
     })
 
@@ -118,7 +118,7 @@ describe('a folder that is opened again', () => {
 })
 
 describe('a folder that cannot be used', () => {
-  test('in use by another store is refused, and that one goes on', async () => {
+  test('in use by another store is refused, and that store keeps working', async () => {
     const folder = newFolder()
     const store = await opened(folder)
     await expect(opened(folder)).rejects.toThrow(`data folder is in use: ${folder}`)
@@ -156,7 +156,7 @@ describe('a folder that cannot be used', () => {
     expect(readFileSync(join(parent, name), 'utf8')).toBe('dear')
   })
 
-  test('is not one that holds what the system puts into each disk', async () => {
+  test('does not include one that holds only files of the operating system', async () => {
     const folder = newFolder()
     mkdirSync(join(folder, 'lost+found'), { recursive: true })
     expect((await opened(folder)).size).toBe(0)
@@ -182,7 +182,7 @@ describe('a disk that is full', () => {
     }
   }
 
-  test('takes no writes and says why, answers reads, and takes all that waited once there is room', async () => {
+  test('refuses writes with a reason, serves reads, and writes the backlog once there is space', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     try {
       const disk = new FakeDisk()
@@ -211,7 +211,7 @@ describe('a disk that is full', () => {
     }
   })
 
-  test('is let go of for good, though somebody still waits for what it refused', async () => {
+  test('stays closed, although a caller still awaits a refused write', async () => {
     const disk = new FakeDisk()
     const store = await loadStore(disk, { onError: () => {} })
     disk.isFull = true
@@ -222,7 +222,7 @@ describe('a disk that is full', () => {
     expect(disk.batches).toEqual([])
   })
 
-  test('gets the writes of one turn as one batch, the newest of each record', async () => {
+  test('gets the writes of one tick as one batch, the newest for each record', async () => {
     const disk = new FakeDisk()
     const store = await loadStore(disk, { onError: () => {} })
     stores.push(store)

@@ -1,7 +1,6 @@
 /**
- * Records on disk and in memory. Reads are answered from memory, as everywhere; writes go to the disk in batches, one after
- * the other, and whoever acknowledges one waits for `flushed` first. What the disk does not give back as it was written is
- * set aside and told, and never served.
+ * A persistent store with a full copy in memory. Reads are served from memory. Writes go to disk in sequential batches,
+ * and the caller awaits `flushed` before acknowledging one. Corrupt records are quarantined and reported, never served.
  */
 import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ids'
@@ -15,30 +14,30 @@ import { MemoryStore } from './memory-store'
 import { decodeJson, decodeRecord, encodeJson, encodeRecord, diskKeyOf } from './record-codec'
 import { unsealed } from './encrypted-disk'
 
-/** Records, and what was found damaged. */
+/** Key prefixes of records and of quarantined records. */
 export const RECORDS = 'r'
 export const DAMAGED = 'x'
-/** Where it is remembered what was deleted. */
+/** Key of `Store.forgotten`. */
 export const FORGOTTEN = 'forgotten'
-/** What services keep, and the name of the place where they do. */
+/** Key prefix of the services' durable state, and the entry that holds its disk id. */
 const CELLS = 'cell/'
 const NAME = ''
 export const KIND = 'torus-lab node'
-/** A disk that refused is tried again after this, ms. */
+/** Delay before retrying a failed write. */
 export const RETRY_MS = 1000
-/** Damaged records that a sentence names. */
+/** Number of damaged records that an error message lists. */
 const NAMED = 3
 
 export interface DiskStoreOptions {
-  /** Told in a sentence when records were damaged, and when the disk refuses a write. */
+  /** Called with a message when records are damaged or the disk refuses a write. */
   onError: (text: string) => void
-  /** Seals what the folder holds; it stays with the folder from its first start on. */
+  /** Encrypts the folder's contents. It is fixed when the folder is first used. */
   passphrase?: string | undefined
-  /** Runs a task later, in another turn where that is after 0 ms; in real time unless somebody simulates it. */
+  /** Runs a task after a delay; 0 means on a later tick. Default: real time. */
   later?: Clock['deadline']
 }
 
-/** The store of a node's folder, with the id of the node that it belongs to. Throws DiskError. */
+/** Opens the store in a node's folder, and returns it with the id of that node. Throws DiskError. */
 export async function openDiskStore(
   folder: string,
   node: Id | undefined,
@@ -54,7 +53,7 @@ export async function openDiskStore(
   }
 }
 
-/** The store of a disk, with all that lies there. What should lie there and does not is told. */
+/** Loads a disk's contents into a store, and reports missing or damaged records. */
 export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<DiskStore> {
   const { onError } = options
   const store = new DiskStore(disk, options)
@@ -65,7 +64,7 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
     if (record !== null) store.restore(record)
     else {
       damaged.push(place)
-      // What it was may matter to somebody: it is kept, and never read again.
+      // Quarantine it: the user may want to inspect it, but the store never reads it again.
       moves.push({ type: 'put', key: DAMAGED + place, value: bytes }, { type: 'del', key: RECORDS + place })
     }
   }
@@ -78,7 +77,7 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
   if (!isWhole) {
     const missing = missingOf(disk.sum ?? sum, store.size + damaged.length, damaged.length === 0)
     if (missing !== null) onError(missing)
-    // What is missing here was not deleted: nothing that is remembered of deletions holds any more.
+    // A missing record no longer implies a deletion, so the notes on collected tombstones are invalid.
     moves.push({ type: 'del', key: FORGOTTEN })
   }
   if (disk.sum !== sum && (!isWhole || store.size > 0)) await disk.write(moves, sum)
@@ -88,12 +87,12 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
   return store
 }
 
-/** Number and digest of all records. */
+/** Count and digest of all records. */
 const sumOf = ({ tree }: MemoryStore): string => tree.digest('', '')
 
 const FROM_COPIES = 'what other nodes have copies of comes back'
 
-/** What is not there of what the last write left. `isSound`: nothing else explains a difference. */
+/** Describes the loss relative to the last write's summary. `isSound`: no damaged record explains the difference. */
 function missingOf(sum: string, found: number, isSound: boolean): string | null {
   const wanted = Number.parseInt(sum)
   if (found < wanted) return `records missing on disk: ${wanted - found} of ${wanted}; ${FROM_COPIES}`
@@ -102,7 +101,7 @@ function missingOf(sum: string, found: number, isSound: boolean): string | null 
     : null
 }
 
-/** Keeps no program alive. */
+/** A timer that does not keep the process alive. */
 function inRealTime(delayMs: number, task: () => void): Cancel {
   if (delayMs === 0) {
     const turn = setImmediate(task)
@@ -117,12 +116,12 @@ export class DiskStore extends MemoryStore {
   readonly #disk: Disk
   readonly #onError: (text: string) => void
   readonly #later: Clock['deadline']
-  /** What memory holds and no batch has taken yet, the newest of each place. */
+  /** Writes that are not in a batch yet; the newest for each disk key. */
   #waiting = new Map<string, DiskWrite>()
-  /** The batch that is being written, and the one that will take what waits. */
+  /** The batch being written, and the next one. */
   #writing: Promise<void> | null = null
   #next: Promise<void> | null = null
-  /** Why the disk takes no writes, or null. */
+  /** Why the disk refuses writes, or null. */
   #refusal: string | null = null
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
@@ -136,7 +135,7 @@ export class DiskStore extends MemoryStore {
     this.#later = later
   }
 
-  /** Takes in what lies on the disk. */
+  /** Loads a record from disk without writing it back. */
   restore(record: StoredRecord): void {
     super.set(record)
   }
@@ -145,7 +144,7 @@ export class DiskStore extends MemoryStore {
     super.forgotten = all
   }
 
-  /** Takes in what services keep there. Where a part is missing or damaged nothing of it holds, and the place gets another name. */
+  /** Loads the services' state. If any part is missing or damaged, all of it is discarded and the disk id changes. */
   async restoreDurableState(): Promise<void> {
     const texts = new Map<string, string | null>()
     for await (const [name, bytes] of this.#disk.entries(CELLS)) texts.set(name, decodeJson(CELLS + name, bytes))
@@ -180,14 +179,14 @@ export class DiskStore extends MemoryStore {
     return super.forgotten
   }
 
-  /** What changes in the same turn goes to the disk with it, or not at all. */
+  /** Written atomically with the other changes of the same tick. */
   override set forgotten(all: readonly Forgotten[]) {
     if (this.isClosed) return
     super.forgotten = all
     this.#wait({ type: 'put', key: FORGOTTEN, value: encodeJson(FORGOTTEN, all) })
   }
 
-  /** Makes the folder this node's from now on. */
+  /** Marks the folder as belonging to this node. */
   claim(node: Id): Promise<void> {
     return this.#disk.write([claimFor(KIND, node)])
   }
@@ -214,7 +213,7 @@ export class DiskStore extends MemoryStore {
     return this.#waiting.size === 0 ? this.#writing : this.#flush()
   }
 
-  /** Writes what waits and lets go of the folder. */
+  /** Flushes pending writes and closes the folder. */
   override end(): Promise<void> {
     this.#ended ??= this.#end()
     return this.#ended
@@ -222,7 +221,7 @@ export class DiskStore extends MemoryStore {
 
   async #end(): Promise<void> {
     await this.flushed()?.catch(() => undefined)
-    // Whoever still waits for what a full disk refuses would open the folder anew, and nobody would close it.
+    // Otherwise a flush retried on a full disk would reopen the folder, and nothing would close it.
     this.#hasLetGo = true
     await this.#writing?.catch(() => undefined)
     this.#cancelRetry()
@@ -232,11 +231,11 @@ export class DiskStore extends MemoryStore {
   #wait(write: DiskWrite): void {
     if (this.#ended !== null) return
     this.#waiting.set(write.key, write)
-    // Whoever acknowledges waits for it; here nobody does.
+    // Errors reach the callers that await `flushed`.
     this.#flush().catch(() => undefined)
   }
 
-  /** What waits now is one batch, with all that comes in this turn and while the one before is under way. */
+  /** Group commit: one batch takes all writes queued until the previous batch is done and the tick has ended. */
   #flush(): Promise<void> {
     this.#next ??= this.#writeNext()
     return this.#next
@@ -258,7 +257,7 @@ export class DiskStore extends MemoryStore {
       await this.#disk.write([...batch.values()], sum)
       this.#refusal = null
     } catch (cause) {
-      // Memory has it, and the disk will have it when there is room again, unless something newer comes before.
+      // Requeue the batch for when the disk recovers, except for keys that have a newer write.
       for (const [key, write] of batch) if (!this.#waiting.has(key)) this.#waiting.set(key, write)
       this.#refused(reasonOf(cause))
       throw new ChordError('full', this.#refusal ?? '', { cause })

@@ -1,6 +1,6 @@
 /**
- * A folder with a LevelDB of ours: opened by one process at a time, of a kind and a version that we know. Everything that
- * a person may have to mend (in use, full, another version, damaged, no folder of ours) is told before anything is changed.
+ * A LevelDB data folder, opened by one process at a time and tagged with its kind and version. Problems that the user
+ * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -9,32 +9,32 @@ import { crcOf } from './crc32c'
 import { DiskError, diskError, reasonOf } from './disk-error'
 import { contentOf, repairFiles } from './leveldb-repair'
 
-/** A folder's own account of what it is, kept in it. */
+/** Key of the folder's kind, version and owner. */
 const IDENTITY = 'identity'
 const VERSION = 1
 /**
- * What the newest write left there, with the number of that write: among the records, and in a file beside them that is written
- * after each one. Whatever is lost, and however, one of the two knows of it.
+ * A summary of the records after the latest write, with that write's sequence number. It is stored in the database and
+ * then in a separate file, so that either one reveals a loss in the other.
  */
 const SUM = 'sum'
 const SUM_FILE = 'SUM'
-/** So that the file never grows, and a full disk takes it. */
+/** The file has a fixed size, so that it can be rewritten on a full disk. */
 const SUM_CHARS = 80
 
 export type DiskWrite = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
 
-/** What a store needs of a disk. */
+/** The interface that a store needs from a disk. */
 export interface Disk {
-  /** What was written last with a `sum`; null when nothing was. */
+  /** The last `sum` written; null if there was none. */
   readonly sum: string | null
-  /** All of it or nothing; when it resolves, it is on the medium. `sum`: of all that is there then. */
+  /** Writes atomically, and resolves once the batch is durable. `sum` summarises all records after it. */
   write(batch: readonly DiskWrite[], sum?: string): Promise<void>
-  /** Keys that begin with `prefix`, which they are told without, in their order, with their values. */
+  /** The entries whose keys begin with `prefix`, in order, with the prefix removed. */
   entries(prefix: string): AsyncIterable<[key: string, value: Uint8Array]>
   close(): Promise<void>
 }
 
-/** What a folder is for: `kind` keeps folders of nodes and of labs apart, `of` says whose it is. */
+/** `kind` distinguishes a node's folder from a lab's; `of` is the owner. */
 export interface DiskIdentity {
   readonly kind: string
   readonly of: string
@@ -42,7 +42,7 @@ export interface DiskIdentity {
 
 type Level = ClassicLevel<string, Uint8Array>
 
-/** Opens the folder, or makes it. `of` undefined takes whatever it is of. Throws DiskError. */
+/** Opens or creates the folder. If `of` is undefined, any owner is accepted. Throws DiskError. */
 export async function openDisk(
   folder: string,
   kind: string,
@@ -54,9 +54,9 @@ export async function openDisk(
     throw diskError(folder, cause)
   })
   if (mended > 0) onError?.(`damaged places on disk and put right: ${mended}: ${folder}`)
-  // Loaded with the first folder: most rings keep nothing, and it takes 7 MB.
+  // Loaded lazily: most rings have no data folder, and the module takes 7 MB.
   const { ClassicLevel: LevelDB } = await import('classic-level')
-  // It opens by itself from here on.
+  // The constructor starts opening the database.
   const level: Level = new LevelDB<string, Uint8Array>(folder, { valueEncoding: 'view' })
   try {
     await level.open()
@@ -72,7 +72,7 @@ export async function openDisk(
   }
 }
 
-/** The write that makes a folder somebody's. */
+/** The write that records a folder's owner. */
 export function claimFor(kind: string, of: string): DiskWrite {
   return { type: 'put', key: IDENTITY, value: Buffer.from(JSON.stringify({ kind, version: VERSION, of })) }
 }
@@ -81,7 +81,7 @@ class LevelDisk implements Disk {
   readonly #level: Level
   readonly #folder: string
   #last: Sum
-  /** LevelDB writes nothing more after a failure until it was opened anew. */
+  /** After a failure LevelDB refuses writes until it is reopened. */
   #hasFailed = false
 
   constructor(level: Level, folder: string, last: Sum) {
@@ -107,7 +107,7 @@ class LevelDisk implements Disk {
       await this.#level.batch([...batch, ...noted], { sync: true })
     } catch (cause) {
       this.#hasFailed = true
-      // It may be there all the same: with its number the next write would not pass for a later one, and nobody would miss it.
+      // The write may have reached the disk. Reusing its number would hide the loss of the next write.
       this.#last = { ...this.#last, number: this.#last.number + 1 }
       throw cause
     }
@@ -118,7 +118,7 @@ class LevelDisk implements Disk {
 
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
     try {
-      // Behind every key with this prefix: its last character raised by one.
+      // The upper bound of the prefix: its last character plus one.
       const behind = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)
       for await (const [key, value] of this.#level.iterator({ gte: prefix, lt: behind }))
         yield [key.slice(prefix.length), value]
@@ -132,7 +132,7 @@ class LevelDisk implements Disk {
   }
 }
 
-/** What is in the folder. Throws DiskError when it is somebody else's. */
+/** Classifies the folder's contents. Throws DiskError if it is not a usable data folder. */
 function checkFolder(folder: string): ReturnType<typeof contentOf> {
   let content: ReturnType<typeof contentOf>
   try {
@@ -146,14 +146,14 @@ function checkFolder(folder: string): ReturnType<typeof contentOf> {
   return content
 }
 
-/** One folder after the other: made at once, Node names the wrong reason where the disk is read-only. */
+/** Creates one level at a time: a recursive mkdir reports the wrong error on a read-only disk. */
 function make(folder: string): void {
   if (existsSync(folder)) return
   make(dirname(folder))
   try {
     mkdirSync(folder)
   } catch (cause) {
-    // Another node may have been quicker.
+    // Another node may have just created it.
     if (!existsSync(folder)) throw cause
   }
 }
@@ -161,7 +161,7 @@ function make(folder: string): void {
 async function identityOf(level: Level, folder: string, kind: string): Promise<DiskIdentity | null> {
   const bytes = await level.get(IDENTITY)
   if (bytes === undefined) {
-    // Damage took it, or the folder is of somebody else.
+    // Either the identity was lost to corruption, or the database belongs to another program.
     if ((await level.get(SUM)) !== undefined) return null
     for await (const _ of level.keys({ limit: 1 })) throw new DiskError('foreign', `not a data folder: ${folder}`)
     return null
@@ -183,13 +183,13 @@ interface Sum {
   readonly text: string | null
 }
 
-/** With a checksum: a damaged one must not raise an alarm. */
+/** Includes a checksum, so that a damaged summary does not raise a false alarm. */
 function textOf({ number, text }: Sum): string {
   const said = Buffer.from(`${number} ${text}`)
   return `${said.toString()} ${crcOf(said, 0, said.length)}\n`
 }
 
-/** The later one of what is said among the records and beside them. */
+/** The newer of the summaries in the database and in the file. */
 function newest(among: Uint8Array | undefined, folder: string): Sum {
   const inside = parsed(among === undefined ? '' : Buffer.from(among).toString())
   try {
@@ -206,7 +206,7 @@ function parsed(text: string): Sum {
   return sum !== undefined && text.startsWith(textOf(found)) ? found : { number: 0, text: null }
 }
 
-/** Without it, or with an older one, less is noticed; nothing is lost by that. */
+/** Best effort: a missing or stale file only means that fewer losses are detected. */
 function noteBeside(folder: string, sum: Sum): void {
   const [file, text] = [join(folder, SUM_FILE), textOf(sum).padEnd(SUM_CHARS)]
   try {

@@ -1,4 +1,4 @@
-/** A folder whose records only a passphrase opens. */
+/** An encrypted data folder. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const SECRET = 'what nobody else may read'
 const record = { ...recordOf('4'), value: Buffer.from(SECRET) }
 
-/** Opens a folder, does something with its store, and lets go of it; resolves with what it complained of. */
+/** Opens a folder, uses its store and closes it; resolves to the errors that it reported. */
 async function within(
   name: string,
   passphrase: string | undefined,
@@ -38,10 +38,10 @@ const bytesOf = (name: string): string =>
     .map((file) => readFileSync(join(folder, name, file), 'latin1'))
     .join()
 
-test('gives its records back to the passphrase, and no value to whoever reads the files', async () => {
+test('returns its records with the passphrase, and stores no value in plain text', async () => {
   await within('open', undefined, (store) => store.set(record))
   await within('sealed', 'right', (store) => store.set(record))
-  // The test would see the value if it lay there.
+  // The test would find the value if it were stored in plain text.
   expect([bytesOf('open').includes(SECRET), bytesOf('sealed').includes(SECRET)]).toEqual([true, false])
   let found: string | undefined
   const trouble = await within('sealed', 'right', (store) => {
@@ -54,7 +54,7 @@ test('gives its records back to the passphrase, and no value to whoever reads th
   expect(await within('open', undefined)).toEqual([])
 })
 
-test('serves no record that was moved to another place', async () => {
+test('serves no record that was moved to another disk key', async () => {
   await within('moved', 'right', (store) => store.set(record))
   const level = new ClassicLevel<string, Uint8Array>(join(folder, 'moved'), { valueEncoding: 'view' })
   const place = `r${record.keyId}${record.key}`

@@ -1,20 +1,20 @@
-/** A disk whose records only a passphrase opens: AES-256-GCM, with a key of the folder's own by scrypt. */
+/** Encryption at rest: AES-256-GCM, with a per-folder key derived from a passphrase by scrypt. */
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto'
 import type { Disk } from './disk'
 import { DiskError } from './disk-error'
 
-/** What a folder says of its seal: the salt, and a text that only the right key opens. */
+/** The entry that holds the salt, and a known plaintext for verifying the key. */
 const SEAL = 'seal'
 const KNOWN = Buffer.from('torus-lab')
 const SALT_BYTES = 16
 const NONCE_BYTES = 12
 const TAG_BYTES = 16
-/** About 0.1 s and 64 MB for each guess. */
+/** About 0.1 s and 64 MB per guess. */
 const COST = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 }
 
 /**
- * The disk as its store sees it. Entries whose names begin with one of `prefixes` are sealed, each for its own place. Throws
- * DiskError, before anything was changed, when the passphrase is wrong, missing, or there is nothing sealed to open.
+ * Wraps a disk so that entries under `prefixes` are encrypted, each bound to its disk key. Throws DiskError, without
+ * changing anything, if the passphrase is wrong or missing, or if the folder already holds unencrypted entries.
  */
 export async function unsealed(
   disk: Disk,
@@ -39,7 +39,7 @@ export async function unsealed(
   return new EncryptedDisk(disk, key, prefixes)
 }
 
-/** Whether the disk has neither a seal nor entries to seal: `unsealed` gives it the first passphrase that comes. */
+/** Whether the disk has neither a salt nor entries under `prefixes`, so that `unsealed` accepts any passphrase. */
 export async function isBlank(disk: Disk, prefixes: readonly string[]): Promise<boolean> {
   for (const prefix of [SEAL, ...prefixes]) if ((await first(disk, prefix)) !== null) return false
   return true
@@ -71,7 +71,7 @@ class EncryptedDisk implements Disk {
   }
 
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
-    // What does not open was changed, or moved here from elsewhere: its reader finds it damaged.
+    // An entry that fails to decrypt was altered or moved. It is yielded empty, which the reader treats as damage.
     for await (const [key, value] of this.#disk.entries(prefix))
       yield [key, open(this.#key, prefix + key, value) ?? new Uint8Array()]
   }

@@ -1,28 +1,28 @@
-/** Where records lie in memory, and the tree of their digests, which is brought up to date only when somebody asks. */
+/** A Merkle tree over the record slots of a memory store, updated only when it is queried. */
 import type { Id } from '../../shared/ids'
 import { MerkleTree, type RangeTree, type Sum } from '../chord/records/merkle-tree'
 import type { IdDigest } from '../chord/records/tree-branch'
 import type { RecordPosition, StoredRecord, Version } from '../chord/messages'
 
-/** Where a record lies; it outlives the versions of the record. */
+/** Holds the current record of one key, across its versions. */
 export interface RecordSlot extends RecordPosition {
-  /** Null once the key was deleted: another shelf takes its place if the key comes back. */
+  /** Null once the record is removed. If the key comes back, it gets a new slot. */
   record: StoredRecord | null
-  /** The version that the tree knows, if any. */
+  /** The version that the tree includes, if any. */
   summed: Version | null
-  /** Whether the tree is to look at the shelf again. */
+  /** Whether the slot is queued for a tree update. */
   isChanged: boolean
 }
 
-/** So many shelves at most wait for the tree, for that is done in one go. */
+/** Maximum queued slots, because they are applied in one blocking step. */
 const MOST_WAITING = 4096
 
-/** A write costs the tree nothing but a note; keys that are written again and again are summed once. */
+/** A write only queues its slot, so a key that is written repeatedly is hashed once. */
 export class LazyMerkleTree implements RangeTree {
   readonly #tree = new MerkleTree()
   #waiting: RecordSlot[] = []
 
-  /** The record on this shelf is another one, or gone. */
+  /** Notes that the slot's record was replaced or removed. */
   changed(shelf: RecordSlot): void {
     if (shelf.isChanged) return
     shelf.isChanged = true

@@ -1,33 +1,33 @@
 /**
- * The files of a LevelDB, as far as we look into them ourselves. LevelDB drops what it cannot read of a log, up to 32 KiB for one
- * damaged byte, says nothing, and deletes the log. So logs are read before it opens them: a disk that fails is told from one that
- * is damaged, and a damaged byte is put right by the checksum over it.
+ * Repairs LevelDB's files directly. LevelDB silently drops the unreadable part of a log, up to 32 KiB for one damaged
+ * byte, and then deletes the log. So the logs are read before LevelDB opens them: that distinguishes I/O errors from
+ * corruption, and a single damaged byte can be corrected from its checksum.
  */
 import { readdirSync, statSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CRC_START, crcOf, crcStep, maskedCrc, repairByte } from './crc32c'
 
-/** What LevelDB calls the file that says where everything begins. */
+/** The file that points to the current manifest. */
 const FIRST_FILE = 'CURRENT'
 const LOG = /^(\d+\.log|MANIFEST-\d+)$/
 const TABLE = /^\d+\.(ldb|sst)$/
-/** The last two are put there by the system. */
+/** The last two are created by the operating system. */
 const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp|lost\+found|\.DS_Store)$/
-/** One of these is in every LevelDB. People call their own files `CURRENT` or `2024.log` too. */
+/** Every LevelDB has one of these, whereas users may name their own files `CURRENT` or `2024.log`. */
 const MARK = /^(LOCK|MANIFEST-\d+)$/
-/** Blocks of a log, and what stands before each record in it: checksum, length, kind. */
+/** Size of a log block, and of a record's header: checksum, length, type. */
 const LOG_BLOCK = 32_768
 const LOG_HEADER = 7
-/** Behind each block of a table: kind and checksum. Behind all of them: where they begin. */
+/** Size of a table block's trailer (type and checksum), and of the table's footer. */
 const TRAILER = 5
 const FOOTER = 48
-/** The last bytes of a table that is finished. */
+/** The magic number that ends a complete table. */
 const TABLE_END = 0xdb4775248b80fb57n
-/** The beginning of the next block is looked for so far behind a damaged one, and that block may be as long. */
+/** How far to search for the block after a damaged one, and the maximum length of that block. */
 const MOST_BLOCK = 16_384
 
-/** What lies in a folder: `begun` for nothing, or a LevelDB of which nothing came; `headless` for one that lost its first file. */
+/** Classifies a folder. `begun`: empty, or a LevelDB without data. `headless`: a LevelDB that lost `CURRENT`. */
 export function contentOf(folder: string, own: string): 'begun' | 'level' | 'headless' | 'other' {
   const names = readdirSync(folder)
   const isLevel = names.some((name) => MARK.test(name))
@@ -38,10 +38,10 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
   return isLevel ? 'headless' : 'other'
 }
 
-/** Mends `bytes`, and returns the stretches that have changed. */
+/** Repairs `bytes` in place, and returns the ranges that changed. */
 type Mend = (bytes: Buffer) => [from: number, to: number][]
 
-/** Puts damaged bytes right, in the logs alone or in the tables as well. Returns how many. Throws what the disk says. */
+/** Corrects damaged bytes in the logs, or in the tables too. Returns the number of repairs. Throws I/O errors. */
 export async function repairFiles(folder: string, what: 'logs' | 'all'): Promise<number> {
   let count = 0
   for (const name of readdirSync(folder)) {
@@ -49,7 +49,7 @@ export async function repairFiles(folder: string, what: 'logs' | 'all'): Promise
     if (mend === null) continue
     const file = join(folder, name)
     const bytes = await readFile(file).catch((cause: NodeJS.ErrnoException) => {
-      // Whoever has the folder open has done with it; LevelDB says so of a file that is missing.
+      // Another process that has the folder open deleted it. LevelDB itself reports files that are really missing.
       if (cause.code === 'ENOENT') return Buffer.alloc(0)
       throw cause
     })
@@ -74,11 +74,11 @@ const mendLog: Mend = (bytes) => {
     let at = block
     while (end - at >= LOG_HEADER) {
       const length = bytes.readUInt16LE(at + 4)
-      // Room that was set apart, and never written to.
+      // Preallocated space that was never written.
       if (length === 0 && bytes[at + 6] === 0) break
       const next = at + LOG_HEADER + length
       if (next > end || crcOf(bytes, at + 6, next) !== bytes.readUInt32LE(at)) {
-        // The end of a log may have been cut off as it was written: then nothing fits, and nobody was told that it is there.
+        // A torn write at the end of a log cannot be repaired, but it was never acknowledged either.
         const mended = mendLogRecord(bytes, at, end)
         if (mended === null) break
         changed.push([at, mended])
@@ -123,7 +123,7 @@ const mendTable: Mend = (bytes) => {
   return changed
 }
 
-/** Where the block that begins at `at` ends: where the checksum of all before it stands. Null when there is no such place. */
+/** Finds the end of the block at `at` by searching for the checksum of the preceding bytes. Null if there is none. */
 function blockEnd(bytes: Buffer, at: number, end: number): number | null {
   let state = CRC_START
   for (let i = at; i + TRAILER <= end; i++) {
@@ -133,11 +133,11 @@ function blockEnd(bytes: Buffer, at: number, end: number): number | null {
   return null
 }
 
-/** A damaged block ends where a sound one begins, or the table does. */
+/** A damaged block ends where an intact one begins, or at the end of the table. */
 function mendTableBlock(bytes: Buffer, at: number, end: number): number | null {
   const isEnd = (next: number): boolean =>
     next === end || blockEnd(bytes, next, Math.min(end, next + MOST_BLOCK)) !== null
-  // Before its checksum a block says whether it is packed, which rules most places out; that byte may be the damaged one.
+  // The compression type before the checksum rules out most offsets, but that byte may itself be the damaged one.
   for (const isKind of [(byte: number) => byte <= 1, (byte: number) => byte > 1])
     for (let next = at + TRAILER + 1; next <= Math.min(end, at + MOST_BLOCK); next++) {
       const checksum = next - TRAILER + 1

@@ -2,26 +2,26 @@ import type { Id } from '../../shared/ids'
 import type { StoredRecord } from '../chord/messages'
 import type { DurableState, Store } from '../chord/ports'
 
-/** Where values lie that have no name: the first who asks for one by its name makes a record of it. */
+/** Values known only by id, not by key. The first read of a matching key turns one into a record. */
 export interface UnnamedValues {
-  /** The value of this id as a record; undefined where there is none. */
+  /** The value with this id as a record; undefined if there is none. */
   adopt(keyId: Id, key: string): StoredRecord | undefined
-  /** The key was written: what lies there is older. */
+  /** The key was written, so the unnamed value is obsolete. */
   outrank(keyId: Id): void
 }
 
-/** A store as whoever runs a node has it: it can be watched, and ends with the node. What a disk holds is there for the next one. */
+/** A store as the node's host sees it: observable, and closed with the node. Data on disk survives for the next run. */
 export interface ManagedStore extends Store {
-  /** Told of each record that came, in the place of `before` where there was one, and of each that went. */
+  /** Called for every record that is added, replaced or removed. */
   onChange: (before: StoredRecord | undefined, record: StoredRecord | undefined) => void
-  /** How much this store and others may hold together; null for as much as there is memory. */
+  /** A size limit shared with other stores; null for no limit. */
   budget: Pick<Store, 'check'> | null
-  /** What lies beside the records; null while nothing does. */
+  /** Unnamed values held in addition to the records; null if there are none. */
   beside: UnnamedValues | null
-  /** Where services keep what outlives the process; null where that is not with the records. */
+  /** Persistent storage for services; null if this store offers none. */
   readonly durableState: DurableState | null
-  /** Takes nothing more: what a stopped node still writes is as gone as the node. */
+  /** Ignores further writes, as a stopped node's writes must not take effect. */
   close(): void
-  /** Lets go of everything. */
+  /** Releases all resources. */
   end(): Promise<void>
 }

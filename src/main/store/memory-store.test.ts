@@ -10,7 +10,7 @@ test('ranges of 100,000 records do not sort them again', () => {
   for (let i = 0; i < 100_000; i++) store.set(recordOf(((i * 7919) % 100_000).toString(16).padStart(5, '0')))
   expect([...store.range('00000', 'fffff')].length).toBe(99_999)
 
-  // Comparisons are what a sort would spend: none are made for an order that is up to date.
+  // A sort would need comparisons; an order that is up to date needs none.
   const nativeSort = Array.prototype.sort
   let sorts = 0
   Array.prototype.sort = function (compare) {
@@ -27,7 +27,7 @@ test('ranges of 100,000 records do not sort them again', () => {
   expect(sorts).toBe(0)
 })
 
-test('the tree knows every write, however many there were since it was asked last', () => {
+test('the tree includes every write, however many there were since the last query', () => {
   const store = new MemoryStore()
   const idOf = (i: number): string => i.toString(16).padStart(4, '0')
   for (let i = 0; i < 10_000; i++) store.set(recordOf(idOf(i)))

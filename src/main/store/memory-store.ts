@@ -1,4 +1,4 @@
-/** Records in memory: gone with the process, as fast as a map. */
+/** An in-memory store. Its records are lost when the process ends. */
 import { firstAbove, type Id } from '../../shared/ids'
 import type { Forgotten, RecordPosition, StoredRecord } from '../chord/messages'
 import type { DurableState } from '../chord/ports'
@@ -6,9 +6,9 @@ import type { ManagedStore } from './managed-store'
 import { type RecordSlot, LazyMerkleTree } from './lazy-merkle-tree'
 
 /**
- * A map by key, and beside it the shelves in order of (keyId, key). A key has one id, its hash, so the key alone finds it;
- * on a small circle several keys share an id. The order is brought up to date only when somebody asks for a range: merging
- * k new keys into n known ones costs O(n + k log k), and writes cost nothing.
+ * A map from key to slot, plus the slots sorted by (keyId, key). The key alone finds a slot, as its id is its hash; in
+ * a small id space several keys share an id. The slots are sorted only when a range is read: merging k new keys into n
+ * known ones costs O(n + k log k), and writes pay nothing.
  */
 export class MemoryStore implements ManagedStore {
   onChange: ManagedStore['onChange'] = () => {}
@@ -18,7 +18,7 @@ export class MemoryStore implements ManagedStore {
   protected isClosed = false
   #deletions: readonly Forgotten[] = []
   readonly #shelves = new Map<string, RecordSlot>()
-  /** In order; may still hold shelves that were emptied since. */
+  /** May still contain slots that have since been emptied. */
   #sorted: RecordSlot[] = []
   #added: RecordSlot[] = []
   #deleted = 0
@@ -80,15 +80,15 @@ export class MemoryStore implements ManagedStore {
   }
 
   /**
-   * The keys of the arc are settled at the first step; records written or deleted while the loop runs are seen as they
-   * stand when it gets there, and keys that come later are not.
+   * The set of keys is fixed at the first step. The loop sees later updates and deletions of those keys, but no new
+   * keys.
    */
   *range(start: Id, end: Id, after?: RecordPosition): Iterable<StoredRecord> {
     const shelves = this.#ordered()
     const first = firstAbove(shelves, start, idOf)
     const last = firstAbove(shelves, end, idOf)
     const from = after === undefined ? first : firstBehind(shelves, after)
-    // (start, end] wraps past zero when end does not lie above start; start = end is the whole circle.
+    // (start, end] wraps past zero unless end is above start; start = end is the whole circle.
     if (start < end) yield* slice(shelves, Math.max(first, from), last)
     else {
       const hasWrapped = after !== undefined && after.keyId <= start
@@ -120,7 +120,7 @@ export class MemoryStore implements ManagedStore {
     return Promise.resolve()
   }
 
-  /** A new array each time something changed, so that loops under way keep the one they began with. */
+  /** Builds a new array after each change, so that running iterations keep their snapshot. */
   #ordered(): readonly RecordSlot[] {
     if (this.#added.length === 0 && this.#deleted === 0) return this.#sorted
     this.#sorted = merged(this.#sorted, this.#added.sort(byPlace))
@@ -137,7 +137,7 @@ function* slice(shelves: readonly RecordSlot[], from: number, to: number): Itera
   }
 }
 
-/** Both in order, without the shelves that are empty. */
+/** Merges two sorted lists, dropping empty slots. */
 function merged(known: readonly RecordSlot[], added: readonly RecordSlot[]): RecordSlot[] {
   const shelves: RecordSlot[] = []
   let i = 0
@@ -150,7 +150,7 @@ function merged(known: readonly RecordSlot[], added: readonly RecordSlot[]): Rec
   return shelves
 }
 
-/** The index of the first shelf behind a place that need not be there any more. */
+/** The index of the first slot after a position, which need not hold a record any more. */
 function firstBehind(shelves: readonly RecordSlot[], place: RecordPosition): number {
   let low = 0
   let high = shelves.length

@@ -1,6 +1,6 @@
 /**
- * A record as the disk has it: 16 bytes of checksum over everything else and the place it lies at, two bytes with the
- * length of a JSON head, the head, the value. What was torn, or moved to another place, does not pass for a record.
+ * The disk format of a record: a 16-byte checksum over its disk key and the remaining bytes, the length of a JSON
+ * header in two bytes, the header, and the value. The checksum detects torn and misplaced records.
  */
 import { createHash } from 'node:crypto'
 import type { StoredRecord } from '../chord/messages'
@@ -8,7 +8,7 @@ import type { StoredRecord } from '../chord/messages'
 const CHECKSUM_BYTES = 16
 const LENGTH_BYTES = 2
 
-/** Everything of a record but its place and its value. */
+/** All fields of a record except its id, key and value. */
 type Head = [
   wallMs: number,
   counter: number,
@@ -17,12 +17,12 @@ type Head = [
   deleted: 0 | 1,
   operation: string,
   idDigits: number,
-  /** This and what follows is left out by older writers. */
+  /** Older releases omit this field and the next. */
   existed?: 0 | 1,
   partedMs?: number
 ]
 
-/** Where a record lies on the disk: its id, then its key. */
+/** A record's key on disk: its id followed by its key. */
 export function diskKeyOf({ keyId, key }: Pick<StoredRecord, 'keyId' | 'key'>): string {
   return `${keyId}${key}`
 }
@@ -49,7 +49,7 @@ export function encodeRecord(record: StoredRecord): Uint8Array {
   return bytes
 }
 
-/** The record at a place of the disk, or null when these bytes are not what was written there. */
+/** The record stored under a disk key, or null if the checksum does not match. */
 export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | null {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength)
   const rest = bytes.subarray(CHECKSUM_BYTES)
@@ -60,7 +60,7 @@ export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | 
   return {
     keyId: place.slice(0, idDigits),
     key: place.slice(idDigits),
-    // A copy: what the disk answered with is a part of something larger.
+    // Copy the value: the disk returns a view of a larger buffer.
     value: Uint8Array.from(rest.subarray(end)),
     version: { wallMs, counter, writer },
     expiresAtMs,
@@ -71,13 +71,13 @@ export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | 
   }
 }
 
-/** What a store keeps beside the records, as it lies at a place of the disk. */
+/** Encodes metadata other than records, with a checksum bound to its disk key. */
 export function encodeJson(place: string, value: unknown): Uint8Array {
   const rest = Buffer.from(JSON.stringify(value))
   return Buffer.concat([checksumOf(place, rest), rest])
 }
 
-/** The same from the disk; null when these bytes are not what was written there. */
+/** The inverse of `encodeJson`; null if the checksum does not match. */
 export function decodeJson<T>(place: string, stored: Uint8Array): T | null {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength)
   const rest = bytes.subarray(CHECKSUM_BYTES)

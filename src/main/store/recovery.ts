@@ -1,4 +1,4 @@
-/** What lies in folders of nodes: of those that are not up, which stay as they are, and of damaged ones, which are mended in a copy. */
+/** Inspects the folders of stopped nodes without changing them, and recovers damaged folders in a copy. */
 import { existsSync, realpathSync, renameSync } from 'node:fs'
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -12,24 +12,24 @@ import { decodeRecord } from './record-codec'
 import { isBlank, unsealed } from './encrypted-disk'
 
 export interface FolderOptions extends DiskStoreOptions {
-  /** `folder`: where that lies which the node begins without. */
+  /** `folder` names the quarantined folder if the node starts without its data. */
   onError: (text: string, folder?: string) => void
 }
 
 /**
- * The store of a node's folder, as `openDiskStore` opens it. One that is damaged is set aside, and what can be read of it goes on
- * in its place; where that is nothing, the node begins empty. Throws DiskError for all else.
+ * Like `openDiskStore`, but quarantines a damaged folder and replaces it with whatever can be recovered; if that is
+ * nothing, the node starts empty. Throws DiskError for any other problem.
  */
 export async function openOrRecover(
   folder: string,
   node: Id | undefined,
   options: FolderOptions
 ): Promise<{ store: DiskStore; node: Id | null }> {
-  // Beside the folder itself, also where it is named `ring/`, `.` or by a link.
+  // Put the copy next to the real folder, even if that is given as `ring/`, `.` or a symlink.
   const real = existsSync(folder) ? realpathSync(folder) : resolve(folder)
   const copy = `${real}.mended`
   try {
-    // The program ended in the middle of this, when the copy was whole and its place free.
+    // Finish a recovery that was interrupted after the quarantine and before the rename.
     if (!existsSync(real) && existsSync(copy)) renameSync(copy, real)
     return await openDiskStore(folder, node, options)
   } catch (cause) {
@@ -48,8 +48,8 @@ export async function openOrRecover(
 }
 
 /**
- * Makes a copy in which LevelDB has put together what it can read. Returns whether records of the node are there. Throws what the
- * disk says where there is no copy to be had.
+ * Copies the folder and runs LevelDB's repair on the copy. Returns whether the copy holds records of the node. Throws
+ * I/O errors if it cannot be made.
  */
 async function mend(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
   const discard = (): Promise<void> => rm(copy, { recursive: true, force: true })
@@ -61,36 +61,36 @@ async function mend(folder: string, copy: string, node: Id | undefined): Promise
   try {
     const { ClassicLevel } = await import('classic-level')
     await ClassicLevel.repair(copy)
-    // What it did not need lies in the folder that is set aside as well.
+    // The files that the repair discarded are also in the quarantined folder.
     await rm(join(copy, 'lost'), { recursive: true, force: true })
     if (await holdsRecords(copy, node)) return true
   } catch {
-    // What LevelDB made of it is no better.
+    // The repaired copy is unusable too.
   }
   await discard()
   return false
 }
 
-/** Moves a folder out of the way without losing it. */
+/** Renames a folder out of the way, and returns its new path. */
 export function quarantine(folder: string, why: string): string {
   const place = free(`${folder}.${why}-1`)
   renameSync(folder, place)
   return place
 }
 
-/** The place, or the next one of its kind where it is taken. */
+/** Returns `path` or, if it exists, the next unused numbered name. */
 export function free(place: string): string {
   if (!existsSync(place)) return place
   const [, name = place, number = '1'] = /^(.*)-(\d+)$/.exec(place) ?? []
   return free(`${name}-${Number(number) + 1}`)
 }
 
-/** Whether records lie there, damaged ones included. Throws DiskError when nobody can say. */
+/** Whether the folder holds records, including damaged ones. Throws DiskError if it cannot be read. */
 export async function holdsRecords(folder: string, node: Id | undefined): Promise<boolean> {
   return (await firstDiskKeyIn(folder, node)) !== null
 }
 
-/** The id and the name of a key that lies there, in one text; null when there is none. Throws DiskError when nobody can say. */
+/** The first disk key (id and key) in the folder; null if there is none. Throws DiskError if it cannot be read. */
 export async function firstDiskKeyIn(folder: string, node: Id | undefined): Promise<string | null> {
   const { disk } = await openDisk(folder, KIND, node)
   try {
@@ -101,7 +101,7 @@ export async function firstDiskKeyIn(folder: string, node: Id | undefined): Prom
   }
 }
 
-/** Throws DiskError where folders refuse the passphrase, or the lack of one, and none takes it. Seals none of them. */
+/** Throws DiskError if some folder rejects the passphrase (or its absence) and none accepts it. Encrypts nothing. */
 export async function checkPassphrase(folders: readonly string[], options: DiskStoreOptions): Promise<void> {
   const { passphrase, onError } = options
   let refusal: DiskError | undefined
@@ -112,7 +112,7 @@ export async function checkPassphrase(folders: readonly string[], options: DiskS
       if (passphrase !== undefined && (await isBlank(disk, [RECORDS, DAMAGED]))) continue
       return void (await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder))
     } catch (cause) {
-      // What else is wrong with a folder is told when its node starts.
+      // Other problems with a folder are reported when its node starts.
       if (cause instanceof DiskError && cause.why === 'sealed') refusal ??= cause
     } finally {
       await disk?.close()
@@ -121,7 +121,7 @@ export async function checkPassphrase(folders: readonly string[], options: DiskS
   if (refusal !== undefined) throw refusal
 }
 
-/** The live keys that lie there; null when nobody can say. What does not open is mended in a copy, and read there. */
+/** The live keys in a folder; null if it is unreadable. A folder that fails to open is read from a repaired copy. */
 export async function keysIn(folder: string, passphrase: string | undefined): Promise<string[] | null> {
   const inPlace = await liveKeys(folder, passphrase).catch(() => null)
   if (inPlace !== null) return inPlace

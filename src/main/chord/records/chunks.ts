@@ -1,11 +1,11 @@
-/** Records on their way to another node: many in a message, and no message too large. */
+/** Splits records into batches of bounded size for transfer. */
 import type { StoredRecord } from '../messages'
 
-/** Bounds of one message. The record that crosses one of them still goes along. */
+/** Limits of one batch. The record that reaches a limit is still included. */
 export const CHUNK_RECORDS = 256
 export const CHUNK_BYTES = 256 * 1024
 
-/** The records in their order, as many at a time as one message takes. Reads on only when the next ones are asked for. */
+/** Yields the records in order, one batch at a time, reading the input lazily. */
 export function* chunksOf(all: Iterable<StoredRecord>): Generator<StoredRecord[], void> {
   let records: StoredRecord[] = []
   let bytes = 0

@@ -13,16 +13,16 @@ const notes = (...pairs: [StoredRecord, StoredRecord | null][]): DedupLog => {
   return writes
 }
 
-test('a write is known as long as what replaced it leads to what is held', () => {
+test('a write is known as long as it is an ancestor of the stored record', () => {
   const writes = notes([record('a', 1), record('b', 2)], [record('b', 2), record('c', 3)])
   expect(writes.find('a', '50', record('c', 3))).toMatchObject({ operation: 'a' })
   expect(writes.find('b', '50', record('c', 3))).toMatchObject({ operation: 'b' })
-  // It was left behind: what is held has another past.
+  // An abandoned write: the stored record has a different history.
   expect(writes.find('a', '50', record('x', 3.5))).toBeUndefined()
   expect(writes.find('a', '50', undefined)).toBeUndefined()
 })
 
-test('what two nodes did with the same writes stays apart, whoever is heard last', () => {
+test('the histories of two nodes with the same writes stay separate, whichever arrives last', () => {
   const [one, two, three] = [record('one', 1), record('two', 5), record('three', 6)]
   const [lost, twoThere, fourThere] = [record('lost', 2), record('two', 3), record('four', 4)]
   const here: [StoredRecord, StoredRecord][] = [
@@ -45,24 +45,24 @@ test('what two nodes did with the same writes stays apart, whoever is heard last
   }
 })
 
-test('a write without a name does not hide what it replaced', () => {
+test('a write without an operation id does not hide what it replaced', () => {
   const writes = notes([record('a', 1), record('', 2)], [record('', 2), record('', 3)], [record('', 3), record('b', 4)])
   expect(writes.find('a', '50', record('b', 4))).toMatchObject({ operation: 'a' })
 })
 
-test('a deletion that went by itself is in the past of what came next, and of nothing', () => {
+test('a collected tombstone is an ancestor of the next write, and of a missing record', () => {
   const writes = notes([record('a', 1), record('deletion', 2)], [record('deletion', 2), null])
   for (const held of [undefined, record('b', 3)])
     for (const operation of ['a', 'deletion']) expect(writes.find(operation, '50', held)).toMatchObject({ operation })
   expect(writes.find('a', '60', undefined)).toBeUndefined()
 })
 
-test('notes that lead in a circle, which nobody makes, are no riddle without an end', () => {
+test('a cycle of entries, which no node creates, does not cause an endless loop', () => {
   const writes = notes([record('a', 1), record('b', 2)], [record('b', 2), record('a', 1)], [record('c', 3), null])
   expect(writes.find('c', '60', record('a', 1))).toBeUndefined()
 })
 
-test('it is forgotten when nobody may ask for it any more, and not before: then there is no room for others', () => {
+test('an entry expires after the retry window and not before, even if the log is full', () => {
   const writes = new DedupLog()
   for (let i = 0; i < MAX_REPLACED; i++)
     writes.add(replaced(record(`${i}`, i), { ...record('').version, wallMs: i + 1 }), 0)
@@ -72,7 +72,7 @@ test('it is forgotten when nobody may ask for it any more, and not before: then 
   expect(writes.find('0', '50', held)).toBeUndefined()
 })
 
-test('they are told page by page, those of an arc alone', () => {
+test('the entries of an arc are listed page by page', () => {
   const writes = new DedupLog()
   const all = ['50', '70', '55', '50', '60'].map((keyId, i) =>
     replaced(record(`${i}`, i, keyId), { wallMs: i, counter: 1, writer: '99' })

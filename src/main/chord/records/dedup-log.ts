@@ -1,30 +1,32 @@
 /**
- * Writes whose record was replaced a moment ago, with the operation that asked for them. While a write is the newest of its key,
- * its record names the operation. After that it is remembered here, for as long as a client may ask for it again.
+ * Deduplicates retries. While a write is the newest for its key, its record holds the operation id. Once overwritten,
+ * the write is remembered here for as long as a client may retry it.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import { textHash } from '../../../shared/util/text'
 import type { ReplacedWrite, StoredRecord, Version } from '../messages'
 import { compareVersions } from './records'
 
-/** A retry comes no later than this after its first attempt, ms: twice the deadline of a request. */
+/** Maximum time from a first attempt to its retry: twice the request deadline. */
 export const RETRY_MS = 10_000
-/** So many are remembered; before one is forgotten too soon, no write that would replace another is taken. */
+/** Capacity. When the log is full, overwrites are rejected rather than entries evicted early. */
 export const MAX_REPLACED = 200_000
-/** Old writes are looked for at this interval, ms. */
+/** Interval between scans for expired entries. */
 const TIDY_MS = 1000
-/** So many go in one message. */
+/** Entries per message. */
 export const PAGE = 10_000
 
 interface Kept extends ReplacedWrite {
   readonly atMs: number
 }
 
-/** The replaced writes of one id. */
+/** The overwritten writes of one id. */
 interface Past {
-  /** In the order of `by`. Which write a version replaced never changes, so it does not matter who tells of it, or when. */
+  /** Sorted by `by`. Which write a version replaced never changes, so entries can arrive from any node in any order. */
   readonly writes: Kept[]
-  /** A hash of the operation of each. Nearly every operation is new, and these show it without a look at the writes. */
+  /**
+   * The hash of each write's operation id. Almost every operation is new, and these show it without a scan of `writes`.
+   */
   readonly hashes: number[]
 }
 
@@ -34,8 +36,8 @@ export class DedupLog {
   #tidyAtMs = 0
 
   /**
-   * What came of this write, if what is held followed on it. Undefined for one that only a node kept which the others had given
-   * up: it has to be done anew.
+   * The result of this operation, if it is an ancestor of `held`. A write stored only on a node that the others had
+   * given up on is not an ancestor, and has to be applied again.
    */
   find(operation: string, keyId: Id, held: StoredRecord | undefined): ReplacedWrite | undefined {
     if (this.#pasts.get(keyId)?.hashes.includes(textHash(operation)) !== true) return undefined
@@ -43,10 +45,10 @@ export class DedupLog {
     return undefined
   }
 
-  /** The writes that replaced each other up to what is held, the last one first. */
+  /** The chain of overwritten writes that led to `held`, newest first. */
   *past(keyId: Id, held: StoredRecord | undefined): Generator<ReplacedWrite, void> {
     const writes = this.#pasts.get(keyId)?.writes ?? []
-    // Where the chain ends, a tombstone may have been dropped: it comes before what was written next.
+    // Where the chain breaks, a tombstone may have been collected: it precedes the write that came next.
     let dropped = replacedBy(writes, null)
     let at = held?.version ?? null
     for (let steps = writes.length; steps > 0; steps--) {
@@ -61,14 +63,14 @@ export class DedupLog {
   add({ operation, keyId, version, existed, by }: ReplacedWrite, nowMs: number): void {
     this.#forget(nowMs)
     const past = this.#pasts.get(keyId)
-    // Hundreds of thousands are kept: those of a key share the text of its id, and a whole number needs no box.
+    // Saves memory over many entries: those of a key share its id string, and an integer needs no boxing.
     const kept = { operation, keyId: past?.writes[0]?.keyId ?? keyId, version, existed, by, atMs: Math.ceil(nowMs) }
     if (past === undefined) this.#pasts.set(keyId, { writes: [kept], hashes: [textHash(operation)] })
     else if (!insert(past, kept)) return
     this.#size++
   }
 
-  /** Whether it is still remembered here: nobody asks for an older one again. */
+  /** Whether the write is still in the log. Older writes are no longer retried. */
   remembers({ keyId, by }: ReplacedWrite): boolean {
     return replacedBy(this.#pasts.get(keyId)?.writes ?? [], by) !== undefined
   }
@@ -78,7 +80,7 @@ export class DedupLog {
     return this.#size >= MAX_REPLACED
   }
 
-  /** Those of (start, end] behind `after`; from the first one if that is forgotten. */
+  /** The entries of (start, end] that follow `after`, or all of them if `after` has expired. */
   *of(start: Id, end: Id, nowMs: number, after: ReplacedWrite | null = null): Generator<ReplacedWrite, void> {
     this.#forget(nowMs)
     let skips = after !== null && this.remembers(after) ? after : null
@@ -104,12 +106,12 @@ export class DedupLog {
   }
 }
 
-/** What is to be remembered of a record that the version `by` replaced; null where it was dropped. */
+/** The log entry for a record that version `by` replaced; `by` is null if the record was dropped. */
 export function replaced({ operation, keyId, version, existed }: StoredRecord, by: Version | null): ReplacedWrite {
   return { operation, keyId, version, existed, by }
 }
 
-/** Returns whether the write was new. */
+/** Returns false if the entry was already present. */
 function insert({ writes, hashes }: Past, kept: Kept): boolean {
   if (compare((writes.at(-1) as Kept).by, kept.by) < 0) {
     writes.push(kept)
@@ -128,7 +130,7 @@ function replacedBy(writes: readonly Kept[], by: Version | null): Kept | undefin
   return found !== undefined && compare(found.by, by) === 0 ? found : undefined
 }
 
-/** Index of the first write whose `by` is not below this one. */
+/** Index of the first write whose `by` is not less than the given one. */
 function placeOf(writes: readonly Kept[], by: Version | null): number {
   let low = 0
   let high = writes.length
@@ -140,7 +142,7 @@ function placeOf(writes: readonly Kept[], by: Version | null): number {
   return low
 }
 
-/** Null comes before every version. */
+/** Null sorts before every version. */
 function compare(a: Version | null, b: Version | null): number {
   return a === null || b === null ? Number(a !== null) - Number(b !== null) : compareVersions(a, b)
 }

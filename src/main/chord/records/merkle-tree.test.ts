@@ -7,7 +7,7 @@ import { digestOf } from './records'
 import { differingIds } from './tree-compare'
 import { recordWith } from '../test/testing'
 
-/** Ids of two digits, few and near each other: branches split and gather, arcs cut through them, keys share ids. */
+/** A few two-digit ids close together, so that branches split and collapse, arcs cut them, and keys share ids. */
 const id = fc.integer({ min: 0, max: 63 }).map((n) => n.toString(16).padStart(2, '0'))
 const write = fc.record({
   id,
@@ -53,7 +53,7 @@ function holding(steps: readonly { id: Id; name: string; counter: number; gone: 
   return held
 }
 
-/** What is asked of a peer, and how many bytes go both ways. */
+/** Counts the requests to a peer, and the bytes in both directions. */
 function asking(peer: Held, start: Id, end: Id) {
   const spent = { bytes: 0, questions: 0 }
   const ask = (prefixes: readonly string[]): Promise<Uint8Array[]> => {
@@ -87,7 +87,7 @@ describe('the digest of an arc', () => {
     )
   })
 
-  test('goes back to nothing when all is dropped', () => {
+  test('returns to empty when all records are dropped', () => {
     const held = holding([])
     for (let i = 0; i < 500; i++) held.write(recordOf(spread(i), 'a'))
     for (const key of [...held.records.keys()]) held.drop(key)
@@ -112,7 +112,7 @@ describe('two trees', () => {
     )
   })
 
-  test('that agree cost one question', async () => {
+  test('that agree cost one request', async () => {
     const [mine, theirs] = [new Held(), new Held()]
     for (let i = 0; i < 1000; i++) for (const held of [mine, theirs]) held.write(recordOf(spread(i), 'a'))
     const { ask, spent } = asking(theirs, spread(0), spread(0))
@@ -136,7 +136,7 @@ describe('two trees', () => {
     }
   })
 
-  test('refuse what is no branch, and a peer that makes differences up comes to an end', async () => {
+  test('reject a malformed branch, and stop when a peer invents differences', async () => {
     const mine = holding([{ id: '10', name: 'a', counter: 0, gone: false }])
     const whole = { start: '10', end: '10' }
     for (const bytes of [[], [2], [0, 0], [0, 0, 1, 9], [1, 4], [0, 0, 0, 7]])
@@ -158,7 +158,7 @@ describe('two trees', () => {
 
   test('find all ids that differ, however many they are', async () => {
     const [mine, theirs] = [new MerkleTree(), new MerkleTree()]
-    // Ids that differ in their last digit alone take as many questions as a hundred thousand of hashes.
+    // Ids that differ only in their last digit need as many requests as a hundred thousand hashes.
     const ids = Array.from({ length: 2500 }, (_, i) =>
       [...'01234'].map((digit) => spread(i).slice(0, -1) + digit)
     ).flat()

@@ -1,38 +1,38 @@
 /**
- * A Merkle tree over what a store holds, by prefixes of ids: two nodes find out what differs in a range of K records by
- * asking about few prefixes, and the digest of an arc is a sum along its two edges. Digests of records are combined by
- * exclusive or, so a write changes the path to its id and nothing else, and the shape of the tree never shows.
+ * A Merkle tree over a store's records, keyed by id prefix. Two nodes find the differences in a range by comparing a
+ * few prefixes, and the digest of an arc is a sum along its two edges. Digests are combined by XOR, so a write updates
+ * only the path to its id, and no digest depends on the shape of the tree.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { StoredRecord } from '../messages'
 import { addDigest, type Digest, formatDigest, recordDigest } from './records'
 import { type IdDigest, LISTED_IDS, packIds, packPrefixes } from './tree-branch'
 
-/** What is asked of the tree of a store. Prefixes are hex digits, the first ones of an id. */
+/** The queries on a store's Merkle tree. A prefix is the leading hex digits of an id. */
 export interface RangeTree {
-  /** Number and digest of the records in (start, end]: equal texts mean equal records, up to chance (2^−64). */
+  /** Count and digest of the records in (start, end]. Equal strings mean equal records, barring a 2^−64 collision. */
   digest(start: Id, end: Id): string
   /**
-   * What lies in (start, end] under a prefix, packed for a peer (tree-branch.ts): the digest of each id when few are left,
-   * else those of the 16 longer prefixes.
+   * The contents of (start, end] under a prefix, encoded for a peer (tree-branch.ts): the digest of each id if there
+   * are few, else the digests of the 16 child prefixes.
    */
   branch(prefix: string, start: Id, end: Id): Uint8Array
-  /** Number and digest of what lies in (start, end] under a prefix. */
+  /** Count and digest of the records in (start, end] under a prefix. */
   sumOf(prefix: string, start: Id, end: Id): Readonly<Sum>
   /** Every id in (start, end] under a prefix, with the digest of its records. */
   idsOf(prefix: string, start: Id, end: Id): readonly IdDigest[]
 }
 
-/** What a tree has to know of a record. */
+/** The fields of a record that the tree uses. */
 type Summed = Pick<StoredRecord, 'keyId' | 'key' | 'version'>
 
-/** Digest of a set of records, how many they are, and of how many ids. */
+/** The digest of a set of records, with the number of records and of distinct ids. */
 export interface Sum extends Digest {
   records: number
   ids: number
 }
 
-/** The records of one id: on a small circle several keys share it. */
+/** The records of one id. In a small id space several keys share an id. */
 interface Leaf extends Digest {
   readonly id: Id
   /** The last digits of the id as a number. */
@@ -41,30 +41,30 @@ interface Leaf extends Digest {
 }
 
 interface Branch extends Sum {
-  /** While few ids are below; null where there are children. */
+  /** Set while the branch has few ids; null once it has children. */
   leaves: Leaf[] | null
-  /** Those of the leaves, in a row: one look at memory finds the leaf, where comparing ids would take one for each. */
+  /** The leaves' tags, contiguous in memory: scanning them avoids one cache miss per leaf. */
   tags: number[]
   children: (Branch | null)[]
 }
 
-/** What to do with what lies in an arc: whole branches where that can be, single leaves at its edges. */
+/** Visits an arc: whole branches where possible, single leaves at its edges. */
 interface Visitor {
   branch(branch: Branch): void
   leaf(leaf: Leaf): void
 }
 
-/** Ids that a branch keeps in a row before it takes another digit, and at which it gives that up again. */
+/** A branch splits above `MAX_LEAVES` ids, and collapses again at `FEW_LEAVES`. */
 const MAX_LEAVES = 16
 const FEW_LEAVES = 8
-/** Digits of a tag: as many as make a small integer on every V8. */
+/** Hex digits in a tag: the most that fit a small integer (Smi) in every V8 build. */
 const TAG_DIGITS = 7
 const DIGITS = [...'0123456789abcdef']
 
 export class MerkleTree implements RangeTree {
   #root = newBranch()
 
-  /** A record took the place of another one, came (`before` undefined) or went (`after` undefined). O(log K). */
+  /** Applies a replacement, an insertion (no `before`) or a removal (no `after`). O(log K) for K records. */
   changed(before: Summed | undefined, after: Summed | undefined): void {
     const id = (after ?? before)?.keyId
     if (id === undefined) return
@@ -135,7 +135,7 @@ function visit(branch: Branch, prefix: string, start: Id, end: Id, visitor: Visi
   } else for (const leaf of branch.leaves) if (inArc(start, leaf.id, end)) visitor.leaf(leaf)
 }
 
-/** How much of the ids with this prefix lies in (start, end]. */
+/** How many of the ids with this prefix lie in (start, end]. */
 function shareOf(prefix: string, start: Id, end: Id): 'all' | 'some' | 'none' {
   if (start === end) return 'all'
   const first = start.slice(0, prefix.length)
@@ -145,7 +145,7 @@ function shareOf(prefix: string, start: Id, end: Id): 'all' | 'some' | 'none' {
   return inArc(first, prefix, last) ? 'all' : 'none'
 }
 
-/** Takes a change of one id in: where its leaf is or will be, and on the path there. */
+/** Applies a change of one id to its leaf and to the branches on its path. */
 function change(
   branch: Branch,
   path: readonly Branch[],
@@ -156,7 +156,7 @@ function change(
   const at = indexOf(branch.tags, leaves, tag, id)
   const leaf: Leaf = leaves[at] ?? { id, tag, high: 0, low: 0, records: 0 }
   const by = { high: 0, low: 0, records: Number(after !== undefined) - Number(before !== undefined) }
-  // The digest of an only record is at hand.
+  // If the leaf has a single record, its digest need not be recomputed.
   if (before !== undefined) addDigest(by, leaf.records === 1 ? leaf : recordDigest(before))
   if (after !== undefined) addDigest(by, recordDigest(after))
   addDigest(leaf, by)
@@ -182,7 +182,7 @@ function indexOf(tags: readonly number[], leaves: readonly Leaf[], tag: number, 
   return at
 }
 
-/** Too many leaves in a row: each goes one digit further down. */
+/** Distributes the leaves of an overfull branch among children, by their next digit. */
 function split(branch: Branch, leaves: readonly Leaf[], depth: number): void {
   branch.leaves = null
   branch.tags = []
@@ -197,7 +197,7 @@ function split(branch: Branch, leaves: readonly Leaf[], depth: number): void {
     if (child?.leaves != null && child.leaves.length > MAX_LEAVES) split(child, child.leaves, depth + 1)
 }
 
-/** Few are left: they need no branches of their own. */
+/** Collapses a branch with few ids into a flat list of leaves. */
 function gather(branch: Branch): void {
   const leaves: Leaf[] = []
   collect(branch, leaves)

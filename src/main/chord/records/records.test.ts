@@ -26,7 +26,7 @@ const records = fc.array(record, { maxLength: 12 })
 
 type Held = ReadonlyMap<string, StoredRecord>
 
-/** What a replica holds after taking in records in this order. */
+/** What a replica holds after receiving records in this order. */
 function merge(held: Held, incoming: Iterable<StoredRecord>): Held {
   const merged = new Map(held)
   for (const one of incoming) if (replaces(one, merged.get(one.keyId))) merged.set(one.keyId, one)
@@ -70,7 +70,7 @@ describe('merging by version', () => {
     )
   })
 
-  test('is associative: merging two replicas is taking in what both took in', () => {
+  test('is associative: merging two replicas equals applying the records of both', () => {
     fc.assert(
       fc.property(records, records, (a, b) => {
         expect([...merge(holding(a), holding(b).values())].sort()).toEqual([...holding([...a, ...b])].sort())
@@ -104,7 +104,7 @@ describe('merging by version', () => {
 describe('the version of a write', () => {
   const wall = fc.integer({ min: -3, max: 6 })
 
-  test('is newer than the last of this writer and than what the key has, however the clock stands (L5)', () => {
+  test("is newer than this writer's last and the key's current one, whatever the clock says (L5)", () => {
     fc.assert(
       fc.property(fc.constantFrom(...WRITERS), wall, version, fc.option(version, { nil: undefined }), (...args) => {
         const [writer, wallMs, last, held] = args
@@ -118,7 +118,7 @@ describe('the version of a write', () => {
     )
   })
 
-  test('takes the wall clock whenever that is ahead, so that the counter does not run away', () => {
+  test('uses the wall clock whenever that is ahead, so that the counter stays small', () => {
     const last = { wallMs: 10, counter: 7, writer: '0a' }
     expect(nextVersion('0a', 11, last, undefined)).toEqual({ wallMs: 11, counter: 0, writer: '0a' })
     expect(nextVersion('0a', 10, last, undefined)).toEqual({ wallMs: 10, counter: 8, writer: '0a' })
@@ -150,7 +150,7 @@ describe('digests', () => {
     expect(digests.size).toBe(100_000)
   })
 
-  test('say how many records there are', () => {
+  test('include the number of records', () => {
     expect(digestOf([])).toBe('0:0000000000000000')
   })
 })
@@ -165,7 +165,7 @@ describe('what a reader sees', () => {
     expect(isExpired(at(0), Number.MAX_SAFE_INTEGER)).toBe(false)
   })
 
-  test('neither tombstones nor expired records nor nothing', () => {
+  test('no tombstones, expired records or missing records', () => {
     expect(isVisible(at(0), 5)).toBe(true)
     expect(isVisible(at(0, true), 5)).toBe(false)
     expect(isVisible(at(4), 5)).toBe(false)
@@ -173,7 +173,7 @@ describe('what a reader sees', () => {
   })
 })
 
-test('digests of records stay as they are, for nodes of other releases compare them too', () => {
+test('record digests are stable, because nodes of other releases compare them too', () => {
   const of = (key: string, wallMs: number, counter: number): StoredRecord =>
     recordWith({ keyId: '00', key, version: { wallMs, counter, writer: 'ab'.repeat(20) } })
   const [first, second] = [of('user:1', 1_700_000_000_000, 0), of('ключ 🔑', 1_700_000_000_001, 2)]

@@ -1,10 +1,10 @@
-/** Versions, expiry and digests of records: which write wins, and whether two nodes hold the same. */
+/** Versions, expiry and digests of records: which write wins, and whether two nodes hold the same data. */
 import type { Id } from '../../../shared/ids'
 import { MAX_COUNTER } from '../../../shared/limits'
 import type { StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)
-/** Members that a view went on without are waited for so long before deletions are forgotten, ms. */
+/** How long deletions are remembered for members that a view dropped and that may return. */
 const PARTED_MS = 7 * 24 * 3_600_000
 
 /** Orders two versions of one key: wall time, then counter, then writer. Positive when `a` is newer. */
@@ -12,14 +12,14 @@ export function compareVersions(a: Version, b: Version): number {
   return a.wallMs - b.wallMs || a.counter - b.counter || (a.writer < b.writer ? -1 : a.writer > b.writer ? 1 : 0)
 }
 
-/** Whether `incoming` replaces `held`: a record is never replaced by an older one, nor by itself. */
+/** Whether `incoming` is strictly newer than `held`. */
 export function replaces(incoming: StoredRecord, held: StoredRecord | undefined): boolean {
   return held === undefined || compareVersions(incoming.version, held.version) > 0
 }
 
 /**
- * A version newer than both `last` (this writer's last) and `held` (what the key has), near the wall clock: a hybrid
- * logical clock, so that a clock that runs behind never loses a write.
+ * A version close to the wall clock and newer than both `last` (this writer's previous one) and `held` (the key's
+ * current one). This hybrid logical clock ensures that a slow clock never loses a write.
  */
 export function nextVersion(writer: Id, wallMs: number, last: Version, held: Version | undefined): Version {
   const floor = held !== undefined && compareVersions(held, last) > 0 ? held : last
@@ -28,7 +28,7 @@ export function nextVersion(writer: Id, wallMs: number, last: Version, held: Ver
   return { wallMs: floor.wallMs, counter: floor.counter + 1, writer }
 }
 
-/** `wallMs.counter.writer`, as snapshots and clients write it. */
+/** `wallMs.counter.writer`, the format in snapshots and client replies. */
 export function formatVersion(version: Version): string {
   return `${version.wallMs}.${version.counter}.${version.writer}`
 }
@@ -38,25 +38,25 @@ export function isVisible(record: StoredRecord | undefined, wallMs: number): rec
   return record !== undefined && !record.deleted && !isExpired(record, wallMs)
 }
 
-/** The tombstone of a copy that was deleted long ago: just newer than that copy. */
+/** A tombstone for a stale copy of a long-deleted key, with a version just above the copy's. */
 export function buried(record: StoredRecord, writer: Id): StoredRecord {
   const version = nextVersion(writer, 0, record.version, undefined)
   return { ...record, value: NO_BYTES, version, expiresAtMs: 0, deleted: true, operation: '' }
 }
 
-/** Whether the time to live of a record is over at `wallMs`. */
+/** Whether the record's time to live has elapsed at `wallMs`. */
 export function isExpired(record: StoredRecord, wallMs: number): boolean {
   return record.expiresAtMs !== 0 && record.expiresAtMs <= wallMs
 }
 
-/** Until when the members may come back that were left behind at `partedMs`; 0 where none were. */
+/** Until when the members dropped at `partedMs` may return; 0 if none were dropped. */
 export function partedUntilMs({ partedMs }: { readonly partedMs: number }): number {
   return partedMs === 0 ? 0 : partedMs + PARTED_MS
 }
 
 /**
- * The wall time by which a record counts as old. What a minority wrote stays young for as long as the others are waited for:
- * they never saw it, and would take it for deleted.
+ * The wall time from which a record's age is counted. A minority's write does not age while the other members may
+ * return: they never saw it, and would assume that it was deleted.
  */
 export function forgettableMs(record: StoredRecord): number {
   return Math.max(record.version.wallMs, partedUntilMs(record))
@@ -70,7 +70,7 @@ export interface Digest {
   low: number
 }
 
-/** Digest of a record: of its key and version. What has the same version is the same write, expired or not. */
+/** Hashes a record's key and version. The same version means the same write, expired or not. */
 export function recordDigest({ key, version }: Pick<StoredRecord, 'key' | 'version'>): Digest {
   const { wallMs, counter, writer } = version
   const digest = { high: 0x811c9dc5, low: 0x9747b28c }
@@ -84,15 +84,15 @@ export function recordDigest({ key, version }: Pick<StoredRecord, 'key' | 'versi
   return digest
 }
 
-/** Combines digests; the same one twice is none, so a digest is taken out as it was put in. */
+/** Combines digests by XOR, so adding a digest a second time removes it. */
 export function addDigest(sum: Digest, one: Readonly<Digest>): void {
   sum.high ^= one.high
   sum.low ^= one.low
 }
 
 /**
- * Digest of a set of records: equal exactly when both sides hold the same versions of the same keys, up to chance
- * (2^−64). It does not depend on order, so it can be compared without sorting.
+ * Order-independent digest of a set of records. Two sets have the same digest exactly if they hold the same versions of
+ * the same keys, barring a 2^−64 collision.
  */
 export function digestOf(records: Iterable<StoredRecord>): string {
   const sum = { high: 0, low: 0, records: 0 }
@@ -103,19 +103,19 @@ export function digestOf(records: Iterable<StoredRecord>): string {
   return formatDigest(sum)
 }
 
-/** `count:digest`, as nodes compare it. */
+/** `count:digest`, the form that nodes compare. */
 export function formatDigest({ high, low, records }: Readonly<Digest & { records: number }>): string {
   return `${records}:${hex32(high)}${hex32(low)}`
 }
 
-/** A length before it keeps two texts in a row apart. */
+/** The length prefix keeps consecutive strings distinct. */
 function mixText(digest: Digest, text: string): void {
   mixWord(digest, text.length)
-  // Two characters are one word; behind the end there is a NaN, which counts as 0.
+  // Two characters per word. Past the end charCodeAt returns NaN, which counts as 0.
   for (let i = 0; i < text.length; i += 2) mixWord(digest, text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16))
 }
 
-/** One round of MurmurHash3 on each word of a digest. The rotation tells them apart: by the seed alone their low bits would go together. */
+/** One MurmurHash3 round on each half. The rotations differ, as seeds alone would leave the low bits correlated. */
 function mixWord(digest: Digest, word: number): void {
   const mixed = Math.imul(word, 0xcc9e2d51)
   const high = digest.high ^ mixed
@@ -124,7 +124,7 @@ function mixWord(digest: Digest, word: number): void {
   digest.low = (Math.imul((low << 17) | (low >>> 15), 5) + 0x38495ab5) | 0
 }
 
-/** The final mixing of MurmurHash3, so that the exclusive or of many keeps all bits apart. */
+/** The MurmurHash3 finaliser, so that the bits stay independent when many digests are XORed. */
 function avalanche(word: number): number {
   let mixed = Math.imul(word ^ (word >>> 16), 0x85ebca6b)
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)

@@ -57,7 +57,7 @@ function foreign(keyId: string, wallMs: number, value: string): StoredRecord {
 }
 
 describe('writes', () => {
-  test('the later write wins, also within one millisecond and when the clock stands still', async () => {
+  test('the later write wins, even within one millisecond and with a stopped clock', async () => {
     const one = shelf()
     for (const value of ['a', 'b', 'c']) await one.write('50', value)
     expect(valueAt(one, '50')).toBe('c')
@@ -97,7 +97,7 @@ describe('writes', () => {
     expect(valueAt(one, '50')).toBeNull()
   })
 
-  test('each change is told once, and a copy that changes nothing is not', async () => {
+  test('each change is reported once, and a copy that changes nothing is not', async () => {
     const one = shelf()
     await one.write('50', 'v')
     one.storage.keepCopy(foreign('50', 1, 'old'))
@@ -109,7 +109,7 @@ describe('writes', () => {
 })
 
 describe('operations', () => {
-  test('a retry is known by the record that it made, wherever that went', async () => {
+  test('a retry is recognised by its record, wherever that has moved', async () => {
     const one = shelf()
     one.storage.keepCopy({ ...foreign('50', 7, 'a'), operation: 'moved' })
     expect(versionOf(await one.write('50', 'a', { operation: 'moved', ageMs: 5, consistency: 'quorum' })).wallMs).toBe(
@@ -117,7 +117,7 @@ describe('operations', () => {
     )
   })
 
-  test('a retry is known by what came along with the range, after a later write too (L10)', async () => {
+  test('a retry is recognised by the log that moved with the range, even after a later write (L10)', async () => {
     const one = shelf()
     const version = { wallMs: 7, counter: 0, writer: '99' }
     const later = foreign('50', 8, 'later')
@@ -143,7 +143,7 @@ describe('operations', () => {
 })
 
 describe('expiry', () => {
-  test('an expired key is not read from its moment on, and is a tombstone of the same version', async () => {
+  test('a key is unreadable from its expiry time, and becomes a tombstone of the same version', async () => {
     const one = shelf()
     const version = versionOf(await one.write('50', 'v', { expiresAtMs: one.clock.wall() + 100 }))
     await one.write('51', 'w')

@@ -1,6 +1,8 @@
 /**
- * The records of a node: reads, writes with their versions, and copies from others. Who may read and write here is decided in
- * replication/request-router.ts; the served arc (servedFrom, self] is only told to neighbours and windows.
+ * A node's local records: reads, versioned writes, and copies received from other replicas. The newer version of a key
+ * always wins, and a delete writes a tombstone. Each write carries a unique operation id, so that a retry is not
+ * applied twice. replication/request-router.ts decides whether this node may serve a key; the served arc (servedFrom,
+ * self] is tracked here only to report it to neighbours and the UI.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeEvent, RecordCause } from '../../../shared/events'
@@ -11,9 +13,9 @@ import { ChordError } from '../errors'
 import { buried, forgettableMs, isExpired, isVisible, nextVersion, replaces } from './records'
 import { replaced, RETRY_MS } from './dedup-log'
 
-/** How long a tombstone is kept at least, ms: longer than any change of a view, or retry. */
+/** Minimum lifetime of a tombstone: longer than any change of a replica set, or any retry. */
 export const TOMBSTONE_MS = 10 * 60_000
-/** Arcs of which deletions are remembered. */
+/** Maximum number of entries in `store.forgotten`. */
 const MAX_FORGOTTEN = 64
 const NO_BYTES = new Uint8Array(0)
 
@@ -21,17 +23,17 @@ type StoredListener = (record: StoredRecord, past: ReplacedWrite | null) => void
 
 export class Storage {
   readonly store: Store
-  /** Writes that were replaced in the last seconds, the *past* of their keys. Their retries are recognised by it. */
+  /** Writes that were overwritten in the last few seconds, so that their retries are still recognised. */
   readonly recent = new RecentWrites()
   readonly #self: Id
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
-  /** Records that were loaded at the start. They have no past, so an older copy of one is noted as replaced. */
+  /** Records loaded at startup. What they overwrote is unknown, so an older copy that arrives is logged as such. */
   readonly #fromDisk: Set<StoredRecord>
   readonly #startedMs: number
   #servedFrom: Id | null = null
   #lastVersion: Version
-  /** The latest wall time of a version that was ever kept here; null before somebody asks for the first time. */
+  /** Cache for `latestMs`; null until first used. */
   #latestMs: number | null = null
   #onServed: () => void = () => {}
   #onKept: StoredListener = () => {}
@@ -41,28 +43,28 @@ export class Storage {
     this.store = store
     this.#clock = clock
     this.#emit = emit
-    // An arc from an id to itself is the whole circle.
+    // An arc from an id to itself is the whole ring.
     this.#fromDisk = new Set(store.range(self, self))
     this.#startedMs = clock.now()
     this.#lastVersion = { wallMs: 0, counter: 0, writer: self }
   }
 
-  /** `listener` is told after each change of the served arc. */
+  /** Calls `listener` after each change of the served arc. */
   onServed(listener: () => void): void {
     this.#onServed = listener
   }
 
-  /** `listener` is told of each record that is kept from now on, whoever wrote it, and of what a write here replaced. */
+  /** Calls `listener` with every stored record or copy and, for a local write, the write that it replaced. */
   onStored(listener: StoredListener): void {
     this.#onKept = listener
   }
 
-  /** Start of the arc that ends at this node and that it coordinates without a gap; null while there is none. */
+  /** Start of the contiguous arc that this node serves, which ends at its own id; null if it serves none. */
   get servedFrom(): Id | null {
     return this.#servedFrom
   }
 
-  /** Sets `servedFrom`, and tells of a change. */
+  /** Sets `servedFrom` and reports the change. */
   serve(from: Id | null, cause: string): void {
     if (from === this.#servedFrom) return
     this.#emit({ type: 'served-changed', node: this.#self, before: this.#servedFrom, after: from, cause })
@@ -70,18 +72,18 @@ export class Storage {
     this.#onServed()
   }
 
-  /** The latest wall time that the next version of a key could have. */
+  /** An upper bound on the wall time of the key's next version. */
   nextWallMs(keyId: Id, key: string): number {
     const held = this.store.get(keyId, key)
     return Math.max(Math.floor(this.#clock.wall()), this.#lastVersion.wallMs, held?.version.wallMs ?? 0)
   }
 
-  /** The wall time of the last version that was given here. */
+  /** The wall time of the last version that this node issued. */
   get givenMs(): number {
     return this.#lastVersion.wallMs
   }
 
-  /** No record that was ever kept here has a version of a later wall time. */
+  /** The highest wall time of any version stored here so far. */
   get latestMs(): number {
     if (this.#latestMs === null) {
       this.#latestMs = 0
@@ -91,7 +93,7 @@ export class Storage {
     return this.#latestMs
   }
 
-  /** No version given from now on has a wall time of `wallMs` or less. Returns the time that they all lie above. */
+  /** Advances the version clock past `wallMs`. Returns a wall time that all future versions will exceed. */
   raiseClock(wallMs: number): number {
     const floorMs = Math.max(wallMs, this.#lastVersion.wallMs, Math.floor(this.#clock.wall()))
     this.#lastVersion = { wallMs: floorMs + 1, counter: 0, writer: this.#self }
@@ -105,13 +107,15 @@ export class Storage {
   }
 
   /**
-   * Writes a key that this node serves: at once, unless the store has a disk to write to. `partedMs` is copied from the view
-   * into the record; `wallMs` is the time for its version. Throws ChordError `full` when the store cannot take it.
+   * Applies a write to a key that this node serves; returns a promise only if the store must flush to disk first.
+   * `wallMs` is the time for the new version. `partedMs` is when the key's replica set last dropped a member that may
+   * return (0: never); the record carries it to delay garbage collection. Returns `doubtful` for a retry that cannot be
+   * checked for duplicates because the previous owner's state was lost. Throws ChordError `full`.
    */
   write(request: WriteRequest, partedMs = 0, wallMs = this.#clock.wall()): DataReply | Promise<DataReply> {
     const { keyId, key, value, operation } = request
     const held = this.store.get(keyId, key)
-    // Maps find the id that is stored sooner than an equal text from the wire.
+    // Prefer the stored id string: Map lookups are faster with it than with an equal string from the wire.
     const done = operation === '' ? undefined : this.#doneBefore(operation, held?.keyId ?? keyId, held)
     if (done !== undefined) return this.#acknowledge(done)
     this.store.check(held === undefined ? key.length + value.length : value.length - held.value.length)
@@ -122,21 +126,21 @@ export class Storage {
     return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0), wallMs))
   }
 
-  /** A retry waits for the disk, too: its first attempt may not be there. */
+  /** A retry also waits for the flush, because its first attempt may not be on disk yet. */
   #acknowledge({ version, existed }: Written): DataReply | Promise<DataReply> {
     const reply: DataReply = { kind: 'written', version, existed, copies: 0, members: 0 }
     const flushed = this.store.flushed()
     return flushed === null ? reply : flushed.then(() => reply)
   }
 
-  /** What came of this write when it was done before; undefined when it was not. */
+  /** The earlier result of this operation, or undefined if it has not been applied. */
   #doneBefore(operation: string, keyId: Id, held: StoredRecord | undefined): Written | undefined {
     return held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)
   }
 
   #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number, wallMs: number): StoredRecord {
     const { value, expiresAtMs, deleted, operation } = request
-    // The versions of a key share its texts.
+    // Reuse the stored strings, so that all versions of a key share them.
     const { keyId, key } = held ?? request
     const version = nextVersion(this.#self, Math.floor(wallMs), this.#lastVersion, held?.version)
     this.#lastVersion = version
@@ -147,8 +151,8 @@ export class Storage {
   }
 
   /**
-   * Keeps a copy that another node gave. Returns the stored record, or null if the one here is as new. Where the key was
-   * deleted long ago, it stores and returns a tombstone instead.
+   * Stores a copy from another node. Returns the stored record, or null if the local one is at least as new. If the
+   * key's tombstone has already been garbage-collected, stores and returns a new tombstone instead.
    */
   keepCopy(record: StoredRecord): StoredRecord | null {
     const held = this.store.get(record.keyId, record.key)
@@ -161,7 +165,7 @@ export class Storage {
     return kept
   }
 
-  /** Keeps a record that comes from outside of its view, if it is newer than the one here. */
+  /** Stores an orphan (a record found on a node outside its replica set) if it is newer than the local one. */
   storeOrphan(record: StoredRecord): void {
     const held = this.store.get(record.keyId, record.key)
     if (!replaces(record, held)) return
@@ -169,34 +173,34 @@ export class Storage {
     this.keepCopy(record)
   }
 
-  /** Remembers that `by` replaced `record`, so that a retry of `record` is not applied again. */
+  /** Logs that `by` replaced `record`, so that a retry of `record` is not applied again. */
   #noteReplaced(record: StoredRecord, by: StoredRecord): void {
     this.recent.replaced.add(replaced(record, by.version), this.#clock.now())
   }
 
-  /** Remembers of an arc: a record that is as old as this, and is not held here, was deleted. */
+  /** Notes that an arc's tombstones up to `arc.wallMs` were collected: a missing record that old was deleted. */
   forgot(arc: Forgotten): void {
     const { forgotten } = this.store
     const others = forgotten.filter(({ start, end }) => start !== arc.start || end !== arc.end)
     this.store.forgotten = [...others, arc].slice(-MAX_FORGOTTEN)
   }
 
-  /** Whether a record that is missing here was deleted so long ago that its tombstone is gone. */
+  /** Whether a record that is missing here was deleted and its tombstone collected. */
   #isLongDeleted(record: StoredRecord): boolean {
     return !record.deleted && this.#knownDeleted(record).length > 0
   }
 
-  /** What is remembered of deletions, as far as it covers a record of this id and age. */
+  /** The entries of `store.forgotten` that cover this record's id and age. */
   #knownDeleted(record: StoredRecord): readonly Forgotten[] {
     const { forgotten } = this.store
     if (forgotten.length === 0) return forgotten
-    // A note of the whole circle is from a node that was alone. The ring that it is on now may be another one.
+    // Ignore entries for the whole ring: the node was alone then, and may since have joined a different ring.
     const covers = ({ start, end }: Forgotten): boolean => start !== end && inArc(start, record.keyId, end)
     return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && covers(one))
   }
 
   #keep(record: StoredRecord, before: StoredRecord | undefined, cause: RecordCause): void {
-    // A copy may replace a write that no majority ever held. That write was never done, so it is not remembered as done.
+    // A copy may replace a write that never reached a majority. Such a write must not be remembered as applied.
     const past = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
     if (past !== null) this.recent.replaced.add(past, this.#clock.now())
     this.store.set(record)
@@ -207,10 +211,10 @@ export class Storage {
   }
 
   drop(record: StoredRecord, cause: 'handed-off' | 'collected'): void {
-    // Another node holds the record from now on. That it is missing here no longer means that it was deleted.
+    // Another node holds the record now, so its absence here no longer implies that it was deleted.
     const untrue = cause === 'handed-off' && !record.deleted ? this.#knownDeleted(record) : []
     if (untrue.length > 0) this.store.forgotten = this.store.forgotten.filter((one) => !untrue.includes(one))
-    // After a jump of the clock a tombstone may be dropped while a retry of its deletion is still on its way.
+    // After a clock jump, a tombstone may be collected while a retry of its delete is still in flight.
     if (cause === 'collected') this.recent.replaced.add(replaced(record, null), this.#clock.now())
     if (this.store.delete(record.keyId, record.key)) this.#dropped(record, cause)
   }
@@ -219,7 +223,7 @@ export class Storage {
     this.#emit({ type: 'record-dropped', node: this.#self, keyId, key, cause })
   }
 
-  /** Number of records that a reader would see. */
+  /** Number of records that are neither deleted nor expired. */
   liveKeys(): number {
     const wallMs = this.#clock.wall()
     let count = 0
@@ -227,7 +231,7 @@ export class Storage {
     return count
   }
 
-  /** Expired records become tombstones of the same version, which outrank every older copy. */
+  /** Turns expired records into tombstones of the same version, which outrank every older copy. */
   sweep(): void {
     if (this.#clock.now() > this.#startedMs + RETRY_MS) this.#fromDisk.clear()
     const wallMs = this.#clock.wall()
@@ -239,5 +243,5 @@ export class Storage {
   }
 }
 
-/** What the answer to a write says of it. */
+/** The fields of a record that a write's reply reports. */
 type Written = Pick<StoredRecord, 'version' | 'existed'>

@@ -1,7 +1,7 @@
 /**
- * What one node tells another of its records under a prefix of ids, packed. A first byte of 0: two bytes that say which
- * of the 16 longer prefixes hold anything, and the digest of each that does. A first byte of 1: for each id the digits
- * behind the prefix, two in a byte, and its digest. Digests are 8 bytes.
+ * The wire encoding of one Merkle tree branch. If the first byte is 0, a two-byte mask of the non-empty child prefixes
+ * follows, then the digest of each. If it is 1, each id follows as its hex digits after the prefix (two per byte) and
+ * its digest. A digest is 8 bytes.
  */
 import type { Id } from '../../../shared/ids'
 import { ChordError } from '../errors'
@@ -12,12 +12,12 @@ export interface IdDigest extends Readonly<Digest> {
   readonly id: Id
 }
 
-/** What a branch says: a digest for each longer prefix, null where it holds nothing; or the ids that are left. */
+/** A decoded branch: a digest for each child prefix (null if empty), or a list of ids. */
 export type UnpackedBranch =
   | { kind: 'prefixes'; digests: readonly (Readonly<Digest> | null)[] }
   | { kind: 'ids'; ids: readonly IdDigest[] }
 
-/** So few ids cost less to list than the digests of 16 prefixes. */
+/** Up to this many ids are cheaper to list than the digests of 16 prefixes. */
 export const LISTED_IDS = 4
 const PREFIXES = 0
 const IDS = 1
@@ -25,7 +25,7 @@ const FAN_OUT = 16
 const DIGEST_BYTES = 8
 const HEAD_BYTES = 3
 
-/** Packs the 16 longer prefixes in their order. */
+/** Encodes the 16 child prefixes in order. */
 export function packPrefixes(sums: readonly Readonly<Digest & { ids: number }>[]): Uint8Array {
   const full = sums.filter(({ ids }) => ids > 0)
   const packed = new Uint8Array(HEAD_BYTES + full.length * DIGEST_BYTES)
@@ -39,7 +39,7 @@ export function packPrefixes(sums: readonly Readonly<Digest & { ids: number }>[]
   return packed
 }
 
-/** Packs ids that begin with `prefix`. */
+/** Encodes ids that begin with `prefix`. */
 export function packIds(prefix: string, ids: readonly IdDigest[]): Uint8Array {
   const restBytes = restBytesOf(prefix, ids[0]?.id.length ?? prefix.length)
   const packed = new Uint8Array(1 + ids.length * (restBytes + DIGEST_BYTES))
@@ -55,7 +55,7 @@ export function packIds(prefix: string, ids: readonly IdDigest[]): Uint8Array {
   return packed
 }
 
-/** Reads what a peer said of a prefix; its ids have `digits` digits. Throws ChordError `invalid`. */
+/** Decodes a peer's branch. `digits` is the length of an id. Throws ChordError `invalid`. */
 export function unpackBranch(packed: Uint8Array, prefix: string, digits: number): UnpackedBranch {
   const view = new DataView(packed.buffer, packed.byteOffset, packed.byteLength)
   if (packed[0] === PREFIXES && packed.length >= HEAD_BYTES) return unpackPrefixes(view)

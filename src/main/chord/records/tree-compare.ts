@@ -1,15 +1,15 @@
-/** Which ids of an arc two nodes hold different records of: d differences among K records cost O(d log K) bytes. */
+/** Finds the ids whose records differ between two nodes. d differences among K records cost O(d log K) bytes. */
 import type { Id } from '../../../shared/ids'
 import { ChordError } from '../errors'
 import type { RangeTree } from './merkle-tree'
 import type { Digest } from './records'
 import { unpackBranch } from './tree-branch'
 
-/** Prefixes that one question names at most. */
+/** Maximum prefixes per request. */
 export const MAX_PREFIXES = 256
 /**
- * Prefixes that one comparison asks about at most. A million records that differ here and there take fewer; a peer that makes
- * differences up would go on for ever.
+ * Maximum prefixes per comparison. A million records with scattered differences need fewer, but a peer that invents
+ * differences could go on forever.
  */
 const MAX_ASKED = 2 ** 20
 const DIGITS = [...'0123456789abcdef']
@@ -21,9 +21,9 @@ interface Arc {
 }
 
 /**
- * The ids in an arc whose records differ between this tree and a peer's, or that only one of the two has. `ask` brings the
- * peer's branches of these prefixes, in their order. Throws ChordError `invalid` when an answer cannot be understood or the
- * differences have no end, and whatever `ask` throws. What is written meanwhile may be among the differences or not.
+ * The ids in an arc whose records differ between this tree and a peer's, or that only one side has. `fetchBranches`
+ * returns the peer's branches in the order of the prefixes. Throws ChordError `invalid` on a malformed reply or too
+ * many differences, and passes on errors of `fetchBranches`. Concurrent writes may or may not be reported.
  */
 export async function differingIds(
   mine: RangeTree,
@@ -32,12 +32,12 @@ export async function differingIds(
   maxAsked = MAX_ASKED
 ): Promise<Id[]> {
   const ids: Id[] = []
-  // The longest prefixes come first, so that few are open at once.
+  // Depth first, which keeps the list of open prefixes short.
   const open = ['']
   for (let asked = 0; open.length > 0;) {
     const prefixes = open.splice(-MAX_PREFIXES)
     asked += prefixes.length
-    // What was found by now must not pass for all: whoever asks drops the other records, or takes them for held by both.
+    // Never return a partial result: the caller would drop the other records, or assume that both sides hold them.
     if (asked > maxAsked) throw new ChordError('invalid', `trees differ in too many places: ${ids.length}`)
     const branches = await ask(prefixes)
     if (branches.length !== prefixes.length)
@@ -51,7 +51,7 @@ export async function differingIds(
   return ids
 }
 
-/** What a peer's branch says against one's own tree: ids that differ for sure, and prefixes under which more do. */
+/** Compares a peer's branch with the local tree. Returns the ids that differ, and the prefixes to descend into. */
 function compareBranch(
   mine: RangeTree,
   { start, end }: Arc,

@@ -1,6 +1,6 @@
 /**
- * What may be stored, checked where it enters: whatever is accepted must be answerable, transferable and encodable, and
- * no record may carry a version that its owner could not go beyond. Every check throws ChordError `invalid` with the value.
+ * Validates data where it enters a node. Anything accepted must be safe to return, transfer and encode, and no record
+ * may carry a version that its owner could not exceed. Every check throws ChordError `invalid`, naming the value.
  */
 import type { Id } from '../../../shared/ids'
 import {
@@ -14,10 +14,10 @@ import { keyError } from '../../../shared/values'
 import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 
-/** A ceiling lies a little above the versions that it bounds, ms. */
+/** Allows for a version ceiling being slightly above the versions that it bounds. */
 const CEILING_MARGIN_MS = 60_000
 
-/** A key is 1 to 1,024 bytes of UTF-8, without halves of surrogate pairs, which UTF-8 cannot carry. */
+/** A key is 1 to 1,024 bytes of UTF-8, without lone surrogates, which UTF-8 cannot encode. */
 export function checkKey(key: string): void {
   const flaw = keyError(key)
   if (flaw !== null) throw new ChordError('invalid', flaw)
@@ -28,14 +28,14 @@ export function checkValue(value: Uint8Array): void {
   if (value.length > MAX_VALUE_BYTES) throw invalid(`value is longer than ${MAX_VALUE_BYTES} bytes`, value.length)
 }
 
-/** 0 is for ever. */
+/** 0 means no expiry. */
 export function checkTtl(ttlMs: number): void {
   if (!Number.isInteger(ttlMs) || ttlMs < 0 || ttlMs > MAX_TTL_MS) {
     throw invalid(`time to live not in 0..${MAX_TTL_MS} ms`, ttlMs)
   }
 }
 
-/** An absolute expiry that a time to live could have given; 0 is never. `wallMs` is the time here. */
+/** Checks that an absolute expiry could come from a valid time to live; 0 means none. `wallMs` is the local time. */
 export function checkExpiry(expiresAtMs: number, wallMs: number): void {
   const latestMs = wallMs + MAX_TTL_MS + MAX_VERSION_AHEAD_MS
   if (!Number.isInteger(expiresAtMs) || expiresAtMs < 0 || expiresAtMs > latestMs) {
@@ -43,13 +43,13 @@ export function checkExpiry(expiresAtMs: number, wallMs: number): void {
   }
 }
 
-/** The key and its id, by which others find it: an id is never taken on another's word. */
+/** Checks a key and recomputes its id, because a wrong id would hide the record. */
 export function checkKeyAndId(keyId: Id, key: string, hash: (text: string) => Id): void {
   checkKey(key)
   if (hash(key) !== keyId) throw invalid('id is not the hash of its key', keyId)
 }
 
-/** A record that another node wrote. `wallMs` is the time here. */
+/** Checks a record from another node. `wallMs` is the local time. */
 export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wallMs: number): void {
   const { version } = record
   checkKeyAndId(record.keyId, record.key, hash)
@@ -68,14 +68,14 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
 }
 
 /**
- * A ceiling of versions as far as it can matter: 0 for one that comes from a clock far ahead. Its versions are refused anyway, and
- * a view that began above it could write nothing.
+ * Returns 0 for a version ceiling from a clock that is far ahead. That clock's versions are rejected anyway, and a view
+ * that started above the ceiling could not write anything.
  */
 export function plausibleCeiling(ceilingMs: number, wallMs: number): number {
   return ceilingMs > wallMs + MAX_VERSION_AHEAD_MS + CEILING_MARGIN_MS ? 0 : ceilingMs
 }
 
-/** The name of a write, by which its retry is known; empty for none. */
+/** Checks an operation id, which may be empty. */
 export function checkOperation(operation: string): void {
   if (operation.length > MAX_OPERATION_CHARS) {
     throw invalid(`operation is longer than ${MAX_OPERATION_CHARS} characters`, operation.length)

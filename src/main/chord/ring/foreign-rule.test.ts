@@ -22,7 +22,7 @@ test.each([
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('a ring with 3 copies takes nobody for a neighbour who says nothing of copies, and gives it no range', async () => {
+test('a ring with 3 copies refuses a neighbour that reports no replication factor, and gives it no range', async () => {
   const { ring, first, keys } = await ringOf(3)
   const node = { id: ring.hash('stranger'), address: 'stranger' }
   const before = inOrder(ring).map((one) => one.beliefs().predecessor)

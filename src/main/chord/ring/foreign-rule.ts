@@ -1,7 +1,7 @@
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../errors'
 
-/** Throws ChordError `refused` for a plain node, which knows one copy of each record alone, where the ring keeps several. */
+/** Throws ChordError `refused` if a foreign node, which cannot replicate, tries to join a replicated ring. */
 export function checkNeighbour(own: number, node: NodeRef, theirs: number): void {
   if (own === 1 || theirs > 0) return
   throw new ChordError(

@@ -31,7 +31,7 @@ function rounds(
 
 const gaps = (starts: readonly number[]): number[] => starts.slice(1).map((at, i) => at - (starts[i] as number))
 
-describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
+describe('when rounds run', () => {
   test('at once, then after pauses that double up to the slow period and stay there', async () => {
     const { clock, maintenance, starts } = rounds()
     maintenance.start()
@@ -64,7 +64,7 @@ describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
     expect(starts.slice(quiet)).toEqual([9000, 9020, 9060])
   })
 
-  test('a stir makes the pauses short again without a round at once', async () => {
+  test('shortenPauses resets the backoff without an immediate round', async () => {
     const { clock, maintenance, starts } = rounds()
     maintenance.start()
     await clock.run(9000)
@@ -74,7 +74,7 @@ describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
     expect(starts.slice(quiet)).toEqual([9020, 9060])
   })
 
-  test('hints in a storm are answered together, with a spacing between rounds', async () => {
+  test('a burst of hints is handled together, with a minimum spacing between rounds', async () => {
     const { clock, maintenance, starts } = rounds()
     maintenance.start()
     await clock.run(0.5)
@@ -83,7 +83,7 @@ describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
     expect(starts).toEqual([0, 1])
   })
 
-  test('hints during a round make one more round after it, and rounds never run side by side', async () => {
+  test('hints during a round cause one more round, and rounds never overlap', async () => {
     const clock = new SimClock()
     let running = 0
     const { maintenance, starts } = rounds(
@@ -114,11 +114,11 @@ describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
     )
     maintenance.start()
     await clock.run(1000)
-    // The slow round takes 100 and is followed by 300; afterwards the doubling goes on where it was.
+    // The slow round takes 100 and is followed by a pause of 300; then the doubling resumes.
     expect(gaps(starts).slice(0, 4)).toEqual([21, 400, 81, 161])
   })
 
-  test('pauses vary by a fifth either way, so that nodes do not march in step', async () => {
+  test('pauses vary by a fifth either way, so that nodes do not synchronise', async () => {
     await fc.assert(
       fc.asyncProperty(fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }), async (x) => {
         const { clock, maintenance, starts } = rounds(() => false, { random: { next: () => x } })
@@ -134,7 +134,7 @@ describe('when rounds run (DESIGN: change wakes, quiet sleeps)', () => {
 })
 
 describe('stopping', () => {
-  test('no round starts after stop, not even one that was woken for', async () => {
+  test('no round starts after stop, not even one that was already requested', async () => {
     const { clock, maintenance, starts } = rounds()
     maintenance.start()
     await clock.run(100)
@@ -175,7 +175,7 @@ describe('stopping', () => {
 })
 
 describe('stepping', () => {
-  /** The lab's clock while it is paused: what is scheduled waits, deadlines run. */
+  /** The lab's clock while paused: scheduled tasks wait, deadlines run. */
   class PausedClock implements Clock {
     readonly inner: SimClock
 
@@ -212,7 +212,7 @@ describe('stepping', () => {
     expect(starts).toEqual([5000, 5000])
   })
 
-  test('steps asked for together run one after the other', async () => {
+  test('concurrent steps run one after the other', async () => {
     const clock = new SimClock()
     const { maintenance, starts } = rounds(
       async () => {
@@ -228,7 +228,7 @@ describe('stepping', () => {
     expect(starts).toEqual([0, 5, 10])
   })
 
-  test('a step waits for the round under way and then runs its own', async () => {
+  test('a step waits for the current round and then runs its own', async () => {
     const clock = new SimClock()
     const { maintenance, starts } = rounds(
       async () => {

@@ -1,22 +1,22 @@
 /**
- * When a node looks after its pointers: at once after anything changed, then again after pauses that
- * double up to the slow period. Rounds of one node run one after the other, never side by side.
+ * Schedules a node's maintenance rounds: immediately after a change, then with pauses that double up to the slow
+ * period. The rounds of one node never overlap.
  */
 import type { Cancel, Clock, Random } from '../ports'
 import { type Activity, Tracing } from '../tracing'
 
-/** First pause after a change, ms of protocol time. */
+/** First pause after a change, in protocol time. */
 const FIRST_PAUSE_MS = 20
-/** Rounds start at least this far apart, ms: in a storm of changes one round then answers many hints. */
+/** Minimum time between the starts of two rounds, so that one round handles a whole burst of hints. */
 const SPACING_MS = 1
-/** A pause is at least so many times as long as the round before it: where answers take long, fewer are asked for. */
+/** A pause is at least this multiple of the previous round's duration, so that slow peers get fewer calls. */
 const REST = 3
-/** Pauses vary by this share, so that nodes do not march in step. */
+/** Relative jitter of a pause, so that nodes do not synchronise. */
 const JITTER = 0.2
 
 /**
- * How much a round should do: `hurried`, something changed a moment ago and will again; `thorough`, it has been quiet for
- * a little while; `calm`, nothing has changed for long.
+ * How much work a round should do. `hurried`: something just changed, and more changes are likely. `thorough`: the ring
+ * has been stable briefly. `calm`: it has been stable for a long time.
  */
 export type Pace = 'hurried' | 'thorough' | 'calm'
 
@@ -25,16 +25,16 @@ export class Maintenance {
   readonly #random: Random
   readonly #tracing: Tracing
   #slowMs: number
-  /** One round; true asks for another one at once. */
+  /** Runs one round; true requests another one immediately. */
   readonly #round: (pace: Pace) => Promise<boolean>
   #pauseMs: number
   #cancel: Cancel = () => {}
   #waiting = false
   #lastStartMs = Number.NEGATIVE_INFINITY
   #woken = false
-  /** What woke the round to come; null for the clock. */
+  /** The activity that triggered the next round; null for the timer. */
   #wokenBy: Activity | null = null
-  /** How long the last round took, ms. */
+  /** Duration of the last round. */
   #tookMs = 0
   #stopped = true
   #ended = false
@@ -55,20 +55,20 @@ export class Maintenance {
     this.#pauseMs = FIRST_PAUSE_MS
   }
 
-  /** The slow period is another from the next pause on. */
+  /** Sets the slow period. */
   setPeriod(slowMs: number): void {
     this.#slowMs = slowMs
-    // A pause under way may be much longer than the new one.
+    // The current pause may be much longer than the new period.
     this.shortenPauses()
   }
 
-  /** Begins; after `stop` it never does again. A `calm` ring goes on at the slow period that it had reached. */
+  /** Starts the rounds, unless `stop` was called. With `calm`, starts at the slow period. */
   start(calm = false): void {
     if (this.#ended) return
     this.#stopped = false
     if (!calm) return this.wake()
     this.#pauseMs = this.#slowMs
-    // Nodes of a living ring are at different places of their pauses.
+    // In a running ring, nodes are at different points in their pauses.
     this.#schedule(this.#slowMs * this.#random.next(), false)
   }
 
@@ -79,7 +79,7 @@ export class Maintenance {
     this.#cancel()
   }
 
-  /** Something changed: a round as soon as the one under way is over. */
+  /** Requests a round as soon as the current one ends. */
   wake(): void {
     this.#pauseMs = FIRST_PAUSE_MS
     if (!this.#woken) this.#wokenBy = this.#tracing.current
@@ -87,13 +87,13 @@ export class Maintenance {
     if (this.#running === null && !this.#waiting) this.#scheduleSoon()
   }
 
-  /** Something changed that no round of this node can add to: none at once, but short pauses again. */
+  /** Resets the backoff without an immediate round, for changes that a round of this node cannot act on. */
   shortenPauses(): void {
     this.#pauseMs = FIRST_PAUSE_MS
     if (this.#running === null && !this.#waiting) this.#schedule(this.#nextPauseMs(), false)
   }
 
-  /** One round now, whatever the clock says: for stepping while it is paused. */
+  /** Runs one round now, for single-stepping while the clock is paused. */
   async step(): Promise<void> {
     while (this.#running !== null) await this.#running
     if (!this.#stopped) await this.#run()

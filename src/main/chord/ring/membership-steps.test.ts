@@ -13,7 +13,7 @@ const TABLE = `
   leaving   -        -        -        -        running  stopped
   stopped   -        -        -        -        -        stopped`
 
-test('a node becomes what the table says, and nothing leads out of stopped', () => {
+test('transitions follow the table, and stopped is final', () => {
   const rows = STATES.map((state) => [state, ...INPUTS.map((input) => nextState(state, input) ?? '-')].join(' '))
   const expected = TABLE.trim().split('\n').slice(1)
   expect(rows).toEqual(expected.map((row) => row.trim().split(/ +/).join(' ')))

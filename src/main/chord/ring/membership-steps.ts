@@ -1,18 +1,17 @@
-/** The life of a node as one table: what it is, and what it becomes. Hung is seen from outside only. */
+/** A node's lifecycle as a transition table. There is no `hung` state: only other nodes can see that a node hangs. */
 
-/** `stopped` is final: nothing leads out of it. */
+/** `stopped` is final. */
 export type MembershipState = 'starting' | 'joining' | 'running' | 'leaving' | 'stopped'
 
-/** What happens to a node. */
 export type MemberInput =
-  /** First node of a ring, or put into the middle of one with a range of its own. */
+  /** The node created a ring, or started with precomputed pointers and a range. */
   | 'placed'
-  /** It has its place on the ring; its range may still be on its way. */
+  /** The node is on the ring; its records may still be in transit. */
   | 'joined'
-  /** It serves its range. */
+  /** The node has started to serve its range. */
   | 'serves'
   | 'leaves'
-  /** The leave could not be finished. */
+  /** The leave was aborted. */
   | 'stays'
   | 'stops'
 
@@ -24,7 +23,7 @@ const NEXT: Record<MembershipState, Partial<Record<MemberInput, MembershipState>
   stopped: { stops: 'stopped' }
 }
 
-/** What the node becomes, or null where the input does not fit its state: then nothing changes. */
+/** The next state, or null if the input is not allowed in this state. */
 export function nextState(state: MembershipState, input: MemberInput): MembershipState | null {
   return NEXT[state][input] ?? null
 }

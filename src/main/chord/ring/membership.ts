@@ -1,6 +1,6 @@
 /**
- * A node's life on the ring: joining, keeping its place, and coming back when all its successors are gone (ring-merge.ts).
- * Its states are those of membership-steps.ts. `stopped` is final, so every await is followed by a look at it.
+ * A node's ring membership: joining, stabilizing, leaving, and recovering when all successors fail (ring-merge.ts). The
+ * states are in membership-steps.ts. `stopped` is final, so the code checks for it after every await.
  */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef, NodeState } from '../../../shared/model'
@@ -16,9 +16,9 @@ import { type Deferred, deferred, withTimeout, pause } from '../timers'
 import { RingMerge } from './ring-merge'
 import type { Ring } from './ring'
 
-/** A join gives up after this, ms of real time. */
+/** Deadline of a join, in real time. */
 const JOIN_TIMEOUT_MS = 20_000
-/** First and last pause between attempts of a join, ms; it doubles in between. */
+/** Backoff between join attempts; it doubles from the first value to the last. */
 const FIRST_RETRY_MS = 1
 const LAST_RETRY_MS = 100
 
@@ -39,7 +39,7 @@ export class Membership {
   #whenServing: Deferred<void> | null = null
   readonly #reunion: RingMerge
   #saysGoodbye = false
-  /** The join, the leave or the round under way; they follow on each other. */
+  /** The tracing context of the current join, leave or round; these never overlap. */
   #by: Activity | null = null
 
   constructor(deps: MembershipDeps) {
@@ -51,12 +51,12 @@ export class Membership {
     return this.#state
   }
 
-  /** Whether the node takes part in the ring with a range: it has one or waits for it. */
+  /** Whether the node serves a range or is waiting for one. */
   get takesPart(): boolean {
     return this.#state === 'joining' || this.#state === 'running'
   }
 
-  /** Silent peers, which may still come back. */
+  /** Peers that timed out and may still come back. */
   get silent(): Id[] {
     return this.#reunion.silent
   }
@@ -66,7 +66,7 @@ export class Membership {
     this.enter('placed')
   }
 
-  /** Starts in the middle of a ring's life, at a place that was worked out elsewhere. */
+  /** Starts with precomputed pointers instead of joining. */
   place(predecessor: NodeRef, successors: readonly NodeRef[]): void {
     this.#deps.ring.place(predecessor, successors)
     this.enter('placed')
@@ -94,7 +94,7 @@ export class Membership {
     throw new ChordError('timeout', `join unfinished after ${JOIN_TIMEOUT_MS} ms: ${last.message}`)
   }
 
-  /** Finds the member before this node's place and takes the place; false when the ring moved meanwhile. */
+  /** Finds this node's predecessor and joins after it. False if the ring changed in the meantime. */
   async #joinThrough(contact: NodeRef): Promise<boolean> {
     const { self, lookup, peers, ring, transport } = this.#deps
     const search = (): Promise<Found> => find(lookup, self.id, [], contact, JOIN_TIMEOUT_MS, { near: true })
@@ -111,13 +111,13 @@ export class Membership {
     peers.learn(answer.node)
     return this.#within(() => {
       const hasPlace = ring.joinAfter(answer.node.id, answer)
-      // The member has a new neighbour, or still believes in an earlier life of this node: have it look.
+      // Make the predecessor stabilize: it has a new successor, or still points to this node's previous incarnation.
       peers.send(answer.node.id, 'nudge', {})
       return hasPlace
     })
   }
 
-  /** What the member before our place says. Who named it, or the owner behind it, knows its address if we do not. */
+  /** Queries the future predecessor. If its address is unknown, gets it from `from` or from the owner. */
   async #placeBefore({ owner, predecessor: member, from }: Found): Promise<Neighbours | null> {
     const { peers } = this.#deps
     if (peers.ref(member).address === '') {
@@ -145,22 +145,22 @@ export class Membership {
     return this.#deps.peers.tracing.within(this.#by, work)
   }
 
-  /** Resolves when this node serves its range; rejects when it stops before. */
+  /** Resolves when this node serves its range; rejects if it stops first. */
   ready(): Promise<void> {
     if (this.#state === 'running') return Promise.resolve()
     if (this.#state === 'stopped') return Promise.reject(this.#stopped())
     if (this.#whenServing === null) {
       this.#whenServing = deferred()
-      // Not everybody who asked is still waiting when the node stops.
+      // Avoid an unhandled rejection if no caller is still waiting when the node stops.
       this.#whenServing.promise.catch(() => {})
     }
     return this.#whenServing.promise
   }
 
-  /** A round of the ring protocol. Returns whether the list changed. */
+  /** Runs one stabilize round. Returns whether the successor list changed. */
   async stabilize(): Promise<boolean> {
     const { ring } = this.#deps
-    // Whoever says goodbye is not there any more: it must not offer itself as a predecessor again.
+    // A node that has announced its leave must not send notify again.
     if (this.#state === 'stopped' || this.#saysGoodbye) return false
     this.#by = this.#deps.peers.tracing.current
     if (this.#reunion.isIsolated && !(await this.#reunion.seek())) return false
@@ -179,24 +179,24 @@ export class Membership {
     }
   }
 
-  /** What can wait for a quiet round: whether somebody who was given up is back. Returns whether the list changed. */
+  /** Checks whether a failed peer is back; for calm rounds only. Returns whether the successor list changed. */
   visitLost(): Promise<boolean> {
     return this.#state === 'stopped' ? Promise.resolve(false) : this.#reunion.visitLost()
   }
 
-  /** A peer was found dead. */
+  /** Records that the failure detector gave up on a peer. */
   gaveUp(id: Id): void {
     this.#reunion.gaveUp(id)
   }
 
-  /** This node serves its range. */
+  /** Records that this node now serves its range. */
   serves(): void {
     if (this.#state === 'joining') this.enter('serves')
     this.#whenServing?.resolve()
     this.#whenServing = null
   }
 
-  /** Says goodbye to everybody who may point here: the neighbours, and all with whom there is a connection. */
+  /** Announces the leave to every node that may point here: the neighbours and all connected peers. */
   async farewell(): Promise<void> {
     const { ring, peers, self, clock } = this.#deps
     const successors = ring.state.succ.map((id) => peers.ref(id))
@@ -209,17 +209,17 @@ export class Membership {
     ring.exit()
     const told = [...everybody].filter((id) => peers.ref(id).address !== '' && !peers.isDown(id))
     const tell = (id: Id): Promise<unknown> => peers.call(id, 'leaving', request).catch(() => null)
-    // Some of them may be silent, which is no reason to stay.
+    // A silent peer must not block the leave.
     const all = this.#within(() => Promise.all(told.map(tell)))
     await this.unlessStopped(withTimeout(clock, all, peers.leastTimeoutMs))
   }
 
-  /** A node leaves: for the ring it is dead from now on. */
+  /** Handles a peer's `leaving` message: the ring treats that peer as dead from now on. */
   onFarewell({ node, predecessor, successors }: RequestOf<'leaving'>): void {
     const { peers, ring, self, wake } = this.#deps
     const others = [predecessor, ...successors].filter(({ id, address }) => id !== self.id && address !== '')
     peers.learn(...others)
-    // The leaver may be the only one of its ring who knows this node.
+    // The leaving node may be the only one in its ring that knows this node.
     if (ring.isAlone) this.#reunion.leftOut(others.filter(({ id }) => id !== node.id))
     peers.onGoodbye(node.id)
     ring.dropLeaver(node.id)
@@ -233,7 +233,7 @@ export class Membership {
     this.#whenServing = null
   }
 
-  /** Goes on by the table; throws where the input does not fit. */
+  /** Applies a state transition; throws if the input is not allowed. */
   enter(input: MemberInput): void {
     const { self, emit } = this.#deps
     const before = this.#state
@@ -245,14 +245,14 @@ export class Membership {
     emit({ type: 'node-state', node: self.id, address: self.address, before, after: after as NodeState })
   }
 
-  /** What was awaited, unless the node stopped meanwhile: then throws `cancelled`. */
+  /** Awaits a promise, then throws `cancelled` if the node has stopped in the meantime. */
   async unlessStopped<T>(awaited: Promise<T>): Promise<T> {
     const value = await awaited
     if (this.#state === 'stopped') throw this.#stopped()
     return value
   }
 
-  /** Waits; throws `cancelled` when the node stopped meanwhile. */
+  /** Sleeps, then throws `cancelled` if the node has stopped in the meantime. */
   pause(ms: number): Promise<void> {
     return this.unlessStopped(pause(this.#deps.clock, ms))
   }

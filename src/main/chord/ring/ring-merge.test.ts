@@ -4,7 +4,7 @@ import { bytes, inOrder } from '../test/ring-keys'
 import { ChordError, Unsent } from '../errors'
 import type { ChordNode } from '../node'
 
-test('a node that is cut off does not take itself for the ring, and is back in its place afterwards', async () => {
+test('an isolated node does not become a ring of one, and regains its position afterwards', async () => {
   const ring = new MemoryRing()
   await ring.start(4)
   const node = inOrder(ring)[0] as ChordNode
@@ -42,12 +42,12 @@ test('two halves become one ring again though a firewall refused all connections
   expect(ring.wrong()).toEqual([])
 })
 
-test('a node that stands still is missed until it answers, though its port takes connections', async () => {
+test('a paused node stays lost until it replies, although its port accepts connections', async () => {
   const ring = new MemoryRing()
   await ring.start(4)
   const [still, next] = inOrder(ring) as [ChordNode, ChordNode]
   ring.network.hang(still.self.address)
-  // Time enough to give it up.
+  // Long enough for the failure detector to give up on it.
   await ring.clock.run(5000)
   const arc = { start: next.self.id, end: next.self.id }
   for (let i = 0; i < 200; i++) {

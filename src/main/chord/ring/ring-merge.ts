@@ -1,8 +1,8 @@
 /**
- * Two rings become one again, and a node that nobody answers finds its way back (Stoica et al., §7). A node remembers the
- * peers that it gave up. Now and then it asks whether one of them is there after all, and whether its own ring knows that
- * one; if not, there are two rings, and the node takes its place in both. Every node that remembers somebody does so by
- * itself, so that the rings close like a zip fastener at all places at once.
+ * Merges rings after a partition, and reconnects a node whose successors have all failed (Stoica et al., §7). A node
+ * remembers the peers that it gave up on, and probes them periodically. If one is alive but unknown to the node's ring,
+ * there are two rings, and the node joins the other one too. Every node does this independently, so the rings merge at
+ * many points at once.
  */
 import { clockwiseFrom, type Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -10,22 +10,22 @@ import { ChordError } from '../errors'
 import { find, type LookupDeps, resolve } from '../routing/lookup'
 import type { Transport } from '../ports'
 
-/** Peers remembered after they were given up; the oldest go first. */
+/** Maximum number of lost peers to remember; the oldest are evicted first. */
 const MAX_LOST = 64
-/** Peers that a node asks when nobody of its list answers. */
+/** Maximum number of peers to probe when no successor replies. */
 const MAX_ASKED = 64
-/** Peers asked at a time whether they are back. */
+/** Lost peers to probe per visit. */
 const BATCH = 4
-/** Those who refused are asked in every so many visits: nearly all of them are dead. */
+/** Peers that refused a connection are almost always dead, so they are probed only once in this many visits. */
 const SELDOM = 16
 
 export class RingMerge {
   readonly #deps: LookupDeps & { readonly transport: Transport }
-  /** Those this node pointed to when all was well. */
+  /** The peers that this node pointed to after its last successful round. */
   #known: NodeRef[] = []
-  /** Those given up since, the longest unasked first. */
+  /** The peers given up on, least recently probed first. */
   readonly #lost = new Map<Id, NodeRef>()
-  /** Those of them that refused when they were asked: dead, or behind a firewall and by now on a ring of their own. */
+  /** Lost peers that refused a connection: dead, or behind a firewall and now on a separate ring. */
   readonly #refused = new Set<Id>()
   #visits = 0
   #isolated = false
@@ -34,12 +34,12 @@ export class RingMerge {
     this.#deps = deps
   }
 
-  /** Whether all successors are silent: this node then keeps its place, for it cannot know that it is alone. */
+  /** Whether all successors are silent. The node cannot know that it is alone, so it keeps its position. */
   get isIsolated(): boolean {
     return this.#isolated
   }
 
-  /** The round went well: those pointed to now are the ones to go back to. */
+  /** Saves the current pointers as fallback contacts, after a successful round. */
   remember(): void {
     const { ring, peers, self, routes } = this.#deps
     const ids = new Set([...ring.state.succ, ring.state.pred, ...routes().map((one) => one.id)])
@@ -47,18 +47,18 @@ export class RingMerge {
     this.#known = [...ids].map((id) => peers.ref(id)).filter((ref) => ref.address !== '')
   }
 
-  /** Contacts that this node did not come in through may be of another ring, which nobody here would know of. */
+  /** Remembers contacts that the join did not use: they may be on another ring, unknown to this one. */
   leftOut(contacts: readonly NodeRef[]): void {
     for (const ref of contacts) this.#lose(ref)
   }
 
-  /** A peer was found dead, which may be wrong, or true only as long as the network is parted. */
+  /** Remembers a peer that was found down. The verdict may be wrong, or caused by a partition. */
   gaveUp(id: Id): void {
     const ref = this.#deps.peers.ref(id)
     if (ref.address !== '') this.#lose(ref)
   }
 
-  /** Peers that were found down, and are not proven dead. */
+  /** Peers that were found down but are not proven dead. */
   get silent(): Id[] {
     return [...this.#lost.keys()].filter((id) => !this.#refused.has(id) && !this.#deps.peers.isDead(id))
   }
@@ -75,14 +75,14 @@ export class RingMerge {
   }
 
   /**
-   * No successor answers. Those who live become the list again, or those who are merely silent; only if every peer that
-   * this node remembers refuses is it the whole ring. Returns whether there is somebody to stabilize with.
+   * Rebuilds the successor list when no successor replies: from the live peers, or else from the silent ones. The node
+   * becomes a ring of one only if every probed peer refuses. Returns whether it found a live peer.
    */
   async seek(): Promise<boolean> {
     const { ring, self, peers } = this.#deps
     const by = peers.tracing.current
     const within = <T>(work: () => T): T => peers.tracing.within(by, work)
-    // In the end everybody it ever heard of, but those it pointed to first: only so many are asked.
+    // Any known peer will do, but the number of probes is limited, so recent pointers come first.
     const everybody = [...this.#known, peers.ref(ring.state.pred), ...this.#lost.values(), ...peers.known()]
       .filter((ref) => ref.address !== '' && ref.id !== self.id)
       .slice(0, MAX_ASKED)
@@ -97,18 +97,18 @@ export class RingMerge {
     const silent = those('silent')
     this.#isolated = alive.length === 0 && silent.length > 0
     if (alive.length === 0 && silent.length === 0) {
-      // A refusal may be false: alone, it goes on asking.
+      // A refusal can be misleading, so the lone node keeps probing these peers.
       for (const { ref } of [...asked].reverse()) this.#lose(ref)
       within(() => ring.becomeAlone())
     } else within(() => ring.replaceList(alive.length > 0 ? alive : silent))
     const [nearest] = alive
     if (nearest === undefined) return false
-    // They may all lie far behind this node's own successor.
+    // The live peers may all lie far beyond this node's true successor.
     await within(() => this.#takePlace(nearest)).catch(() => {})
     return true
   }
 
-  /** Asks some of the lost whether they are back, and joins rings with one that is. Returns whether the list changed. */
+  /** Probes some lost peers and merges with the ring of any that is back. Returns whether the list changed. */
   async visitLost(): Promise<boolean> {
     const { ring, peers } = this.#deps
     const { tracing } = peers
@@ -131,26 +131,26 @@ export class RingMerge {
     return changed
   }
 
-  /** Joins rings with a peer that lives after all, unless this node's ring knows it. Returns whether the list changed. */
+  /** Merges with the ring of a live peer, unless this ring already contains it. Returns whether the list changed. */
   async #meet(ref: NodeRef): Promise<boolean> {
     const { peers } = this.#deps
     const by = peers.tracing.current
     const isThere = await this.#answers(ref)
-    // Not before: the port of a node that stands still takes connections, and it may know views that nobody else knows.
+    // Forget it only after a reply: a paused process accepts connections, and may know views that no other node does.
     this.#forget(ref.id)
     if (!isThere) return false
     peers.markAlive(ref)
     const within = <T>(work: () => T): T => peers.tracing.within(by, work)
-    // A round waits for this: no longer than for a lookup.
+    // A maintenance round is waiting for this, so use the same timeout as for a lookup.
     const owner = await resolve(this.#deps, ref.id, undefined, peers.timeoutMs).catch(() => null)
     const here = owner ?? (await within(() => find(this.#deps, ref.id, [], null, peers.timeoutMs))).owner
     if (here.id === ref.id) return false
-    // Until its ring contains this node and this node's ring contains it, it stays remembered.
+    // Keep remembering the peer until each ring contains the other's node.
     this.#lose(ref)
     return within(() => this.#takePlace(ref))
   }
 
-  /** Whether it is the peer that answers; another node may listen there by now. Throws where nobody answers. */
+  /** Whether this peer still listens at its address, and not another node. Throws if there is no reply. */
   async #answers(ref: NodeRef): Promise<boolean> {
     const { peers } = this.#deps
     try {
@@ -161,7 +161,7 @@ export class RingMerge {
     }
   }
 
-  /** Takes this node's place in the ring of `ref`: before the owner of its id there, or of the next id if it is known there. */
+  /** Joins the ring of `ref` before the owner of this node's id there or, if already listed, before the next node. */
   async #takePlace(ref: NodeRef): Promise<boolean> {
     const { self, peers, ring } = this.#deps
     const by = peers.tracing.current

@@ -3,14 +3,14 @@ import { MemoryRing } from '../test/memory-ring'
 import { after, inOrder } from '../test/ring-keys'
 import type { ChordNode } from '../node'
 
-test('a node that said goodbye during a round does not offer itself as a predecessor at the end of it', async () => {
+test('a node that leaves during a round does not send notify at the end of it', async () => {
   const ring = new MemoryRing()
   await ring.start(6)
   const [contact] = inOrder(ring) as [ChordNode]
   const leaver = ring.make('newcomer')
   const next = after(ring, leaver)
   ring.network.hang(next.self.address)
-  // Its first round waits for the silent node behind it, and it has no range yet that it would have to hand over.
+  // Its first round waits for its silent successor, and it has no range to hand off yet.
   await ring.finish(leaver.join([contact.self]))
   await ring.clock.run(1)
   const from = ring.events.length

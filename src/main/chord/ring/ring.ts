@@ -1,9 +1,9 @@
 /**
- * The driver of the ring protocol: it asks peers and applies the pure steps of steps.ts to this node's beliefs.
+ * The driver of the ring protocol: queries peers and applies the pure steps of steps.ts to this node's pointers.
  *
- * Atomicity: only one query that may change the successor list is under way at a time (maintenance.ts runs
- * rounds one after the other), and its answer is applied only if the list is still the one that the query started from.
- * Until then the node serves its last whole state; a state is replaced in one piece, never half.
+ * Atomicity: at most one query that may change the successor list is in flight (maintenance.ts runs rounds
+ * sequentially), and its reply is applied only if the list has not changed since the query was sent. The state is
+ * replaced as a whole, so peers never see a partial update.
  */
 import { between, type Id, type IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -15,14 +15,13 @@ import type { Clock } from '../ports'
 import type { Activity } from '../tracing'
 import * as steps from './steps'
 
-/** What a node is to its ring. */
 export interface RingOptions {
   readonly self: NodeRef
   readonly life: string
   readonly space: IdSpace
   /** r, the length of the successor list. */
   readonly successors: number
-  /** n, the copies of each record; one where it is left out. */
+  /** n, the replication factor. Default: 1. */
   readonly replicas?: number
 }
 
@@ -33,17 +32,17 @@ export class Ring {
   readonly #emit: (event: NodeEvent) => void
   #state: steps.RingState
   #member = false
-  /** What a peer announced of itself, and when: an answer that came before the question. */
+  /** The latest pointers that a peer announced (`changed`), and when they arrived. */
   #announced: { answer: Neighbours; atMs: number } | null = null
-  /** The number of the last answer that this node used, and whose it was: an announcement has to be newer. */
+  /** The sender and serial number of the last reply used. An announcement must be newer. */
   #used: { node: NodeRef; life: string; serial: number } | null = null
   #serial = 0
-  /** The round under way: rounds run one after the other. */
+  /** The tracing context of the current round. */
   #by: Activity | null = null
-  /** Whom the peer that answered last has for its predecessor. */
+  /** The predecessor reported by the last peer that replied. */
   #knownPredecessorOf: { id: Id; predecessor: NodeRef } | null = null
   #onChange: (pointer: 'predecessor' | 'successors', before: steps.RingState) => void = () => {}
-  /** n, the copies of each record, and how often it was changed. */
+  /** n, the replication factor, and the number of times that it was changed. */
   #copies: { readonly count: number; readonly changes: number }
 
   constructor(options: RingOptions, peers: Peers, clock: Pick<Clock, 'now'>, emit: (event: NodeEvent) => void) {
@@ -55,7 +54,7 @@ export class Ring {
     this.#copies = { count: options.replicas ?? 1, changes: 0 }
   }
 
-  /** `listener` is told which pointer changed, and what this node believed before. */
+  /** Calls `listener` with the pointer that changed and the previous state. */
   onChange(listener: (pointer: 'predecessor' | 'successors', before: steps.RingState) => void): void {
     this.#onChange = listener
   }
@@ -64,7 +63,7 @@ export class Ring {
     return this.#state
   }
 
-  /** Whether this node is on a ring: it answers questions about its place only then. */
+  /** A node answers queries about its pointers only while it is on a ring. */
   get isOnRing(): boolean {
     return this.#member
   }
@@ -77,32 +76,32 @@ export class Ring {
     return this.#state.succ[0] ?? this.#options.self.id
   }
 
-  /** n, the copies of each record. */
+  /** n, the replication factor. */
   get copies(): number {
     return this.#copies.count
   }
 
-  /** So many copies from now on; the others hear of it and follow. */
+  /** Sets the replication factor. Other nodes adopt it as they stabilize. */
   changeCopies(count: number): void {
     if (count !== this.copies) this.#copies = { count, changes: this.#copies.changes + 1 }
   }
 
   /**
-   * What a neighbour says of copies: the later change holds, and of two at the same time the one to more copies. Who joins
-   * keeps as many as the ring; a plain node keeps one.
+   * Merges a neighbour's replication factor: the later change wins, and the higher factor breaks a tie. A joining node
+   * always adopts the ring's factor, which is 1 if the neighbour is a foreign node.
    */
   #heardCopies({ copies, copiesChanges: changes }: Neighbours, joins = false): void {
     const isLater = changes > this.#copies.changes || (changes === this.#copies.changes && copies > this.copies)
     if (joins || (copies > 0 && isLater)) this.#copies = { count: Math.max(1, copies), changes }
   }
 
-  /** First node of a new ring. */
+  /** Makes this node the first of a new ring. */
   bootstrap(): void {
     this.#member = true
     this.#set(steps.alone(this.#options.self.id), 'bootstrap')
   }
 
-  /** Takes a place that was worked out elsewhere: the start of a simulation, or a ring put back from a snapshot. */
+  /** Installs precomputed pointers, as at the start of a simulation or when restoring a snapshot. */
   place(predecessor: NodeRef, successors: readonly NodeRef[]): void {
     this.#peers.learn(predecessor, ...successors)
     this.#member = true
@@ -110,7 +109,7 @@ export class Ring {
     this.#set({ self: this.#options.self.id, succ, pred: predecessor.id }, 'restore')
   }
 
-  /** Takes the place right behind `member`, by that one's answer; false when it is the wrong place by now. */
+  /** Joins directly after `member`, given its reply. False if that is no longer the right position. */
   joinAfter(member: Id, answer: Neighbours): boolean {
     const joined = steps.join(this.#options.self.id, member, this.#believed(answer), this.#options.successors)
     if (joined === null) return false
@@ -120,23 +119,23 @@ export class Ring {
     return true
   }
 
-  /** No longer on the ring; the beliefs stay for whoever looks at them. */
+  /** Leaves the ring. The pointers stay readable for observers. */
   exit(): void {
     this.#member = false
   }
 
-  /** Keeps what a peer says of itself for the next round, which then need not ask. */
+  /** Saves a peer's announcement, so that the next round can skip its query. */
   announced(answer: Neighbours): void {
     this.#announced = { answer, atMs: this.#clock.now() }
   }
 
-  /** What this node says when it introduces itself. */
+  /** The request that this node sends with notify. */
   get introduction(): RequestOf<'notify'> {
     const { self, life } = this.#options
     return { node: self, life, copies: this.copies }
   }
 
-  /** One stabilize: both steps of Zave's, and the notify that ends it. Returns whether the successor list changed. */
+  /** Runs both of Zave's stabilize steps and the final notify. Returns whether the successor list changed. */
   async stabilize(): Promise<boolean> {
     const before = this.#state.succ
     this.#by = this.#peers.tracing.current
@@ -146,21 +145,21 @@ export class Ring {
   }
 
   /**
-   * Offers this node to `id` as its predecessor. A round may have waited so long for a silent peer that this node has said
-   * goodbye meanwhile: `id` would take it back, and give it a range that goes with it.
+   * Notifies `id`, unless this node left while the round was waiting for a silent peer: `id` would then readopt it as
+   * predecessor and hand it a range, which would be lost.
    */
   async #offerTo(id: Id): Promise<void> {
     if (this.#member) await this.#within(() => this.#peers.callUntilDead(id, 'notify', this.introduction))
   }
 
-  /** Whether `id` just said that this node, in its present life, is its predecessor: then a notify would change nothing. */
+  /** Whether `id` just reported this node (same id and address) as its predecessor, which makes notify redundant. */
   #isPredecessorOf(id: Id): boolean {
     const { self } = this.#options
     const told = this.#knownPredecessorOf
     return told?.id === id && sameNode(told.predecessor, self)
   }
 
-  /** Step 1, again while the head is dead, then step 2 where it applies. Returns whom to notify. */
+  /** Repeats step 1 while the head is down, then runs step 2 if it applies. Returns the node to notify. */
   async #stabilizeOnSuccessor(): Promise<Id> {
     const { space, successors: r } = this.#options
     for (;;) {
@@ -182,14 +181,14 @@ export class Ring {
     const asked = this.#state
     const answer = await this.#askAbout(peer)
     if (this.#state.succ !== asked.succ) return this.head
-    // Alone by this step; whether it really is, ring-merge.ts finds out.
+    // This step would leave the node alone; ring-merge.ts checks whether it really is.
     if (answer === 'down' && this.isAlone) throw this.#allDead()
     const { state, next } = steps.stabilizeFromPredecessor(this.#state, peer, answer, this.#options.successors)
     this.#within(() => this.#set(state, 'stabilize'))
     return next.do === 'notify' ? next.peer : this.head
   }
 
-  /** A peer's neighbours in the form that the steps take. Asking oneself costs no message. */
+  /** Gets a peer's pointers in the form that the steps take. Querying this node itself needs no message. */
   async #askAbout(id: Id): Promise<steps.NeighboursReply> {
     if (id === this.#options.self.id) return { pred: this.#state.pred, succ: this.#state.succ }
     if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'down'
@@ -203,9 +202,9 @@ export class Ring {
   }
 
   /**
-   * What the peer said unasked, if asking now could not bring anything older: it is newer than its last answer, of the
-   * same life, a moment old, and no sign of death came since. The round that uses it is then the round that would
-   * have asked when it was said. Otherwise null.
+   * Returns the peer's announcement if it can stand in for a query: it is newer than the peer's last reply, from the
+   * same incarnation, recent, and the peer has not been found down. Using it is then equivalent to having queried the
+   * peer when it was sent.
    */
   #takeAnnounced(id: Id): Neighbours | null {
     const [announced, used] = [this.#announced, this.#used]
@@ -218,8 +217,8 @@ export class Ring {
   }
 
   /**
-   * Padding may be the id of a node that joined just there. Whoever follows in the list knows the way back to it, from
-   * predecessor to predecessor. Returns whether there is such a node.
+   * A padding id may belong to a node that joined at exactly that id. Searches for it by following predecessor pointers
+   * back from the later list entries. Returns whether such a node exists.
    */
   async #locate(id: Id): Promise<boolean> {
     const { succ } = this.#state
@@ -250,7 +249,7 @@ export class Ring {
     return new ChordError('unavailable', `successors all dead: ${this.#options.self.id}`)
   }
 
-  /** Nobody of the list answered: these, in clockwise order, take its place. */
+  /** Replaces a successor list in which every node failed. `peers` are in clockwise order. */
   replaceList(peers: readonly NodeRef[]): void {
     const { self, successors: r } = this.#options
     const ids = peers.map((ref) => ref.id)
@@ -260,8 +259,8 @@ export class Ring {
   }
 
   /**
-   * Another ring was found, and `owner` is who owns this node's id there: step 2 with it, and a notification in any case,
-   * so that both rings know of this node. Returns whether the successor list changed.
+   * Merges with another ring, in which `owner` owns this node's id: runs step 2 with it and always notifies it, so that
+   * both rings know this node. Returns whether the successor list changed.
    */
   async joinRingOf(owner: NodeRef): Promise<boolean> {
     const before = this.#state.succ
@@ -272,7 +271,7 @@ export class Ring {
     return !steps.sameList(before, this.#state.succ)
   }
 
-  /** All successors are gone, and everybody else who was ever known: this node is the ring. */
+  /** Forms a ring of one, after every known peer has failed. */
   becomeAlone(): void {
     this.#set(steps.alone(this.#options.self.id), 'dead')
   }
@@ -283,7 +282,7 @@ export class Ring {
     const asked = this.#state.pred
     const { tracing } = this.#peers
     const by = tracing.current
-    // Not a ping: a predecessor that has come back, but not yet to its place, is dead to the ring.
+    // Not a ping: a predecessor that has restarted but not yet rejoined must count as dead.
     const alive =
       !steps.rectifyNeedsPing(this.#state, candidate.id) ||
       (asked !== this.#options.self.id && (await this.#peers.callUntilDead(asked, 'neighbours', {})) !== null)
@@ -299,25 +298,25 @@ export class Ring {
     return this.#peers.tracing.within(this.#by, work)
   }
 
-  /** The head said that it leaves: treat it as dead without waiting for it to be. */
+  /** Drops a head that announced its leave, without waiting for the failure detector. */
   dropLeaver(id: Id): void {
     if (this.head !== id || this.isAlone) return
     this.#set(steps.dropHead(this.#options.space, this.#state, this.#options.successors), 'leave')
   }
 
-  /** Whether `id` lies in the arc that this node owns by its ring pointers. */
+  /** Whether `id` lies in (predecessor, self], the arc that this node owns according to its pointers. */
   owns(id: Id): boolean {
     const { self } = this.#options
     return this.#state.pred === self.id || id === self.id || between(this.#state.pred, id, self.id)
   }
 
-  /** Whether what the predecessor takes over from this node's list is another than `before`: all but the last entry. */
+  /** Whether the part of the list that the predecessor copies (all but the last entry) differs from `before`. */
   concernsPredecessor(before: steps.RingState): boolean {
     const taken = this.#options.successors - 1
     return !steps.sameList(before.succ.slice(0, taken), this.#state.succ.slice(0, taken))
   }
 
-  /** What this node says of its place; `servedFrom` is the start of its range. */
+  /** This node's reply to `neighbours`. `servedFrom` is the start of its range. */
   neighbours(servedFrom: Id | null): Neighbours {
     return {
       life: this.#options.life,

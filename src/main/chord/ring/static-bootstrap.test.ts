@@ -8,7 +8,7 @@ import { StaticBootstrap } from './static-bootstrap'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-/** `count` nodes of one ring that all have their places, and have asked nobody yet. */
+/** `count` founders with their pointers installed, before their first round. */
 function founders(ring: MemoryRing, count: number): ChordNode[] {
   const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
   const { space, successors, replicas } = ring
@@ -23,11 +23,11 @@ function founders(ring: MemoryRing, count: number): ChordNode[] {
 const verifyAll = (ring: MemoryRing, nodes: readonly ChordNode[]): Promise<unknown> =>
   ring.finish(Promise.all(nodes.map((node) => node.finishBootstrap())))
 
-describe('the place of a founder', () => {
+describe('the initial state of a founder', () => {
   const space = idSpace(6)
   const ids = fc.uniqueArray(fc.integer({ min: 0, max: 63 }), { minLength: 2, maxLength: 20 })
 
-  test('is between the founders around it, with the fingers and the views that a scan of all of them gives', () => {
+  test('has the neighbours, fingers and views that a scan of all founders gives', () => {
     fc.assert(
       fc.property(ids, fc.integer({ min: 1, max: 4 }), (places, replicas) => {
         const all = places.map((place) => toId(space, BigInt(place)))
@@ -55,20 +55,20 @@ describe('the place of a founder', () => {
   })
 })
 
-describe('a ring that many nodes begin together', () => {
-  test.each([1, 3])('is right when each has asked its successor: %i copies', async (replicas) => {
+describe('a statically bootstrapped ring', () => {
+  test.each([1, 3])('is ideal once each node has queried its successor: %i copies', async (replicas) => {
     const ring = new MemoryRing({ replicas })
     const nodes = founders(ring, 70)
     expect(nodes.every(({ state }) => state === 'starting')).toBe(true)
     await verifyAll(ring, nodes)
     expect(ring.wrong()).toEqual([])
-    // Nothing was told that all knew: each node asked the one behind it.
+    // No announcements were needed: each node only queried its successor.
     expect(ring.events.filter(({ type }) => type === 'peer-dead' || type === 'view-changed')).toHaveLength(70)
     await ring.finish((nodes[0] as ChordNode).put('k', bytes('v'), 0))
     expect((await ring.finish((nodes[1] as ChordNode).get('k'))).record?.value).toEqual(bytes('v'))
   })
 
-  test.each([1, 3])('goes on without founders that end before they asked anybody: %i copies', async (replicas) => {
+  test.each([1, 3])('recovers from founders that stop before their first query: %i copies', async (replicas) => {
     const ring = new MemoryRing({ replicas })
     const nodes = founders(ring, 30)
     const inOrder = [...nodes].sort((a, b) => (a.self.id < b.self.id ? -1 : 1))

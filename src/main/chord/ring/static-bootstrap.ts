@@ -1,7 +1,7 @@
 /**
- * A ring that many nodes begin together: all of them know who the founders are, as the members of a cluster that is started
- * from one list do, so each can work out its own place, fingers and views. What it worked out it asks about like any node:
- * its first round asks its successor, and it serves nobody before.
+ * Static bootstrap: several nodes, the *founders*, start a ring together from one shared member list, so each computes
+ * its own pointers, fingers and views. A founder serves no request until its first stabilize round has checked the
+ * result with its successor.
  */
 import { addToId, type Id, type IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -10,45 +10,45 @@ import { apart } from '../replication/plan-steps'
 import { type ViewMember, NO_PAST, type View } from '../replication/view'
 import { topExponent } from '../routing/fingers'
 
-/** So many nodes behind the members of a view know of it, as in a ring that grew by joins. */
+/** Number of nodes after a view's members that also know the view, as in a ring that grew by joins. */
 const AUDIENCE = 2
 
-/** What a node knows that starts in the middle of a ring's life, or with it. */
+/** The precomputed state of a node that starts without joining. */
 export interface Placed {
   readonly predecessor: NodeRef
   readonly successors: readonly NodeRef[]
   readonly others: readonly NodeRef[]
   readonly servedFrom: Id
-  /** The views that it knows; without them it begins one of its own range alone. */
+  /** The views that it knows. By default it creates a view of its range with itself as the only member. */
   readonly views?: readonly View[]
-  /** Whether nothing had changed around it for long: it then looks after its pointers as seldom as it did. */
+  /** Whether the ring has long been stable, so that maintenance starts at the slow period. */
   readonly calm?: boolean
 }
 
-/** What the founders of one ring have in common. */
+/** The parameters that all founders of a ring share. */
 export interface BootstrapRules {
   readonly space: IdSpace
   /** r, the length of successor lists. */
   readonly successors: number
-  /** n, the copies of each record. */
+  /** n, the replication factor. */
   readonly replicas: number
 }
 
 export class StaticBootstrap {
   readonly #rules: BootstrapRules
-  /** In the order of their ids. */
+  /** Sorted by id. */
   readonly #founders: readonly ViewMember[]
   readonly #places: ReadonlyMap<Id, number>
   readonly #views: (View | undefined)[] = []
 
-  /** `founders` are at least two nodes in their present lives, each with an id of its own. */
+  /** `founders` are the current incarnations of at least two nodes with distinct ids. */
   constructor(founders: readonly ViewMember[], rules: BootstrapRules) {
     this.#rules = rules
     this.#founders = [...founders].sort((a, b) => (a.id < b.id ? -1 : 1))
     this.#places = new Map(this.#founders.map(({ id }, place) => [id, place]))
   }
 
-  /** What the founder of this id begins with. */
+  /** The initial state of the founder with this id. */
   pointersOf(id: Id): Placed {
     const place = this.#places.get(id) as number
     const predecessor = this.#at(place - 1)
@@ -91,13 +91,13 @@ export class StaticBootstrap {
     return this.#at(low)
   }
 
-  /** The views of which the founder at this place is a member, or hears. */
+  /** The views that the founder at this index belongs to or must know about. */
   #viewsAround(place: number): View[] {
     const { replicas, successors } = this.#rules
     const others = this.#founders.length - 2
     const before = Math.min(replicas - 1 + AUDIENCE, others)
     const { id } = this.#at(place)
-    // Where machines have several places, the members of a view may lie further apart.
+    // With several virtual nodes per machine, the members of a view may lie farther apart.
     return Array.from({ length: Math.min(Math.max(before, successors), others) + 2 }, (_, i) =>
       this.#viewAt(place + 1 - i)
     ).filter(({ members }, i) => i < before + 2 || members.some((one) => one.id === id))

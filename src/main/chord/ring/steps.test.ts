@@ -18,7 +18,7 @@ function inBootstrap(state: RingState, r: number): boolean {
   return state.succ.length < r || state.succ.includes(state.self)
 }
 
-/** Whether two states hold the same beliefs. */
+/** Whether two states have the same pointers. */
 function sameState(a: RingState, b: RingState): boolean {
   return a.pred === b.pred && sameList(a.succ, b.succ)
 }
@@ -28,7 +28,7 @@ const R = 3
 const state = (self: Id, pred: Id, ...succ: Id[]): RingState => ({ self, pred, succ })
 const answer = (pred: Id, ...succ: Id[]): { pred: Id; succ: Id[] } => ({ pred, succ })
 
-/** Nodes in order around the circle, from which a stretch of a right ring is read. */
+/** Nodes in clockwise order, from which a segment of an ideal ring is read. */
 const ring160 = fc
   .uniqueArray(fc.bigInt({ min: 0n, max: SPACE_160.size - 1n }), { minLength: 6, maxLength: 14 })
   .map((values) => values.map((value) => toId(SPACE_160, value)).sort())
@@ -41,7 +41,7 @@ const ideal = (ring: readonly Id[], i: number): RingState => ({
   succ: after(ring, i, R)
 })
 
-/** D1 and D2: an extended successor list without doubles, once around the circle at most. */
+/** D1 and D2: an extended successor list has no duplicates, and goes around the circle at most once. */
 function isClean({ self, succ }: RingState): boolean {
   const list = [self, ...succ]
   return new Set(list).size === list.length && [...list].sort(clockwiseFrom(self)).join() === list.join()
@@ -52,7 +52,7 @@ describe('join (§2)', () => {
     expect(join('15', '10', answer('0a', '20', '30', '40'), R)).toEqual(state('15', '10', '20', '30', '40'))
   })
 
-  test('a place across zero is a place like any other', () => {
+  test('a position across zero works like any other', () => {
     expect(join('02', 'f0', answer('e0', '10', '20', '30'), R)).toEqual(state('02', 'f0', '10', '20', '30'))
   })
 
@@ -69,11 +69,11 @@ describe('join (§2)', () => {
     expect(join(joiner, '10', answer('0a', '20', '30', '40'), R)).toBeNull()
   })
 
-  test('a member that names nobody is no way in', () => {
+  test('a member with an empty successor list cannot be joined', () => {
     expect(join('15', '10', answer('10'), R)).toBeNull()
   })
 
-  test('a joiner of a right ring gets r clean successors, and lies between its neighbours', () => {
+  test('a node that joins an ideal ring gets r valid successors, and lies between its neighbours', () => {
     fc.assert(
       fc.property(ring160, fc.nat(), (ring, i) => {
         const [joiner, others] = [at(ring, i), ring.filter((id) => id !== at(ring, i))]
@@ -97,7 +97,7 @@ describe('stabilize, step 1 (§2)', () => {
     })
   })
 
-  test('the padding skips nobody, wraps at zero, and grows by one at each death', () => {
+  test('the padding skips no node, wraps at zero, and grows by one at each death', () => {
     const first = dropHead(space, state('10', '00', '20', '30', 'ff'), R)
     expect(first.succ).toEqual(['30', 'ff', '00'])
     expect(dropHead(space, first, R).succ).toEqual(['ff', '00', '01'])
@@ -111,7 +111,7 @@ describe('stabilize, step 1 (§2)', () => {
     )
   })
 
-  test('a list stays exactly r long through r deaths, without doubles', () => {
+  test('a list stays exactly r long through r deaths, without duplicates', () => {
     let now: RingState = before
     for (let death = 0; death < R; death++) {
       now = stabilizeFromSuccessor(space, now, 'down', R).state
@@ -133,7 +133,7 @@ describe('stabilize, step 1 (§2)', () => {
     expect(also.succ).toEqual(['20', '28', '30'])
   })
 
-  test('then, if between(t, pred(s), s), go to step 2 with p = pred(s), without adopting p unasked', () => {
+  test('then, if between(t, pred(s), s), go to step 2 with p = pred(s), without adopting p yet', () => {
     const { state: now, next } = stabilizeFromSuccessor(space, before, answer('18', '30', '40', '50'), R)
     expect(next).toEqual({ do: 'ask', peer: '18' })
     expect(now.succ).not.toContain('18')
@@ -144,7 +144,7 @@ describe('stabilize, step 1 (§2)', () => {
     expect(next).toEqual({ do: 'notify', peer: '20' })
   })
 
-  test('in a right ring it changes nothing and notifies the successor', () => {
+  test('in an ideal ring it changes nothing and notifies the successor', () => {
     fc.assert(
       fc.property(ring160, fc.nat(), (ring, i) => {
         const { state: now, next } = stabilizeFromSuccessor(SPACE_160, ideal(ring, i), ideal(ring, i + 1), R)
@@ -185,7 +185,7 @@ describe('stabilize, step 2 (§2)', () => {
 describe('rectify (§2)', () => {
   const before = state('20', '10', '30', '40', '50')
 
-  test('between(pred, q, n): pred = q, and nobody needs to be asked', () => {
+  test('between(pred, q, n): pred = q, without a liveness check', () => {
     expect(rectifyNeedsPing(before, '18')).toBe(false)
     expect(rectify(before, '18', true).pred).toBe('18')
   })

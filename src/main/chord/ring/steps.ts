@@ -1,36 +1,36 @@
 /**
- * The ring protocol as pure steps: Chord as corrected by Zave (TSE 2017); docs/protocol.md. A step takes what a node
- * believes and what a peer answered, and returns what the node believes next. The driver (ring.ts) asks the peers, the
- * simulator runs that driver, and the exhaustive checker enumerates these same functions.
+ * The ring protocol as pure functions: Chord as corrected by Zave (TSE 2017); see docs/protocol.md. A step takes a
+ * node's state and a peer's reply, and returns the node's next state. The driver (ring.ts) makes the calls, both in
+ * real nodes and in the simulator, and the model checker enumerates these same functions.
  *
- * A successor list has r entries, and Zave's proof that the ring heals needs r + 1 live nodes. Below that, in the
- * bootstrap phase, a list holds all other nodes and is shorter than r; a node alone has the list
- * [self] and is its own predecessor. A list is also shorter until the joins that filled the ring have spread.
+ * A successor list has r entries; its first, the *head*, is the node's successor. Zave's proof that the ring heals
+ * needs r + 1 live nodes. In a smaller ring (the bootstrap phase) a list holds all other nodes and is shorter than r; a
+ * lone node has the list [self] and is its own predecessor. A list also stays short until recent joins have propagated.
  */
 import { between, type Id, type IdSpace, nextId } from '../../../shared/ids'
 
-/** What a node believes of its place on the ring. Never changed in place. */
+/** A node's ring pointers, which may be out of date. Immutable. */
 export interface RingState {
   readonly self: Id
   /** Successor list, nearest first; r entries outside the bootstrap phase. */
   readonly succ: readonly Id[]
-  /** Never unset: a predecessor that is down stays until a live one offers itself. */
+  /** Never unset: a failed predecessor stays until a live node sends notify. */
   readonly pred: Id
 }
 
-/** What a peer answers about itself; `down` stands for no answer. */
+/** A peer's pointers, or `down` if it did not reply. */
 export type NeighboursReply = { readonly pred: Id; readonly succ: readonly Id[] } | 'down'
 
-/** What a node does after a step. */
+/** The driver's next action after a step. */
 export type Next =
-  /** The head is down: ask the new head. */
+  /** The head is down: query the new head. */
   | { do: 'retry' }
-  /** Ask `peer`, who may be the true successor, before adopting it (step 2). */
+  /** Query `peer`, which may be the true successor, before adopting it (step 2). */
   | { do: 'ask'; peer: Id }
-  /** Tell `peer` that I may be its predecessor. */
+  /** Notify `peer` that this node may be its predecessor. */
   | { do: 'notify'; peer: Id }
 
-/** What a node believes after a step, and what it does then. */
+/** The result of a step: the new state and the next action. */
 export interface Stepped {
   readonly state: RingState
   readonly next: Next
@@ -42,8 +42,8 @@ export function alone(self: Id): RingState {
 }
 
 /**
- * The list of a node whose successor is `head`: the head and its list, r entries, cut where it comes back to `self` or
- * passes it, as the list of a head that knows nothing of `self` may. So no list ever goes around more than once.
+ * Builds the successor list [head, ...list], truncated to r entries and before it reaches or passes `self`, as it can
+ * if the head does not know `self` yet. So no list wraps around the ring more than once.
  */
 function listThrough(self: Id, head: Id, list: readonly Id[], r: number): Id[] {
   const through: Id[] = []
@@ -57,8 +57,8 @@ function listThrough(self: Id, head: Id, list: readonly Id[], r: number): Id[] {
 }
 
 /**
- * join: `contact` answered, and the joiner lies between it and its first successor. The joiner takes the contact's whole
- * list, and the contact as predecessor. Null when the joiner does not belong there: look the place up again.
+ * join: if the joining node lies between `contact` and its successor, it takes the contact's successor list, and the
+ * contact as its predecessor. Otherwise returns null, and the caller must look up its position again.
  */
 export function join(self: Id, contact: Id, answer: NeighboursReply, r: number): RingState | null {
   if (answer === 'down') return null
@@ -68,9 +68,9 @@ export function join(self: Id, contact: Id, answer: NeighboursReply, r: number):
 }
 
 /**
- * The head of the list is down: drop it. The proof needs r entries, so a full list is padded with the identifier right after
- * its last entry, which skips nobody, unless that is this node's own: then the list has come around. A list that held the whole (bootstrap)
- * ring just gets shorter, down to [self].
+ * Drops a failed head. The proof needs r entries, so a full list is padded with the id right after its last entry,
+ * which skips no node. There is no padding if that id is this node's own, or in the bootstrap phase, where the list
+ * just shrinks, down to [self].
  */
 export function dropHead(space: IdSpace, state: RingState, r: number): RingState {
   const rest = state.succ.slice(1)
@@ -81,8 +81,8 @@ export function dropHead(space: IdSpace, state: RingState, r: number): RingState
 }
 
 /**
- * stabilize, step 1: the head of the list was asked. Down: drop it and try the next. Alive: adopt its list, and if its
- * predecessor lies between us, ask that one before adopting it; else notify the head.
+ * stabilize, step 1, given the head's reply. If the head is down, drop it and try the next. Otherwise adopt its list;
+ * then query its predecessor if that lies between this node and the head, or else notify the head.
  */
 export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
@@ -93,8 +93,8 @@ export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer:
 }
 
 /**
- * stabilize, step 2: `peer`, the head's predecessor, was asked. Adopted only if it answered and still lies between us and
- * the head; never unasked. A node whose list has shrunk to itself, and whose predecessor is down too, is alone.
+ * stabilize, step 2, given the reply of `peer`, the head's predecessor. Adopt it as successor only if it replied and
+ * still lies between this node and the head. A node whose list is [self] and whose predecessor is down is alone.
  */
 export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
@@ -103,19 +103,18 @@ export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: Nei
   return { state: { ...state, succ: listThrough(state.self, peer, answer.succ, r) }, next: { do: 'notify', peer } }
 }
 
-/** rectify needs to know whether the predecessor lives only when the candidate is farther away. */
+/** rectify has to check that the predecessor is alive only if the candidate is farther away than it. */
 export function rectifyNeedsPing(state: RingState, candidate: Id): boolean {
   return candidate !== state.pred && candidate !== state.self && !between(state.pred, candidate, state.self)
 }
 
-/** rectify, on notify from `candidate`: take it if it is nearer than the predecessor, or if the predecessor is down. */
+/** rectify, on notify from `candidate`: adopt it as predecessor if it is closer, or if the current one is down. */
 export function rectify(state: RingState, candidate: Id, predecessorAlive: boolean): RingState {
   if (candidate === state.self || candidate === state.pred) return state
   if (between(state.pred, candidate, state.self) || !predecessorAlive) return { ...state, pred: candidate }
   return state
 }
 
-/** Whether two lists name the same ids in the same order. */
 export function sameList(a: readonly Id[], b: readonly Id[]): boolean {
   return a.length === b.length && a.every((id, i) => id === b[i])
 }

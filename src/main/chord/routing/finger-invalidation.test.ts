@@ -1,9 +1,11 @@
-/** How soon fingers that name the dead are mended, and what the telling costs. One ring serves all tests: each leaves it at rest. */
+/**
+ * How soon fingers to dead nodes are repaired, and at what cost. All tests share one ring, and each leaves it stable.
+ */
 import { beforeAll, beforeEach, expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import type { ChordNode } from '../node'
 
-/** Nodes of the ring whose beliefs are not what is true. */
+/** The nodes whose pointers differ from the ideal ring. */
 const wrong = (ring: MemoryRing): string[] => ring.wrong().map((text) => text.split(' ')[0] as string)
 
 const inOrder = (ring: MemoryRing): ChordNode[] =>
@@ -12,7 +14,7 @@ const inOrder = (ring: MemoryRing): ChordNode[] =>
 const ring = new MemoryRing()
 beforeAll(() => ring.start(64))
 
-/** So long that no node is about to look at its fingers anyway. */
+/** Long enough that no node would check its fingers anyway. */
 beforeEach(async () => {
   await ring.clock.run(10_000)
   expect(ring.wrong()).toEqual([])
@@ -29,13 +31,13 @@ test.each([
   expect(ring.wrong()).toEqual([])
 })
 
-test('a node that says goodbye is on nobody’s finger a second later', async () => {
+test('no finger points to a node one second after it has left', async () => {
   await ring.leave(inOrder(ring)[33] as ChordNode)
   await ring.clock.run(1000)
   expect(ring.wrong()).toEqual([])
 })
 
-test('they are told of at the price of a few messages for each finger', async () => {
+test('the notifications cost a few messages per finger', async () => {
   const nudges = (): number => ring.network.calls.get('nudge') ?? 0
   const before = nudges()
   ring.crash(inOrder(ring)[40] as ChordNode)

@@ -1,17 +1,17 @@
 /**
- * Tells those whose fingers name a node that is gone, so that they need not find it out by themselves. A node whose head
- * died or left knows the arc that the dead one owned, (this node, the dead one]. A finger e names the dead one exactly when
- * its start lies in there, so whoever holds it lies 2^e before that arc: about one node for each far exponent. Each is found
- * by a question of maintenance and nudged; its next rounds look at its fingers. (Stoica et al. do the same for joins:
- * update_others in the paper of 2001, section 4.4.)
+ * Notifies the nodes whose fingers point to a failed node, so that they need not discover it themselves. When a node's
+ * successor dies or leaves, the node knows the arc that it owned: (this node, dead node]. Finger e points to the dead
+ * node exactly if its start lies in that arc, so the finger's holder lies 2^e before the arc: about one node per far
+ * exponent. Each holder is looked up and nudged, and its next rounds check its fingers. (Stoica et al. do the same for
+ * joins: update_others in the 2001 paper, section 4.4.)
  */
 import { addToId, between, clockwiseFrom, type Id, type IdSpace, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { type Activity, Tracing } from '../tracing'
 
-/** Nodes told for one exponent, at most: more would mean that the arc of the dead one was a large part of the circle. */
+/** Maximum nodes notified per exponent. More would mean that the dead node owned a large part of the ring. */
 const MOST_HOLDERS = 8
-/** Others' lists reach less far than this node's: so many exponents below the first one beyond it are told too. */
+/** Other nodes' successor lists may span less than this node's, so this many lower exponents are included too. */
 const MARGIN = 2
 
 export interface FingerInvalidationDeps {
@@ -20,27 +20,27 @@ export interface FingerInvalidationDeps {
   readonly tracing?: Tracing
   /** The first exponent whose finger lies beyond the successor list. */
   firstFar(): number
-  /** The owner of an id. Throws ChordError when the way there ends. */
+  /** Finds the owner of an id. Throws ChordError if there is no route. */
   owner(target: Id): Promise<NodeRef>
   nudge(peer: Id): void
 }
 
 export class FingerInvalidation {
   readonly #deps: FingerInvalidationDeps
-  /** The furthest of the dead since `spread` was called last; null when nobody died. */
+  /** The farthest successor that failed since the last `spread`; null if none did. */
   #gone: Id | null = null
 
   constructor(deps: FingerInvalidationDeps) {
     this.#deps = deps
   }
 
-  /** The first successor was found dead or left, and another one has its place. */
+  /** Records that the successor died or left, and has been replaced. */
   headDown(id: Id): void {
     const { self } = this.#deps
     if (this.#gone === null || clockwiseFrom(self)(this.#gone, id) < 0) this.#gone = id
   }
 
-  /** Tells whoever must know, once this node has a successor that lives. */
+  /** Notifies the affected nodes. Call it once this node has a live successor again. */
   async spread(): Promise<void> {
     const gone = this.#gone
     if (gone === null) return
@@ -49,7 +49,7 @@ export class FingerInvalidation {
     const by = tracing?.begin('fingers') ?? null
     const first = Math.max(0, firstFar() - MARGIN)
     const exponents = Array.from({ length: space.bits - first }, (_, i) => first + i)
-    // Where the way to one of them ends, that one finds out by itself.
+    // A holder that cannot be reached will discover the failure itself.
     await Promise.all(exponents.map((exponent) => this.#tellHolders(exponent, gone, by).catch(() => {})))
   }
 

@@ -8,7 +8,7 @@ import type { Transport } from '../ports'
 
 const IDS: readonly Id[] = ['0e', '15', '20', '2a', '33']
 
-/** The table of node 08 of 64 ids, over peers that are known; `asked` gets the questions about them. */
+/** The table of node 08 in a space of 64 ids, with known peers; `queries` logs the calls about them. */
 function table(linked: readonly Id[] = [], asked: string[] = []): FingerTable {
   const unused = {
     onLinkLost: () => {},
@@ -41,8 +41,8 @@ function table(linked: readonly Id[] = [], asked: string[] = []): FingerTable {
 
 const named = ({ spans }: FingerTable): Id[] => spans.map((span) => span.node)
 
-describe('the successor list answers for its arc', () => {
-  test('whoever lies there and is not on it is no finger any more', () => {
+describe('the successor list is authoritative for its arc', () => {
+  test('a node in that arc that is not on the list stops being a finger', () => {
     const fingers = table()
     fingers.setSuccessors(['0e'])
     fingers.consider('20')
@@ -51,14 +51,14 @@ describe('the successor list answers for its arc', () => {
     expect(named(fingers)).not.toContain('20')
   })
 
-  test('and does not become one by hearsay', () => {
+  test('and does not become one from second-hand information', () => {
     const fingers = table()
     fingers.setSuccessors(['0e', '15', '2a'])
     fingers.consider('20')
     expect(named(fingers)).toEqual(['0e', '15', '2a'])
   })
 
-  test('beyond it a node that is met takes over what it is nearer for', () => {
+  test('beyond the list, a new node replaces the fingers that it is closer to', () => {
     const fingers = table()
     fingers.setSuccessors(['0e', '15'])
     fingers.consider('33')
@@ -68,7 +68,7 @@ describe('the successor list answers for its arc', () => {
   })
 })
 
-describe('a finger is looked at by as few links as can be', () => {
+describe('a finger is checked with as few new links as possible', () => {
   const look = async (...linked: Id[]): Promise<string[]> => {
     const asked: string[] = []
     const fingers = table(linked, asked)
@@ -78,12 +78,12 @@ describe('a finger is looked at by as few links as can be', () => {
     return asked
   }
 
-  test('it is asked itself where there is a link to it, or none to those on the way', async () => {
+  test('it is queried directly if it is linked, or if no next hop is', async () => {
     expect(await look('33', '15')).toEqual(['finger 33'])
     expect(await look()).toEqual(['finger 33'])
   })
 
-  test('those on the way are asked where there is a link to one of them', async () => {
+  test('the next hops are queried if one of them is linked', async () => {
     expect(await look('15')).toEqual(['others about 18'])
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Keeps the finger table right: it is folded from the successor list and the far nodes known to live, learns from
- * lookups, and checks a far finger by asking the finger itself for its predecessor, if there is a link to it already.
+ * Maintains the finger table. It is built from the successor list and the *far* nodes (those beyond the list) known to
+ * be alive, and learns from lookups. A far finger is checked by querying it for its predecessor, if already connected.
  */
 import { type Id, type IdSpace, fingerStart, inArc } from '../../../shared/ids'
 import type { FingerSpan, NodeRef } from '../../../shared/model'
@@ -9,7 +9,7 @@ import { closestPreceding, foldFingers, improves, type Route, routesOf, sameFing
 import type { Peers } from '../peers'
 import type { Activity } from '../tracing'
 
-/** Nodes that a question about an id may go to next, at most. */
+/** Maximum number of next hops to consider for an id. */
 const CANDIDATES = 3
 
 export class FingerTable {
@@ -23,9 +23,9 @@ export class FingerTable {
   #far: ReadonlySet<Id> = new Set()
   #spans: FingerSpan[]
   #routes: Route[] = []
-  /** The check under way. */
+  /** The tracing context of the current check. */
   #by: Activity | null = null
-  /** Where the next single check starts. */
+  /** Where `fixNext` continues. */
   #nextExponent = 0
 
   constructor(
@@ -52,7 +52,7 @@ export class FingerTable {
     return this.#routes
   }
 
-  /** Number of different fingers beyond the successor list. */
+  /** Number of distinct fingers beyond the successor list. */
   get farCount(): number {
     const firstFar = this.firstFar()
     return this.#spans.filter((span) => span.to >= firstFar).length
@@ -63,31 +63,31 @@ export class FingerTable {
     this.#fold([...this.#far].filter((id) => !this.#covers(id)))
   }
 
-  /** Whether the successor list answers for the place of `id`: who lies there and is not on it is not there. */
+  /** Whether `id` lies within the span of the successor list, which is authoritative there. */
   #covers(id: Id): boolean {
     const last = this.#successors[this.#successors.length - 1]
     return last !== undefined && last !== this.#self && inArc(this.#self, id, last)
   }
 
-  /** Many live nodes at once, as if each were considered. */
+  /** Like `consider`, for many nodes at once. */
   considerAll(ids: readonly Id[]): void {
     this.#fold([...this.#far, ...ids.filter((id) => id !== this.#self && !this.#covers(id))])
   }
 
-  /** A live node: takes over the fingers for which it is nearer than what they name. */
+  /** Offers a live node, which replaces every finger for which it is a closer match. */
   consider(id: Id): void {
     if (id === this.#self || this.#covers(id)) return
     if (improves(this.#space, this.#self, this.#spans, id)) this.#fold([...this.#far, id])
   }
 
-  /** Names a node no more. Returns whether it was a far finger: what takes its place is a guess. */
+  /** Removes a node. Returns whether it was a far finger, in which case its replacement is only a guess. */
   drop(id: Id): boolean {
     if (!this.#far.has(id)) return false
     this.#fold([...this.#far].filter((one) => one !== id))
     return true
   }
 
-  /** fix_fingers (§4.4): checks every far finger. Returns whether all were right. */
+  /** fix_fingers (§4.4): checks every far finger. Returns whether all were correct. */
   async fixAll(): Promise<boolean> {
     const { bits } = this.#space
     this.#by = this.#peers.tracing.current ?? this.#by
@@ -98,7 +98,7 @@ export class FingerTable {
     return right
   }
 
-  /** fix_fingers for the next far finger. Returns whether it was right. */
+  /** fix_fingers for the next far finger. Returns whether it was correct. */
   async fixNext(): Promise<boolean> {
     const firstFar = this.firstFar()
     this.#by = this.#peers.tracing.current ?? this.#by
@@ -110,7 +110,7 @@ export class FingerTable {
     return right
   }
 
-  /** The first exponent whose start lies beyond the successor list; the list itself answers for all before. */
+  /** The first exponent whose start lies beyond the successor list. The list determines all lower fingers. */
   firstFar(): number {
     const last = this.#successors[this.#successors.length - 1]
     if (last === undefined || last === this.#self) return this.#space.bits
@@ -126,14 +126,14 @@ export class FingerTable {
     return this.#spans.find((span) => span.to >= exponent) as FingerSpan
   }
 
-  /** The nodes that this table names, with addresses. */
+  /** The distinct fingers, with addresses. */
   refs(): NodeRef[] {
     return [...new Set(this.#spans.map((span) => span.node))]
       .filter((id) => id !== this.#self)
       .map((id) => this.#peers.ref(id))
   }
 
-  /** Starts from a neighbour's table (§4.4): its fingers begin a node's width from ours. */
+  /** Seeds the table from a neighbour's (§4.4), whose fingers start close to this node's. */
   async copy(neighbour: Id): Promise<void> {
     this.#by = this.#peers.tracing.current
     const answer = await this.#peers.callUntilDead(neighbour, 'fingers', {})
@@ -145,7 +145,7 @@ export class FingerTable {
     })
   }
 
-  /** Returns whether the finger was right; one that is not may also stay as it is, while its owner is believed dead. */
+  /** Returns whether the finger was correct. A wrong finger stays if the true owner is believed to be down. */
   async #fix(exponent: number): Promise<boolean> {
     const start = fingerStart(this.#space, this.#self, exponent)
     const { node } = this.#spanAt(exponent)
@@ -156,7 +156,7 @@ export class FingerTable {
     }
     const owner = await this.#within(() => this.#owner(start))
     this.#within(() => {
-      // Those around it do not know the finger any more: it has gone.
+      // The lookup skipped the finger, so its neighbours have dropped it: it is gone.
       if (owner !== node && inArc(start, node, owner)) this.drop(node)
       if (owner !== this.#self && !this.#peers.isDown(owner)) this.consider(owner)
     })
@@ -164,8 +164,8 @@ export class FingerTable {
   }
 
   /**
-   * Whether asking the finger itself costs no more links than asking others who owns its start: there is a link to it, or
-   * none to those who would be asked.
+   * Whether querying the finger directly opens no more connections than looking up its start: either the finger is
+   * already connected, or none of the lookup's next hops is.
    */
   #isNear(node: Id, start: Id): boolean {
     if (this.#peers.isLinked(node)) return true

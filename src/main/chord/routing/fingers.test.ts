@@ -61,7 +61,7 @@ describe('foldFingers (§4.2)', () => {
     )
   })
 
-  test('a node that knows nobody names itself in every finger', () => {
+  test('a node that knows no peer points every finger at itself', () => {
     expect(foldFingers(space6, '08', ['08'])).toEqual([{ from: 0, to: 5, node: '08' }])
   })
 
@@ -117,7 +117,7 @@ describe('closestPreceding (§4.3)', () => {
     )
   })
 
-  test("each step at least halves the way to the target's predecessor, where fingers are right", () => {
+  test("with correct fingers, each step at least halves the distance to the target's predecessor", () => {
     fc.assert(
       fc.property(fc.uniqueArray(id160, { minLength: 2, maxLength: 24 }), id160, (nodes, target) => {
         const [self] = nodes as [Id]
@@ -145,7 +145,7 @@ describe('closestPreceding (§4.3)', () => {
     ])
   })
 
-  test('routes are clockwise from the node, without the node itself and without doubles', () => {
+  test('routes are clockwise from the node, without the node itself and without duplicates', () => {
     fc.assert(
       fc.property(id6, ids6, ids6, (self, known, successors) => {
         const ids = routesOf(self, foldFingers(space6, self, known), successors).map((route) => route.id)

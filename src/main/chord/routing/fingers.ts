@@ -1,6 +1,6 @@
 /**
- * The finger table, folded: neighbouring exponents with the same target are one span, so that a table of 160 fingers is
- * a handful of entries (Stoica et al., §4.2). Pure functions; fingers cost hops when wrong, never a wrong owner.
+ * Pure functions on a compressed finger table (Stoica et al., §4.2): consecutive exponents with the same target form
+ * one span, so 160 fingers take a handful of entries. A wrong finger costs hops, but never yields a wrong owner.
  */
 import { between, clockwiseFrom, distance, type Id, type IdSpace } from '../../../shared/ids'
 import type { FingerSpan } from '../../../shared/model'
@@ -14,8 +14,8 @@ export function topExponent(space: IdSpace, self: Id, id: Id): number {
 }
 
 /**
- * The finger table of `self` if `known` were all other nodes: finger e is the first of them at or after self + 2^e, and
- * self where there is none.
+ * The finger table of `self` if `known` were all the other nodes: finger e is the first of them at or after self + 2^e,
+ * or self if there is none.
  */
 export function foldFingers(space: IdSpace, self: Id, known: Iterable<Id>): FingerSpan[] {
   const nodes = [...new Set(known)].filter((id) => id !== self).sort(clockwiseFrom(self))
@@ -31,25 +31,24 @@ export function foldFingers(space: IdSpace, self: Id, known: Iterable<Id>): Fing
   return spans
 }
 
-/** Whether `id` would take a finger over: it lies at or after some finger's start and before that finger. */
+/** Whether `id` would replace a finger: it lies at or after that finger's start and before its current target. */
 export function improves(space: IdSpace, self: Id, spans: readonly FingerSpan[], id: Id): boolean {
   const exponent = topExponent(space, self, id)
   const span = spans.find((one) => one.to >= exponent)
   return exponent >= 0 && span !== undefined && between(self, id, span.node)
 }
 
-/** Whether two tables are the same. */
 export function sameFingers(a: readonly FingerSpan[], b: readonly FingerSpan[]): boolean {
   return a.length === b.length && a.every((span, i) => span.node === b[i]?.node && span.to === b[i]?.to)
 }
 
-/** One peer that a lookup can go through, and the largest finger that names it; −1 for the successor list alone. */
+/** A possible next hop, with the highest exponent that points to it; −1 if it is only in the successor list. */
 export interface Route {
   readonly id: Id
   readonly exponent: number
 }
 
-/** All peers that a lookup can go through, in clockwise order from `self`. */
+/** All possible next hops, in clockwise order from `self`. */
 export function routesOf(self: Id, spans: readonly FingerSpan[], successors: readonly Id[]): Route[] {
   const exponents = new Map<Id, number>()
   for (const id of successors) exponents.set(id, -1)
@@ -60,8 +59,8 @@ export function routesOf(self: Id, spans: readonly FingerSpan[], successors: rea
 }
 
 /**
- * closest_preceding_node (§4.3): the peers strictly between `self` and `target`, nearest to the target first, at most
- * `limit`, without those to `avoid`.
+ * closest_preceding_node (§4.3): up to `limit` peers strictly between `self` and `target`, closest to the target first,
+ * excluding those to `avoid`.
  */
 export function closestPreceding(
   self: Id,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { FixFingers } from './fix-fingers'
 
-/** A table of four far fingers that notes what it is asked for, and is right or wrong as `right` says. */
+/** A table of four far fingers that logs its calls, and is correct or not according to `right`. */
 function upkeep(right: () => boolean = () => true) {
   const asked: string[] = []
   const failures: unknown[] = []
@@ -36,8 +36,8 @@ function upkeep(right: () => boolean = () => true) {
   return { care, look, asked, failures, hold }
 }
 
-describe('when fingers are looked after', () => {
-  test('all of them until they were right three times, the last of them in calm; then one by one', async () => {
+describe('when fingers are checked', () => {
+  test('all of them until three passes were clean, the last in a calm round; then one by one', async () => {
     const { look } = upkeep()
     expect(await look('thorough')).toEqual(['copy n8', 'all'])
     expect(await look('thorough')).toEqual(['all'])
@@ -54,7 +54,7 @@ describe('when fingers are looked after', () => {
     expect(await look('thorough')).toEqual([])
   })
 
-  test('a change around here begins it anew, also one that comes in the middle', async () => {
+  test('a nearby change restarts the count, even in the middle of a pass', async () => {
     const { care, look, asked, hold } = upkeep()
     await look('thorough')
     await look('thorough')
@@ -66,19 +66,19 @@ describe('when fingers are looked after', () => {
     open()
     await care.whenDone()
     asked.length = 0
-    // Three more: the one that the change came into does not count.
+    // Three more: the pass during which the change happened does not count.
     expect(await look('thorough')).toEqual(['all'])
     expect(await look('thorough')).toEqual(['all'])
     expect(await look('thorough')).toEqual([])
   })
 
-  test('a busy ring puts it off, but not for ever', async () => {
+  test('a busy ring postpones the check, but not forever', async () => {
     const { look } = upkeep()
     for (let round = 0; round < 4; round++) expect(await look('thorough', true)).toEqual([])
     expect(await look('thorough', true)).toEqual(['copy n8', 'all'])
   })
 
-  test('with four far fingers one calm round of four checks one; a wrong one brings all of them back', async () => {
+  test('with four far fingers, one calm round in four checks one; a wrong one triggers a full pass', async () => {
     let right = true
     const { look } = upkeep(() => right)
     const calm = async (rounds: number): Promise<number[]> => {
@@ -95,7 +95,7 @@ describe('when fingers are looked after', () => {
     expect(await calm(4)).toEqual([0, 0, 0, 1])
   })
 
-  test('one check at a time, and a failed one is told and tried again', async () => {
+  test('one check at a time, and a failed one is reported and retried', async () => {
     const { care, look, asked, failures, hold } = upkeep(() => {
       if (failures.length === 0) throw new Error('no way')
       return true

@@ -1,28 +1,28 @@
 /**
- * When fingers are looked after: all of them once the ring is quiet around here, until they are right, and one at a time
- * from then on. It goes on beside the rounds of maintenance: wrong fingers cost hops, a late successor list costs keys.
+ * Schedules fix_fingers: after a change, all fingers are checked until they are correct, then one at a time. Checks run
+ * alongside the maintenance rounds and never delay them: wrong fingers cost hops, a stale successor list costs keys.
  */
 import type { Id } from '../../../shared/ids'
 import type { FingerTable } from './finger-table'
 import type { Pace } from '../ring/maintenance'
 
-/** Times in a row that all fingers must be found right after a change; the last of them when the ring has become calm. */
+/** Clean passes over all fingers that are required after a change. The last one waits until the ring is calm. */
 const CHECKS = 3
-/** Rounds in a row that leave the fingers alone because the ring is busy, at most. */
+/** Maximum consecutive rounds that skip the check because the ring is busy. */
 const MAX_POSTPONED = 4
 
 type Fingers = Pick<FingerTable, 'farCount' | 'copy' | 'fixAll' | 'fixNext'>
 
 export class FixFingers {
   readonly #fingers: Fingers
-  /** Whose table to begin with; null while there is nobody else. */
+  /** The node whose table to copy initially; null while this node is alone. */
   readonly #neighbour: () => Id | null
   readonly #onFailure: (cause: unknown) => void
   #checks = CHECKS
   #postponed = 0
   #changes = 0
   #hasCopied = false
-  /** Calm rounds left out since the last check. */
+  /** Calm rounds skipped since the last check. */
   #rested = 0
   #running: Promise<void> | null = null
 
@@ -32,20 +32,20 @@ export class FixFingers {
     this.#onFailure = onFailure
   }
 
-  /** All fingers were found right before this node was placed: they are looked at one at a time. */
+  /** Treats all fingers as correct, as for precomputed ones: from now on they are checked one at a time. */
   settle(): void {
     this.#checks = 0
     this.#hasCopied = true
   }
 
-  /** The ring changed around here. */
+  /** Schedules full checks, because the ring changed nearby. */
   unsettle(): void {
     this.#checks = CHECKS
     this.#postponed = 0
     this.#changes++
   }
 
-  /** A round found nothing new. `busy`: it took long, for the ring is at work on what matters more. */
+  /** Called after a round that changed nothing. `busy`: the round was slow, so the ring has more urgent work. */
   check(pace: Pace, busy: boolean): void {
     if (this.#running !== null || !this.#isDue(pace, busy)) return
     this.#postponed = 0
@@ -53,14 +53,14 @@ export class FixFingers {
     this.#running = work.catch(this.#onFailure).finally(() => (this.#running = null))
   }
 
-  /** Resolves when no check is under way. */
+  /** Resolves when no check is running. */
   async whenDone(): Promise<void> {
     await this.#running
   }
 
   #isDue(pace: Pace, busy: boolean): boolean {
     if (pace === 'thorough') return this.#checks > 1 && (!busy || this.#postponed++ >= MAX_POSTPONED)
-    // Each finger more is a hop less for a wrong one to cost, and a ring with many has many nodes that check.
+    // Check less often with more fingers: a wrong one costs less, and a larger ring has more nodes that check.
     return this.#checks > 0 || this.#rested++ >= this.#fingers.farCount - 1
   }
 
@@ -75,7 +75,7 @@ export class FixFingers {
     if (right && changes === this.#changes) this.#checks--
   }
 
-  /** One wrong finger tells that the ring changed far away: then all are looked at. */
+  /** One wrong finger indicates a distant change, so it triggers a check of all. */
   async #fixNext(): Promise<void> {
     this.#rested = 0
     if (!(await this.#fingers.fixNext())) this.#checks = 1

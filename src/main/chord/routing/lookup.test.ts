@@ -22,7 +22,7 @@ function lookup(ring: PlacedRing, from: Id, target: Id, confirm = true): Promise
   return ring.finish(ring.nodes.get(from)!.lookup(target, confirm))
 }
 
-describe('lookups in a right ring', () => {
+describe('lookups in an ideal ring', () => {
   test('go forward only, and end at the predecessor of the key', async () => {
     const ring = new PlacedRing(randomIds('right', COUNT), R)
     for (const [i, target] of randomIds('keys', 100).entries()) {
@@ -38,7 +38,7 @@ describe('lookups in a right ring', () => {
     }
   })
 
-  test('an id that a node has belongs to that node, and the next one to its successor', async () => {
+  test("a node's own id belongs to that node, and the next id to its successor", async () => {
     const ring = new PlacedRing(randomIds('right', COUNT), R)
     const [a, b, from] = [ring.ids[3], ring.ids[4], ring.ids[90]] as [Id, Id, Id]
     expect((await lookup(ring, from, a)).owner.id).toBe(a)
@@ -47,7 +47,7 @@ describe('lookups in a right ring', () => {
   })
 })
 
-describe('lookups when half of the nodes died and nobody stabilized', () => {
+describe('lookups after half of the nodes died, before any stabilize', () => {
   let ring: PlacedRing
   let live: Id[]
   const found: { from: Id; target: Id; outcome: RequestOutcome }[] = []
@@ -78,14 +78,14 @@ describe('lookups when half of the nodes died and nobody stabilized', () => {
     }
   })
 
-  test('a node asked again for others to try is one hop, not two', () => {
+  test('a node that is queried again for alternatives counts as one hop', () => {
     const forward = ({ path }: RequestOutcome): Id[] =>
       path.filter((hop) => hop.ok && hop.via !== 'owner').map((hop) => hop.to)
     expect(found.some(({ outcome }) => forward(outcome).length > outcome.hops)).toBe(true)
     for (const { outcome } of found) expect(outcome.hops).toBe(new Set(forward(outcome)).size)
   })
 
-  test('the way never leads back', () => {
+  test('the path never goes backwards', () => {
     for (const { from, outcome } of found) {
       const way = outcome.path.filter((hop) => hop.ok && hop.via !== 'owner').map((hop) => hop.to)
       expect(way).toEqual([...way].sort(clockwiseFrom(from)))
@@ -93,8 +93,8 @@ describe('lookups when half of the nodes died and nobody stabilized', () => {
   })
 })
 
-describe('what a node remembers of the dead', () => {
-  test('a peer found dead a moment ago is passed over without being asked', async () => {
+describe('what a node remembers of dead peers', () => {
+  test('a peer recently found dead is skipped without a call', async () => {
     const ring = new PlacedRing(randomIds('memory', COUNT), R)
     const random = new SimRandom('deaths')
     ring.crash(ring.ids.filter(() => random.chance(0.5)))
@@ -110,7 +110,7 @@ describe('what a node remembers of the dead', () => {
     expect(spared).toBeGreaterThan(0)
   })
 
-  test("an owner that its predecessor's own word names, and that is dead, gives way to the next", async () => {
+  test('a dead owner named by its predecessor is skipped for the next node', async () => {
     const ring = new PlacedRing(randomIds('owner', COUNT), R)
     const [before, owner, next] = [ring.ids[10], ring.ids[11], ring.ids[12]] as [Id, Id, Id]
     ring.crash([owner])
@@ -123,7 +123,7 @@ describe('what a node remembers of the dead', () => {
     ])
   })
 
-  test('a node that is left with nobody to ask says so by name', async () => {
+  test('a lookup that runs out of candidates fails with an error that says so', async () => {
     const ring = new PlacedRing(randomIds('alone', 20), 2)
     const [from, one, two] = [ring.ids[0], ring.ids[1], ring.ids[2]] as [Id, Id, Id]
     ring.crash(ring.ids.filter((id) => ![from, one, two].includes(id)))

@@ -1,6 +1,6 @@
 /**
- * Iterative lookup (Stoica et al., §4.3): the origin asks one node after the other for a closer one, until a node names
- * its own successor as the owner. The origin keeps the path, steps around dead peers, and learns fingers on the way.
+ * Iterative lookup (Stoica et al., §4.3): the origin queries successively closer nodes until one names its successor as
+ * the owner. The origin records the path, routes around dead peers, and learns fingers as it goes.
  */
 import { between, type Id, shortId } from '../../../shared/ids'
 import type { Hop, NodeRef } from '../../../shared/model'
@@ -12,26 +12,26 @@ import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import type { Activity } from '../tracing'
 
-/** Candidates that one node names, best first. */
+/** Number of next hops that a node returns, best first. */
 const CANDIDATES = 3
-/** No lookup is longer, whatever the tables say: log2 N is 9 for the largest ring. */
+/** Hard limit on the length of a lookup. log2 N is 9 for the largest ring. */
 const MAX_CONTACTS = 64
-/** Nodes that pass one question of maintenance on, at most. */
+/** Maximum hops of a recursive lookup. */
 const MAX_RESOLVE_HOPS = 32
-/** Whoever passes a question on waits for the rest of the way: so many times as long as for one answer. */
+/** A forwarding node waits for the rest of the path, so its timeout is this multiple of the RPC timeout. */
 const RESOLVE_PATIENCE = 8
 
-/** What a lookup brought: the owner, who named it, and the way there. */
+/** The result of a lookup. */
 export interface Found {
   owner: NodeRef
-  /** Who named the owner: the key's predecessor, or the owner itself. */
+  /** The node that named the owner: the key's predecessor, or the owner itself. */
   from: Id
-  /** Start of the owner's arc, by the word of whoever named it. */
+  /** Start of the owner's arc, according to `from`. */
   predecessor: Id
   path: Hop[]
-  /** Forward hops to the key's predecessor. */
+  /** Hops to the key's predecessor. */
   hops: number
-  /** Contacts that failed. */
+  /** Number of failed calls. */
   timeouts: number
 }
 
@@ -47,11 +47,11 @@ export interface LookupDeps {
   readonly peers: Peers
   readonly clock: Clock
   routes(): readonly Route[]
-  /** A peer that answered: it may make a better finger. */
+  /** Called with each peer that replied, which may make a better finger. */
   met(id: Id): void
 }
 
-/** This node's own answer to "who owns `id`?", for its own lookups and for those of others. */
+/** One routing step from local state: the owner of `id`, or closer nodes. Serves local and remote lookups. */
 export function route(deps: LookupDeps, id: Id, avoid: readonly Id[], near: boolean): RouteReply {
   const { self, ring, peers } = deps
   const { pred, succ } = ring.state
@@ -59,7 +59,7 @@ export function route(deps: LookupDeps, id: Id, avoid: readonly Id[], near: bool
     return { kind: 'owner', owner: self, predecessor: pred, via: 'owner' }
   }
   const successor = nextAlive(deps, succ, avoid)
-  // Who asks has found our successor silent: the sooner we know, the sooner its arc is served again.
+  // The caller could not reach this node's successor. Probe it now, so that its arc is served again sooner.
   if (avoid.includes(ring.head)) peers.check(ring.head)
   if (ring.isAlone) return { kind: 'owner', owner: self, predecessor: self.id, via: 'owner' }
   if (successor !== null && (id === successor || between(self.id, id, successor))) {
@@ -75,7 +75,7 @@ export function route(deps: LookupDeps, id: Id, avoid: readonly Id[], near: bool
   return { kind: 'closer', nodes: closer.map((one) => peers.ref(one.id)), exponents: closer.map((one) => one.exponent) }
 }
 
-/** The owner of an id that lies between two neighbours of the successor list. */
+/** The owner of an id that lies between two consecutive entries of the successor list. */
 function ownerInList({ self, ring, peers }: LookupDeps, id: Id, avoid: readonly Id[]): RouteReply | null {
   let before = self.id
   for (const one of ring.state.succ) {
@@ -88,15 +88,15 @@ function ownerInList({ self, ring, peers }: LookupDeps, id: Id, avoid: readonly 
   return null
 }
 
-/** The first successor that nobody found dead; one that is merely believed dead is better than none. */
+/** The first successor that is not in `avoid`, preferring one that this node does not believe to be down. */
 function nextAlive({ peers }: LookupDeps, succ: readonly Id[], avoid: readonly Id[]): Id | null {
   const usable = succ.filter((one) => !avoid.includes(one) && peers.isKnown(one))
   return usable.find((one) => !peers.isDown(one)) ?? usable[0] ?? null
 }
 
 /**
- * The owner of `target` by passing the question on, over a link if one of the best next nodes has one. Throws ChordError
- * when the way ends: whoever asks looks the owner up by itself then.
+ * Recursive lookup: forwards the query, over an open connection if one of the best next hops has one. Throws ChordError
+ * if there is no route; the caller then falls back to an iterative lookup.
  */
 export async function resolve(
   deps: LookupDeps,
@@ -116,9 +116,9 @@ export async function resolve(
 }
 
 /**
- * Finds the owner of `target`, from this node's own tables or, for a node that is not on the ring yet, from `start` on.
- * `avoid` grows by each peer that did not answer. With `confirm` the owner is contacted too, and a dead one is passed
- * over for the next; with `near` the nodes asked answer from their whole lists. Throws ChordError `unavailable` when nobody is left to ask.
+ * Finds the owner of `target`, starting from the local tables or, for a node not yet on the ring, from `start`. Peers
+ * that fail are appended to `avoid`. With `confirm` the owner is pinged, and skipped if dead. With `near` nodes answer
+ * from their whole successor lists. Throws ChordError `unavailable` when no candidate is left.
  */
 export async function find(
   deps: LookupDeps,
@@ -155,14 +155,14 @@ class Search {
   readonly #target: Id
   readonly #avoid: Id[]
   readonly #near: boolean
-  /** What the search is for. */
+  /** The tracing context of the lookup. */
   readonly #by: Activity | null
-  /** Named by the closest node that answered, best last. */
+  /** The next hops from the closest node that replied, best last. */
   #candidates: Candidate[] = []
-  /** Those who answered, closest last: asked again, told whom to avoid, when all that they named is dead. */
+  /** Nodes that replied, closest last. If all their candidates fail, they are queried again with `avoid`. */
   readonly #answered: Candidate[] = []
   readonly #visited = new Set<Id>()
-  /** Every contact so far. */
+  /** Every call so far. */
   readonly path: Hop[] = []
   #timeouts = 0
   #contacts = 0
@@ -175,14 +175,14 @@ class Search {
     this.#by = deps.peers.tracing.current
   }
 
-  /** Starts at `start`, or with this node's own tables. */
+  /** Starts at `start`, or from the local tables. */
   begin(start: NodeRef | null): void {
     if (start !== null) this.#deps.peers.learn(start)
     const { self } = this.#deps
     this.#candidates.push({ id: start === null ? self.id : start.id, from: self.id, exponent: -1 })
   }
 
-  /** Who to ask next; null when nobody is left. */
+  /** The next node to query; null if none is left. */
   nextCandidate(): Candidate | null {
     if (this.#contacts++ >= MAX_CONTACTS) return null
     for (;;) {
@@ -212,7 +212,7 @@ class Search {
     return route(this.#deps, this.#target, this.#avoid, this.#near)
   }
 
-  /** Whether the owner answers; one that does not is avoided from now on. */
+  /** Pings the owner. If it does not reply, it is avoided from now on. */
   async reaches({ owner, from }: Found, leftMs: number): Promise<boolean> {
     const { peers, self } = this.#deps
     if (owner.id === self.id) return true
@@ -222,7 +222,7 @@ class Search {
     return reply !== null
   }
 
-  /** One contact as a step of the path; null when the peer did not answer. */
+  /** Makes one call and records it in the path; null if the call failed. */
   async #contact<T>(hop: Hop, call: () => Promise<T>): Promise<T | null> {
     const { peers, clock } = this.#deps
     const startedMs = clock.now()
@@ -239,19 +239,19 @@ class Search {
       Object.assign(hop, endOf(error))
       this.#timeouts++
       this.#avoid.push(hop.to)
-      // The verdict is worked out beside the lookup, which goes on with the next candidate.
+      // The failure detector runs in the background while the lookup tries the next candidate.
       void peers.suspect(hop.to, error, this.#by)
       return null
     }
   }
 
-  /** Takes an answer in: the owner, or candidates that lie strictly between the answerer and the target. */
+  /** Processes a reply: the owner, or candidates strictly between the responder and the target. */
   #take(asked: Candidate, reply: RouteReply): Found | null {
-    // Whoever else was named before lies further from the target than the node that answered now.
+    // Earlier candidates are farther from the target than this responder, so they are discarded.
     const avoided = this.#avoid.length
     this.#candidates = reply.kind === 'closer' ? this.#usable(asked.id, reply) : []
     if (reply.kind === 'closer' && this.#candidates.length === 0 && this.#avoid.length === avoided) {
-      // A dead end: asked again it would say the same, so nobody may send us there again.
+      // A dead end: it would give the same reply again, so no other node may route there.
       this.#avoid.push(asked.id)
       return null
     }
@@ -270,7 +270,7 @@ class Search {
     nodes.forEach(({ id, address }, i) => {
       if (address === '' || (id === self.id && !ring.isOnRing)) return
       if (from !== self.id && !between(from, id, this.#target)) return
-      // What this node found dead a moment ago is passed over without asking, and so by those asked next.
+      // Skip a peer recently found down, and make the next hops skip it too.
       if (peers.isDown(id)) this.#avoid.push(id)
       else closer.push({ id, from, exponent: exponents[i] ?? -1 })
     })

@@ -1,6 +1,6 @@
 /**
- * put, get and delete as a client at this node sees them: find the owner, ask it, follow it when the key has moved, and
- * try again while the ring heals, until the request's own deadline.
+ * The requesting side of put, get and delete: finds the key's owner (the first node at or after the key's id on the
+ * ring), calls it, follows redirects, and retries with backoff while the ring heals, until the request's deadline.
  */
 import { type Consistency, reach } from '../../../shared/consistency'
 import { between, type Id, shortId } from '../../../shared/ids'
@@ -11,56 +11,56 @@ import { pause } from '../timers'
 import { find, type Found, type LookupDeps } from './lookup'
 import type { DataReply, StoredRecord, Version } from '../messages'
 
-/** A request gives up after this, ms. */
+/** Default deadline of a request, including all retries. */
 export const REQUEST_TIMEOUT_MS = 5000
-/** First pause before the owner is looked up again, ms; doubles up to the last. */
+/** Backoff before the owner is looked up again; it doubles up to `LAST_RETRY_MS`. */
 const FIRST_RETRY_MS = 1
 const LAST_RETRY_MS = 64
-/** Redirections followed before looking up again. */
+/** Redirects to follow before starting a new lookup. */
 const MAX_REDIRECTS = 3
 
-/** What became of a request, and how it got there. */
+/** The result of a request, and the route that it took. */
 export interface RequestOutcome {
   target: Id
   owner: NodeRef
-  /** Start of the owner's arc as the lookup saw it; null when the request was redirected. */
+  /** Start of the owner's arc according to the lookup; null if the request was redirected. */
   predecessor: Id | null
   path: Hop[]
-  /** Forward hops to the key's predecessor; the contact with the owner is not counted. */
+  /** Hops to the key's predecessor; the call to the owner is not counted. */
   hops: number
   timeouts: number
   tookMs: number
-  /** What was read; null where the key is missing. */
+  /** The record that was read; null if the key is absent. */
   record: StoredRecord | null
-  /** What was written; null for a read. */
+  /** The version that was written; null for a read. */
   version: Version | null
-  /** Whether the key was there before it was written. */
+  /** Whether the key existed before the write. */
   existed: boolean
-  /** At least `copies` of `members` held the write when it was acknowledged. Both are 0 for a read, and for one member. */
+  /** At least `copies` of `members` replicas held the write when it was acknowledged. 0 for reads and single copies. */
   copies: number
   members: number
 }
 
-/** What a lookup reads and writes: nothing. */
+/** The data fields of an outcome that read and wrote nothing. */
 const NOTHING = { record: null, version: null, existed: false, copies: 0, members: 0 } as const
 
-/** What is asked for. */
+/** A read or write to be routed. `target` is the id of `key`. */
 export interface OwnerRequest {
   readonly target: Id
   readonly key: string
   readonly timeoutMs: number
   readonly consistency: Consistency
-  /** This node may do the work though another one owns the key. */
+  /** This node is a replica that may serve the request even if another node owns the key. */
   readonly mayAnswerHere?: boolean
 }
 
 /**
- * Asks one node to do the work; `self` is asked without a message. `ageMs` is how long ago the first one was asked that may
- * have done it without our knowing, 0 while there is none.
+ * Sends the request to one node; a call to this node itself needs no message. `ageMs` is the time since the first
+ * attempt that may have been applied without an acknowledgement, or 0 if there was none.
  */
 export type CallOwner = (owner: Id, timeoutMs: number, ageMs: number) => Promise<DataReply> | DataReply
 
-/** The owner of `target`; with `confirm` it is contacted too. */
+/** Looks up the owner of `target`; with `confirm`, also pings it. */
 export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean): Promise<RequestOutcome> {
   const startedMs = deps.clock.now()
   const found = await find(deps, target, [], null, REQUEST_TIMEOUT_MS, { confirm })
@@ -70,8 +70,8 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
 }
 
 /**
- * Runs `ask` at the owner of the key. Throws ChordError: `unavailable` when the only copy may be out of reach, or no owner
- * could say that it serves; `timeout` when no owner answered in time, or a write is in doubt.
+ * Runs `send` against the key's owner, with retries. Throws ChordError: `unavailable` if the only replica or too many
+ * replicas are unreachable; `timeout` if no owner replied in time, or if the outcome of a write is unknown.
  */
 export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: CallOwner): Promise<RequestOutcome> {
   const { clock } = deps
@@ -90,12 +90,12 @@ export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: Call
   }
 }
 
-/** This node, as if a lookup had found it. */
+/** A lookup result that names this node. */
 function here({ self, ring, peers }: LookupDeps): Found {
   return { owner: peers.ref(self.id), from: self.id, predecessor: ring.state.pred, path: [], hops: 0, timeouts: 0 }
 }
 
-/** The owner by this node's own successor list, which spares the lookup; the owner itself decides whether it is true. */
+/** Reads the owner from the local successor list, which saves a lookup. A wrong guess is safe: that node redirects. */
 function guess(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null {
   const { ring, self, peers } = deps
   if (ring.owns(target)) return here(deps)
@@ -112,34 +112,34 @@ function guess(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null
 
 type Done = Extract<DataReply, { kind: 'found' | 'written' }>
 
-/** Whether a write that got this answer may count all the same. */
+/** Whether a write may have taken effect although this reply does not acknowledge it. */
 export function mayBeStored(reply: DataReply): boolean {
   return reply.kind === 'unreachable' || (reply.kind === 'moved' && reply.wasStored === true)
 }
 
 const MAX_EXCERPT = 60
 
-/** A key in a message. */
+/** Quotes and truncates a key for an error message. */
 function excerpt(key: string): string {
   return JSON.stringify(key.length <= MAX_EXCERPT ? key : `${key.slice(0, MAX_EXCERPT)}…`)
 }
 
-/** One request over all its lookups and the owners that it asks, with what they said. */
+/** The state of one request across all its lookups, redirects and retries. */
 class Attempts {
   readonly #deps: LookupDeps
   readonly #request: OwnerRequest
   readonly #ask: CallOwner
   readonly #startedMs: number
-  /** What the calls of this request belong to. */
+  /** The tracing context of this request's calls. */
   readonly #by: Activity | null
-  /** When the first attempt was sent that may be stored without an acknowledgement; null while there is none. */
+  /** When the first attempt was sent that may have been stored without an acknowledgement; null if there was none. */
   #unknownSinceMs: number | null = null
-  /** The last answer that too few copies of a view can be reached; null before. */
+  /** The most recent reply that reported too few reachable replicas. */
   #lastUnreachable: Extract<DataReply, { kind: 'unreachable' }> | null = null
   readonly path: Hop[] = []
-  /** Owners that did not answer: they are being judged, or were found down. Null while there are none. */
+  /** Owners that did not reply: the failure detector is still probing them, or found them down. */
   #silent: Map<Id, 'judging' | 'down'> | null = null
-  /** Answers to earlier questions, which may still come; null while there are none. */
+  /** Resolves if a call that already timed out succeeds after all; null if there is no such call. */
   #late: Promise<RequestOutcome> | null = null
   #hops = 0
   #timeouts = 0
@@ -153,8 +153,8 @@ class Attempts {
   }
 
   /**
-   * A person can hold a message in the lab, and that time does not count. But a write that may have been applied is retried
-   * for one timeout only, because nodes soon forget its operation.
+   * Time during which the lab's user holds a message does not count. However, a write that may have been applied is
+   * retried for one timeout at most, because nodes remember its operation id only briefly.
    */
   get deadlineMs(): number {
     const { timeoutMs } = this.#request
@@ -162,7 +162,7 @@ class Attempts {
     return this.#unknownSinceMs === null ? laterMs : Math.min(laterMs, this.#unknownSinceMs + timeoutMs)
   }
 
-  /** Owners that are not asked now: those being judged, and those that still count as down. */
+  /** Owners to skip: those being probed, and those that still count as down. */
   avoid(): Id[] {
     if (this.#silent === null) return []
     return [...this.#silent]
@@ -170,7 +170,7 @@ class Attempts {
       .map(([id]) => id)
   }
 
-  /** Looks the owner up, and asks it. Null when the ring gave no answer. */
+  /** Looks up the owner and calls it. Null means that the caller should retry. */
   async findAndCall(): Promise<RequestOutcome | null> {
     const { clock, peers } = this.#deps
     const leftMs = this.deadlineMs - clock.now()
@@ -190,7 +190,7 @@ class Attempts {
     return this.callOwner(found)
   }
 
-  /** Why it ends: what the last owner that answered said, or that none did. */
+  /** The error to throw at the deadline: the last `unreachable` reply, or else a timeout. */
   gaveUp(): ChordError {
     const { target, key, timeoutMs } = this.#request
     if (this.#lastUnreachable !== null)
@@ -198,7 +198,7 @@ class Attempts {
     return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(target)}`)
   }
 
-  /** Why a view did not do it: too few members answered, or it took them too long. */
+  /** Explains an `unreachable` reply: too few replicas responded, or they took too long. */
   #whyUnreachable({ start, end, reached, copies }: Extract<DataReply, { kind: 'unreachable' }>): string {
     const { consistency, timeoutMs } = this.#request
     const arc = `(${shortId(start)}, ${shortId(end)}]`
@@ -207,7 +207,7 @@ class Attempts {
       : `copies of ${arc} did not agree in ${timeoutMs} ms`
   }
 
-  /** Asks the owner, and whoever it sends us to. Null when none of them did it. */
+  /** Calls the owner and follows its redirects. Null if no node served the request. */
   async callOwner(found: Found): Promise<RequestOutcome | null> {
     const { self, clock, peers } = this.#deps
     let from = found.from
@@ -241,7 +241,7 @@ class Attempts {
     const ageMs = this.#unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(nowMs - this.#unknownSinceMs))
     const leftMs = this.deadlineMs - nowMs
     const callMs = Math.min(peers.timeoutMs, leftMs)
-    // With several copies the owner waits for its members, so it gets all the time that is left.
+    // With replication the owner has to wait for its replicas, so it gets all the remaining time.
     const givenMs = ring.copies > 1 ? leftMs : callMs
     const asked = peers.tracing.within(this.#by, () => this.#ask(owner, givenMs, ageMs))
     return callMs < givenMs ? this.#withinOneCall(owner, asked, callMs) : asked
@@ -265,7 +265,7 @@ class Attempts {
     }
   }
 
-  /** Stops waiting after the time of one call, so that a silent owner is noticed. A later answer still counts (`orLateAnswer`). */
+  /** Stops waiting after one RPC timeout, to detect a silent owner. A late reply still counts (`orLateAnswer`). */
   #withinOneCall(owner: Id, asked: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
     if (!(asked instanceof Promise)) return asked
     const { clock, peers } = this.#deps
@@ -296,12 +296,12 @@ class Attempts {
     })
   }
 
-  /** What is awaited, or an answer to an earlier question that comes first. */
+  /** Races `awaited` against late replies to earlier calls. */
   orLateAnswer(awaited: Promise<RequestOutcome | null>): Promise<RequestOutcome | null> {
     return this.#late === null ? awaited : Promise.race([this.#late, awaited])
   }
 
-  /** Whom to ask instead; null to look the owner up again. Throws where nobody can do it now. */
+  /** The node to call next, or null to look the owner up again. Throws if no node can serve the request now. */
   #next(reply: Exclude<DataReply, Done>): NodeRef | null {
     const key = excerpt(this.#request.key)
     switch (reply.kind) {
@@ -320,10 +320,10 @@ class Attempts {
     }
   }
 
-  /** A call to an owner failed. That owner is avoided until it is known to live. */
+  /** Records a failed call. The owner is skipped until the failure detector finds it alive. */
   #failed(hop: Hop, startedMs: number, error: ChordError): void {
     throwIfFinal(error)
-    // What never left, or was refused, was not applied; a broken link and silence say nothing.
+    // An unsent or rejected request was not applied. After a broken connection or a timeout, it may have been.
     const wasNotApplied = error instanceof Unsent || error.code === 'refused' || error.code === 'off-ring'
     if (!wasNotApplied) this.#unknownSinceMs ??= startedMs
     this.path.push({ ...hop, tookMs: this.#deps.clock.now() - startedMs, ok: false, ...endOf(error) })
@@ -338,7 +338,7 @@ class Attempts {
   }
 }
 
-/** Ends a request at once where no other node could do better. */
+/** Throws if a retry at another node cannot help. */
 function throwIfFinal(error: ChordError): void {
   if (error.code === 'full') throw new ChordError('unavailable', error.message)
   if (error.code === 'cancelled' || error.code === 'invalid' || error.code === 'internal') throw error

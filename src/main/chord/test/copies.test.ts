@@ -20,7 +20,7 @@ async function ringOf(copies: number): Promise<{ ring: MemoryRing; keys: string[
   return { ring, keys: await fill(ring, 40) }
 }
 
-test('a ring that lives goes from one copy of each record to several and back, and loses nothing', async () => {
+test('a running ring goes from one copy of each record to several and back, and loses nothing', async () => {
   const { ring, keys } = await ringOf(1)
   for (const copies of [3, 1, 2, 1]) {
     change(ring, copies)
@@ -35,7 +35,7 @@ test('a ring that lives goes from one copy of each record to several and back, a
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('nodes that were not told follow the others, and so does one that joins', async () => {
+test('the other nodes adopt a new replication factor, and so does one that joins', async () => {
   const { ring, keys } = await ringOf(1)
   inOrder(ring)[0]?.setCopies(3)
   void ring.make('joiner').join([(inOrder(ring)[1] as ChordNode).self])
@@ -43,7 +43,7 @@ test('nodes that were not told follow the others, and so does one that joins', a
   expect(await missing(ring, keys)).toEqual([])
 })
 
-/** What clients saw of some keys, while nodes hang, join and leave, and the number of copies changes whenever it can. */
+/** The clients' history of some keys, while nodes hang, join and leave, and the replication factor keeps changing. */
 async function historiesOf(seed: number): Promise<Operation[][]> {
   const random = new SimRandom(`${seed}/copies`)
   const ring = new MemoryRing({ replicas: random.pick([1, 3]), latencyMs: random.magnitude(0.1, 20) })
@@ -58,7 +58,7 @@ async function historiesOf(seed: number): Promise<Operation[][]> {
       const startMs = ring.clock.now()
       const value = random.chance(0.5) ? `${++writes}` : null
       const asked = value === null ? node.get(key) : node.put(key, bytes(value), 0)
-      // A node that is gone answers nobody.
+      // A node that is gone serves no client.
       const outcome = await Promise.race([asked.catch(() => null), pause(20_000).then(() => null)])
       const endMs = outcome === null ? Infinity : ring.clock.now()
       if (value !== null) history.push({ kind: 'write', value, startMs, endMs })
@@ -95,7 +95,7 @@ describe('while the number of copies changes', () => {
   })
 })
 
-test('nodes that are told different numbers at the same time agree on one', async () => {
+test('nodes that are given different factors at the same time agree on one', async () => {
   const { ring } = await ringOf(1)
   const nodes = inOrder(ring)
   nodes[0]?.setCopies(2)

@@ -1,4 +1,4 @@
-/** A ring of real nodes over simulated time and network: what the core's own tests run on. */
+/** A ring of real nodes on a simulated clock and network, for the tests of the protocol core. */
 import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { NodeEvent } from '../../../shared/events'
@@ -18,16 +18,16 @@ import { SimRandom } from '../../sim/random'
 import { wireCheck } from '../../sim/wire-check'
 import { hashId } from '../../rpc/wire/hash'
 
-/** Looking at the whole ring after every event would cost more than the ring. */
+/** Checking the whole ring after every event would cost more than running it. */
 const LOOK_EVERY_MS = 1
 
 export interface MemoryRingOptions {
   space?: IdSpace
   successors?: number
   latencyMs?: number
-  /** Copies of each record; one where it is left out. */
+  /** The replication factor. Default: 1. */
   replicas?: number
-  /** How long a ring with copies keeps tombstones at least; as in the lab where it is left out. */
+  /** Minimum lifetime of a tombstone in a replicated ring. Default: as in the lab. */
   tombstoneMs?: number
 }
 
@@ -37,15 +37,15 @@ export class MemoryRing {
   readonly nodes = new Map<Id, ChordNode>()
   readonly stores = new Map<Id, Store>()
   readonly events: NodeEvent[] = []
-  /** Faults of clocks; the network has its own. */
+  /** Clock faults; the network has its own. */
   readonly faults = new FaultTable(this.clock)
-  /** What services keep at each id, through all of its lives. */
+  /** The services' durable state for each id, across restarts. */
   readonly durableState = new Map<Id, DurableState>()
-  /** How often a node was made at each id. */
+  /** How many nodes have been created with each id. */
   readonly #lives = new Map<Id, number>()
   readonly space: IdSpace
   readonly successors: number
-  /** Copies of each record, for nodes that are made from now on. */
+  /** The replication factor of nodes created from now on. */
   replicas: number
   readonly #tombstoneMs: number | undefined
 
@@ -66,10 +66,10 @@ export class MemoryRing {
     return hashId(this.space, text)
   }
 
-  /** Makes a node at `address`, at its hash or a chosen id, with what its disk holds; it does nothing yet. */
+  /** Creates an idle node at `address`, with its hash or a chosen id, and with the contents of its disk. */
   make(address: string, id: Id = this.hash(address), store: Store = new MemoryStore()): ChordNode {
     const self: NodeRef = { id, address }
-    // Who starts again is another party.
+    // A restarted node is a new incarnation.
     const life = this.#lives.get(id) ?? 0
     this.#lives.set(id, life + 1)
     const node: ChordNode = new ChordNode(
@@ -104,7 +104,7 @@ export class MemoryRing {
     return cells
   }
 
-  /** Starts `count` nodes: one alone, the others through it at once; runs until the ring is exactly right. */
+  /** Starts one node, joins the others through it concurrently, and runs until the ring is ideal. */
   async start(count: number): Promise<ChordNode[]> {
     const nodes = Array.from({ length: count }, (_, i) => this.make(`node-${i}`))
     await this.startAll(nodes)
@@ -119,7 +119,7 @@ export class MemoryRing {
     await this.settle()
   }
 
-  /** Runs until every pointer, list and finger is exactly right and every node serves its arc; throws if it never is. */
+  /** Runs until all pointers and fingers are ideal and every node serves its arc; throws if that never happens. */
   async settle(limitMs = 60_000): Promise<void> {
     const endMs = this.clock.now() + limitMs
     while (this.wrong().length > 0) {
@@ -153,7 +153,7 @@ export class MemoryRing {
     return outcome
   }
 
-  /** What is not as the live nodes' ids say it should be, in words. */
+  /** Describes how the ring differs from the ideal ring of the live nodes. */
   wrong(): string[] {
     const ids = [...this.nodes.keys()].sort()
     return ids.flatMap((id) => this.#wrongAt(id, ids))
@@ -175,7 +175,7 @@ export class MemoryRing {
   }
 }
 
-/** A generator with a text for a seed. */
+/** A random generator seeded by a string. */
 export function seeded(text: string): SimRandom {
   return new SimRandom(text)
 }

@@ -1,4 +1,4 @@
-/** Keys on a ring in memory: filled, found missing, and who serves them. The core's tests share it. */
+/** Test helpers for an in-memory ring: write keys, find missing ones, and find their owners. */
 import { clockwiseFrom, inArc } from '../../../shared/ids'
 import type { MemoryRing } from './memory-ring'
 import { ChordError } from '../errors'

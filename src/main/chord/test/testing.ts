@@ -1,6 +1,6 @@
 import type { StoredRecord } from '../messages'
 
-/** A record for a test, which says only what matters to it. */
+/** A test record, with defaults for the fields that are not given. */
 export function recordWith(changes: Partial<StoredRecord> = {}): StoredRecord {
   return {
     keyId: '50',

@@ -1,4 +1,4 @@
-/** A ring in memory with three copies of one key, and a say over single messages: what tests of views share. */
+/** An in-memory ring with three replicas of one key and control over single messages, for the replication tests. */
 import { MemoryRing } from './memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from './ring-keys'
 import { ChordError } from '../errors'
@@ -15,23 +15,23 @@ export interface Message {
 
 export interface Setting {
   readonly ring: MemoryRing
-  /** The coordinator, the other two members in their order, and two nodes that are asked by clients. */
+  /** The coordinator, the other two members in order, and two nodes that clients call. */
   readonly c: ChordNode
   readonly p: ChordNode
   readonly m: ChordNode
   readonly client: ChordNode
   readonly reader: ChordNode
-  /** Says which messages get lost; none at first. Called once for each that is sent. */
+  /** Selects the messages that get lost; none by default. Called once per message. */
   lose: (message: Message) => boolean
-  /** Says which messages fail at once, for their connection broke; none at first. */
+  /** Selects the messages that fail immediately with a broken connection; none by default. */
   breaks: (message: Message) => boolean
-  /** Says how much later than the others a message leaves, ms. */
+  /** The extra delay of a message. */
   delayMs: (message: Message) => number
   heldAt(node: ChordNode): string | undefined
   read(at: ChordNode): Promise<string | undefined>
 }
 
-/** A ring at rest whose key says `old` on all copies. */
+/** A stable ring whose key has the value `old` on all replicas. */
 export async function setting(latencyMs = 5, nodes = 6, replicas = 3): Promise<Setting> {
   const ring = new MemoryRing({ replicas, latencyMs })
   await ring.start(nodes)

@@ -1,4 +1,4 @@
-/** Two nodes under one table of faults, and what the contract suites do with them. */
+/** Two nodes under one fault table, with helpers for the contract suites. */
 import { type Fault, type FaultInput, faultSchema } from '../../../shared/api/fault'
 import type { Decision, HeldView } from '../../../shared/api/held-messages'
 import type { NodeRef } from '../../../shared/model'
@@ -8,7 +8,7 @@ import type { Clock, Handler, Transport } from '../../chord/ports'
 import type { ActiveFault } from '../rules'
 import type { FaultTable, MessageWatch } from '../table'
 
-/** A table of faults in this process, or told to another one. */
+/** A fault table in this process, or in another one. */
 export interface FaultControl {
   set(faults: readonly ActiveFault[], seed?: number): void | Promise<void>
   watch(watch: MessageWatch): void | Promise<void>
@@ -18,35 +18,35 @@ export interface FaultControl {
   }
 }
 
-/** Two nodes over a network that needs next to no time. */
+/** Two nodes on a network with negligible latency. */
 export interface FaultyPair {
   readonly faults: FaultControl
   readonly clock: Pick<Clock, 'now' | 'deadline'>
-  /** `ping` asks the other one; it rejects with ChordError. */
+  /** `ping` calls the other node; it rejects with ChordError. */
   readonly a: { readonly ref: NodeRef; ping(timeoutMs: number): Promise<unknown> }
   readonly b: { readonly ref: NodeRef }
-  /** Lets the world go on until `work` has settled. */
+  /** Advances time until `work` has settled. */
   run<T>(work: Promise<T>): Promise<T>
   close(): Promise<void>
 }
 
-/** A pair whose ways to each other are at hand. */
+/** A pair whose transports are accessible. */
 export interface OpenPair extends FaultyPair {
   readonly faults: FaultTable
   readonly a: FaultyPair['a'] & { readonly transport: Transport; readonly clock: Clock }
   readonly b: FaultyPair['b'] & { readonly transport: Transport; readonly clock: Clock }
 }
 
-/** Makes the pair; each handler is put behind what afflicts its node. */
+/** Creates the pair, with each handler wrapped in its node's faults. */
 export type MakePair<P extends FaultyPair> = (handlers: { a: Handler; b: Handler }) => Promise<P>
 
-/** Long beside what a call takes on a busy machine, and short beside the bounds of tests. */
+/** Long compared with a call on a busy machine, and short compared with test timeouts. */
 export const SHORT_MS = 150
 export const LONG_MS = 10_000
 
 const PONG = { node: { id: '9'.repeat(40), address: '127.0.0.1:1' }, life: 'b1' }
 
-/** A handler that answers, and keeps what it was asked. */
+/** A handler that replies and records its requests. */
 export class Counting implements Handler {
   readonly seen: string[] = []
   handle(method: Method): never {
@@ -78,7 +78,7 @@ export class FaultBench<P extends FaultyPair> {
     return this.pair.b.ref.id
   }
 
-  /** Makes these the faults that are on. */
+  /** Replaces the active faults. */
   async set(...faults: FaultInput[]): Promise<void> {
     await this.pair.faults.set(
       faults.map((what) => ({ fault: `f${++this.#count}`, what: faultSchema.parse(what) as Fault, flap: null })),
@@ -106,7 +106,7 @@ export class FaultBench<P extends FaultyPair> {
     return this.pair.clock.now() - startedMs
   }
 
-  /** So much later. */
+  /** Waits for the given time. */
   later(ms: number): Promise<void> {
     return this.pair.run(new Promise((resolve) => this.pair.clock.deadline(ms, resolve)))
   }
@@ -115,7 +115,7 @@ export class FaultBench<P extends FaultyPair> {
     while (!done()) await this.later(1)
   }
 
-  /** The names of so many held messages, once they are there. */
+  /** Waits for the given number of held messages, and returns their names. */
   async held(count = 1): Promise<string[]> {
     const { faults } = this.pair
     await this.until(() => faults.heldMessages.views.length === count)

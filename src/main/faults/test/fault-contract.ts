@@ -1,12 +1,12 @@
 /**
- * What every network does under a table of faults. The real one, the simulated one, and nodes that hear of their faults from
- * another process call this from their own tests.
+ * The contract that every network must meet under a fault table. It is run against the real network, the simulated one,
+ * and nodes that get their faults from another process.
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type Fault, faultSchema } from '../../../shared/api/fault'
 import { FaultBench, type FaultyPair, LONG_MS, type MakePair, SHORT_MS } from './fault-bench'
 
-/** Calls in a row whose fates are compared. */
+/** The number of consecutive calls whose outcomes are compared. */
 const DRAWS = 20
 
 type Bench = FaultBench<FaultyPair>
@@ -43,7 +43,7 @@ function losses(here: () => Bench): void {
     expect(await bench.ping(LONG_MS)).toBe('ok')
   })
 
-  test('a lost answer leaves its request done', async () => {
+  test('a request takes effect even if its reply is lost', async () => {
     const bench = here()
     await bench.set({ kind: 'drop', from: null, to: null, percent: 100, what: 'answers' })
     expect(await bench.ping()).toBe('timeout')
@@ -53,7 +53,7 @@ function losses(here: () => Bench): void {
     expect(bench.b.seen).toEqual(['ping'])
   })
 
-  test('drops the share that it says, the same messages with the same seed', async () => {
+  test('drops the configured share, and the same messages with the same seed', async () => {
     const bench = here()
     const { A, B, b } = bench
     expect(await bench.ping(LONG_MS)).toBe('ok')
@@ -75,14 +75,14 @@ function losses(here: () => Bench): void {
     expect(await arrived()).toEqual(first)
   })
 
-  test('a duplicate is done twice and answered once', async () => {
+  test('a duplicate is executed twice and answered once', async () => {
     const bench = here()
     await bench.set({ kind: 'duplicate', from: bench.A, to: bench.B, percent: 100 })
     expect(await bench.ping(LONG_MS)).toBe('ok')
     await bench.until(() => bench.b.seen.length === 2)
   })
 
-  test('a connection ends under its call', async () => {
+  test('a connection is reset during a call', async () => {
     const bench = here()
     expect(await bench.ping(LONG_MS)).toBe('ok')
     await bench.set({ kind: 'reset', from: bench.A, to: bench.B, percent: 100 })
@@ -106,7 +106,7 @@ function delays(here: () => Bench): void {
     expect(await bench.ping(70)).toBe('timeout')
   })
 
-  test('a request that is longer on its way than anybody waits is done all the same', async () => {
+  test('a request that arrives after its timeout is still executed', async () => {
     const bench = here()
     await bench.set({ kind: 'delay', from: bench.A, to: bench.B, ms: 2 * SHORT_MS })
     expect(await bench.ping()).toBe('timeout')
@@ -114,7 +114,7 @@ function delays(here: () => Bench): void {
     await bench.until(() => bench.b.seen.length === 1)
   })
 
-  test('what is reordered is overtaken', async () => {
+  test('a reordered message is overtaken', async () => {
     const bench = here()
     await bench.set({ kind: 'reorder', from: bench.A, to: bench.B, percent: 50, ms: 60 })
     const order: number[] = []
@@ -124,7 +124,7 @@ function delays(here: () => Bench): void {
     expect(order).not.toEqual([...order].sort((x, y) => x - y))
   })
 
-  test('messages stand in line for a wire', async () => {
+  test('messages queue for limited bandwidth', async () => {
     const bench = here()
     // A ping is 48 bytes.
     await bench.set({ kind: 'bandwidth', from: bench.A, to: bench.B, bytesPerSecond: 480 })
@@ -132,7 +132,7 @@ function delays(here: () => Bench): void {
     expect(tookMs).toBeGreaterThanOrEqual(198)
   })
 
-  test('a fault that flaps is on and off by turns', async () => {
+  test('a flapping fault alternates between on and off', async () => {
     const { pair, A, B } = here()
     const cut = faultSchema.parse({ kind: 'cut', from: A, to: B }) as Fault
     await pair.faults.set([{ fault: 'f0', what: cut, flap: { onMs: 200, offMs: 200 } }])
@@ -144,7 +144,7 @@ function delays(here: () => Bench): void {
 }
 
 function messagesInHand(here: () => Bench): void {
-  test('a held message waits for a decision, with its deadline standing still', async () => {
+  test('a held message waits for a decision, with its deadline suspended', async () => {
     const bench = here()
     const { A, B, b, pair } = bench
     await bench.set({ kind: 'hold', from: A, to: B, method: 'ping', count: 1 })
@@ -163,7 +163,7 @@ function messagesInHand(here: () => Bench): void {
     await bench.held(0)
   })
 
-  test('one whose sender gives up is still delivered when somebody says so', async () => {
+  test('a held message is still delivered after its sender has timed out', async () => {
     const bench = here()
     await bench.set({ kind: 'hold', from: null, to: null, freeze: false, count: 1 })
     expect(await bench.ping(SHORT_MS)).toBe('timeout')
@@ -173,7 +173,7 @@ function messagesInHand(here: () => Bench): void {
     expect(await bench.ping(LONG_MS)).toBe('ok')
   })
 
-  test('an answer is held on its way back, and lost if somebody says so', async () => {
+  test('a reply can be held and then dropped', async () => {
     const bench = here()
     await bench.set({ kind: 'hold', from: null, to: bench.A, what: 'answers' })
     const answer = bench.ping(SHORT_MS)
@@ -185,7 +185,7 @@ function messagesInHand(here: () => Bench): void {
 }
 
 function watches(here: () => Bench): void {
-  test('whoever waits for a message is told before it leaves', async () => {
+  test('a watch on a request fires before it is sent', async () => {
     const bench = here()
     const seen: string[] = []
     const message = { message: 'ping', from: bench.A }
@@ -200,7 +200,7 @@ function watches(here: () => Bench): void {
     expect(await bench.ping(LONG_MS)).toBe('ok')
   })
 
-  test('whoever waits for an answer is told when the request is done', async () => {
+  test('a watch on a reply fires after the request was executed', async () => {
     const bench = here()
     const seen: string[] = []
     const message = { message: 'ping', from: bench.B, answers: true }
@@ -215,7 +215,7 @@ function watches(here: () => Bench): void {
 }
 
 function faultsOfNodes(here: () => Bench): void {
-  test('a node that stands still does when it goes on what came meanwhile', async () => {
+  test('a paused node handles the queued requests when it resumes', async () => {
     const bench = here()
     await bench.set({ kind: 'pause', nodes: bench.B })
     expect(await bench.ping(SHORT_MS)).toBe('timeout')
@@ -227,7 +227,7 @@ function faultsOfNodes(here: () => Bench): void {
     expect(bench.b.seen).toEqual(['ping', 'ping'])
   })
 
-  test('a slow processor does one thing after the other', async () => {
+  test('a slow CPU handles one request at a time', async () => {
     const bench = here()
     await bench.set({ kind: 'slow', nodes: [bench.B], ms: 40 })
     const tookMs = await bench.took(() => Promise.all([bench.ping(LONG_MS), bench.ping(LONG_MS), bench.ping(LONG_MS)]))

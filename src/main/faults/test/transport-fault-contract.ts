@@ -1,11 +1,13 @@
-/** What a Transport and a Clock do under faults besides calls: connections that are tried or end, traces, time. */
+/**
+ * The contract of a Transport and a Clock under faults, apart from calls: probes, lost connections, traces and time.
+ */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { Tracing } from '../../chord/tracing'
 import { FaultBench, LONG_MS, type MakePair, type OpenPair, SHORT_MS } from './fault-bench'
 
 /** The contract suite. */
 export function transportFaultContract(name: string, makePair: MakePair<OpenPair>): void {
-  describe(`the ways of ${name} under faults`, () => {
+  describe(`the links of ${name} under faults`, () => {
     let bench: FaultBench<OpenPair>
     beforeEach(async () => {
       bench = await FaultBench.of(makePair)
@@ -17,14 +19,14 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
       return pair.run(pair[from].transport.probe(pair[from === 'a' ? 'b' : 'a'].ref, timeoutMs))
     }
 
-    test('a cut ends probes with their time', async () => {
+    test('probes over a cut link time out', async () => {
       await bench.set({ kind: 'cut', from: bench.A, to: bench.B })
       expect(await probe('a', SHORT_MS)).toBe('silent')
       await bench.set()
       expect(await probe('a', LONG_MS)).toBe('alive')
     })
 
-    test('an answer that comes too late still says how long it took', async () => {
+    test('a late reply still reports its round-trip time', async () => {
       const late: number[] = []
       bench.pair.a.transport.onLateAnswer((_peer, tookMs) => late.push(tookMs))
       await bench.set({ kind: 'delay', from: bench.A, to: bench.B, ms: 2 * SHORT_MS })
@@ -33,7 +35,7 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
       expect(late[0]).toBeGreaterThanOrEqual(2 * SHORT_MS - 1)
     })
 
-    test('whoever listens is told of a connection that ends', async () => {
+    test('listeners are notified of a lost connection', async () => {
       expect(await bench.ping(LONG_MS)).toBe('ok')
       const lost: string[] = []
       bench.pair.a.transport.onLinkLost((peer) => lost.push(peer.id))
@@ -44,14 +46,14 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
       expect(await probe('a', LONG_MS)).toBe('alive')
     })
 
-    test('a node whose connections are refused looks dead, and answers', async () => {
+    test('a node whose connections are refused looks dead, but still replies', async () => {
       await bench.set({ kind: 'refuse', from: bench.A, to: bench.B, percent: 100 })
       expect(await probe('a', LONG_MS)).toBe('refused')
       expect(await probe('b', LONG_MS)).toBe('alive')
       expect(await bench.ping(LONG_MS)).toBe('ok')
     })
 
-    test('only messages of one trace are held, or of one kind', async () => {
+    test('a hold can be limited to one trace, or one kind of trace', async () => {
       const tracing = new Tracing()
       const [fingers, request] = [tracing.begin('fingers'), tracing.begin('request')]
       const { a, b, faults } = bench.pair
@@ -69,7 +71,7 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
       }
     })
 
-    test('the timers of a node that stands still wait', async () => {
+    test('the timers of a paused node wait', async () => {
       await bench.set({ kind: 'pause', nodes: bench.B })
       let hasFired = false
       bench.pair.b.clock.deadline(1, () => (hasFired = true))
@@ -79,7 +81,7 @@ export function transportFaultContract(name: string, makePair: MakePair<OpenPair
       await bench.until(() => hasFired)
     })
 
-    test('a clock is off and drifts', async () => {
+    test('a clock has an offset and drifts', async () => {
       const { a, b } = bench.pair
       const errorMs = (): number => b.clock.wall() - a.clock.wall()
       expect(Math.abs(errorMs())).toBeLessThan(1000)

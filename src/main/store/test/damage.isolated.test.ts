@@ -1,4 +1,4 @@
-/** What a disk does to a folder: a damaged byte costs nothing, whatever else is missing is told, and trouble is no damage. */
+/** Disk failures: one damaged byte is repaired, any other loss is reported, and an I/O error is not damage. */
 import {
   cpSync,
   mkdtempSync,
@@ -33,7 +33,7 @@ const recordAt = (i: number): StoredRecord => ({
 })
 
 interface Found {
-  /** Records that are as they were written. */
+  /** The intact records. */
   readonly whole: number
   readonly trouble: string[]
   readonly forgotten: number
@@ -52,7 +52,7 @@ async function found(folder: string): Promise<Found> {
   return { whole, trouble, forgotten }
 }
 
-/** A copy of what was made, with the file of a kind that holds the records. */
+/** A copy of the prepared folder, with the file of the given kind that holds the records. */
 function copyOf(made: string, kind: string): { folder: string; file: string } {
   const folder = join(parent, `copy-${++copies}`)
   cpSync(join(parent, made), folder, { recursive: true })
@@ -77,7 +77,7 @@ beforeAll(async () => {
     if (i % 20 === 19) await store.flushed()
   }
   await store.end()
-  // A start makes a table of the log.
+  // Opening the folder compacts the log into a table.
   cpSync(join(parent, 'log'), join(parent, 'table'), { recursive: true })
   expect(await found(join(parent, 'table'))).toEqual(ALL)
 })
@@ -89,9 +89,9 @@ describe.each([
   ['table', '.ldb'],
   ['log', 'MANIFEST-000002']
 ])('in a %s (%s)', (made, kind) => {
-  test('one damaged byte, wherever it is, is put right and told', async () => {
+  test('one damaged byte, wherever it is, is repaired and reported', async () => {
     const { size } = statSync(copyOf(made, kind).file)
-    // The beginning has all that there is in a header; the rest is gone through in steps.
+    // The first bytes cover every header field; the rest is sampled.
     const places = [0, 3, 4, 5, 6, 7, ...Array.from({ length: 12 }, (_, i) => Math.floor((size * (i + 0.5)) / 12))]
     for (const at of places.filter((one) => one < size - (kind === '.ldb' ? 48 : 0))) {
       const { folder, file } = copyOf(made, kind)
@@ -103,14 +103,14 @@ describe.each([
   })
 })
 
-describe('what cannot be put right is told, once, and not taken for deleted', () => {
+describe('unrepairable damage is reported once, and not mistaken for a deletion', () => {
   const told = (missing: number): Found => ({
     whole: RECORDS - missing,
     trouble: [`records missing on disk: ${missing} of ${RECORDS}; what other nodes have copies of comes back`],
     forgotten: 0
   })
 
-  test('a stretch of a log that was overwritten', async () => {
+  test('an overwritten part of a log', async () => {
     const { folder, file } = copyOf('log', '.log')
     change(file, 40_000, () => 0x55, 512)
     const { whole, ...rest } = await found(folder)
@@ -130,7 +130,7 @@ describe('what cannot be put right is told, once, and not taken for deleted', ()
     expect(await found(none.folder)).toEqual(told(RECORDS))
   })
 
-  test.each([1, 3])('what came after a write that failed %i times, and was there all the same', async (times) => {
+  test.each([1, 3])('the write after one that failed %i times but reached the disk', async (times) => {
     const folder = join(parent, `failed-${times}`)
     const { store } = await openDiskStore(folder, 'a1', { onError: () => undefined })
     const { batch } = ClassicLevel.prototype
@@ -144,31 +144,31 @@ describe('what cannot be put right is told, once, and not taken for deleted', ()
       spy.mockImplementationOnce(isThereAllTheSame as never)
       await expect(store.flushed()).rejects.toMatchObject({ code: 'full' })
     }
-    // Who ends here has lost nothing.
+    // A crash at this point loses nothing.
     cpSync(folder, `${folder}-crashed`, { recursive: true })
     expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, trouble: [], forgotten: 0 })
     store.set(recordAt(1))
     await store.flushed()
     await store.end()
-    // What failed lies in a table since the folder was opened anew; the next write alone is in the log.
+    // Reopening moved the failed write into a table; only the next write is in the log.
     for (const name of readdirSync(folder)) if (name.endsWith('.log')) rmSync(join(folder, name))
     const trouble = ['records missing on disk: 1 of 2; what other nodes have copies of comes back']
     expect(await found(folder)).toEqual({ whole: 1, trouble, forgotten: 0 })
   })
 })
 
-test('an end in the middle of a write raises no alarm', async () => {
+test('a crash in the middle of a write raises no alarm', async () => {
   const { folder, file } = copyOf('log', '.log')
-  // Nobody was told of what begins here: its header speaks of more than there is.
+  // A torn, unacknowledged write: its header claims more bytes than follow.
   writeFileSync(file, Buffer.of(1, 2, 3, 4, 200, 0, 1, 5, 6, 7), { flag: 'a' })
   expect(await found(folder)).toEqual(ALL)
-  // The one before was written, and the note of it was not.
+  // The previous write completed, but its summary file did not.
   const early = copyOf('log', '.log')
   rmSync(join(early.folder, 'SUM'))
   expect(await found(early.folder)).toEqual(ALL)
 })
 
-test.each(['/', '/.', '-link'])('a folder that is named with %s is mended, and kept as it was', async (end) => {
+test.each(['/', '/.', '-link'])('a folder that is named with %s is recovered, and the original is kept', async (end) => {
   const { folder } = copyOf('log', '.log')
   symlinkSync(folder, `${folder}-link`, 'junction')
   writeFileSync(join(folder, 'CURRENT'), 'nonsense')
@@ -177,7 +177,7 @@ test.each(['/', '/.', '-link'])('a folder that is named with %s is mended, and k
   expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
 })
 
-describe('trouble is no damage: the folder stays, the sentence names what would help, and the next start has all', () => {
+describe('an I/O error is not damage: the folder stays, the message gives advice, and the next start has everything', () => {
   const expectRefused = async (folder: string, help: RegExp): Promise<void> => {
     await expect(found(folder)).rejects.toMatchObject({ why: 'trouble', message: expect.stringMatching(help) })
     vi.restoreAllMocks()

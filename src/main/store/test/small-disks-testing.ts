@@ -1,11 +1,11 @@
-/** Small file systems for tests, which only root may mount. */
+/** Small file systems for tests. Mounting them requires root. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 
-/** Those of one test file. */
+/** The file systems of one test file. */
 export class SmallDisks {
   readonly canBeMade: boolean
   readonly #parent = mkdtempSync(join(tmpdir(), 'torus-lab-disks-'))
@@ -20,7 +20,7 @@ export class SmallDisks {
     }
   }
 
-  /** A folder on a disk of its own; `options` are those of tmpfs. */
+  /** Mounts a new tmpfs with these options, and returns its path. */
   make(options: string): string {
     const place = join(this.#parent, `disk-${this.#mounted.length}`)
     mkdirSync(place)
@@ -35,7 +35,7 @@ export class SmallDisks {
   }
 }
 
-/** Leaves so many bytes free, or none. */
+/** Fills the disk, leaving `leftBytes` free. */
 export function fill(disk: string, leftBytes = 0): void {
   const [file, room] = [join(disk, 'filler'), join(disk, 'room')]
   if (leftBytes > 0) writeFileSync(room, Buffer.alloc(leftBytes))

@@ -1,4 +1,4 @@
-/** What every Store must do; each implementation's own test file calls this. */
+/** The contract of Store. Each implementation's test file runs it. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Id } from '../../../shared/ids'
@@ -48,7 +48,7 @@ export function storeContract(name: string, make: () => Store): void {
     }
     const idsOf = (records: Iterable<StoredRecord>): Id[] => Array.from(records, (record) => record.keyId)
 
-    test('remembers of deletions what it is told, until it is cleared', () => {
+    test('keeps its notes on collected tombstones until it is cleared', () => {
       const store = filled('4')
       expect(store.forgotten).toEqual([])
       const forgotten = [{ start: '1', end: '4', wallMs: 1_700_000_000_000 }]
@@ -81,14 +81,14 @@ export function storeContract(name: string, make: () => Store): void {
       expect(idsOf(store.range('0', '0'))).toEqual(['5'])
     })
 
-    test('gives the arc (start, end] clockwise, past zero too', () => {
+    test('returns the arc (start, end] clockwise, also past zero', () => {
       const store = filled('e', '1', '8', '3', 'c')
       expect(idsOf(store.range('3', 'c'))).toEqual(['8', 'c'])
       expect(idsOf(store.range('c', '3'))).toEqual(['e', '1', '3'])
       expect(idsOf(store.range('4', '7'))).toEqual([])
     })
 
-    test('gives everything, from behind start to start, when start is end', () => {
+    test('returns everything, beginning after start, when start equals end', () => {
       expect(idsOf(filled('e', '1', '8').range('8', '8'))).toEqual(['e', '1', '8'])
     })
 
@@ -103,7 +103,7 @@ export function storeContract(name: string, make: () => Store): void {
       expect([...store.range('0', '0')].map((record) => record.key)).toEqual(['key 4 too'])
     })
 
-    test('goes on behind a place, whether or not something still lies there', () => {
+    test('resumes after a position, whether or not a record is still there', () => {
       const store = filled('e', '1', '8', 'c')
       expect(idsOf(store.range('a', '4', recordOf('c')))).toEqual(['e', '1'])
       expect(idsOf(store.range('a', '4', recordOf('f')))).toEqual(['1'])
@@ -121,7 +121,7 @@ export function storeContract(name: string, make: () => Store): void {
       expect(idsOf(store.range('0', '0'))).toEqual(['2'])
     })
 
-    test('a range may go on while the store changes', () => {
+    test('a range iteration survives changes to the store', () => {
       const store = filled('1', '2', '3', '4')
       const seen: Id[] = []
       for (const record of store.range('0', 'f')) {
@@ -164,6 +164,6 @@ function expectedRange(model: Map<string, StoredRecord>, start: Id, end: Id): St
   const order = clockwiseFrom(start)
   const byPlace = (a: StoredRecord, b: StoredRecord): number => order(a.keyId, b.keyId) || (a.key < b.key ? -1 : 1)
   const inside = [...model.values()].filter((record) => inArc(start, record.keyId, end)).sort(byPlace)
-  // `start` itself is the last of its own whole circle, and the first as seen from itself.
+  // In the whole circle `start` itself comes last, although its distance from itself is zero.
   return [...inside.filter((record) => record.keyId !== start), ...inside.filter((record) => record.keyId === start)]
 }

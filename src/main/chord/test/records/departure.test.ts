@@ -1,11 +1,11 @@
-/** Leaves that lost something once, each as it was worked out by hand: docs/protocol.md §7. */
+/** Regression tests for leaves that once lost data: docs/protocol.md §7. */
 import { describe, expect, test } from 'vitest'
 import { MemoryRing } from '../memory-ring'
 import type { ChordNode } from '../../node'
 import { after, bytes, fill, inOrder, missing, ownerOf, until } from '../ring-keys'
 
 describe('a leave', () => {
-  test('whose taker crashes in the middle loses nothing of the leaver', async () => {
+  test('loses no record if the receiver crashes in the middle', async () => {
     const ring = new MemoryRing()
     await ring.start(8)
     const keys = await fill(ring, 400)
@@ -54,7 +54,7 @@ describe('a leave', () => {
     }
   )
 
-  test('that cannot be finished says what is at stake, and the node runs on', async () => {
+  test('that cannot be finished reports the keys at risk, and the node keeps running', async () => {
     const ring = new MemoryRing()
     await ring.start(2)
     const keys = await fill(ring, 60)
@@ -71,24 +71,24 @@ describe('a leave', () => {
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
   })
 
-  test('takes no tombstone along while the others are only silent, and goes with them when nobody is left', async () => {
+  test('drops no tombstone while the other nodes are only silent, and drops them when no node is left', async () => {
     const ring = new MemoryRing()
     await ring.start(2)
     const keys = await fill(ring, 20)
     const [leaver, other] = inOrder(ring) as [ChordNode, ChordNode]
     for (const key of keys) await ring.finish(leaver.delete(key))
     ring.network.hang(other.self.address)
-    // Long enough to take itself for the whole ring.
+    // Long enough for it to conclude that it is alone.
     await ring.clock.run(30_000)
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: false, keysAtRisk: 0, stays: true })
     ring.network.resume(other.self.address)
     await ring.settle()
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
-    // Its tombstones go with the last one of all.
+    // The last node takes its tombstones with it.
     expect(await ring.finish(other.leave(3000))).toMatchObject({ keysAtRisk: 0, stays: false })
   })
 
-  test('goes with what it holds when it was told to', async () => {
+  test('abandons its records when told to', async () => {
     const ring = new MemoryRing()
     await ring.start(1)
     await fill(ring, 3)
@@ -116,8 +116,8 @@ describe('a leave', () => {
     }
   )
 
-  test('right after a restart takes nothing along that came back from the disk', async () => {
-    // At one of these moments the node finds that nobody serves its range, while its records are already going home.
+  test('right after a restart loses no record that came back from the disk', async () => {
+    // At one of these times the node finds its range unserved while it is already handing off its records.
     for (let moment = 0; moment <= 15; moment++) {
       const ring = new MemoryRing()
       await ring.start(5)
@@ -136,8 +136,8 @@ describe('a leave', () => {
     }
   })
 
-  test('of a newcomer that gets its range while it says goodbye takes no acknowledged write along', async () => {
-    // At some of these moments its range is on the way to it. The silent peer makes the goodbye long.
+  test('of a new node whose range arrives during the leave loses no acknowledged write', async () => {
+    // At some of these times its range is in transit to it. The silent peer prolongs the leave.
     for (let moment = 10; moment <= 20; moment++) {
       const ring = new MemoryRing()
       await ring.start(6)
@@ -167,7 +167,7 @@ describe('a leave', () => {
     }
   })
 
-  test('is heard of by everybody who may point there: nobody finds the leaver silent', async () => {
+  test('is announced to every node that may point there, so none finds the node silent', async () => {
     const ring = new MemoryRing()
     await ring.start(24)
     await ring.clock.run(20_000)

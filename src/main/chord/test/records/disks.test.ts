@@ -1,8 +1,8 @@
-/** Nodes die while their disks take no writes: what was acknowledged was on a disk by then, and is there. */
+/** Nodes die while their disks refuse writes: every acknowledged write must have been durable. */
 import { expect, test } from 'vitest'
 import { simulate } from '../../../verify/simulation/simulation'
 
-// Seeds that lose a write where it is acknowledged before the disk has it.
+// These seeds lose a write if it is acknowledged before it is on disk.
 test.each([5, 6, 7])('seed %i', async (seed) => {
   const faults = Array.from({ length: 8 }, (_, i) => {
     return { atEvent: 1200 + 40 * i, kind: 'disk-full' as const, a: (i * 0.37) % 1, b: 0.01, c: 0.5, ms: 4000 }

@@ -1,4 +1,4 @@
-/** Ranges that move, with retries and strays under way, and what strangers send. */
+/** Range hand-offs with retries and orphans in flight, and hostile requests. */
 import { describe, expect, test } from 'vitest'
 import { idSpace } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
@@ -38,7 +38,7 @@ describe('a retry', () => {
     expect(text((await ring.finish(owner.get(key))).record?.value)).toBe('B')
   })
 
-  test('at the taker of a leaver is known as well', async () => {
+  test('is also recognised by the successor of a node that left', async () => {
     const ring = new MemoryRing()
     await ring.start(4)
     const key = 'k'
@@ -62,7 +62,7 @@ describe('a retry', () => {
   })
 })
 
-describe('what a stranger asks', () => {
+describe('requests from an unknown caller', () => {
   const party = (node: ChordNode): { id: string; life: string } => ({ id: node.self.id, life: node.life })
   const call = <M extends Method>(
     ring: MemoryRing,
@@ -74,7 +74,7 @@ describe('what a stranger asks', () => {
       (async () => node.handle(method, request, 5000))().catch((cause: unknown) => ChordError.from(cause).code)
     )
 
-  test('cannot poison a clock, or store what could not be answered', async () => {
+  test('cannot poison a clock, or store a record that could not be returned', async () => {
     const ring = new MemoryRing()
     await ring.start(3)
     const owner = ownerOf(ring, 'k')
@@ -109,7 +109,7 @@ describe('what a stranger asks', () => {
 })
 
 describe('ranges', () => {
-  test('that are taken from a leaver while a joiner asks for a part are served by one node at a time', async () => {
+  test('taken over from a leaving node while another node joins are served by one node at a time', async () => {
     const ring = new MemoryRing()
     await ring.start(6)
     const keys = await fill(ring, 300)
@@ -135,7 +135,7 @@ describe('ranges', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('ten thousand strays go home as ranges, at once', async () => {
+  test('ten thousand orphans are handed off promptly, as ranges', async () => {
     const ring = new MemoryRing()
     await ring.start(4)
     const [holder] = inOrder(ring) as [ChordNode]

@@ -1,4 +1,4 @@
-/** Hangs and returns, and what they must not lose, bring back or make up: docs/protocol.md §5. */
+/** Nodes that hang and return must not lose, resurrect or invent data: docs/protocol.md §5. */
 import { describe, expect, test } from 'vitest'
 import { shortId } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
@@ -58,7 +58,7 @@ describe('a hang', () => {
     }
   )
 
-  test('ends for its range when the node is declared gone, and what it holds comes home should it be back', async () => {
+  test('stops blocking its range once the node is declared gone, and its records are handed off if it returns', async () => {
     const { ring, owner, reader, key } = await hungOwner()
     await ring.clock.run(2000)
     ring.network.hang(owner.self.address)
@@ -78,7 +78,7 @@ describe('a hang', () => {
     ).toEqual([key])
   })
 
-  test('of a source in the middle of a join costs the joiner no more than the hang', async () => {
+  test('of the source during a join delays the joining node no longer than the hang', async () => {
     const ring = new MemoryRing()
     await ring.start(3)
     const keys = await fill(ring, 1200)
@@ -114,7 +114,7 @@ test('a node that starts again with its disk does not bring back what was delete
 })
 
 describe('a slow network', () => {
-  test('with 300 ms each way finds nobody dead: late answers teach patience', async () => {
+  test('with 300 ms each way finds no node dead: late replies raise the timeout', async () => {
     const ring = new MemoryRing({ latencyMs: 260 })
     const [first] = await ring.start(1)
     for (let i = 1; i < 5; i++) {
@@ -144,7 +144,7 @@ describe('a node that was stopped', () => {
   })
 })
 
-test.each([1, 2])('a ring of %i copies that asks after a node which stays away is calm', async (replicas) => {
+test.each([1, 2])('a ring of %i copies stays calm while it probes a node that does not return', async (replicas) => {
   const ring = new MemoryRing({ replicas })
   await ring.start(6)
   await fill(ring, 60)
@@ -155,14 +155,14 @@ test.each([1, 2])('a ring of %i copies that asks after a node which stays away i
   const from = ring.events.length
   await ring.clock.run(20_000)
   const rounds = ring.events.slice(from).filter((event) => event.type === 'stabilized').length
-  // One round in two seconds for each, by the slow period, and some more by chance.
+  // One round per node every two seconds, at the slow period, plus some jitter.
   expect(rounds).toBeLessThan(2 * 10 * others.length)
 })
 
 describe('a node that dies and starts again with its disk, where there is one copy of each record', () => {
   const LONG_MS = 15 * 60_000
 
-  /** A node that holds a key, with its disk, and one that has long forgotten that another key was deleted. */
+  /** A node that holds a key, with its disk, and one that has long since collected another key's tombstone. */
   async function fallen(): Promise<{ ring: MemoryRing; key: string; again: () => Promise<void>; reader: ChordNode }> {
     const ring = new MemoryRing()
     await ring.start(5)

@@ -8,20 +8,20 @@ export interface Answer {
    */
   'value'?: (string);
   /**
-   * Why it failed: a code for programs and a sentence for people.
+   * On failure: an error code and a human-readable message.
    */
   'code'?: (string);
   'message'?: (string);
   /**
-   * What the command did is told in the batches up to this one.
+   * The command's effects appear in the batches up to this number.
    */
   'number'?: (number | string | Long);
   /**
-   * Time of day of the process, ms since 1970.
+   * The process's Unix time in ms.
    */
   'wallMs'?: (number | string);
   /**
-   * An answer that is longer than one message comes in parts: name of the rest, which the command `rest` asks for.
+   * If the result exceeds one message, a handle for the remainder, to be fetched with the command `rest`.
    */
   'rest'?: (string);
 }
@@ -32,20 +32,20 @@ export interface Answer__Output {
    */
   'value': (string);
   /**
-   * Why it failed: a code for programs and a sentence for people.
+   * On failure: an error code and a human-readable message.
    */
   'code': (string);
   'message': (string);
   /**
-   * What the command did is told in the batches up to this one.
+   * The command's effects appear in the batches up to this number.
    */
   'number': (number);
   /**
-   * Time of day of the process, ms since 1970.
+   * The process's Unix time in ms.
    */
   'wallMs': (number);
   /**
-   * An answer that is longer than one message comes in parts: name of the rest, which the command `rest` asks for.
+   * If the result exceeds one message, a handle for the remainder, to be fetched with the command `rest`.
    */
   'rest': (string);
 }

@@ -4,22 +4,22 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ObserveRequest {
   /**
-   * The run that `after` counts in, from an earlier Told; empty for somebody who comes for the first time.
+   * The process run that `after` refers to, from an earlier batch; empty on the first call.
    */
   'run'?: (string);
   /**
-   * The last batch that the caller has.
+   * The number of the last batch that the caller received.
    */
   'after'?: (number | string | Long);
 }
 
 export interface ObserveRequest__Output {
   /**
-   * The run that `after` counts in, from an earlier Told; empty for somebody who comes for the first time.
+   * The process run that `after` refers to, from an earlier batch; empty on the first call.
    */
   'run': (string);
   /**
-   * The last batch that the caller has.
+   * The number of the last batch that the caller received.
    */
   'after': (number);
 }

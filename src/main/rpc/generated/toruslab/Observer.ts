@@ -9,14 +9,14 @@ import type { Told as _toruslab_Told, Told__Output as _toruslab_Told__Output } f
 
 export interface ObserverClient extends grpc.Client {
   /**
-   * One command of the host's table, by its name.
+   * Runs one host command, by name.
    */
   Ask(argument: _toruslab_AskRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   Ask(argument: _toruslab_AskRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   Ask(argument: _toruslab_AskRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   Ask(argument: _toruslab_AskRequest, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   /**
-   * One command of the host's table, by its name.
+   * Runs one host command, by name.
    */
   ask(argument: _toruslab_AskRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   ask(argument: _toruslab_AskRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
@@ -24,14 +24,14 @@ export interface ObserverClient extends grpc.Client {
   ask(argument: _toruslab_AskRequest, callback: grpc.requestCallback<_toruslab_Answer__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What happens, in batches, from the one after `after` on. A caller that reads slowly is told later, and told what it
-   * missed; it never makes the node wait.
+   * Streams batches of events, starting after batch `after`. A slow reader never blocks the node: it gets the batches
+   * later, and is told how many it missed.
    */
   Observe(argument: _toruslab_ObserveRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_toruslab_Told__Output>;
   Observe(argument: _toruslab_ObserveRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_toruslab_Told__Output>;
   /**
-   * What happens, in batches, from the one after `after` on. A caller that reads slowly is told later, and told what it
-   * missed; it never makes the node wait.
+   * Streams batches of events, starting after batch `after`. A slow reader never blocks the node: it gets the batches
+   * later, and is told how many it missed.
    */
   observe(argument: _toruslab_ObserveRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_toruslab_Told__Output>;
   observe(argument: _toruslab_ObserveRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_toruslab_Told__Output>;
@@ -40,13 +40,13 @@ export interface ObserverClient extends grpc.Client {
 
 export interface ObserverHandlers extends grpc.UntypedServiceImplementation {
   /**
-   * One command of the host's table, by its name.
+   * Runs one host command, by name.
    */
   Ask: grpc.handleUnaryCall<_toruslab_AskRequest__Output, _toruslab_Answer>;
   
   /**
-   * What happens, in batches, from the one after `after` on. A caller that reads slowly is told later, and told what it
-   * missed; it never makes the node wait.
+   * Streams batches of events, starting after batch `after`. A slow reader never blocks the node: it gets the batches
+   * later, and is told how many it missed.
    */
   Observe: grpc.handleServerStreamingCall<_toruslab_ObserveRequest__Output, _toruslab_Told>;
   

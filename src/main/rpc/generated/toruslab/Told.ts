@@ -3,56 +3,56 @@
 import type { Long } from '@grpc/proto-loader';
 
 /**
- * One batch.
+ * One batch of events.
  */
 export interface Told {
   /**
-   * Counted from 1 in each run of the process.
+   * Counts from 1 in each run of the process.
    */
   'number'?: (number | string | Long);
   'run'?: (string);
   /**
-   * It says how everything is now, and not only what changed: the first one, and the one after a gap.
+   * The batch holds the full state, not just changes. True for the first batch, and for the one after a gap.
    */
   'whole'?: (boolean);
   /**
-   * Batches before it that the caller did not have and that are not kept any more.
+   * The number of earlier batches that the caller did not receive and that have been discarded.
    */
   'missed'?: (number | string | Long);
   /**
-   * Time of day at the zero of the times in it, ms since 1970.
+   * The Unix time in ms that the batch's timestamps are relative to.
    */
   'zeroMs'?: (number | string);
   /**
-   * The changes as JSON, and the calls between nodes in columns, as the record keeps them.
+   * The changes as JSON, and the calls between nodes in the recording's columnar format.
    */
   'changes'?: (string);
   'calls'?: (Buffer | Uint8Array | string);
 }
 
 /**
- * One batch.
+ * One batch of events.
  */
 export interface Told__Output {
   /**
-   * Counted from 1 in each run of the process.
+   * Counts from 1 in each run of the process.
    */
   'number': (number);
   'run': (string);
   /**
-   * It says how everything is now, and not only what changed: the first one, and the one after a gap.
+   * The batch holds the full state, not just changes. True for the first batch, and for the one after a gap.
    */
   'whole': (boolean);
   /**
-   * Batches before it that the caller did not have and that are not kept any more.
+   * The number of earlier batches that the caller did not receive and that have been discarded.
    */
   'missed': (number);
   /**
-   * Time of day at the zero of the times in it, ms since 1970.
+   * The Unix time in ms that the batch's timestamps are relative to.
    */
   'zeroMs': (number);
   /**
-   * The changes as JSON, and the calls between nodes in columns, as the record keeps them.
+   * The changes as JSON, and the calls between nodes in the recording's columnar format.
    */
   'changes': (string);
   'calls': (Buffer);
